@@ -10,7 +10,7 @@ test.each([
   "fs-instance-alarm",
   "Störung.platte",
   "x:y_z.1",
-])("%s may be raised by anybody", (type) => expect(flawOfAlarmType(type)).toBeNull());
+])("%s may be raised by users", (type) => expect(flawOfAlarmType(type)).toBeNull());
 
 test.each([
   "fencing.succeeded",
@@ -28,20 +28,22 @@ test.each([
   "cib.changed",
   "notifier.dead-letter",
   "policy.undecided",
-])("%s is the cluster's own", (type) =>
-  expect(flawOfAlarmType(type)).toMatch(/said by the cluster itself only: use resource\.alarm/),
+])("%s is reserved for the cluster", (type) =>
+  expect(flawOfAlarmType(type)).toMatch(/reserved for the cluster: use resource\.alarm/),
 );
 
 test.each([
-  { name: "a space", type: "a b", want: /^the type "a b" is no name/ },
-  { name: "a line break", type: "a\nb", want: /^the type "a\\nb" is no name/ },
-  { name: "nothing", type: "", want: /is no name/ },
-  { name: "an empty part", type: "a..b", want: /is no name/ },
-  { name: "a wildcard", type: "a.>", want: /is no name/ },
-  { name: "a mark that turns the line around", type: "a\u202Eb", want: /is no name/ },
+  { name: "a space", type: "a b", want: /^invalid event type "a b":/ },
+  { name: "a line break", type: "a\nb", want: /^invalid event type "a\\nb":/ },
+  { name: "an empty string", type: "", want: /^invalid event type/ },
+  { name: "an empty part", type: "a..b", want: /^invalid event type/ },
+  { name: "a wildcard", type: "a.>", want: /^invalid event type/ },
+  { name: "a right-to-left override", type: "a\u202Eb", want: /^invalid event type/ },
   {
     name: "far too long",
     type: "x".repeat(700_000),
-    want: /^.{0,90}… *" has 700000 characters; 200 is the most$/,
+    want: /^.{0,90}… *" has 700000 characters; the limit is 200$/,
   },
-])("no type: $name", ({ type, want }) => expect(flawOfAlarmType(type)).toMatch(want));
+])("rejects an invalid type: $name", ({ type, want }) =>
+  expect(flawOfAlarmType(type)).toMatch(want),
+);

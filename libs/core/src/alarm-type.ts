@@ -1,10 +1,10 @@
 /**
- * Which types of events people and scripts may raise. What the cluster says of itself is believed,
- * by people and by programs, so nobody else may say it.
+ * Validates the types of events that users and scripts raise. People and programs trust the
+ * cluster's own events, so those types are reserved.
  */
 import { EVENT_CATALOGUE } from "./event-catalogue.ts";
 
-/** Families in which only the cluster knows what happened. */
+/** Event families that are reserved entirely. */
 const OWN_FAMILIES: ReadonlySet<string> = new Set([
   "cib",
   "dc",
@@ -15,28 +15,28 @@ const OWN_FAMILIES: ReadonlySet<string> = new Set([
   "transition",
 ]);
 
-/** In the other families others have something to say too, for example `node.too-hot`. */
+/** In other families only the catalogued types are reserved: `node.too-hot` is allowed. */
 const OWN_TYPES: ReadonlySet<string> = new Set(Object.keys(EVENT_CATALOGUE));
 
 const ALARM_TYPE_LENGTH_MAX = 200;
 const SHOWN_MAX = 60;
 
-/** Why nobody outside the cluster may raise an event of this type; null: everybody may. */
+/** Returns the reason why users may not raise this event type, or null if they may. */
 export function flawOfAlarmType(type: string): string | null {
   const shown = JSON.stringify(type.length > SHOWN_MAX ? `${type.slice(0, SHOWN_MAX)}…` : type);
-  // It becomes a part of a subject of the bus
+  // The type becomes part of a NATS subject.
   const parts = type.split(".");
   if (parts.includes("") || /[\s\p{Cc}\p{Cf}*>]/u.test(type)) {
-    return `the type ${shown} is no name: use words joined by dots, such as resource.alarm, without spaces, "*" and ">"`;
+    return `invalid event type ${shown}: use words joined by dots, such as resource.alarm, without spaces, "*" or ">"`;
   }
   if (type.length > ALARM_TYPE_LENGTH_MAX) {
-    return `the type ${shown} has ${type.length} characters; ${ALARM_TYPE_LENGTH_MAX} is the most`;
+    return `the type ${shown} has ${type.length} characters; the limit is ${ALARM_TYPE_LENGTH_MAX}`;
   }
   if (!isOwnEventType(type)) return null;
-  return `${type} is said by the cluster itself only: use resource.alarm, or a type of your own such as storage.disk-full`;
+  return `${type} is reserved for the cluster: use resource.alarm, or a type of your own such as storage.disk-full`;
 }
 
-/** Whatever its case: people would read it as the same. */
+/** True if the type is reserved for the cluster. Ignores case, as a human reader would. */
 export function isOwnEventType(type: string): boolean {
   const known = type.toLowerCase();
   return OWN_FAMILIES.has(known.split(".")[0] ?? "") || OWN_TYPES.has(known);

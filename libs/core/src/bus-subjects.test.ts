@@ -1,11 +1,11 @@
-/** Nodes of different releases meet on these names: none of them may change. */
+/** Nodes of different releases communicate on these subjects, so they must never change. */
 import { expect, test } from "vitest";
 import { SUBJECT_WILDCARD, busSubjects } from "./bus-subjects.ts";
 
 const subjects = busSubjects("pvfs2-ha");
 
 test.each([
-  { name: "beats", subject: subjects.beat, want: "quorate.pvfs2-ha.beat" },
+  { name: "heartbeats", subject: subjects.beat, want: "quorate.pvfs2-ha.beat" },
   { name: "consensus", subject: subjects.raft("node1"), want: "quorate.pvfs2-ha.raft.node1" },
   { name: "commands", subject: subjects.executor("n.1"), want: "quorate.pvfs2-ha.executor.n.1" },
   { name: "results", subject: subjects.policy("node1"), want: "quorate.pvfs2-ha.policy.node1" },

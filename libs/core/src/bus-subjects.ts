@@ -1,39 +1,40 @@
 /**
- * The names on the bus, all below `quorate.<cluster>.`. Who says what on which is in
- * docs/architecture.md, "Names on the bus".
+ * The NATS subjects, all under `quorate.<cluster>.`. Their publishers and subscribers are listed in
+ * docs/architecture.md.
  */
 import type { NodeName } from "./ids.ts";
 
-/** With `SUBJECT_WILDCARD` in place of a node or a type: all subjects of that kind. */
+/** Pass `SUBJECT_WILDCARD` as the node or type to match all subjects of that kind. */
 export interface BusSubjects {
-  /** Signs of life of all nodes. */
+  /** Heartbeats of all nodes. */
   readonly beat: string;
-  /** Consensus, to the policy-engine of this node. */
+  /** Raft messages to the node's policy-engine. */
   raft(node: NodeName): string;
   /**
-   * Secrets, to the policy-engine of this node. Below `raft`, which the users of a nats-server that
-   * was configured by a release before 0.3.0 may use.
+   * Cluster keys for the node's policy-engine. Nested under `raft`, because a nats-server
+   * configured by a release before 0.3.0 permits only that prefix.
    */
   keys(node: NodeName): string;
-  /** What this node finds when it looks at itself. Below `raft` for the same reason. */
+  /** Preflight checks of the node. Nested under `raft`, which older NATS configurations permit. */
   preflight(node: NodeName): string;
-  /** Commands of the DC to the executor of this node. */
+  /** Commands from the DC to the node's executor. */
   executor(node: NodeName): string;
-  /** Results for the DC on this node. */
+  /** Operation results, sent to the DC on the given node. */
   policy(node: NodeName): string;
-  /** Orders of the DC to the fencing-gateway of this node. */
+  /** Fence requests from the DC to the node's fencing-gateway. */
   fencing(node: NodeName): string;
   /**
-   * Who is connected to the clustered addresses of this node. Below `executor` for the same reason.
+   * The clients connected to the node's floating IP addresses. Nested under `executor`, which older
+   * NATS configurations permit.
    */
   clients(node: NodeName): string;
   /** Events of this type, for example `node.lost`. */
   events(type: string): string;
 }
 
-/** As NATS writes it: any one name. */
+/** The NATS wildcard for exactly one subject token. */
 export const ANY_NAME = "*";
-/** As NATS writes it: one name or more. */
+/** The NATS wildcard for one or more subject tokens. */
 export const SUBJECT_WILDCARD = ">";
 
 export function busSubjects(cluster: string): BusSubjects {
@@ -51,7 +52,7 @@ export function busSubjects(cluster: string): BusSubjects {
   };
 }
 
-/** The JetStream stream that keeps the events. */
+/** Name of the JetStream stream that stores the events. */
 export function eventStreamName(cluster: string): string {
   return `QUORATE_EVENTS_${cluster.replaceAll(/[^A-Za-z0-9_-]/g, "_")}`;
 }

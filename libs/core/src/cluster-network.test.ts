@@ -25,7 +25,7 @@ function parsed(text: string): ClusterNetwork {
   return result.value;
 }
 
-test("a network survives its text, which is the same in whatever order it was made", () => {
+test("a network round-trips through its text, which does not depend on input order", () => {
   const text = networkText(NETWORK);
   const { nodes, links, ports } = parsed(text);
   expect(nodes.map(({ name }) => name)).toEqual(["node1", "node2", "small"]);
@@ -40,12 +40,12 @@ test("a network survives its text, which is the same in whatever order it was ma
   expect(networkText(reversed)).toBe(text);
 });
 
-test("nodes that have files of their own yet are nodes of the cluster", () => {
+test("the `former` list round-trips and may name only cluster nodes", () => {
   const former = ["node1", "small"];
   expect(parsed(networkText({ ...NETWORK, former }))).toMatchObject({ former });
   expect(parsed(networkText({ ...NETWORK, former: [] }))).not.toHaveProperty("former");
-  const stranger = parseNetwork(networkText({ ...NETWORK, former: ["node9"] }));
-  expect(stranger).toEqual({ ok: false, error: ['former: expected names of nodes, got "node9"'] });
+  const unknownNode = parseNetwork(networkText({ ...NETWORK, former: ["node9"] }));
+  expect(unknownNode).toEqual({ ok: false, error: ['former: expected names of nodes, got "node9"'] });
   const left = withoutNode({ ...NETWORK, former }, "small");
   expect(left).toMatchObject({ ok: true, value: { former: ["node1"] } });
 });
@@ -63,10 +63,10 @@ const node = (name: string, rest: object = {}) => ({ name, address: `10.0.0.${na
 const link = (name: string, rest: object = {}) => ({ name, addresses: {}, ...rest });
 
 test.each([
-  { name: "no JSON", value: "{", want: [/^is no JSON: /] },
-  { name: "no object", value: [], want: ["expected an object, got []"] },
+  { name: "invalid JSON", value: "{", want: [/^is not valid JSON: /] },
+  { name: "a value that is not an object", value: [], want: ["expected an object, got []"] },
   {
-    name: "nothing in it",
+    name: "an empty object",
     value: {},
     want: ["nodes: is missing; expected a list of 1 to 64 entries"],
   },
@@ -78,7 +78,7 @@ test.each([
       ports: { nats: 0 },
     },
     want: [
-      "nodes[0].adress: unknown key; known here: name, address, witness",
+      "nodes[0].adress: unknown key; valid keys: name, address, witness",
       /^nodes\[0\]\.name: expected node name of letters.*, got "a b"$/,
       "nodes[0].address: is missing; expected address",
       "links[0].addresses.1: expected address, got 7",
@@ -88,21 +88,21 @@ test.each([
     ],
   },
   {
-    name: "names and addresses twice",
+    name: "duplicate names and addresses",
     value: { nodes: [node("1"), node("2", { address: "10.0.0.1" }), node("1")] },
     want: [
-      'nodes[2].name: "1" is there twice',
-      'nodes[1].address: "10.0.0.1" is there twice',
-      'nodes[2].address: "10.0.0.1" is there twice',
+      'nodes[2].name: "1" is listed twice',
+      'nodes[1].address: "10.0.0.1" is listed twice',
+      'nodes[2].address: "10.0.0.1" is listed twice',
     ],
   },
   {
     name: "only witnesses",
     value: { nodes: [node("1", { witness: true })] },
-    want: ["nodes: has only witnesses: nothing would run"],
+    want: ["nodes: has only witnesses, so no resource could run"],
   },
   {
-    name: "links that cannot be",
+    name: "invalid links",
     value: {
       nodes: [node("1")],
       links: [
@@ -111,22 +111,22 @@ test.each([
       ],
     },
     want: [
-      'links[1].name: "lan" is there twice',
+      'links[1].name: "lan" is listed twice',
       "links[1].port: a multicast link needs a port of its own",
       'links[0].addresses.2: "2" is not among nodes (1)',
     ],
   },
   {
-    name: "the name of the link over the bus",
+    name: "the reserved link name",
     value: { nodes: [node("1")], links: [link("nats")] },
-    want: ['links[0].name: "nats" is the name of the link over the bus'],
+    want: ['links[0].name: "nats" is reserved for the built-in NATS link'],
   },
   {
-    name: "one port for two",
+    name: "a port that is used twice",
     value: { nodes: [node("1")], ports: { routes: 4_222 } },
-    want: ["ports: nats, routes and control need a port each"],
+    want: ["ports: nats, routes and control must be different ports"],
   },
-])("refused: $name", ({ value, want }) => {
+])("rejects: $name", ({ value, want }) => {
   const result = parseNetwork(typeof value === "string" ? value : JSON.stringify(value));
   const expected = want.map((text) =>
     text instanceof RegExp ? expect.stringMatching(text) : text,
@@ -134,7 +134,7 @@ test.each([
   expect(result).toEqual({ ok: false, error: expected });
 });
 
-test("times of beats survive the text, and must fit each other", () => {
+test("heartbeat timings round-trip and must be consistent", () => {
   const times = { beatIntervalMs: 1_000, deadTimeMs: 10_000, commandDeadTimeMs: 10_000 };
   expect(parsed(networkText({ ...NETWORK, times })).times).toEqual(times);
   const wrong = { nodes: [node("1")], times: { ...times, beatIntervalMs: 5_000, deadTimeMs: "1" } };

@@ -1,6 +1,6 @@
 /**
- * Addresses, links and ports of a cluster: the replicated document `network`. Nodes read them from
- * there unless quorate.yaml has its own. Changes: network-changes.ts.
+ * The replicated `network` document: a cluster's addresses, links and ports. Nodes use it unless
+ * quorate.yaml overrides it. See network-changes.ts for edits.
  */
 import {
   BUS_LINK,
@@ -22,61 +22,61 @@ import { type Result, err, ok } from "./result.ts";
 
 export interface NetworkNode {
   readonly name: string;
-  /** Where its nats-server and its control port are. */
+  /** Address of the node's nats-server and control port. */
   readonly address: string;
-  /** Votes, and runs nothing. */
+  /** True if the node only votes and runs no resources. */
   readonly witness: boolean;
 }
 
 export interface NetworkLink {
   readonly name: string;
-  /** UDP port of the beats. */
+  /** UDP port for heartbeats. */
   readonly port: number;
   /** Address of each node that is on this link. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** Beats go to this IPv4 group. If absent, to each node by itself. */
+  /** IPv4 multicast group for heartbeats. If absent, they are sent by unicast. */
   readonly multicast?: string;
 }
 
 export interface NetworkPorts {
-  /** Clients of nats-server. */
+  /** Client port of nats-server. */
   readonly nats: number;
   /** Routes between nats-servers. */
   readonly routes: number;
-  /** `quorate --connect`, and nodes that join. */
+  /** Used by `quorate --connect` and by joining nodes. */
   readonly control: number;
 }
 
-/** What all nodes must agree on to hear each other; quorate.yaml explains them. */
+/** Failure detection timings, which all nodes must share. Documented in quorate.yaml. */
 export type NetworkTimes = Readonly<Record<keyof typeof TIME_RANGES, number>>;
 
 export interface ClusterNetwork {
   readonly nodes: readonly NetworkNode[];
   readonly links: readonly NetworkLink[];
   readonly ports: NetworkPorts;
-  /** If absent, the defaults. */
+  /** If absent, the defaults apply. */
   readonly times?: NetworkTimes;
   /**
-   * Nodes that still have addresses and passwords of their own, until `quorate init --adopt` runs
-   * there.
+   * Nodes that still use locally configured addresses and passwords, until `quorate init --adopt`
+   * is run on them.
    */
   readonly former?: readonly string[];
 }
 
 export const DEFAULT_PORTS: NetworkPorts = { nats: 4_222, routes: 6_222, control: 7_421 };
 
-/** The network, or every problem of the text: `nodes[1].address: "10.0.0.1" is there twice`. */
+/** Parses and validates the document. On failure returns all errors, each with its field path. */
 export function parseNetwork(text: string): Result<ClusterNetwork, readonly string[]> {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
-    return err([`is no JSON: ${error instanceof Error ? error.message : String(error)}`]);
+    return err([`is not valid JSON: ${error instanceof Error ? error.message : String(error)}`]);
   }
   return checkNetwork(value);
 }
 
-/** One text for one network: sorted, with a final newline. */
+/** Serializes the network canonically: sorted, with a final newline. */
 export function networkText(network: ClusterNetwork): string {
   const { nodes, links, ports, times, former = [] } = network;
   const { nats, routes, control } = ports;
@@ -97,7 +97,7 @@ export function networkText(network: ClusterNetwork): string {
   return `${JSON.stringify(sorted, null, 2)}\n`;
 }
 
-/** Of a value that was parsed already, or that a change has made. */
+/** Validates an already parsed or edited network. */
 export function checkNetwork(value: unknown): Result<ClusterNetwork, readonly string[]> {
   const reader = new Reader();
   const network = readNetwork(reader, value);
@@ -147,7 +147,7 @@ function readLink(reader: Reader, path: Path, value: unknown): NetworkLink {
   const link = reader.object(path, value, ["name", "port", "addresses", "multicast"]);
   const name = reader.text([...path, "name"], link["name"], LINK_NAME, "name");
   if (name === BUS_LINK) {
-    reader.problem([...path, "name"], `"${BUS_LINK}" is the name of the link over the bus`);
+    reader.problem([...path, "name"], `"${BUS_LINK}" is reserved for the built-in NATS link`);
   }
   const at = [...path, "addresses"];
   const addresses = Object.entries(reader.object(at, link["addresses"], null)).map(
@@ -184,7 +184,7 @@ function readPorts(reader: Reader, value: unknown): NetworkPorts {
     control: port("control"),
   };
   if (new Set(Object.values(read)).size < 3) {
-    reader.problem(["ports"], "nats, routes and control need a port each");
+    reader.problem(["ports"], "nats, routes and control must be different ports");
   }
   return read;
 }
@@ -197,7 +197,7 @@ function readTimes(reader: Reader, value: unknown): NetworkTimes {
   });
   const { beatIntervalMs, deadTimeMs, commandDeadTimeMs } = read;
   const demand = (name: keyof NetworkTimes, least: number, what: string): void => {
-    if (read[name] === 0 || read[name] >= least) return; // 0: it is wrong already
+    if (read[name] === 0 || read[name] >= least) return; // 0 means an error was already reported
     reader.problem(["times", name], `must be at least ${what} (${least}), got ${read[name]}`);
   };
   demand("deadTimeMs", 3 * beatIntervalMs, "3 * beatIntervalMs");
@@ -215,10 +215,10 @@ function timesOf(valueOf: (name: keyof NetworkTimes) => number): NetworkTimes {
 
 type Path = readonly (string | number)[];
 
-/** Notes what is wrong, and goes on with something of the right type. */
+/** Collects validation errors. After an error it returns a placeholder value and continues. */
 class Reader {
   readonly problems: string[] = [];
-  /** What should be an object: that nothing is in it need not be said. */
+  /** Paths of values that are not objects. Errors about their missing keys are suppressed. */
   readonly #broken: Path[] = [];
 
   problem(path: Path, message: string): void {
@@ -243,7 +243,7 @@ class Reader {
     );
   }
 
-  /** `keys` null: any. */
+  /** Reads an object. If `keys` is null, any key is allowed. */
   object(
     path: Path,
     value: unknown,
@@ -257,7 +257,7 @@ class Reader {
     }
     for (const key of Object.keys(value)) {
       if (keys?.includes(key) === false) {
-        this.problem([...path, key], `unknown key; known here: ${keys.join(", ")}`);
+        this.problem([...path, key], `unknown key; valid keys: ${keys.join(", ")}`);
       }
     }
     return value as Readonly<Record<string, unknown>>;

@@ -2,16 +2,16 @@ import { expect, test } from "vitest";
 import { CoreLoop } from "./core-loop.ts";
 import type { Written } from "./ports.ts";
 
-type Effect = { readonly kind: "persist" | "tell"; readonly what: string };
+type Effect = { readonly kind: "persist" | "send"; readonly what: string };
 
 interface Bench {
   readonly loop: CoreLoop<string, Effect>;
   readonly trace: string[];
-  /** Ends the oldest write. */
+  /** Completes the oldest pending write. */
   readonly written: (failure?: unknown) => void;
 }
 
-/** A core that writes down each word, and tells it then. */
+/** Runs a fake core that persists each input and then reports it. */
 function bench(
   more: {
     readonly perStep?: number;
@@ -29,13 +29,13 @@ function bench(
         ? []
         : [
             { kind: "persist", what },
-            { kind: "tell", what },
+            { kind: "send", what },
           ];
     },
     persist: (_effect, written) => void writes.push(written),
     perform: ({ what }) => {
       if (what === "bad") throw new Error("a fault");
-      trace.push(`tell ${what}`);
+      trace.push(`send${what}`);
     },
     onStepDone: () => void trace.push("done"),
     onCrash: (error) => void trace.push(`crash: ${(error as Error).message}`),
@@ -46,18 +46,18 @@ function bench(
   return { loop, trace, written: (failure = null) => writes.shift()?.(failure) };
 }
 
-test("nothing is told before it is written down, and the next input waits for both", () => {
+test("effects wait for the write, and the next input waits for both", () => {
   const { loop, trace, written } = bench();
   loop.post("a");
   loop.post("b");
   expect(trace).toEqual(["step a"]);
   written();
-  expect(trace).toEqual(["step a", "tell a", "done", "step b"]);
+  expect(trace).toEqual(["step a", "senda", "done", "step b"]);
   written();
-  expect([trace.slice(4), loop.isIdle, loop.size]).toEqual([["tell b", "done"], true, 0]);
+  expect([trace.slice(4), loop.isIdle, loop.size]).toEqual([["sendb", "done"], true, 0]);
 });
 
-test("what comes before the first step begins goes into it too", () => {
+test("inputs that arrive before the first step begins are included in it", () => {
   const begins: (() => void)[] = [];
   const soon = (begin: () => void): void => void begins.push(begin);
   const { loop, trace, written } = bench({ perStep: Infinity, soon });
@@ -71,7 +71,7 @@ test("what comes before the first step begins goes into it too", () => {
   expect([trace.at(-1), begins]).toEqual(["step c", []]);
 });
 
-test("a loop whose step is still to begin is not idle", () => {
+test("a loop with a scheduled step is not idle", () => {
   const begins: (() => void)[] = [];
   const soon = (begin: () => void): void => void begins.push(begin);
   const { loop, trace, written } = bench({ perStep: Infinity, soon });
@@ -79,17 +79,17 @@ test("a loop whose step is still to begin is not idle", () => {
   loop.onceIdle(() => trace.push("idle"));
   begins.shift()?.();
   written();
-  expect(trace).toEqual(["step a", "tell a", "done", "idle"]);
+  expect(trace).toEqual(["step a", "senda", "done", "idle"]);
 });
 
-test("a step may take all that waits", () => {
+test("one step can consume all queued inputs", () => {
   const { loop, trace, written } = bench({ perStep: Infinity });
   for (const input of ["a", "b", "c"]) loop.post(input);
   written();
   expect(trace.at(-1)).toBe("step b+c");
 });
 
-test("a write that failed, or a fault of the program, ends everything", () => {
+test("a failed write or an exception stops the loop", () => {
   const first = bench();
   first.loop.post("a");
   first.loop.post("b");
@@ -102,7 +102,7 @@ test("a write that failed, or a fault of the program, ends everything", () => {
   expect(second.trace).toEqual(["step bad", "crash: a fault"]);
 });
 
-test("stopped it finishes its step and takes no other", () => {
+test("after stop() it finishes the current step and starts no other", () => {
   const { loop, trace, written } = bench();
   loop.post("a");
   loop.post("b");
@@ -110,10 +110,10 @@ test("stopped it finishes its step and takes no other", () => {
   loop.onceIdle(() => void trace.push("idle"));
   loop.post("c");
   written();
-  expect(trace).toEqual(["step a", "tell a", "done", "idle"]);
+  expect(trace).toEqual(["step a", "senda", "done", "idle"]);
 });
 
-test("abandoned it does not finish its step", () => {
+test("after abandon() it does not finish the current step", () => {
   const { loop, trace, written } = bench();
   loop.post("a");
   loop.abandon();
@@ -130,7 +130,7 @@ test("a full queue sheds offered inputs and still takes posted ones", () => {
   expect(trace.at(-1)).toBe("step b+c+d+f");
 });
 
-test("only the newest input of a kind waits, behind the inputs that came before it", () => {
+test("only the newest input of a kind stays queued, behind earlier inputs", () => {
   const { loop, trace, written } = bench({ perStep: Infinity });
   loop.postLatest("tick", "t1");
   loop.postLatest("tick", "t2");

@@ -1,7 +1,7 @@
 /**
- * The loop of a daemon: hands inputs to a pure core, and performs the core's effects in order. What
- * is persisted is on disk before any effect after it happens. Inputs that arrive meanwhile wait.
- * Services and the simulation run this code.
+ * A daemon's event loop: feeds inputs to a pure core and performs the core's effects in order. A
+ * persist effect reaches the disk before any later effect runs; inputs that arrive meanwhile are
+ * queued. Both the services and the simulator run this code.
  */
 import type { Written } from "./ports.ts";
 
@@ -16,20 +16,20 @@ export interface CoreLoopParts<Input, Effect extends AnyEffect> {
   readonly step: (inputs: readonly Input[]) => readonly Effect[];
   readonly persist: (effect: Persist<Effect>, written: Written) => void;
   readonly perform: (effect: Other<Effect>) => void;
-  /** The core has more to do, although nothing has arrived. */
+  /** True if the core needs another step even without new input. */
   readonly isPending?: () => boolean;
   /**
-   * When the first step after a rest begins: what comes until then goes into it too. Default: at
-   * once.
+   * Schedules the first step after an idle period, so that inputs are batched. By default the step
+   * begins immediately.
    */
   readonly soon?: (begin: () => void) => void;
-  /** All effects of a step are done. */
+  /** Called when all effects of a step have been performed. */
   readonly onStepDone?: () => void;
-  /** A write failed, or the program is wrong. Nothing more is done then. */
+  /** Called when a write fails or the core throws. The loop then stops for good. */
   readonly onCrash: (error: unknown) => void;
-  /** `offer` sheds load while this many inputs wait. */
+  /** Queue length at which `offer` starts to drop inputs. */
   readonly waitingMax: number;
-  /** Inputs that one step takes. */
+  /** Maximum number of inputs per step. */
   readonly perStep: number;
 }
 
@@ -38,7 +38,7 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
   #waiting: Input[] = [];
   /** The waiting inputs that were given to `postLatest`, by kind. */
   readonly #latest = new Map<string, Input>();
-  /** Of the present step, in order; those before `#next` are done. */
+  /** Effects of the current step, in order. Entries before `#next` have been performed. */
   #effects: readonly Effect[] = [];
   #next = 0;
   #isInStep = false;
@@ -52,7 +52,7 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
     this.#parts = parts;
   }
 
-  /** Inputs that wait, and the step that is under way. */
+  /** Number of queued inputs, plus one if a step is in progress. */
   get size(): number {
     return this.#waiting.length + (this.isIdle ? 0 : 1);
   }
@@ -75,7 +75,9 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
     this.#call();
   }
 
-  /** Queues an input that its sender repeats. Returns false, and drops it, if the queue is full. */
+  /**
+   * Queues an input that the sender will retry. Drops it and returns false if the queue is full.
+   */
   offer(input: Input): boolean {
     if (this.#waiting.length >= this.#parts.waitingMax) return false;
     this.post(input);
@@ -92,20 +94,20 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
     this.post(input);
   }
 
-  /** Takes no more inputs. The step under way is finished. */
+  /** Accepts no more inputs, but finishes the current step. */
   stop(): void {
     this.#isStopped = true;
     this.#waiting = [];
   }
 
-  /** The process is gone: not even the step under way is finished. */
+  /** Stops immediately, as in a crash, without finishing the current step. */
   abandon(): void {
     this.stop();
     this.#isInStep = false;
     this.#effects = [];
   }
 
-  /** Calls `act` when nothing waits and no step is under way. */
+  /** Calls `act` once the queue is empty and no step is in progress. */
   onceIdle(act: () => void): void {
     if (this.isIdle && !this.#isCalled) act();
     else this.#whenIdle.push(act);
@@ -134,7 +136,7 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
     if (this.isIdle) for (const act of this.#whenIdle.splice(0)) act();
   }
 
-  /** One effect, the end of a step, or the next one. False when there is nothing to do. */
+  /** Performs one effect, ends the step, or starts the next step. Returns false if idle. */
   #takeTurn(): boolean {
     const { step, perform, perStep, isPending, onStepDone } = this.#parts;
     const effect = this.#effects[this.#next];

@@ -1,4 +1,4 @@
-/** Letters to add, drop or change. */
+/** Levenshtein distance: the number of insertions, deletions and substitutions. */
 export function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, at) => at);
   for (let i = 1; i <= a.length; i += 1) {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseEnvironment } from "./environment-text.ts";
 
-test("settings as people write them", () => {
+test("parses comments, quotes, `export`, CRLF and a byte order mark", () => {
   const text = `\uFEFF# for all agents\r
 https_proxy=http://proxy:3128\r
   export LANG="de_DE.UTF-8"

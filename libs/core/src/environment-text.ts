@@ -1,8 +1,8 @@
-/** Files of variables, written as systemd reads an `EnvironmentFile` (systemd.exec(5)). */
+/** Parses environment files in the format of systemd's `EnvironmentFile` (systemd.exec(5)). */
 
 export type Variables = Readonly<Record<string, string>>;
 
-/** The everyday part of it; `export` in front does not count. What is no setting is passed over. */
+/** Supports the common subset. Ignores a leading `export` and lines that are not assignments. */
 export function parseEnvironment(text: string): Variables {
   const variables: Record<string, string> = {};
   for (const line of text.split(/\r?\n/)) {

@@ -1,11 +1,11 @@
-/** docs/errors.md says for every code what the table says, and says it all. */
+/** Checks that docs/errors.md matches the error table and covers every code. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { QUORATE_ERRORS, QuorateError, type QuorateErrorCode, reasonOf } from "./errors.ts";
 
 const PAGE = readFileSync(new URL("../../../docs/errors.md", import.meta.url), "utf8");
 
-/** Cells of the rows that begin with a code, in the order of the page. */
+/** The cells of each table row that starts with an error code, in page order. */
 const ROWS = PAGE.split("\n")
   .filter((line) => line.startsWith("| `QUORATE_"))
   .map((line) =>
@@ -15,14 +15,14 @@ const ROWS = PAGE.split("\n")
       .map((cell) => cell.trim()),
   );
 
-test("the page has a row for every code, in the order of the table, and no other", () => {
+test("the page lists exactly the codes of the table, in the same order", () => {
   expect(ROWS.map(([code]) => code)).toStrictEqual(
     Object.keys(QUORATE_ERRORS).map((code) => `\`${code}\``),
   );
 });
 
 test.each(ROWS)(
-  "%s: gRPC status, retry and exit code are those of the table",
+  "%s: gRPC status, retry and exit code match the table",
   (code, grpc, retry, exit) => {
     const error = QUORATE_ERRORS[code?.replaceAll("`", "") as QuorateErrorCode];
     expect([grpc, retry, exit]).toStrictEqual([
@@ -33,7 +33,7 @@ test.each(ROWS)(
   },
 );
 
-test.each(ROWS)("%s: meaning, cause and what to do are said in sentences", (...cells) => {
+test.each(ROWS)("%s: meaning, cause and remedy are full sentences", (...cells) => {
   expect(cells).toHaveLength(7);
   for (const cell of cells.slice(4)) expect(cell).toMatch(/^[A-Z`].{10,}[.]$/);
 });
@@ -53,7 +53,7 @@ test("an error carries its code and details, and keeps its cause", () => {
 });
 
 test.each([
-  { name: "an error's text", error: new Error("refused"), want: "refused" },
-  { name: "the name of one without a text", error: new AggregateError([]), want: "AggregateError" },
-  { name: "what was thrown instead of an error", error: "refused", want: "refused" },
-])("the reason is $name", ({ error, want }) => expect(reasonOf(error)).toBe(want));
+  { name: "an error's message", error: new Error("refused"), want: "refused" },
+  { name: "the name of an error without a message", error: new AggregateError([]), want: "AggregateError" },
+  { name: "a thrown value that is not an error", error: "refused", want: "refused" },
+])("reasonOf returns $name", ({ error, want }) => expect(reasonOf(error)).toBe(want));

@@ -1,6 +1,6 @@
 /**
- * Every operating error has one code; codes are a public contract (docs/errors.md) and never change
- * meaning.
+ * Every operational error has a code. The codes are a public contract (docs/errors.md) and never
+ * change meaning.
  */
 export const QUORATE_ERRORS = {
   QUORATE_CONFIG_INVALID: { grpc: "INVALID_ARGUMENT", retryable: false, exit: 78 },
@@ -10,7 +10,7 @@ export const QUORATE_ERRORS = {
   QUORATE_NOT_FOUND: { grpc: "NOT_FOUND", retryable: false, exit: 105 },
   QUORATE_EXISTS: { grpc: "ALREADY_EXISTS", retryable: false, exit: 108 },
   QUORATE_NO_QUORUM: { grpc: "UNAVAILABLE", retryable: true, exit: 106 },
-  /** Never thrown: kept for programs that were compiled with it. */
+  /** No longer thrown. Kept for clients that were compiled against it. */
   QUORATE_NOT_DC: { grpc: "FAILED_PRECONDITION", retryable: true, exit: 114 },
   QUORATE_UNSAFE: { grpc: "FAILED_PRECONDITION", retryable: false, exit: 107 },
   QUORATE_FORBIDDEN: { grpc: "PERMISSION_DENIED", retryable: false, exit: 4 },
@@ -47,14 +47,14 @@ export class QuorateError extends Error {
   }
 }
 
-/** By what it carries, not by its class. */
+/** Checks the `code` property, because `instanceof` fails across bundles. */
 export function isQuorateError(error: unknown): error is QuorateError {
   if (!(error instanceof Error) || !("code" in error) || typeof error.code !== "string")
     return false;
   return Object.hasOwn(QUORATE_ERRORS, error.code);
 }
 
-/** What went wrong, for people and logs. An error without a text has at least its name. */
+/** Returns the error's message for users and logs, or its name if the message is empty. */
 export function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message || error.name : String(error);
 }

@@ -1,15 +1,15 @@
 /**
- * Every event that the cluster itself tells of: docs/events.md is made from this, and whoever
- * raises one must give the facts that stand here.
+ * The catalogue of all events that the cluster emits. docs/events.md is generated from it, and code
+ * that emits an event must supply the facts listed here.
  */
 import type { EventSeverity } from "./event.ts";
 
 export interface EventKind {
-  /** The usual one. */
+  /** The default severity. */
   readonly severity: EventSeverity;
   /** What happened, and what it means. */
   readonly meaning: string;
-  /** What is in `data`, by name. */
+  /** Describes each key of the event's `data`. */
   readonly facts: Readonly<Record<string, string>>;
   readonly example: EventExample;
 }
@@ -24,9 +24,8 @@ export interface EventExample {
 export const EVENT_CATALOGUE = {
   "node.lost": {
     severity: "error",
-    meaning:
-      "A node is not heard any more, or makes no progress. It is fenced before anything of it starts elsewhere.",
-    facts: { reason: "who misses it, and since when", bootId: "the life of its kernel" },
+    meaning: "A node is unreachable or hung. It is fenced before its resources start elsewhere.",
+    facts: { reason: "which nodes cannot reach it, and since when", bootId: "the node's boot id" },
     example: {
       node: "node2",
       message:
@@ -40,8 +39,8 @@ export const EVENT_CATALOGUE = {
   "node.suspect": {
     severity: "info",
     meaning:
-      "A node does not respond, and is waited for (`pause-tolerance`). `node.resumed` or `node.lost` follows, or `node.up` if it has rebooted.",
-    facts: { leftMs: "how much longer it is waited for" },
+      "A node does not respond, and the cluster waits for it (`pause-tolerance`). `node.resumed` or `node.lost` follows, or `node.up` if it has rebooted.",
+    facts: { leftMs: "how much longer the cluster will wait" },
     example: {
       node: "node2",
       message:
@@ -51,7 +50,7 @@ export const EVENT_CATALOGUE = {
   },
   "node.resumed": {
     severity: "info",
-    meaning: "A suspect responds again in time. Its resources were left alone.",
+    meaning: "A suspect node responded again in time. Its resources were not touched.",
     facts: { silentMs: "how long it was silent" },
     example: {
       node: "node2",
@@ -62,7 +61,7 @@ export const EVENT_CATALOGUE = {
   "node.pause-expected": {
     severity: "info",
     meaning: "A pause of a node was announced with `quorate node expect-pause`.",
-    facts: { durationMs: "for how long the announcement holds" },
+    facts: { durationMs: "how long the announcement is valid" },
     example: {
       node: "node2",
       message: "node2 may pause during the next 120 s without being fenced",
@@ -88,8 +87,8 @@ export const EVENT_CATALOGUE = {
   },
   "node.left": {
     severity: "info",
-    meaning: "A node has stopped in good order. It is not fenced.",
-    facts: { reason: "why" },
+    meaning: "A node shut down cleanly. It is not fenced.",
+    facts: { reason: "the reason" },
     example: {
       node: "node2",
       message: "node2 left the cluster in good order",
@@ -98,10 +97,10 @@ export const EVENT_CATALOGUE = {
   },
   "node.up": {
     severity: "info",
-    meaning: "A node is heard and belongs to the view. It runs nothing yet.",
+    meaning: "A node is reachable and is a member of the view. It runs no resources yet.",
     facts: {
-      bootId: "the life of its kernel",
-      newLife: "`true` when its machine has restarted",
+      bootId: "the node's boot id",
+      newLife: "`true` if the machine has rebooted",
     },
     example: {
       node: "node2",
@@ -112,7 +111,7 @@ export const EVENT_CATALOGUE = {
   "node.joined": {
     severity: "info",
     meaning: "A node is ready to run resources.",
-    facts: { bootId: "the life of its kernel" },
+    facts: { bootId: "the node's boot id" },
     example: {
       node: "node2",
       message: "node2 joined and is ready to run resources",
@@ -121,8 +120,8 @@ export const EVENT_CATALOGUE = {
   },
   "node.added": {
     severity: "info",
-    meaning: "A new node belongs to the cluster.",
-    facts: { by: "who asked for it" },
+    meaning: "A node was added to the cluster.",
+    facts: { by: "who requested it" },
     example: {
       node: "node4",
       message: "node4 belongs to the cluster now; it votes when it has all data",
@@ -131,8 +130,8 @@ export const EVENT_CATALOGUE = {
   },
   "node.replaced": {
     severity: "info",
-    meaning: "Another machine, or an empty disk, has taken the place of a node.",
-    facts: { by: "who asked for it" },
+    meaning: "A node was replaced by another machine, or its disk by an empty one.",
+    facts: { by: "who requested it" },
     example: {
       node: "node2",
       message: "node2 has a new store; it votes again when it has all data",
@@ -141,14 +140,14 @@ export const EVENT_CATALOGUE = {
   },
   "node.votes": {
     severity: "info",
-    meaning: "A node that was added or replaced has all data, and counts for the majority.",
-    facts: { by: "who asked for it" },
+    meaning: "An added or replaced node has caught up, and now counts towards quorum.",
+    facts: { by: "who requested it" },
     example: { node: "node4", message: "node4 has all data and votes", data: { by: "node1" } },
   },
   "node.removed": {
     severity: "info",
-    meaning: "A node does not belong to the cluster any more.",
-    facts: { by: "who asked for it" },
+    meaning: "A node was removed from the cluster.",
+    facts: { by: "who requested it" },
     example: {
       node: "node4",
       message: "node4 does not belong to the cluster any more",
@@ -158,8 +157,11 @@ export const EVENT_CATALOGUE = {
   "node.attribute-changed": {
     severity: "info",
     meaning:
-      "Something was noted about a node until it restarts, such as what it reaches. Told only when an alert of the CIB asks for it (`select_attributes`).",
-    facts: { name: "of the attribute", value: "the new one; empty when it was taken away" },
+      "A transient node attribute changed. Emitted only if an alert in the CIB selects it (`select_attributes`).",
+    facts: {
+      name: "the attribute's name",
+      value: "the new value; empty if the attribute was deleted",
+    },
     example: {
       node: "node2",
       message: "pingd of node2 is 0",
@@ -169,7 +171,7 @@ export const EVENT_CATALOGUE = {
   "node.store-old": {
     severity: "warning",
     meaning:
-      "The data of a node came from a backup or a snapshot of the machine. It has no vote until it has caught up.",
+      "A node's store is stale: it was restored from a backup or a machine snapshot. The node cannot vote until it has caught up.",
     facts: {},
     example: {
       node: "node2",
@@ -180,14 +182,14 @@ export const EVENT_CATALOGUE = {
   },
   "node.store-current": {
     severity: "info",
-    meaning: "It has caught up.",
+    meaning: "A node with a stale store has caught up, and votes again.",
     facts: {},
     example: { node: "node2", message: "node2 has caught up, and votes again", data: {} },
   },
   "dc.elected": {
     severity: "info",
-    meaning: "Another node decides for the cluster from here on.",
-    facts: { dc: "that node", previous: "the one before; empty at the first start" },
+    meaning: "A new DC was elected.",
+    facts: { dc: "the new DC", previous: "the previous DC; empty at the first start" },
     example: {
       node: "node1",
       message: "node1 is the DC",
@@ -196,7 +198,8 @@ export const EVENT_CATALOGUE = {
   },
   "dc.unreached": {
     severity: "warning",
-    meaning: "The DC does not reach a node that others hear, and lets another one lead.",
+    meaning:
+      "The DC cannot reach a node that other nodes can reach, and hands over the leadership.",
     facts: { dc: "the DC" },
     example: {
       node: "node2",
@@ -206,17 +209,17 @@ export const EVENT_CATALOGUE = {
   },
   "dc.reached": {
     severity: "info",
-    meaning: "The DC reaches that node again.",
+    meaning: "The DC can reach the node again after `dc.unreached`.",
     facts: { dc: "the DC" },
     example: { node: "node2", message: "node3 reaches node2 again", data: { dc: "node3" } },
   },
   "quorum.view": {
     severity: "info",
-    meaning: "Which nodes work together has changed.",
+    meaning: "The cluster membership changed.",
     facts: {
-      members: "their names, with spaces between them",
-      votes: "how many of them vote; a new node does not until it has all data",
-      expected: "how many votes there are in all",
+      members: "the members' names, separated by spaces",
+      votes: "the number of voting members; a new node votes only after it has caught up",
+      expected: "the total number of votes",
     },
     example: {
       message: "View 812: node1 node3 (2 of 3 votes)",
@@ -226,7 +229,7 @@ export const EVENT_CATALOGUE = {
   "quorum.restored": {
     severity: "info",
     meaning:
-      "A node has quorum again after it had none. It is a warning if the node applied `no-quorum-policy` meanwhile.",
+      "A node regained quorum. The severity is `warning` if the node applied `no-quorum-policy` in the meantime.",
     facts: {
       durationMs: "how long it had no quorum",
       policy: "the `no-quorum-policy` that it applied; empty if quorum returned in time",
@@ -239,7 +242,8 @@ export const EVENT_CATALOGUE = {
   },
   "quorum.feature-level": {
     severity: "info",
-    meaning: "The cluster uses what a new version can do. No node can go back to an older one.",
+    meaning:
+      "The feature level was raised. Nodes can no longer be downgraded to a version that lacks it.",
     facts: { level: "the new level" },
     example: {
       message:
@@ -250,8 +254,8 @@ export const EVENT_CATALOGUE = {
   "quorum.replica-differed": {
     severity: "error",
     meaning:
-      "A node had another state than the others after the same changes, and fetches theirs. Its memory may be broken.",
-    facts: { index: "entry of the log after which they were compared" },
+      "A node's replicated state diverged from that of the other nodes, and is fetched again. The machine may have faulty memory.",
+    facts: { index: "the log index at which the states were compared" },
     example: {
       node: "node2",
       message:
@@ -261,13 +265,13 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.started": {
     severity: "warning",
-    meaning: "A node is being switched off.",
+    meaning: "Fencing of a node has started.",
     facts: {
-      fenceId: "the same in all events of this fencing",
+      fenceId: "identifies this fencing in all its events",
       action: "`off`, `reboot` or `on`",
-      gateway: "node that commands the first device",
-      reason: "why",
-      devices: "ids of the devices, with spaces between them",
+      gateway: "the node that drives the first device",
+      reason: "the reason",
+      devices: "the device ids, separated by spaces",
     },
     example: {
       node: "node2",
@@ -283,14 +287,14 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.succeeded": {
     severity: "warning",
-    meaning: "A device has confirmed that the node is off. What ran there starts elsewhere.",
+    meaning: "A device confirmed that the node is off. Its resources can start elsewhere.",
     facts: {
       fenceId: "as in `fencing.started`",
       action: "`off`, `reboot` or `on`",
-      gateway: "node that commanded the first device",
-      reason: "why",
-      device: "what confirmed it",
-      detail: "what it said",
+      gateway: "the node that drove the first device",
+      reason: "the reason",
+      device: "the device that confirmed it",
+      detail: "the device's response",
       elapsedMs: "time since `fencing.started`",
     },
     example: {
@@ -310,13 +314,13 @@ export const EVENT_CATALOGUE = {
   "fencing.failed": {
     severity: "critical",
     meaning:
-      "No device has confirmed that the node is off. Nothing of it starts elsewhere, and fencing is tried again.",
+      "No device confirmed that the node is off. Its resources are not started elsewhere, and fencing is retried.",
     facts: {
       fenceId: "as in `fencing.started`",
       action: "`off`, `reboot` or `on`",
-      gateway: "node that commanded the first device",
-      reason: "why it was to be fenced",
-      device: "the last one that was asked",
+      gateway: "the node that drove the first device",
+      reason: "why the node had to be fenced",
+      device: "the last device that was tried",
       detail: "what went wrong",
       elapsedMs: "time since `fencing.started`",
       outcome: "`failed`, or `unknown` when the node may be off",
@@ -339,8 +343,8 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.confirmed": {
     severity: "critical",
-    meaning: "Somebody has vouched that a node is off, and what ran there starts elsewhere.",
-    facts: { by: "who" },
+    meaning: "An operator confirmed that a node is off. Its resources can start elsewhere.",
+    facts: { by: "the user" },
     example: {
       node: "node2",
       message: "root confirmed by hand that node2 is off",
@@ -349,11 +353,12 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.contradicted": {
     severity: "critical",
-    meaning: "A node lives that was confirmed off. What ran there may run twice: look at its data.",
+    meaning:
+      "A node that was confirmed off is still running. Its resources may be active twice: check their data.",
     facts: {
-      reason: "how it showed",
-      devices: "those that were wrong, with commas between them",
-      bootId: "the life of its kernel",
+      reason: "how this was detected",
+      devices: "the devices that wrongly confirmed it, separated by commas",
+      bootId: "the node's boot id",
     },
     example: {
       node: "node2",
@@ -368,7 +373,7 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.unproven": {
     severity: "error",
-    meaning: "The hourly test of the fence devices has failed for a node. Nothing was switched.",
+    meaning: "The hourly fence device check failed for a node. No power was switched.",
     facts: {},
     example: {
       node: "node2",
@@ -379,7 +384,7 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.proven": {
     severity: "info",
-    meaning: "After such a failure the fence devices answer for that node again.",
+    meaning: "The fence device check succeeds again after `fencing.unproven`.",
     facts: {},
     example: {
       node: "node2",
@@ -389,7 +394,7 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.unfenced": {
     severity: "info",
-    meaning: "A device has let a node in again, for example to shared storage.",
+    meaning: "A device restored a node's access, for example to shared storage.",
     facts: {},
     example: {
       node: "node2",
@@ -399,7 +404,8 @@ export const EVENT_CATALOGUE = {
   },
   "fencing.unfencing-failed": {
     severity: "error",
-    meaning: "No device has let the node in. Nothing that requires it starts there.",
+    meaning:
+      "No device could unfence the node. Resources that require unfencing cannot start there.",
     facts: {},
     example: {
       node: "node2",
@@ -409,8 +415,8 @@ export const EVENT_CATALOGUE = {
   },
   "resource.started": {
     severity: "info",
-    meaning: "A resource runs.",
-    facts: { execMs: "time that the agent took" },
+    meaning: "A resource has started.",
+    facts: { execMs: "the agent's run time" },
     example: {
       node: "node1",
       resource: "web-ip",
@@ -422,7 +428,7 @@ export const EVENT_CATALOGUE = {
     severity: "info",
     meaning:
       "A resource has stopped. If its node stopped it for lack of quorum, `reason` is `no-quorum`, and the time of the event is that of the stop.",
-    facts: { execMs: "time that the agent took" },
+    facts: { execMs: "the agent's run time" },
     example: {
       node: "node2",
       resource: "web-ip",
@@ -432,8 +438,8 @@ export const EVENT_CATALOGUE = {
   },
   "resource.promoted": {
     severity: "info",
-    meaning: "An instance of a promotable clone is the main one now.",
-    facts: { execMs: "time that the agent took" },
+    meaning: "An instance of a promotable clone was promoted.",
+    facts: { execMs: "the agent's run time" },
     example: {
       node: "node1",
       resource: "db",
@@ -443,8 +449,8 @@ export const EVENT_CATALOGUE = {
   },
   "resource.demoted": {
     severity: "info",
-    meaning: "An instance of a promotable clone is not the main one any more.",
-    facts: { execMs: "time that the agent took" },
+    meaning: "An instance of a promotable clone was demoted.",
+    facts: { execMs: "the agent's run time" },
     example: {
       node: "node2",
       resource: "db",
@@ -454,8 +460,8 @@ export const EVENT_CATALOGUE = {
   },
   "resource.migrated": {
     severity: "info",
-    meaning: "A resource has moved to this node while it ran.",
-    facts: { execMs: "time that the agent took" },
+    meaning: "A resource was live-migrated to this node.",
+    facts: { execMs: "the agent's run time" },
     example: {
       node: "node1",
       resource: "guest",
@@ -466,15 +472,15 @@ export const EVENT_CATALOGUE = {
   "resource.failed": {
     severity: "error",
     meaning:
-      "An agent reports that a resource does not work, or did not answer. The cluster restarts or moves it.",
+      "An agent reported a failure or timed out. The cluster restarts or moves the resource.",
     facts: {
       task: "`start`, `stop`, `monitor`, ...",
-      intervalMs: "of a monitor that is repeated; else 0",
+      intervalMs: "the interval of a recurring monitor, otherwise 0",
       rc: "exit code of the agent",
       status: "`done`, `timeout`, `lost`, ...",
-      exitReason: "what the agent says about it",
+      exitReason: "the reason given by the agent",
       targetRc: "the exit code that was expected",
-      execMs: "time that the agent took",
+      execMs: "the agent's run time",
     },
     example: {
       node: "node2",
@@ -493,7 +499,7 @@ export const EVENT_CATALOGUE = {
   },
   "resource.cleaned-up": {
     severity: "info",
-    meaning: "The failures of a resource are forgotten, and its state is looked up again.",
+    meaning: "A resource's failures were cleared, and it is probed again.",
     facts: {},
     example: {
       resource: "web-server",
@@ -503,15 +509,16 @@ export const EVENT_CATALOGUE = {
   },
   "group.failover-completed": {
     severity: "warning",
-    meaning: "All that a group had on a lost node runs again. So does a single resource.",
+    meaning: "A group or single resource from a lost node is running again.",
     facts: {
       from: "the lost node",
       to: "where it runs now",
       elapsedMs: "time since the node was declared lost",
-      cause: "why it was",
-      silentMs: "how long it had been silent by then; empty when something else was wrong",
-      fencingMs: "time until it was confirmed off",
-      startMs: "time from then on",
+      cause: "why the node was declared lost",
+      silentMs:
+        "how long the node had been silent by then; empty if it was lost for another reason",
+      fencingMs: "time until the node was confirmed off",
+      startMs: "time from that confirmation until the resources ran",
     },
     example: {
       node: "node1",
@@ -530,7 +537,7 @@ export const EVENT_CATALOGUE = {
   },
   "transition.completed": {
     severity: "info",
-    meaning: "Everything that was decided has been done.",
+    meaning: "All actions of a transition have completed.",
     facts: { transition: "its number" },
     example: {
       message: "Transition 24 completed: 10 actions",
@@ -539,7 +546,7 @@ export const EVENT_CATALOGUE = {
   },
   "transition.aborted": {
     severity: "info",
-    meaning: "Something has changed meanwhile, and is decided again.",
+    meaning: "A transition was aborted because the cluster changed. The scheduler runs again.",
     facts: { transition: "its number" },
     example: {
       message: "Transition 24 aborted: a client changed the CIB",
@@ -548,7 +555,7 @@ export const EVENT_CATALOGUE = {
   },
   "transition.failed": {
     severity: "warning",
-    meaning: "What was decided could not be done.",
+    meaning: "A transition could not be completed.",
     facts: { transition: "its number" },
     example: {
       message: "Transition 24 failed: start of web-server on node1 failed",
@@ -557,8 +564,9 @@ export const EVENT_CATALOGUE = {
   },
   "policy.undecided": {
     severity: "critical",
-    meaning: "The policy gives no decision. Everything stays as it is until it does.",
-    facts: { trigger: "what was to be decided", why: "the error" },
+    meaning:
+      "The scheduler produced no decision. No resource is started, stopped or moved until it does.",
+    facts: { trigger: "the change that triggered the scheduler", why: "the error" },
     example: {
       message:
         'No decision about "node2 is lost": the policy failed (out of memory). Nothing is started, stopped or moved until it can decide.',
@@ -567,11 +575,11 @@ export const EVENT_CATALOGUE = {
   },
   "cib.changed": {
     severity: "info",
-    meaning: "Somebody has changed the configuration.",
+    meaning: "The configuration was changed.",
     facts: {
-      version: "of the CIB: admin_epoch.epoch.num_updates",
-      section: "what was changed",
-      by: "who",
+      version: "the new CIB version: admin_epoch.epoch.num_updates",
+      section: "the section that was changed",
+      by: "the user",
     },
     example: {
       message: "root changed resources (modify); the CIB is now 0.42.0",
@@ -580,8 +588,8 @@ export const EVENT_CATALOGUE = {
   },
   "cluster.document-changed": {
     severity: "info",
-    meaning: "Somebody has changed the addresses of the nodes, or who may control the cluster.",
-    facts: { document: "`network` or `users`", by: "who" },
+    meaning: "The node addresses or the list of authorized users changed.",
+    facts: { document: "`network` or `users`", by: "the user" },
     example: {
       message: 'root changed the document "network" of the cluster',
       data: { document: "network", by: "root" },
@@ -589,8 +597,8 @@ export const EVENT_CATALOGUE = {
   },
   "cluster.recovered": {
     severity: "critical",
-    meaning: "Somebody has made a new cluster of what one node had, as most nodes were gone.",
-    facts: { by: "who", cutOff: "the other nodes, with spaces between them" },
+    meaning: "An operator rebuilt the cluster from one node's data after most nodes were lost.",
+    facts: { by: "the user", cutOff: "the excluded nodes, separated by spaces" },
     example: {
       node: "node1",
       message:
@@ -600,7 +608,8 @@ export const EVENT_CATALOGUE = {
   },
   "cluster.problem": {
     severity: "warning",
-    meaning: "Something is wrong that a failover would suffer from: a full disk, a silent link.",
+    meaning:
+      "A problem was found that could affect a failover, such as a full disk or a dead link.",
     facts: { problem: "its kind, as in `quorate status --output-as json`" },
     example: {
       node: "node2",
@@ -610,8 +619,8 @@ export const EVENT_CATALOGUE = {
   },
   "cluster.problem-ended": {
     severity: "info",
-    meaning: "It is well again.",
-    facts: { problem: "as in `cluster.problem`", lastedMs: "how long it was wrong" },
+    meaning: "A problem reported by `cluster.problem` is resolved.",
+    facts: { problem: "as in `cluster.problem`", lastedMs: "how long the problem lasted" },
     example: {
       node: "node2",
       message: "Over after 40 s: node2: its nats-server (nats://10.77.0.2:4222) does not answer",
@@ -620,13 +629,13 @@ export const EVENT_CATALOGUE = {
   },
   "notifier.delivery-failing": {
     severity: "error",
-    meaning: "A recipient gets no events now. They wait for it.",
+    meaning: "Deliveries to a recipient are failing. Its events are queued.",
     facts: {
-      sink: "its name in `notifier.sinks`",
-      recipient: "the same, and for one of several mail addresses also that",
+      sink: "the sink's name in `notifier.sinks`",
+      recipient: "the sink's name, followed by the mail address if the sink has several",
       event: "id of the event that was not delivered",
-      failures: "how often in a row deliveries have failed",
-      reason: "what the recipient said, or that it does not answer",
+      failures: "the number of consecutive failures",
+      reason: "the recipient's response, or that there was none",
     },
     example: {
       message:
@@ -642,11 +651,11 @@ export const EVENT_CATALOGUE = {
   },
   "notifier.delivery-recovered": {
     severity: "info",
-    meaning: "A recipient gets events again, first those that have waited.",
+    meaning: "Deliveries to a recipient work again, starting with the queued events.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
-      recipient: "as there",
-      failures: "how often in a row deliveries had failed",
+      recipient: "as in `notifier.delivery-failing`",
+      failures: "the number of consecutive failures before the recovery",
     },
     example: {
       message: "deliveries to ops/ada@example.org have recovered after 41 failures",
@@ -655,14 +664,15 @@ export const EVENT_CATALOGUE = {
   },
   "notifier.dead-letter": {
     severity: "error",
-    meaning: "A recipient will never take one event, which was given up. It gets the others.",
+    meaning:
+      "Delivery of one event to a recipient was abandoned. Other events are still delivered.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
-      recipient: "as there",
-      event: "id of that event",
+      recipient: "as in `notifier.delivery-failing`",
+      event: "id of the undelivered event",
       type: "its type",
-      failures: "as there",
-      reason: "what the recipient said",
+      failures: "as in `notifier.delivery-failing`",
+      reason: "the recipient's response",
     },
     example: {
       message:
@@ -680,13 +690,13 @@ export const EVENT_CATALOGUE = {
   "notifier.redelivery": {
     severity: "info",
     meaning:
-      "Somebody wants a recipient to get an event that was given up. Only that recipient is told: it gets the event itself, with its own id.",
+      "A user requested redelivery of a dead letter. Only that recipient is notified: it receives the original event, with its original id.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
-      recipient: "as there",
-      event: "id of that event",
+      recipient: "as in `notifier.delivery-failing`",
+      event: "id of the redelivered event",
       type: "its type",
-      by: "who asked for it",
+      by: "who requested it",
     },
     example: {
       message: "event 812.1 (node.lost) goes to ops/ada@example.org again (root)",
@@ -701,9 +711,8 @@ export const EVENT_CATALOGUE = {
   },
   "notifier.test": {
     severity: "info",
-    meaning:
-      "Somebody wants to know whether a recipient is notified of events. Only that recipient gets it, once.",
-    facts: { recipient: "as in `notifier.delivery-failing`", by: "who asked for it" },
+    meaning: "A user requested a test notification. Only the chosen recipient receives it, once.",
+    facts: { recipient: "as in `notifier.delivery-failing`", by: "who requested it" },
     example: {
       message: "This is a test of the alerts for tickets, which root asked for",
       data: { recipient: "tickets", by: "root" },
@@ -711,13 +720,13 @@ export const EVENT_CATALOGUE = {
   },
   "notifier.test-ended": {
     severity: "info",
-    meaning: "What came of such a test. No recipient gets it.",
+    meaning: "The result of a `notifier.test`. Not sent to any recipient.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
-      recipient: "as there",
+      recipient: "as in `notifier.delivery-failing`",
       event: "id of the test",
       outcome: "`delivered` or `failed`",
-      elapsedMs: "time that the recipient took",
+      elapsedMs: "how long the delivery took",
       reason: "why it failed",
     },
     example: {
@@ -734,19 +743,19 @@ export const EVENT_CATALOGUE = {
   },
   "notifier.silences-changed": {
     severity: "info",
-    meaning: "Somebody has silenced recipients, or ended that. No recipient gets it.",
-    facts: { by: "who" },
+    meaning: "A silence was added or removed. Not sent to any recipient.",
+    facts: { by: "the user" },
     example: { message: "root changed who is silenced", data: { by: "root" } },
   },
   "notifier.recipient-ended": {
     severity: "error",
-    meaning: "A webhook says that it is gone (410), and gets no more events.",
+    meaning: "A webhook answered 410 Gone, and receives no more events.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
-      recipient: "as there",
-      event: "id of that event",
-      failures: "as there",
-      reason: "what the recipient said",
+      recipient: "as in `notifier.delivery-failing`",
+      event: "id of the rejected event",
+      failures: "as in `notifier.delivery-failing`",
+      reason: "the recipient's response",
     },
     example: {
       message: "tickets has unsubscribed and gets no more events: answered with 410",
@@ -762,17 +771,17 @@ export const EVENT_CATALOGUE = {
   "notifier.summary": {
     severity: "info",
     meaning:
-      "Several events for a recipient, which came in quiet hours, in a storm, or during a silence. Its severity is that of the worst.",
+      "A digest of the events held back from a recipient during quiet hours, an event storm or a silence. It has the highest severity among them.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
-      recipient: "who gets this event, and nobody else",
+      recipient: "the only recipient of this summary",
       why: "`quiet hours`, `silence`, `limit` or `repeats`",
-      count: "how many",
-      from: "time of the first",
-      to: "time of the last",
-      events: "a line for each kind, with how many there were and the last message",
-      period: "the same when a summary comes again",
-      last: "place of the last in the log",
+      count: "the number of events",
+      from: "time of the first event",
+      to: "time of the last event",
+      events: "one line per kind of event, with the count and the last message",
+      period: "identifies the period; unchanged if the summary is sent again",
+      last: "log position of the last event",
     },
     example: {
       message:
@@ -794,13 +803,13 @@ export const EVENT_CATALOGUE = {
   "notifier.events-dropped": {
     severity: "error",
     meaning:
-      "More than 20,000 events waited for a recipient. Those of least weight were dropped, and it will not get them.",
+      "More than 20,000 events were queued for a recipient. The least important ones were dropped.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
-      recipient: "as there",
-      count: "how many",
-      types: "their types, with spaces between them",
-      first: "id of the oldest",
+      recipient: "as in `notifier.delivery-failing`",
+      count: "the number of dropped events",
+      types: "their types, separated by spaces",
+      first: "id of the oldest dropped event",
     },
     example: {
       message: "ops will not get 2000 events, as too many waited for it: cib.changed",
@@ -810,11 +819,11 @@ export const EVENT_CATALOGUE = {
   "notifier.events-repeated": {
     severity: "info",
     meaning:
-      "JetStream had lost events: in a power cut of all nodes, or because the stream was made again. Those that the cluster still keeps are sent again.",
+      "JetStream lost events, because all nodes lost power or the stream was recreated. The events that the cluster still has are sent again.",
     facts: {
       sink: "as in `notifier.delivery-failing`",
-      recipient: "as there",
-      first: "id of the oldest",
+      recipient: "as in `notifier.delivery-failing`",
+      first: "id of the oldest event that is sent again",
     },
     example: {
       message: "jetstream lost events; resending them, starting at 812.1-mjf3k2a9",
@@ -825,12 +834,12 @@ export const EVENT_CATALOGUE = {
 
 export type EventType = keyof typeof EVENT_CATALOGUE;
 
-/** All facts of the type, and no other. */
+/** The `data` of an event type: exactly the facts that the catalogue lists for it. */
 export type EventFacts<T extends EventType> = {
   readonly [Name in keyof (typeof EVENT_CATALOGUE)[T]["facts"]]: string;
 };
 
-/** For readers who take them all. */
+/** Returns all catalogue entries as [type, description] pairs. */
 export function eventKinds(): readonly (readonly [string, EventKind])[] {
   return Object.entries(EVENT_CATALOGUE);
 }

@@ -1,5 +1,5 @@
 /**
- * What the cluster tells people and programs. Derived from committed log entries only (decision
+ * Cluster events for users and programs. They are derived only from committed log entries (decision
  * D9).
  */
 import type { LogIndex, NodeName, ResourceId, WallMs } from "./ids.ts";
@@ -20,16 +20,18 @@ export const EVENT_SEVERITIES = ["info", "warning", "error", "critical"] as cons
 export type EventSeverity = (typeof EVENT_SEVERITIES)[number];
 
 export interface ClusterEvent {
-  /** Log index of the entry it comes from. */
+  /** Index of the log entry that produced the event. */
   readonly index: LogIndex;
   /** Position among the events of one entry, from 0. */
   readonly ordinal: number;
   /**
-   * Of this cluster: one that is made later under the same name begins at index 1 again, and has
-   * another. Absent if the cluster was created before 0.3.0.
+   * Id assigned when the cluster was bootstrapped. It keeps event ids unique if a cluster is
+   * recreated under the same name. Absent if the cluster was created before 0.3.0.
    */
   readonly founding?: string;
-  /** Place of the event with which began what it belongs to: a failover, for example. */
+  /**
+   * Position of the first event of the incident (such as a failover) that this event belongs to.
+   */
   readonly incident?: string;
   /**
    * `<family>.<what-happened>`, for example `node.lost`, `fencing.succeeded`,
@@ -42,34 +44,34 @@ export interface ClusterEvent {
   readonly resource: ResourceId | null;
   /** The group or clone that the resource belongs to, if any. */
   readonly group?: ResourceId;
-  /** One sentence for people. */
+  /** A human-readable sentence. */
   readonly message: string;
   /** Machine-readable facts; values are short; never secrets. */
   readonly data: Readonly<Record<string, string>>;
-  /** An event of before that one recipient gets again: it is told this one. */
+  /** For a redelivery: the earlier event, which is sent to the recipient instead of this one. */
   readonly original?: ClusterEvent;
 }
 
 type EventPlace = Pick<ClusterEvent, "index" | "ordinal">;
 
-/** Unique for ever, and the same at each delivery: `<index>.<ordinal>-<founding>`. */
+/** Returns `<index>.<ordinal>-<bootstrap id>`, which is unique and the same on every delivery. */
 export function eventId(event: EventPlace & Pick<ClusterEvent, "founding">): string {
   const place = eventPlace(event);
   return event.founding === undefined ? place : `${place}-${event.founding}`;
 }
 
-/** Id of the event with which began what this one belongs to; null: it stands alone. */
+/** Returns the id of the first event of this event's incident, or null if there is no incident. */
 export function incidentId({ incident, founding }: ClusterEvent): string | null {
   if (incident === undefined) return null;
   return founding === undefined ? incident : `${incident}-${founding}`;
 }
 
-/** Unique in its cluster. */
+/** Returns the event's position in the log, which is unique within one cluster. */
 export function eventPlace({ index, ordinal }: EventPlace): string {
   return `${index}.${ordinal}`;
 }
 
-/** Events in outbox order. */
+/** Compares events in outbox order. */
 export function compareEvents(a: ClusterEvent, b: ClusterEvent): number {
   return a.index - b.index || a.ordinal - b.ordinal;
 }

@@ -1,28 +1,27 @@
 /**
- * The feature level says what every node of a cluster understands. An administrator raises it once
- * all nodes run a version that knows the next level. Until then each node can go back to its old
- * version with its data; afterwards none can. A new cluster starts at the highest level that all its
- * nodes know.
+ * The feature level is the set of features that every node of a cluster supports. An administrator
+ * raises it once all nodes run a version that supports the next level. Until then any node can be
+ * downgraded with its data; afterwards none can. A new cluster starts at the highest level that all
+ * its nodes support.
  *
- * Release 0.2.0 knows level 2, 0.3.0 level 4, and 0.4.0 level 5.
+ * Release 0.2.0 supports level 2, 0.3.0 level 4, and 0.4.0 level 5.
  *
  * 1. The first release, 0.1.0.
- * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs one. Also
+ * 2. Snapshots: the log drops the entries that they cover, so a lagging node needs a snapshot. Also
  *    unfencing, which a DC of level 1 would not record.
- * 3. Members whose store may be stale are not counted (doubt.ts of @quorate/raft).
- * 4. Documents beside the CIB, such as the addresses of the nodes (apply-documents.ts of
- *    @quorate/policy-engine).
- * 5. The event of a stop without quorum has its reason and its own time, and a lost node that
- *    returns with its resources running ends their failover. The record of a node lists the
- *    history that cleanups removed, and the event of a view counts only voters.
+ * 3. Members whose store may be stale do not count towards a majority (see @quorate/raft).
+ * 4. Documents beside the CIB, such as the node addresses (apply-documents.ts in @quorate/replica).
+ * 5. The event for a stop without quorum carries its reason and the time of the stop. A lost node
+ *    that returns with its resources running ends their failover. A node's record lists the history
+ *    that cleanups removed. The event for a view counts only voters.
  */
 
 /**
- * The highest that this program knows. To be raised whenever the replicated state holds something
- * new: nodes of one level compare it.
+ * The highest level that this version supports. Raise it whenever the replicated state gains
+ * anything new, because nodes at the same level compare their states.
  */
 export const FEATURE_LEVEL = 5;
-/** Of nodes that do not tell. */
+/** Assumed for nodes that report no level. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
 export const UNFENCING_LEVEL = 2;

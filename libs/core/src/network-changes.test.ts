@@ -11,7 +11,7 @@ import {
 
 const PORTS = { nats: 4_222, routes: 6_222, control: 7_421 };
 
-/** Both nodes on `lan` with their own address, and on `san` with another one. */
+/** Both nodes use their main address on `lan`, and a second address on `san`. */
 const TWO: ClusterNetwork = {
   nodes: [
     { name: "a", address: "10.0.0.1", witness: false },
@@ -24,7 +24,7 @@ const TWO: ClusterNetwork = {
   ports: PORTS,
 };
 
-/** `a=10.0.0.1 b=10.0.0.2 | lan: a=10.0.0.1`, or what is wrong. */
+/** Formats the result as `a=10.0.0.1 b=10.0.0.2 | lan: a=10.0.0.1`, or returns the error. */
 function shown(change: NetworkChange): string {
   if (!change.ok) return change.error;
   const { nodes, links } = change.value;
@@ -40,92 +40,92 @@ const c = (address: string) => ({ name: "c", address, witness: false });
 
 test.each([
   {
-    name: "a node is on the links where the others have their own address",
+    name: "a new node joins the links that use main addresses",
     change: withNode(TWO, c("10.0.0.3")),
     want: "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 | lan: a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 | san: a=10.1.0.1 b=10.1.0.2",
   },
   {
-    name: "a node on a second link",
+    name: "adds a node to a second link",
     change: withNode(TWO, c("10.0.0.3"), { san: "10.1.0.3" }),
     want: "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 | lan: a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 | san: a=10.1.0.1 b=10.1.0.2 c=10.1.0.3",
   },
   {
-    name: "a node of a known name",
+    name: "rejects a duplicate node name",
     change: withNode(TWO, { ...c("10.0.0.3"), name: "A" }),
-    want: "a is a node of this cluster already",
+    want: "a is already a node of this cluster",
   },
   {
-    name: "a node with the address of another one",
+    name: "rejects a new node with another node's address",
     change: withNode(TWO, c("10.1.0.2")),
     want: "10.1.0.2 is the address of b",
   },
   {
-    name: "a node on a link that is not there",
+    name: "rejects a new node on an unknown link",
     change: withNode(TWO, c("10.0.0.3"), { wan: "10.2.0.3" }),
     want: "no link is called wan; there are lan, san",
   },
   {
-    name: "a node whose address is none",
+    name: "rejects an invalid address",
     change: withNode(TWO, c("10.0.0.3/24")),
     want: 'nodes[2].address: expected address, got "10.0.0.3/24"; links[0].addresses.c: expected address, got "10.0.0.3/24"',
   },
   {
-    name: "without a node",
+    name: "removes a node",
     change: withoutNode(TWO, "B"),
     want: "a=10.0.0.1 | lan: a=10.0.0.1 | san: a=10.1.0.1",
   },
   {
-    name: "without a node that is not there",
+    name: "rejects removing an unknown node",
     change: withoutNode(TWO, "c"),
     want: "no node is called c; there are a, b",
   },
   {
-    name: "without the only node",
+    name: "rejects removing the only node",
     change: withoutNode({ nodes: [c("10.0.0.3")], links: [], ports: PORTS }, "c"),
     want: "c is the only node",
   },
   {
-    name: "another address of a node, also on its link",
+    name: "changes a main address, including on its link",
     change: withAddress(TWO, { node: "A", address: "10.0.0.9", link: null }),
     want: "a=10.0.0.9 b=10.0.0.2 | lan: a=10.0.0.9 b=10.0.0.2 | san: a=10.1.0.1 b=10.1.0.2",
   },
   {
-    name: "another address on one link",
+    name: "changes the address on one link",
     change: withAddress(TWO, { node: "a", address: "10.1.0.9", link: "san" }),
     want: "a=10.0.0.1 b=10.0.0.2 | lan: a=10.0.0.1 b=10.0.0.2 | san: a=10.1.0.9 b=10.1.0.2",
   },
   {
-    name: "an address that another node has",
+    name: "rejects changing to another node's address",
     change: withAddress(TWO, { node: "a", address: "10.0.0.2", link: "san" }),
     want: "10.0.0.2 is the address of b",
   },
   {
-    name: "an address on a link that is not there",
+    name: "rejects an address on an unknown link",
     change: withAddress(TWO, { node: "a", address: "10.0.0.9", link: "nats" }),
     want: "no link is called nats; there are lan, san",
   },
   {
-    name: "one more link",
+    name: "adds a link",
     change: withLink(TWO, { name: "wan", port: 1, addresses: { A: "10.2.0.1", b: "10.2.0.2" } }),
     want: "a=10.0.0.1 b=10.0.0.2 | lan: a=10.0.0.1 b=10.0.0.2 | san: a=10.1.0.1 b=10.1.0.2 | wan: a=10.2.0.1 b=10.2.0.2",
   },
   {
-    name: "a link of a known name",
+    name: "rejects a duplicate link name",
     change: withLink(TWO, { name: "lan", port: 1, addresses: {} }),
-    want: "there is a link lan already",
+    want: "link lan already exists",
   },
   {
-    name: "a link for one node",
+    name: "rejects a link with one node",
     change: withLink(TWO, { name: "wan", port: 1, addresses: { a: "10.2.0.1" } }),
-    want: "a link connects at least two nodes",
+    want: "a link needs at least two nodes",
   },
   {
-    name: "one address for two nodes",
+    name: "rejects one address for two nodes",
     change: withLink(TWO, { name: "wan", port: 1, addresses: { a: "10.2.0.1", b: "10.2.0.1" } }),
-    want: "10.2.0.1 is given to a and to b",
+    want: "10.2.0.1 is assigned to both a and b",
   },
   {
-    name: "a multicast link on a port that is in use",
+    name: "rejects a multicast link on a port that is in use",
     change: withLink(TWO, {
       name: "group",
       port: 7_694,
@@ -135,12 +135,12 @@ test.each([
     want: "links[2].port: a multicast link needs a port of its own",
   },
   {
-    name: "without a link",
+    name: "removes a link",
     change: withoutLink(TWO, "lan"),
     want: "a=10.0.0.1 b=10.0.0.2 | san: a=10.1.0.1 b=10.1.0.2",
   },
   {
-    name: "without the last link of a node",
+    name: "rejects removing the last link of a node",
     change: withoutLink(
       { ...TWO, links: [...TWO.links.slice(0, 1), { name: "san", port: 1, addresses: {} }] },
       "lan",

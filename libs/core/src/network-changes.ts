@@ -1,7 +1,6 @@
 /**
- * Changes of a cluster's network. Each gives the new one, or says why it cannot be: an address that
- * another node has, a node that is not there, a node that would be on no link. Nothing here knows
- * which links work.
+ * Edits to a cluster's network. Each returns the new network or an error, such as a duplicate
+ * address, an unknown node, or a node left without a link. Link health is not considered.
  */
 import {
   type ClusterNetwork,
@@ -15,8 +14,8 @@ import { type Result, err, ok } from "./result.ts";
 export type NetworkChange = Result<ClusterNetwork, string>;
 
 /**
- * `addresses`: those of the node on links, by the link's name. On a link that nodes are on with
- * the address that they have in the list, the new one is so too.
+ * Adds a node. `addresses` maps link names to the node's address on each link. The node also joins,
+ * with its main address, every link on which other nodes use theirs.
  */
 export function withNode(
   network: ClusterNetwork,
@@ -24,7 +23,7 @@ export function withNode(
   addresses: Readonly<Record<string, string>> = {},
 ): NetworkChange {
   const known = network.nodes.find(({ name }) => isSameNode(name, node.name));
-  if (known !== undefined) return err(`${known.name} is a node of this cluster already`);
+  if (known !== undefined) return err(`${known.name} is already a node of this cluster`);
   const stranger = Object.keys(addresses).find((link) => findLink(network, link) === null);
   if (stranger !== undefined) return err(noSuchLink(network, stranger));
   const taken = [node.address, ...Object.values(addresses)].flatMap((address) =>
@@ -47,7 +46,7 @@ export function withoutNode(network: ClusterNetwork, name: string): NetworkChang
   return checked({ ...withoutFormer(network, node.name), nodes, links });
 }
 
-/** The node has taken over what the cluster has: see `former` there. */
+/** Removes the node from `former`, once it has adopted the cluster's settings. */
 export function withoutFormer(network: ClusterNetwork, name: string): ClusterNetwork {
   const { former = [], ...rest } = network;
   const left = former.filter((other) => other !== name);
@@ -57,7 +56,7 @@ export function withoutFormer(network: ClusterNetwork, name: string): ClusterNet
 export interface AddressChange {
   readonly node: string;
   readonly address: string;
-  /** Null: the node's own address, also on the links where it has that. */
+  /** If null, changes the node's main address, including on the links that use it. */
   readonly link: string | null;
 }
 
@@ -83,7 +82,7 @@ export function withAddress(network: ClusterNetwork, change: AddressChange): Net
 }
 
 export function withLink(network: ClusterNetwork, link: NetworkLink): NetworkChange {
-  if (findLink(network, link.name) !== null) return err(`there is a link ${link.name} already`);
+  if (findLink(network, link.name) !== null) return err(`link ${link.name} already exists`);
   const named: Record<string, string> = {};
   for (const [name, address] of Object.entries(link.addresses)) {
     const node = findNode(network, name);
@@ -91,11 +90,11 @@ export function withLink(network: ClusterNetwork, link: NetworkLink): NetworkCha
     const [taken] = takenBy(network, address, node.name);
     if (taken !== undefined) return err(taken);
     const other = Object.keys(named).find((before) => named[before] === address);
-    if (other !== undefined) return err(`${address} is given to ${other} and to ${node.name}`);
+    if (other !== undefined) return err(`${address} is assigned to both ${other} and ${node.name}`);
     named[node.name] = address;
   }
   if (Object.keys(named).length < Math.min(2, network.nodes.length)) {
-    return err("a link connects at least two nodes");
+    return err("a link needs at least two nodes");
   }
   return checked({ ...network, links: [...network.links, { ...link, addresses: named }] });
 }
@@ -135,7 +134,7 @@ function noSuchLink({ links }: ClusterNetwork, name: string): string {
   return `no link is called ${name}; ${known === "" ? "there is none" : `there are ${known}`}`;
 }
 
-/** Says which other node has the address. */
+/** Returns an error message if another node has this address, otherwise an empty list. */
 function takenBy({ nodes, links }: ClusterNetwork, address: string, name: string): string[] {
   const owners = [
     ...nodes.filter((node) => node.address === address).map((node) => node.name),
@@ -147,7 +146,7 @@ function takenBy({ nodes, links }: ClusterNetwork, address: string, name: string
   return other === undefined ? [] : [`${address} is the address of ${other}`];
 }
 
-/** Whether nodes are on it with the address that they have in the list. */
+/** True if any node uses its main address on this link. */
 function isMain({ addresses }: NetworkLink, { nodes }: ClusterNetwork): boolean {
   return nodes.some(({ name, address }) => addresses[name] === address);
 }

@@ -1,27 +1,27 @@
-/** What is right for nodes and links, wherever they are written: quorate.yaml, or the roster. */
+/** Validation rules for nodes and links, shared by quorate.yaml and the `network` document. */
 import { NODE_NAME, isSameNode } from "./node-name.ts";
 
-/** Numeric, or a host name. */
+/** An IP address or a host name. */
 export const NETWORK_ADDRESS: RegExp = /^[A-Za-z0-9_.:%-]+$/;
 export const LINK_NAME: RegExp = /^[A-Za-z0-9][A-Za-z0-9:._-]{0,62}$/;
 export const MULTICAST_GROUP: RegExp = /^(?:22[4-9]|23\d)(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}$/;
 export const MULTICAST_GROUP_TEXT = "IPv4 multicast address, 224.0.0.0 to 239.255.255.255";
 
-/** The link over the bus, which every node has. */
+/** Name of the built-in heartbeat link over NATS, which every node has. */
 export const BUS_LINK = "nats";
 export const NODES_MAX = 64;
 export const LINKS_MAX = 16;
-/** From, to: of the times of beats, in milliseconds. */
+/** Allowed [min, max] of each heartbeat timing, in milliseconds. */
 export const TIME_RANGES = {
   beatIntervalMs: [20, 10_000],
   deadTimeMs: [300, 600_000],
   commandDeadTimeMs: [500, 600_000],
 } as const;
-/** Of a link that says no other. */
+/** Default UDP port of a link. */
 export const LINK_PORT = 7_694;
 
 export interface NetworkFlaw {
-  /** From the list of nodes, or of links. */
+  /** Relative to the list of nodes or links. */
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
@@ -39,15 +39,16 @@ interface NamedLink {
   readonly multicast?: string | undefined;
 }
 
-/** What one entry alone cannot show. */
+/** Checks the node list as a whole, for duplicates and for at least one full node. */
 export function nodeFlaws(nodes: readonly NamedNode[]): NetworkFlaw[] {
   const flaws: NetworkFlaw[] = [];
   if (nodes.every((node) => node.witness === true)) {
-    flaws.push({ path: [], message: "has only witnesses: nothing would run" });
+    flaws.push({ path: [], message: "has only witnesses, so no resource could run" });
   }
   for (const [index, { name }] of nodes.entries()) {
     const first = nodes.findIndex((node) => isSameNode(node.name, name));
-    if (first !== index) flaws.push({ path: [index, "name"], message: `"${name}" is there twice` });
+    if (first !== index)
+      flaws.push({ path: [index, "name"], message: `"${name}" is listed twice` });
   }
   return [
     ...flaws,
@@ -72,7 +73,7 @@ export function linkFlaws(links: readonly NamedLink[]): NetworkFlaw[] {
   return flaws;
 }
 
-/** Addresses of nodes that are not in the list. */
+/** Reports link addresses of nodes that are not in the node list. */
 export function strangerFlaws(
   links: readonly NamedLink[],
   nodes: readonly NamedNode[],
@@ -97,6 +98,6 @@ function repeated(values: readonly string[], key: string): NetworkFlaw[] {
   return values.flatMap((value, index) =>
     values.indexOf(value) === index
       ? []
-      : [{ path: [index, key], message: `"${value}" is there twice` }],
+      : [{ path: [index, key], message: `"${value}" is listed twice` }],
   );
 }

@@ -1,20 +1,20 @@
 /**
- * What the loop of a daemon needs of the world around it. Services implement it with a real clock,
- * disk and network (@quorate/runtime), the simulation with virtual ones (@quorate/sim).
+ * The I/O interfaces that a daemon's loop depends on. Services implement them with a real clock,
+ * disk and network (@quorate/runtime), the simulator with virtual ones (@quorate/sim).
  */
 import type { MonotonicMs, NodeName, WallMs } from "./ids.ts";
 
-/** Two clocks read at one moment: monotonic for waiting, wall for what people read. */
+/** Two clock readings taken together: monotonic time for timeouts, wall time for display. */
 export interface Time {
   readonly nowMs: MonotonicMs;
   readonly wallMs: WallMs;
 }
 
 export interface Timers {
-  /** Monotonic milliseconds with a fraction; only differences mean anything. */
+  /** Fractional monotonic milliseconds. Only differences are meaningful. */
   nowMs(): MonotonicMs;
   wallMs(): WallMs;
-  /** Returns what cancels it. */
+  /** Returns a function that cancels the timer. */
   after(delayMs: number, act: () => void): () => void;
   every(periodMs: number, act: () => void): () => void;
 }
@@ -28,13 +28,13 @@ export interface Log {
   error(fields: LogFields, message: string): void;
 }
 
-/** Called once, when a write is on disk: with null, or with why it is not. */
+/** Called once per write: with null when the data is on disk, or with the error. */
 export type Written = (failure: unknown) => void;
 
-/** Who votes, as the policy-engine tells the membership service of its node. */
+/** The member list that the policy-engine passes to its node's membership service. */
 export interface KnownRoster {
-  /** Null: the policy-engine knows of no cluster yet. */
+  /** Null if the policy-engine has not joined a cluster yet. */
   readonly names: readonly NodeName[] | null;
-  /** Members that do not vote yet. If absent, none. */
+  /** Members that do not vote yet. */
   readonly learners?: readonly NodeName[];
 }

@@ -1,26 +1,24 @@
 /**
- * Something that is wrong and stays so until it is mended: a full disk, a resource that is stopped
- * though it should run. Every node shows it, events tell when it begins and ends, and `crm_mon -s`
- * warns of it.
+ * A problem is a fault that persists until it is fixed, such as a full disk or a resource that
+ * should run but is stopped. Every node shows it, events mark its start and end, and `crm_mon -s`
+ * warns about it.
  */
 import type { NodeName, ResourceId, WallMs } from "./ids.ts";
 
 export const PROBLEM_SEVERITIES = ["warning", "critical"] as const;
-/** `critical`: a service does not run, or is in danger now. */
+/** `critical` means that a service is down or at immediate risk. */
 export type ProblemSeverity = (typeof PROBLEM_SEVERITIES)[number];
 
-/** What somebody finds wrong now. */
+/** A fault that a check currently observes. */
 export interface Finding {
-  /** For programs, for example `disk` or `resource-stopped`. */
+  /** Machine-readable, for example `disk` or `resource-stopped`. */
   readonly kind: string;
   readonly severity: ProblemSeverity;
-  /** Null: it is not about one node. */
+  /** Null if the finding does not concern a single node. */
   readonly node: NodeName | null;
-  /** Null: it is not about one resource. */
+  /** Null if the finding does not concern a single resource. */
   readonly resource: ResourceId | null;
-  /**
-   * A sentence for people that names what it is about. Without numbers that change all the time.
-   */
+  /** A human-readable sentence that names its subject. Must not contain fast-changing numbers. */
   readonly text: string;
 }
 

@@ -1,4 +1,4 @@
-/** What a pure function returns when the world may be wrong: a value, or an error that is data. */
+/** The return type of a pure function that can fail: either a value or an error. */
 export type Result<T, E> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly error: E };
@@ -11,23 +11,17 @@ export function err<E>(error: E): { readonly ok: false; readonly error: E } {
   return { ok: false, error };
 }
 
-/** A place in a text, both from 1. */
+/** A position in a text. Line and column start at 1. */
 export interface Place {
   readonly line: number;
   readonly column: number;
 }
 
-/**
- * One problem of an input: where, what is wrong and what was expected. Lists of issues are reported
- * all at once.
- */
+/** One error or warning about an input. Validation reports all issues at once. */
 export interface Issue {
   /** "error" stops the operation; "warning" never does. */
   readonly severity: "error" | "warning";
-  /**
-   * Where in the structure, for example `/cib/configuration/resources/primitive[@id="a"]`; "" for
-   * the whole.
-   */
+  /** For example `/cib/configuration/resources/primitive[@id="a"]`; "" for the whole input. */
   readonly path: string;
   readonly place: Place | null;
   readonly message: string;

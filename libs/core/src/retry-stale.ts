@@ -1,9 +1,9 @@
-/** For what is read, changed and written again, while others may do the same. */
+/** Retries a read-modify-write of the CIB that conflicts with a concurrent change. */
 import { isQuorateError } from "./errors.ts";
 
 const TRIES_MAX = 5;
 
-/** Runs `work`, from its first read on, again when somebody else was faster. */
+/** Runs `work` again, including its reads, if it fails with `QUORATE_CIB_STALE`. */
 export async function retryStale<T>(work: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries += 1) {
     try {

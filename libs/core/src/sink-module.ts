@@ -1,20 +1,20 @@
-/** What a module of one's own is given that gets events, with `kind: module` in quorate.yaml. */
+/** The interface of a user-supplied notification module (`kind: module` in quorate.yaml). */
 import type { ClusterEvent } from "./event.ts";
 
 /**
- * Its default export. It is done when it has delivered the event. If it throws, it gets the same
- * event again later.
+ * The module's default export. It returns once the event is delivered. If it throws, the same event
+ * is retried later.
  */
 export type SinkModule = (call: SinkCall) => SinkAnswer | Promise<SinkAnswer>;
 
 export interface SinkCall {
   readonly event: ClusterEvent;
-  /** Unique for ever, and the same at every try. */
+  /** Unique, and the same on every retry. */
   readonly id: string;
   readonly cluster: string;
-  /** What stands in quorate.yaml under this name. */
+  /** The sink's `settings` from quorate.yaml. */
   readonly settings: Readonly<Record<string, string>>;
 }
 
-/** With `refused`, and the reason, the event is given up. */
+/** Return `refused` with a reason to reject the event permanently. */
 export type SinkAnswer = { readonly refused: string } | void;

@@ -5,7 +5,7 @@ import { WakeTimer } from "./wake-timer.ts";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** Times from the start at which it woke. */
+/** Returns the times at which the timer fired, relative to the start. */
 function woken(use: (timer: WakeTimer, clock: { nowMs(): number }) => void): number[] {
   const startMs = Date.now();
   const nowMs = (): number => Date.now() - startMs;
@@ -22,14 +22,14 @@ function woken(use: (timer: WakeTimer, clock: { nowMs(): number }) => void): num
 
 test.each([
   { name: "wakes once, never early", set: [500], want: [501] },
-  { name: "a time that is past is now", set: [-3], want: [1] },
-  { name: "the last time that was set counts", set: [500, 900], want: [901] },
-  { name: "null: it does not wake", set: [500, null], want: [] },
+  { name: "a deadline in the past fires immediately", set: [-3], want: [1] },
+  { name: "the latest deadline wins", set: [500, 900], want: [901] },
+  { name: "null cancels the timer", set: [500, null], want: [] },
 ])("$name", ({ set, want }) => {
   expect(woken((timer) => set.forEach((wakeMs) => timer.set(wakeMs)))).toEqual(want);
 });
 
-test("stopped it does not wake", () => {
+test("does not fire after stop()", () => {
   const times = woken((timer) => {
     timer.set(500);
     timer.stop();

@@ -1,10 +1,10 @@
 import type { MonotonicMs } from "./ids.ts";
 import type { Timers } from "./ports.ts";
 
-/** A timer that fires a little early would only be set again. */
+/** Extra delay, because a timer that fires slightly early would have to be set again. */
 const SLACK_MS = 1;
 
-/** Calls a core again at the time that it names after each step. */
+/** Wakes a core at the deadline that the core requests after each step. */
 export class WakeTimer {
   readonly #timers: Timers;
   readonly #onWake: () => void;
@@ -16,7 +16,7 @@ export class WakeTimer {
     this.#onWake = onWake;
   }
 
-  /** Takes the place of the time before; null: not at all. */
+  /** Replaces the previous deadline. Null cancels it. */
   set(atMs: MonotonicMs | null): void {
     if (atMs === this.#atMs) return;
     this.stop();

@@ -1,13 +1,10 @@
-/** Time comes into pure code as numbers from here. */
+/** The source of the timestamps that are passed to pure code. */
 import type { MonotonicMs, WallMs } from "@quorate/core";
 
 export interface Clock {
-  /**
-   * Monotonic milliseconds with a fraction; only differences mean anything. Every timeout and age
-   * is computed with it.
-   */
+  /** Fractional monotonic milliseconds, used for all timeouts and ages. Only differences matter. */
   nowMs(): MonotonicMs;
-  /** Milliseconds since the Unix epoch, for what people read and what the CIB stores. */
+  /** Milliseconds since the Unix epoch, for display and for the CIB. */
   wallMs(): WallMs;
 }
 

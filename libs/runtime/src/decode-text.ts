@@ -1,16 +1,18 @@
-/** Text files as people's editors save them. */
+/** Decodes text files in the encodings that editors commonly use. */
 import { isUtf8 } from "node:buffer";
 
 export interface DecodedText {
   readonly text: string;
-  /** First line that is no UTF-8 and says not what else it is: read as Windows-1252. Else null. */
+  /**
+   * The first line that is not UTF-8 if the text was assumed to be Windows-1252, otherwise null.
+   */
   readonly guessedLine: number | null;
 }
 
 const LINE_FEED = 0x0a;
 const DECLARED = /^<\?xml[^>]{0,100}\sencoding\s*=\s*["']([\w.-]{1,40})["']/;
 
-/** UTF-8, UTF-16 with its mark, or what an XML document declares; without the mark. */
+/** Decodes UTF-8, UTF-16 with a byte order mark, or a declared XML encoding. Strips the mark. */
 export function decodeText(bytes: Buffer): DecodedText {
   const encoding = markedEncoding(bytes) ?? (isUtf8(bytes) ? "utf-8" : declaredEncoding(bytes));
   if (encoding !== null)
@@ -29,7 +31,7 @@ function declaredEncoding(bytes: Buffer): string | null {
   try {
     return new TextDecoder(label).encoding;
   } catch {
-    return null; // nobody knows it
+    return null; // unknown encoding
   }
 }
 

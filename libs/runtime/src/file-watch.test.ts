@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { FileWatch } from "./file-watch.ts";
 
-/** Longer than any test waits: what is found, the kernel has reported. */
+/** Longer than any test waits, so a change can only be detected through inotify. */
 const HOUR_MS = 3_600_000;
 
 function watched({ quietMs = HOUR_MS, afterRead = () => {} } = {}) {
@@ -31,7 +31,7 @@ function watched({ quietMs = HOUR_MS, afterRead = () => {} } = {}) {
   return { dir, file, counted, look, lookOften };
 }
 
-test("a file that stays as it is, or missing, is read twice", async () => {
+test("an unchanged or missing file is read only twice", async () => {
   for (const isThere of [true, false]) {
     const { file, counted, look, lookOften } = watched();
     if (isThere) writeFileSync(file, "one");
@@ -40,7 +40,7 @@ test("a file that stays as it is, or missing, is read twice", async () => {
   }
 });
 
-test("a file that is made, written, replaced and removed is found each time", async () => {
+test("detects that a file is created, written, replaced and removed", async () => {
   const { dir, file, look, lookOften } = watched();
   const replace = () => {
     writeFileSync(join(dir, "next"), "three");
@@ -59,7 +59,7 @@ test("a file that is made, written, replaced and removed is found each time", as
   }
 });
 
-test("a change of what a link points to is found", async () => {
+test("detects a change to a symlink's target", async () => {
   const { dir, file, look, lookOften } = watched();
   writeFileSync(join(dir, "real"), "one");
   symlinkSync(join(dir, "real"), file);
@@ -68,19 +68,19 @@ test("a change of what a link points to is found", async () => {
   await expect.poll(look).toBe("two");
 });
 
-test("a change between the reading and the watching is found by the next look", async () => {
+test("a change between the read and the watch is detected by the next poll", async () => {
   const { file, look } = watched({ afterRead: () => writeFileSync(file, "late") });
   expect([await look(), await look()]).toEqual(["none", "late"]);
 });
 
-test("without its folder the file is read at each look", async () => {
+test("reads on every poll if the directory does not exist", async () => {
   const { dir, counted, lookOften } = watched();
   rmSync(join(dir, "etc"), { recursive: true });
   await lookOften();
   expect(counted.reads).toBe(10);
 });
 
-test("it is read again from time to time, as not every change is reported", async () => {
+test("rereads periodically, because inotify can miss changes", async () => {
   const { counted, look } = watched({ quietMs: 20 });
   await expect.poll(() => look().then(() => counted.reads)).toBeGreaterThan(3);
 });

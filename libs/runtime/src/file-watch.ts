@@ -1,20 +1,20 @@
 /**
- * For files that must be noticed within a fraction of a second, and hardly ever change. Each look
- * at a file wakes two threads, so looks are skipped while the kernel (inotify) reports no change.
+ * Polls files that rarely change, but whose changes must be noticed within a fraction of a second.
+ * Each read wakes two threads, so reads are skipped while inotify reports no change.
  */
 import { type FSWatcher, watch } from "node:fs";
 import { dirname } from "node:path";
 
-/** The kernel does not report every change: not one that another machine makes over NFS. */
+/** Maximum age of the cached value. inotify misses some changes, such as remote writes over NFS. */
 const QUIET_MS_MAX = 5_000;
 
 export class FileWatch<T> {
   readonly #files: readonly string[];
   readonly #read: () => Promise<T>;
   readonly #quietMs: number;
-  /** Null: nothing is watched, because something has changed or because it is not possible. */
+  /** Null if nothing is being watched, because a file changed or watching failed. */
   #watchers: readonly FSWatcher[] | null = null;
-  /** What was read while the watchers were in place. */
+  /** The cached value, which was read while the watchers were active. */
   #known: { readonly value: T; readonly untilMs: number } | null = null;
   #isClosed = false;
 
@@ -25,8 +25,8 @@ export class FileWatch<T> {
   }
 
   /**
-   * What `read` gives, or gave if no change was reported since. A report takes a turn of the event
-   * loop: whoever has just changed a file must read it directly.
+   * Calls `read`, or returns its cached result if no change was reported since. Change events
+   * arrive asynchronously, so a caller that has just written the file must read it directly.
    */
   async look(): Promise<T> {
     const known = this.#known;
@@ -34,7 +34,7 @@ export class FileWatch<T> {
     this.#known = null;
     const before = this.#watchers;
     const value = await this.#read();
-    // A change between this reading and new watchers is found by the next look
+    // Cache only if the watchers were active during the whole read.
     if (this.#watchers === null) this.#watch();
     else if (this.#watchers === before)
       this.#known = { value, untilMs: performance.now() + this.#quietMs };
@@ -47,9 +47,9 @@ export class FileWatch<T> {
   }
 
   /**
-   * The folder tells of a file that is made or replaced; the file itself of a change through
-   * another name, such as a link or a bind mount. This blocks, so it is done only after a reading
-   * has shown that the disk answers.
+   * Watches the directory for creation and replacement, and the file itself for changes through a
+   * symlink or bind mount. This blocks, so it runs only after a read has shown that the disk
+   * responds.
    */
   #watch(): void {
     if (this.#isClosed) return;
@@ -66,7 +66,7 @@ export class FileWatch<T> {
     }
   }
 
-  /** After the first report, so that a busy folder costs one for each look, and no more. */
+  /** Stops watching after the first event, so a busy directory costs at most one event per poll. */
   #forget(): void {
     for (const watcher of this.#watchers ?? []) watcher.close();
     this.#watchers = null;

@@ -15,7 +15,7 @@ import { exists, readBootId, readSecret, readText, writeDurable } from "./files.
 const dir = mkdtempSync(join(tmpdir(), "quorate-files-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-test("writeDurable replaces the whole content, sets the mode and leaves nothing beside it", async () => {
+test("writeDurable replaces the content, sets the mode and leaves no temporary file", async () => {
   const path = join(dir, "state");
   await writeDurable(path, "a long first content\n");
   await writeDurable(path, "second", 0o600);
@@ -26,7 +26,7 @@ test("writeDurable replaces the whole content, sets the mode and leaves nothing 
   ]);
 });
 
-test("a write that fails keeps the old content and leaves nothing beside it", async () => {
+test("a failed write keeps the old content and leaves no temporary file", async () => {
   const path = join(dir, "state");
   await expect(writeDurable(join(path, "below-a-file"), "x")).rejects.toThrow(/ENOTDIR/);
   mkdirSync(join(dir, "taken"));
@@ -35,7 +35,7 @@ test("a write that fails keeps the old content and leaves nothing beside it", as
   expect(readdirSync(dir)).toEqual(["state"]);
 });
 
-test("many writers at once leave one of their contents, whole", async () => {
+test("concurrent writers leave exactly one complete content", async () => {
   const path = join(dir, "race");
   await Promise.all(
     Array.from({ length: 20 }, (_, i) => writeDurable(path, String(i).repeat(10_000))),
@@ -44,7 +44,7 @@ test("many writers at once leave one of their contents, whole", async () => {
   expect(readdirSync(dir).toSorted()).toEqual(["race", "state"]);
 });
 
-test("reading: text, boot id, secret, and what is not there", async () => {
+test("reads text, boot ids and secrets, and reports missing files", async () => {
   writeFileSync(join(dir, "boot"), "0a1b\n");
   writeFileSync(join(dir, "empty"), "\n");
   writeFileSync(join(dir, "secret"), " pass word \r\n");

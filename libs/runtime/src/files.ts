@@ -1,4 +1,4 @@
-/** Small files: configuration, secrets, identities. Everything larger lives in the store. */
+/** Reads and writes small files: configuration, secrets, ids. Larger data belongs in the store. */
 import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
 import { access, open, readFile, rename, rm } from "node:fs/promises";
@@ -10,8 +10,8 @@ function isErrno(error: unknown, code: string): boolean {
 }
 
 /**
- * UTF-8 text of a file. @throws QuorateError QUORATE_NOT_FOUND when it does not exist; other I/O
- * errors as they are.
+ * Reads a file as UTF-8.
+ * @throws QuorateError QUORATE_NOT_FOUND if it does not exist. Other I/O errors propagate.
  */
 export async function readText(path: string): Promise<string> {
   try {
@@ -24,8 +24,8 @@ export async function readText(path: string): Promise<string> {
 }
 
 /**
- * Replaces a file so that after a power cut either the old or the new content is there, whole:
- * written beside it, fsynced, renamed, directory fsynced. `mode` is that of the new file.
+ * Replaces a file atomically and durably: writes a temporary file, fsyncs it, renames it, and
+ * fsyncs the directory. After a power failure the file has either its old or its new content.
  */
 export async function writeDurable(
   path: string,
@@ -54,10 +54,7 @@ export async function writeDurable(
   }
 }
 
-/**
- * The identity of this life of the kernel. @throws QuorateError QUORATE_NOT_FOUND when absent or
- * empty.
- */
+/** @throws QuorateError QUORATE_NOT_FOUND if the file is missing or empty. */
 export async function readBootId(path: string): Promise<BootId> {
   const bootId = (await readText(path)).trim();
   if (bootId === "") throw new QuorateError("QUORATE_NOT_FOUND", `${path}: holds no boot id`);
@@ -65,14 +62,14 @@ export async function readBootId(path: string): Promise<BootId> {
 }
 
 /**
- * A password or key from its file, without the trailing line end. @throws QuorateError
- * QUORATE_NOT_FOUND; its text never holds the secret.
+ * Reads a password or key, without the trailing newline.
+ * @throws QuorateError QUORATE_NOT_FOUND. The message never contains the secret.
  */
 export async function readSecret(path: string): Promise<string> {
   return (await readText(path)).replace(/\r?\n$/, "");
 }
 
-/** True when something of that name exists and is visible to us. */
+/** True if the path exists and is visible to this process. */
 export async function exists(path: string): Promise<boolean> {
   try {
     await access(path, constants.F_OK);

@@ -12,7 +12,7 @@ export function parseHostPort(text: string): { readonly host: string; readonly p
   return { host: match[1] ?? match[2] ?? "", port };
 }
 
-/** Whether only this machine is reached by it. */
+/** True if the host is `localhost` or a loopback address. */
 export function isLoopback(host: string): boolean {
   return host === "localhost" || host === "::1" || /^127(?:\.\d{1,3}){3}$/.test(host);
 }

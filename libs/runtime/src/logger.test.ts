@@ -27,7 +27,7 @@ function logged(level?: string): {
   };
 }
 
-test("a line carries service, node, level and message; children add fields; the level holds back", () => {
+test("a line has service, node, level and message; children add fields; the level filters", () => {
   const { log, lines } = logged();
   log.child({ resource: "fs1" }).info({ rc: 7 }, "monitored");
   log.debug({}, "hidden");
@@ -43,12 +43,12 @@ test("a line carries service, node, level and message; children add fields; the 
   ]);
 });
 
-/** JSON.parse takes the last of two keys in silence, so the text is looked at. */
+/** Scans the raw text, because JSON.parse silently keeps the last of two duplicate keys. */
 function namesIn(line: string): string[] {
   return Array.from(line.matchAll(/[{,]"(\w+)":/g), ([, name = ""]) => name);
 }
 
-test("no line has a name twice: a binding keeps it, a field is about something else", () => {
+test("a field that collides with a binding is renamed, so no key appears twice", () => {
   const lines: string[] = [];
   const destination = { write: (line: string): void => void lines.push(line) };
   const log = createLogger({ service: "executor", node: "node1", destination });
@@ -130,7 +130,7 @@ test.each([
   );
 });
 
-test("a reader that stalls stops neither the event loop nor fills memory", async () => {
+test("a stalled reader neither blocks the event loop nor exhausts memory", async () => {
   const child = program(`
     const blob = "x".repeat(10_000);
     let ticks = 0;

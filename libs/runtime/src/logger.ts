@@ -12,17 +12,17 @@ export interface Logger {
   child(fields: Record<string, unknown>): Logger;
 }
 
-/** The first of a service: its level is that of its children too. */
+/** A service's root logger. Its level also applies to its children. */
 export interface ServiceLogger extends Logger {
   setLevel(level: LogLevel): void;
 }
 
-/** Where lines go when it is not stdout. */
+/** An alternative to stdout. */
 export interface LogDestination {
   write(line: string): void;
 }
 
-/** Key names whose values never reach a log, at any depth down to three levels. */
+/** Keys whose values are redacted from logs, at up to three levels of nesting. */
 export const SECRET_KEYS: readonly string[] = [
   "password",
   "passwd",
@@ -55,8 +55,8 @@ const REDACTED_PATHS = SECRET_KEYS.flatMap((key) => [
 ]);
 
 /**
- * A logger whose every line carries `service` and `node`, and no name twice. Errors are given under
- * `error` (or `err`) and are written with stack, code and cause. `level` defaults to "info".
+ * Creates a logger whose lines all carry `service` and `node`, and have no duplicate keys. Pass
+ * errors as `error` (or `err`) to log their stack, code and cause. `level` defaults to "info".
  */
 export function createLogger(options: {
   service: string;
@@ -66,7 +66,7 @@ export function createLogger(options: {
 }): ServiceLogger {
   const threshold = { level: options.level ?? "info" };
   const settings = {
-    level: "trace", // what is written is decided below, for all children at once
+    level: "trace", // filtered by `threshold`, which all children share
     base: { service: options.service, node: options.node, pid: process.pid },
     messageKey: "message",
     timestamp: pino.stdTimeFunctions.isoTime,
@@ -90,14 +90,14 @@ interface Threshold {
   level: string;
 }
 
-/** Higher is worse. */
+/** Higher is more severe. */
 const RANKS: Readonly<Record<string, number>> = pino.levels.values;
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Looking for secrets costs several times what the rest of a line does: `plain` does not, and gets
- * the lines that have no place for any.
+ * Redaction costs several times as much as the rest of a line. `plain` skips it, and is used for
+ * lines that cannot contain a secret.
  */
 interface Writers {
   readonly plain: Logger;
@@ -114,8 +114,8 @@ function writerFor({ plain, careful }: Writers, fields: Fields): Logger {
 }
 
 /**
- * pino writes a field beside a binding of the same name, and readers of JSON then take either. Here
- * the binding keeps its name, and the field is about something else: `node` becomes `aboutNode`.
+ * pino would write both a field and a binding with the same name, which is ambiguous JSON. This
+ * wrapper keeps the binding and renames the field: `node` becomes `aboutNode`.
  */
 function withDistinctNames(writers: Writers, bound: Fields, threshold: Threshold): Logger {
   const write = (level: LogLevel): Logger[LogLevel] => {
@@ -143,7 +143,7 @@ function withDistinctNames(writers: Writers, bound: Fields, threshold: Threshold
   };
 }
 
-/** A field that says the same as the binding is left out. */
+/** Renames fields that collide with a binding. Drops them if the values are equal. */
 function distinct(fields: Fields, bound: Fields): Record<string, unknown> {
   const named: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields)) {
@@ -160,8 +160,8 @@ function freeName(name: string, taken: Fields): string {
 }
 
 /**
- * Lines wait in memory while the journal does not read, and are dropped beyond the bound: a stalled
- * reader must never stop a beat. What waits is written out at exit, and after each fatal line.
+ * Buffers lines while the journal is not reading, and drops them beyond a limit: a stalled reader
+ * must never delay a heartbeat. The buffer is flushed on exit and after each fatal line.
  */
 function standardOutput(): LogDestination {
   return pino.destination({ fd: 1, sync: false, maxLength: WAITING_BYTES_MAX });

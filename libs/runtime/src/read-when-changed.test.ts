@@ -23,17 +23,17 @@ function watched(name: string): {
   return found;
 }
 
-test("is read once when it does not change, and again when it has", async () => {
+test("reads an unchanged file once, and again after a change", async () => {
   const { file, ask } = watched("a");
   writeFileSync(file, "one");
   await sleep(1_100);
   const texts = [await ask(), await ask()];
-  writeFileSync(file, "two"); // the same file, as long as before
+  writeFileSync(file, "two"); // same inode and same size
   texts.push(await ask(), await ask());
   expect(texts).toEqual(["one", "one", "two", "two"]);
 });
 
-test("a file that was written just now is read each time", async () => {
+test("a recently written file is read every time", async () => {
   const { file, ask } = watched("b");
   for (const text of ["a", "b", "c", "d", "e"]) {
     writeFileSync(file, text);
@@ -41,7 +41,7 @@ test("a file that was written just now is read each time", async () => {
   }
 });
 
-test("is not read while it stays as it is; a file that is missing is asked for again", async () => {
+test("caches an unchanged file, but retries a missing one", async () => {
   const one = watched("c");
   await expect(one.ask()).rejects.toThrow("ENOENT");
   await expect(one.ask()).rejects.toThrow("ENOENT");

@@ -1,10 +1,10 @@
-/** For files that are looked at several times a second, and hardly ever change. */
+/** Caches reads of files that are polled several times a second and rarely change. */
 import { stat } from "node:fs/promises";
 
-/** Two writes within this time may leave the same time on a file. */
+/** Two writes within this interval may leave the same timestamp. */
 const SETTLED_MS = 1_000;
 
-/** Gives what `read` gave last, as long as none of the files has changed since. */
+/** Wraps `read` so that it returns its last result while none of the files has changed. */
 export function readWhenChanged<T>(
   files: readonly string[],
   read: () => Promise<T>,
@@ -20,7 +20,7 @@ export function readWhenChanged<T>(
   };
 }
 
-/** Null: one of them may change unnoticed. */
+/** Returns a fingerprint of the files, or null if one changed too recently to be trusted. */
 async function marksOf(files: readonly string[]): Promise<string | null> {
   const marks = await Promise.all(files.map(markOf));
   return marks.includes(null) ? null : marks.join("\n");

@@ -1,7 +1,4 @@
-/**
- * `@quorate/runtime/rpc`: calling gRPC services, for a library whose users should not load the bus,
- * the store and the log with it.
- */
+/** `@quorate/runtime/rpc`: the gRPC client, without loading the bus, store or logger modules. */
 export { createRpcClient, unaryCall } from "./rpc/rpc-client.ts";
 export type { RpcCertificates, RpcClientConstructor } from "./rpc/rpc-client.ts";
 export { quorateErrorOf } from "./rpc/rpc-status.ts";

@@ -3,7 +3,7 @@ import { every } from "./timers.ts";
 
 afterEach(() => void vi.useRealTimers());
 
-test("intervals of a thread end together, whenever they began", () => {
+test("a thread's intervals fire together, regardless of when they started", () => {
   vi.useFakeTimers();
   const ends: string[] = [];
   const begin = (periodMs: number): (() => void) =>

@@ -1,17 +1,19 @@
-/** The ports of @quorate/core that need nothing but Node. */
+/** Node implementations of the timer interfaces in @quorate/core. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Timers } from "@quorate/core";
 import type { Clock } from "./clock.ts";
 
 const POLL_MS = 20;
 
-/** Of this thread: else all nodes that are containers of one machine would wake at the same time. */
+/**
+ * A random offset per thread, so that nodes in containers on one machine do not all wake at once.
+ */
 const PHASE_MS = Math.floor(Math.random() * 10_000);
 
 /**
- * An interval that ends together with all others of this thread: each time that a thread wakes costs
- * more than what it then does. Its first end may come sooner than after `periodMs`. Returns what
- * stops it.
+ * Like setInterval, but aligned with the thread's other intervals, because a wake-up costs more
+ * than the work done. The first call may come sooner than `periodMs`. Returns a function that stops
+ * the interval.
  */
 export function every(periodMs: number, act: () => void): () => void {
   let timer: NodeJS.Timeout;
@@ -26,9 +28,9 @@ export function every(periodMs: number, act: () => void): () => void {
   return () => clearTimeout(timer);
 }
 
-/** Milliseconds until intervals of so many end. */
+/** Returns the milliseconds until the next aligned tick of this period. */
 export function untilNext(periodMs: number): number {
-  const [seconds, nanoseconds] = process.hrtime(); // in whole milliseconds, the clock of all timers
+  const [seconds, nanoseconds] = process.hrtime(); // the clock that Node's timers use
   const nowMs = seconds * 1_000 + Math.floor(nanoseconds / 1e6) + PHASE_MS;
   return periodMs - (nowMs % periodMs);
 }
@@ -45,14 +47,14 @@ export function systemTimers(clock: Clock): Timers {
   };
 }
 
-/** Ends the process as an uncaught exception does: its state is not known any more. */
+/** Crashes the process with an uncaught exception, for when its state can no longer be trusted. */
 export function crash(error: unknown): void {
   setImmediate(() => {
     throw error;
   });
 }
 
-/** Resolves when nothing is under way, at the latest after `withinMs`. */
+/** Resolves when `isBusy` returns false, or after `withinMs` at the latest. */
 export async function settle(isBusy: () => boolean, withinMs: number): Promise<void> {
   const untilMs = performance.now() + withinMs;
   while (isBusy() && performance.now() < untilMs) await sleep(POLL_MS);

@@ -1,6 +1,6 @@
 /**
- * The bus of a node that `quorate init --adopt` has made ready, while other nodes are not: it is
- * still the former one, and the node changes with the others without a restart.
+ * Bus connection for a node that has run `quorate init --adopt` while other nodes have not. The
+ * previous NATS setup is still in use, and the node switches with the others, without a restart.
  */
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { readSecret } from "../files.ts";
@@ -10,7 +10,9 @@ import { type FormerBus, readFormerBus } from "./former-bus.ts";
 
 const LOOK_MS = 1_000;
 
-/** Each server as the cluster had it before, and as it will be: what is there answers. */
+/**
+ * Connects with both the previous and the new settings of each server, and uses whichever works.
+ */
 export async function connectAlsoTo(
   former: FormerBus,
   { options, paths }: { readonly options: BusOptions; readonly paths: QuorateConfig["paths"] },
@@ -49,7 +51,7 @@ export async function connectAlsoTo(
   });
 }
 
-/** The first of the former servers is that of this node, whatever address it has there. */
+/** The first previous server is taken to be this node's own, whatever its address. */
 function waysTo(
   servers: readonly string[],
   former: FormerBus,

@@ -1,8 +1,8 @@
 /**
- * What nats-server reads on a node of a cluster with `secure: true`: its configuration and its
- * certificates, in `paths.data`. Its unit copies them to where nats-server may read them
- * (bin/quorate-bus-files). Paths in the configuration are relative, so that it
- * works in both places.
+ * Writes the nats-server configuration and certificates to `paths.data` in a cluster with `secure:
+ * true`. The systemd unit copies them to a directory that nats-server can read
+ * (bin/quorate-bus-files). Paths in the configuration are relative, so that it works in both
+ * places.
  */
 import { createHash } from "node:crypto";
 import { dirname, join, relative } from "node:path";
@@ -20,21 +20,20 @@ export interface BusFilesOptions {
   readonly node: string;
   readonly network: ClusterNetwork;
   readonly ring: KeyRing;
-  /**
-   * The former key that ended just now: for some seconds others may still use it. Default: none.
-   */
+  /** A cluster key that has just been retired. Other nodes may still use it for a few seconds. */
   readonly retired?: string | null;
   readonly now: Date;
-  /** Settings of the administrator's own, in the grammar of nats-server. Default: none. */
+  /** Extra settings from the administrator, in nats-server syntax. */
   readonly more?: string;
 }
 
-/** What a nats-server that runs must do to take what was written. */
+/** The action that a running nats-server needs in order to apply the new files. */
 export type BusChange = "none" | "reload" | "restart";
 
 /**
- * Keys that nats-server reads at its start only, the line that enables clustering, and the digest
- * of the administrator's restart-only settings. deploy/containers/bin/bus has the same pattern.
+ * Matches the keys that nats-server reads only on startup, the line that enables clustering, and
+ * the digest of the administrator's restart-only settings. deploy/containers/bin/bus has the same
+ * pattern.
  */
 const FIXED = /^\s*(?:(?:server_name|listen|store_dir|# restart-only settings):.*|cluster \{)$/gm;
 const POLICY_ENGINE_LOGIN = /user: "(policy-engine-\w+)", password: "(\w+)"/g;
@@ -44,9 +43,9 @@ export function busConfigOf({ data }: Pick<QuorateConfig["paths"], "data">): str
 }
 
 /**
- * Writes what is missing or has changed. Call it before the first start of nats-server, and
- * whenever keys, addresses or time may ask for it.
- * @throws QuorateError QUORATE_CONFIG_INVALID when the node is not in the network
+ * Writes the files that are missing or out of date. Call it before nats-server first starts, after
+ * keys or addresses change, and periodically to renew certificates.
+ * @throws QuorateError QUORATE_CONFIG_INVALID if the node is not in the network
  */
 export async function writeBusFiles(options: BusFilesOptions): Promise<BusChange> {
   const { paths, network, node, more = "" } = options;
@@ -63,7 +62,7 @@ export async function writeBusFiles(options: BusFilesOptions): Promise<BusChange
   return present === null || fixedPart(present) !== fixedPart(text) ? "restart" : "reload";
 }
 
-/** The policy-engine's login for each cluster key in the written configuration, if there is one. */
+/** Reads the policy-engine's login for each cluster key from the written configuration, if any. */
 export async function readBusLogins(
   paths: Pick<QuorateConfig["paths"], "data">,
 ): Promise<readonly DerivedLogin[]> {

@@ -1,7 +1,4 @@
-/**
- * One connection to one nats-server: opening it, and noticing that it is dead. Which server is used
- * is decided in bus.ts.
- */
+/** Opens one connection to one nats-server and detects when it dies. bus.ts chooses the server. */
 import { connect as dialTcp } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type NatsConnection, connect, credsAuthenticator, errors } from "@nats-io/transport-node";
@@ -10,14 +7,14 @@ import { deferred } from "../deferred.ts";
 import { TimeLimit } from "../time-limit.ts";
 import { untilNext } from "../timers.ts";
 
-/** Certificates of mutual TLS: paths of PEM files. */
+/** Paths of the PEM files for mutual TLS. */
 export interface TlsFiles {
   readonly caFile: string;
   readonly certFile: string;
   readonly keyFile: string;
 }
 
-/** Whom a client of the bus trusts, and its own certificate where the server asks for one. */
+/** The CA that a bus client trusts, and its client certificate if the server requires one. */
 export interface BusTlsFiles {
   readonly caFile: string;
   readonly certFile?: string | undefined;
@@ -27,23 +24,23 @@ export interface BusTlsFiles {
 export interface BusLogin {
   readonly user?: string;
   readonly password?: string;
-  /** In place of both: the file that accounts with JWTs give their users. */
+  /** Contents of a NATS credentials file (JWT accounts). Replaces `user` and `password`. */
   readonly creds?: string;
 }
 
 export interface LinkOptions extends BusLogin {
   readonly name: string;
   /**
-   * Logins that change while the service runs, in place of `user` and `password`: the first is
-   * wanted, the others are tried where a server does not know it.
+   * Replaces `user` and `password` when logins can change at runtime. The first login is preferred;
+   * the others are tried if a server rejects it.
    */
   readonly logins?: () => readonly BusLogin[];
-  /** Answers arrive below `_INBOX.<inbox>`. Default: `user`. */
+  /** Replies arrive under `_INBOX.<inbox>`. Defaults to `user`. */
   readonly inbox?: string;
   readonly tls?: BusTlsFiles;
-  /** What is published here does not come back to subscriptions of the same connection. */
+  /** If true, the connection does not receive its own published messages. */
   readonly noEcho?: boolean;
-  /** What is different for one server of the list. */
+  /** Returns option overrides for the server at this index of the list. */
   readonly forServer?: (index: number) => Omit<LinkOptions, "name" | "forServer">;
 }
 
@@ -53,43 +50,37 @@ export interface Link {
   readonly index: number;
   readonly connection: NatsConnection;
   readonly user: string | undefined;
-  /** Those that count for this server. */
+  /** The effective options for this server. */
   readonly options: LinkOptions;
-  /** Resolves once, with the reason, when the connection is gone; never rejects. */
+  /** Resolves with the reason when the connection is lost. Never rejects. */
   readonly lost: Promise<string>;
   /** Bytes published since the server last answered a ping. */
   unconfirmedBytes: number;
-  /** Requests that wait for an answer on this connection. */
+  /** Number of requests awaiting a reply on this connection. */
   pendingRequests: number;
 }
 
-/**
- * A server that does not accept within this time is passed over; on a LAN it answers in well under
- * a millisecond.
- */
+/** A server that does not accept within this time is skipped. On a LAN it takes under 1 ms. */
 const CONNECT_TIMEOUT_MS = 1_000;
-/** The same with TLS, for which a busy machine has to compute. */
+/** Connect timeout with TLS, whose handshake can be slow on a busy machine. */
 const TLS_TIMEOUT_MS = 4_000;
-/** How long a server may be silent before the next one is tried as well. */
+/** How long to wait for one server before also trying the next. */
 const STAGGER_MS = 100;
 const PING_INTERVAL_MS = 500;
 /**
- * A server that leaves a ping unanswered this long is left: it is stopped, or the way to it is cut.
+ * The connection is dropped if a ping goes unanswered this long: the server is hung or unreachable.
  */
 const PING_TIMEOUT_MS = 1_500;
 
-/**
- * Replies to this client arrive below this subject; permissions of one user never cover those of
- * another.
- */
+/** Subject prefix for replies to this user. No user may subscribe to another user's prefix. */
 export function inboxPrefix(user: string | undefined): string {
   return user === undefined || user === "" ? "_INBOX" : `_INBOX.${user}`;
 }
 
 /**
- * Connects to the first server of the list that answers, in list order. The next one is tried when
- * the one before failed, or said nothing for `STAGGER_MS`, so that dead hosts cost little. Rejects
- * with every server's reason.
+ * Connects to the first server in the list that answers. The next server is tried as soon as the
+ * previous one fails or `STAGGER_MS` passes, so dead hosts cause little delay. If all fail, rejects
+ * with each server's error.
  */
 export function openFirst(servers: readonly string[], options: LinkOptions): Promise<Link> {
   const { promise, resolve, reject } = deferred<Link>();
@@ -124,7 +115,7 @@ export function openFirst(servers: readonly string[], options: LinkOptions): Pro
   return promise;
 }
 
-/** Connects to one server. Rejects with the client's error. */
+/** Connects to one server. Rejects with the NATS client's error. */
 export async function openLink(server: string, index: number, common: LinkOptions): Promise<Link> {
   await probeTcp(server);
   const options = { ...common, ...common.forServer?.(index) };
@@ -168,7 +159,7 @@ async function logIn(
       ignoreClusterUpdates: true,
       noAsyncTraces: true,
       noEcho: options.noEcho ?? false,
-      pingInterval: 3_600_000, // our own pings also bound what is in flight
+      pingInterval: 3_600_000, // disabled: our own pings also limit the bytes in flight
     });
     return { connection, user };
   } catch (error) {
@@ -178,10 +169,10 @@ async function logIn(
 }
 
 /**
- * The client library does not look at the scheme, and takes what the server offers. With these
- * options it sends nothing, no password either, before the connection is encrypted; without files
- * the authorities of the system are trusted. `host` is whom the certificate must name: the library
- * gives Node the name of a server but no address, and Node would look for "localhost".
+ * The NATS client ignores the URL scheme and accepts whatever the server offers. These options make
+ * it send nothing, including the password, until the connection is encrypted. Without `files` the
+ * system CAs are trusted. `host` is the name that the certificate must match: the client passes
+ * only DNS names to Node, which would check "localhost" for an IP address.
  */
 function tlsOptions(
   server: string,
@@ -200,10 +191,7 @@ function urlOf(server: string): URL {
   return new URL(server.includes("://") ? server : `nats://${server}`);
 }
 
-/**
- * The client library leaves sockets behind that time out while connecting; this finds out first,
- * and leaves nothing.
- */
+/** Tests the TCP port first, because the NATS client leaks sockets that time out on connect. */
 function probeTcp(server: string): Promise<void> {
   const { promise, resolve, reject } = deferred<undefined>();
   const socket = dialTcp({ host: hostOf(server), port: Number(urlOf(server).port || 4222) });
@@ -236,13 +224,13 @@ async function answersPing(link: Link): Promise<boolean> {
     () => void (answered = true),
     () => undefined,
   );
-  // The local server is paused together with this process, and must have its time afterwards
+  // A machine pause also stops the local server, so TimeLimit extends the deadline after a pause.
   const late = deferred<undefined>();
   const onExpiry = (): void => late.resolve(undefined);
   const limit = new TimeLimit(PING_TIMEOUT_MS, { onExpiry, ref: false });
   await Promise.race([pong, late.promise]);
   limit.cancel();
-  // When this process itself was held up, the answer may be waiting behind the timer.
+  // If this process was stalled, the reply may be queued behind the timer.
   if (!answered) await Promise.race([pong, sleep(50, undefined, { ref: false })]);
   return answered;
 }

@@ -1,4 +1,4 @@
-/** Messages larger than one of the bus, through a server with the users and rights of a cluster. */
+/** Sends messages above the NATS size limit through a server with a cluster's permissions. */
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -61,7 +61,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-test.each([1, MIB, MIB + 1, 7.5 * MIB])("an answer of %i bytes arrives whole", async (length) => {
+test.each([1, MIB, MIB + 1, 7.5 * MIB])("a reply of %i bytes arrives intact", async (length) => {
   const answer = randomBytes(length);
   const ear = executor.subscribe("quorate.t.executor.n1", (_, { reply }) => reply?.(answer));
   await executor.flush();
@@ -72,7 +72,7 @@ test.each([1, MIB, MIB + 1, 7.5 * MIB])("an answer of %i bytes arrives whole", a
   expect([answer.equals(one!), answer.equals(other!)]).toEqual([true, true]);
 });
 
-test("what is published arrives whole and in order, with small messages between large ones", async () => {
+test("large and small published messages arrive intact and in order", async () => {
   const sent = [10, 3 * MIB, 20, MIB + 5].map((length) => randomBytes(length));
   const heard: Uint8Array[] = [];
   dc.subscribe("quorate.t.raft.n1", (payload) => void heard.push(new Uint8Array(payload)));
@@ -87,7 +87,7 @@ test("what is published arrives whole and in order, with small messages between 
   ]);
 });
 
-test("a message that lacks a piece is never delivered, and costs no other one", () => {
+test("a message with a missing chunk is dropped without affecting others", () => {
   const joiner = new PieceJoiner();
   const pieces = (): NonNullable<ReturnType<typeof decodePiece>>[] =>
     cutIntoPieces(randomBytes(3 * PIECE_BYTES)).map((piece) => decodePiece(piece)!);

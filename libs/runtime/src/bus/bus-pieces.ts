@@ -1,26 +1,26 @@
 /**
- * Messages larger than the bus takes, cut into numbered pieces. What is published travels as a row
- * of pieces; of an answer only the first is sent, because a server may allow one message per
- * request, and the asker fetches the others. A program that knows no pieces drops them: no protobuf
- * message and no JSON begins like one.
+ * Splits messages above the NATS size limit into numbered chunks. A published message is sent as a
+ * sequence of chunks. For a reply only the first chunk is sent, because a server may allow just one
+ * message per request; the requester fetches the rest. Versions without chunking drop chunks, since
+ * no protobuf or JSON message starts with the same bytes.
  */
 import { randomBytes } from "node:crypto";
 import { assert } from "@quorate/core";
 
-/** As much as a message of `libs/wire` may have, and what wraps it. */
+/** The largest `libs/wire` message, plus room for its envelope. */
 const PIECED_BYTES_MAX: number = 9 * 1_048_576;
 export const PIECE_BYTES: number = 512 * 1024;
 
-/** The first byte would be a field 0 of wire type 7: there is neither. */
+/** In protobuf the first byte would mean field 0 with wire type 7, both of which are invalid. */
 const MARK = Buffer.from("\x07quorate", "latin1");
 const HEAD_BYTES = 24;
 const PIECES_MAX = Math.ceil(PIECED_BYTES_MAX / PIECE_BYTES);
 
 export interface Piece {
   readonly kind: "part" | "ask";
-  /** Of the message that it belongs to, random. */
+  /** Random id of the message that the chunk belongs to. */
   readonly id: string;
-  /** From 0. */
+  /** Zero-based index of the chunk. */
   readonly number: number;
   readonly total: number;
   readonly data: Uint8Array;
@@ -36,7 +36,7 @@ function encodePiece({ kind, id, number, total, data }: Piece): Uint8Array {
   return Buffer.concat([head, data]);
 }
 
-/** Null for every other message. */
+/** Returns null if the payload is not a chunk. */
 export function decodePiece(payload: Uint8Array): Piece | null {
   if (payload.byteLength < HEAD_BYTES) return null;
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
@@ -53,9 +53,12 @@ export function decodePiece(payload: Uint8Array): Piece | null {
   };
 }
 
-/** Encoded pieces of one message, in order. */
+/** Splits a message into encoded chunks, in order. */
 export function cutIntoPieces(payload: Uint8Array): readonly Uint8Array[] {
-  assert(payload.byteLength <= PIECED_BYTES_MAX, `${payload.byteLength} bytes for the bus`);
+  assert(
+    payload.byteLength <= PIECED_BYTES_MAX,
+    `a message of ${payload.byteLength} bytes is too large for the bus`,
+  );
   const id = randomBytes(HEAD_BYTES - 16).toString("hex");
   const total = Math.ceil(payload.byteLength / PIECE_BYTES);
   return Array.from({ length: total }, (_, number) => {
@@ -64,18 +67,14 @@ export function cutIntoPieces(payload: Uint8Array): readonly Uint8Array[] {
   });
 }
 
-/**
- * Messages that are not complete at one time; more senders than that never speak so long at once.
- */
+/** Limit on partly received messages. In practice fewer senders send large messages at once. */
 const UNFINISHED_MAX = 8;
 
-/**
- * Joins published pieces. Those of one message come in order; after a gap the message is dropped.
- */
+/** Reassembles published chunks. A message's chunks arrive in order; a gap drops the message. */
 export class PieceJoiner {
   readonly #unfinished = new Map<string, Uint8Array[]>();
 
-  /** The whole message with its last piece, else null. */
+  /** Returns the complete message once its last chunk is added, otherwise null. */
   add({ id, number, total, data }: Piece): Uint8Array | null {
     const parts = this.#unfinished.get(id) ?? [];
     this.#unfinished.delete(id);
@@ -90,7 +89,7 @@ export class PieceJoiner {
   }
 }
 
-/** An asker that takes longer asks again. */
+/** A requester that takes longer than this must repeat its request. */
 const ANSWER_KEPT_MS = 10_000;
 const ANSWERS_KEPT_MAX = 8;
 
@@ -99,11 +98,11 @@ interface KeptAnswer {
   readonly untilMs: number;
 }
 
-/** Large answers, until those who asked have fetched them. */
+/** Holds large replies until the requesters have fetched all chunks. */
 export class KeptAnswers {
   readonly #answers = new Map<string, KeptAnswer>();
 
-  /** Keeps an answer; returns what is sent of it now. */
+  /** Stores a reply and returns its first chunk, which is sent immediately. */
   keep(payload: Uint8Array, nowMs: number): Uint8Array {
     for (const [id, { untilMs }] of this.#answers) {
       if (untilMs < nowMs || this.#answers.size >= ANSWERS_KEPT_MAX) this.#answers.delete(id);
@@ -114,7 +113,7 @@ export class KeptAnswers {
     return first;
   }
 
-  /** Null: it was given up, or is of a former life. */
+  /** Returns null if the reply was evicted or was stored before a process restart. */
   piece({ id, number }: Piece): Uint8Array | null {
     const kept = this.#answers.get(id);
     const found = kept?.pieces[number] ?? null;
@@ -123,7 +122,7 @@ export class KeptAnswers {
   }
 }
 
-/** Fetches what is missing of an answer. `ask` sends one request and gives its answer. */
+/** Fetches the remaining chunks of a reply. `ask` sends one request and returns its reply. */
 export async function fetchPieces(
   first: Piece,
   ask: (payload: Uint8Array) => Promise<Uint8Array>,

@@ -22,9 +22,9 @@ export interface BusProbeOptions {
   /** URL of this node's server. */
   readonly server: string;
   readonly paths: Pick<QuorateConfig["paths"], "data">;
-  /** Logins of earlier configurations, which the server must refuse now. */
+  /** Logins from earlier configurations, which the server must now reject. */
   readonly revoked: readonly DerivedLogin[];
-  /** For each login. */
+  /** Timeout per login attempt. */
   readonly timeoutMs?: number;
 }
 
@@ -39,12 +39,12 @@ export async function probeBusServer(options: BusProbeOptions): Promise<BusProbe
     const valid = await readBusLogins(paths);
     for (const login of [...valid, ...revoked]) {
       const outcome = await logIn(new URL(server), { login, certificate, timeoutMs });
-      if (outcome === "other-certificate") return stale("it presents another certificate");
+      if (outcome === "other-certificate") return stale("it presents a different certificate");
       if (outcome === "refused" && valid.includes(login)) {
         return stale("it refuses the current cluster key");
       }
       if (outcome === "accepted" && revoked.includes(login)) {
-        return stale("it still accepts a former cluster key");
+        return stale("it still accepts a previous cluster key");
       }
     }
     return { kind: "current" };

@@ -1,4 +1,4 @@
-/** Who may say and hear what on the bus of a cluster with `secure: true`. */
+/** Tests the publish and subscribe permissions in a cluster with `secure: true`. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -69,7 +69,7 @@ function logIn({
   return connect({ servers, user, pass, tls, reconnect: false, inboxPrefix: `_INBOX.${role}` });
 }
 
-/** Every kind of subject on the bus, and what clients of JetStream use. */
+/** One subject of each kind, including the JetStream API. */
 function subjects(): string[] {
   const to = busSubjects(CLUSTER);
   const stream = eventStreamName(CLUSTER);
@@ -121,7 +121,7 @@ async function rightsOf(connection: NatsConnection): Promise<string[]> {
   });
 }
 
-test("each service may do what it is there for; an observer reads events and nothing else", async () => {
+test("each service has only the permissions it needs; an observer can only read events", async () => {
   const columns: string[][] = [];
   for (const role of NATS_ROLES) {
     columns.push([role, ...(await rightsOf(await logIn({ role })))]);
@@ -170,7 +170,7 @@ test("each service may do what it is there for; an observer reads events and not
   `);
 });
 
-test("strangers, and nodes of another cluster, are refused by clients and servers", async () => {
+test("clients and servers reject unknown users and nodes of another cluster", async () => {
   const others = {
     ...network,
     nodes: [{ name: "x1", address: "127.0.0.3", witness: false }, ...network.nodes],
@@ -198,7 +198,7 @@ test("strangers, and nodes of another cluster, are refused by clients and server
     foreignAuthority: "certificate",
   });
 
-  // Its server knows all addresses, and the name of the cluster
+  // The foreign server knows all our addresses and the cluster name, but gets no messages.
   const heard: string[] = [];
   const hears = async (login: Omit<Login, "role">): Promise<NatsConnection> => {
     const connection = await logIn({ ...login, role: "membership" });
@@ -220,7 +220,7 @@ test("strangers, and nodes of another cluster, are refused by clients and server
   await Promise.all([ours, foreign, speaker].map((connection) => connection.close()));
 });
 
-test("who has a password, but no certificate of a node, opens no route", async () => {
+test("a password without a node certificate cannot open a route", async () => {
   const address = "127.0.0.1";
   const own = readFileSync(tlsFilesOf(paths("n1")).certFile);
   const ca = readFileSync(tlsFilesOf(paths("n1")).caFile);

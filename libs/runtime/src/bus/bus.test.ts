@@ -22,7 +22,7 @@ let binary = "";
 let ports: number[] = [];
 let addresses: string[] = [];
 
-/** Server i of a mesh of three. */
+/** Starts one server of a three-server mesh. */
 async function startServer(index: number): Promise<NatsServerHandle> {
   const name = `s${index}`;
   const handle = await startNatsServer({
@@ -46,7 +46,7 @@ async function bus(list: readonly string[], name = "test"): Promise<Bus> {
   return made;
 }
 
-/** Resolves with the status that fits, and how long it took. */
+/** Resolves with the elapsed milliseconds once the bus reports a matching status. */
 function statusOf(on: Bus, fits: (status: BusStatus) => boolean): Promise<number> {
   const startedAt = performance.now();
   return new Promise((resolve) =>
@@ -101,7 +101,7 @@ test("publish reaches every subscriber on the mesh, with its subject, and wildca
       if (seen.length === 2) resolve();
     });
   });
-  let isKnown = false; // the interest has crossed the route, on which it keeps its order
+  let isKnown = false; // true once the subscriptions, which stay in order, have propagated
   b.subscribe("known", () => void (isKnown = true));
   while (!isKnown) {
     a.publish("known", bytes(""));
@@ -113,7 +113,7 @@ test("publish reaches every subscriber on the mesh, with its subject, and wildca
   expect(seen).toEqual(["quorate.t.raft.node1 one true", "quorate.t.raft.node2 two true"]);
 });
 
-test("request: answered, nobody listens, nobody answers; and an unsubscribed handler hears nothing more", async () => {
+test("a request is answered, has no responder, or times out; unsubscribing stops delivery", async () => {
   const on = await connectedBus([addresses[0] ?? ""]);
   const echo = on.subscribe("echo", (payload, { reply }) => reply?.(bytes(`${text(payload)}!`)));
   on.subscribe("mute", () => {});
@@ -130,7 +130,7 @@ test("request: answered, nobody listens, nobody answers; and an unsubscribed han
   });
 });
 
-test("a handler that throws is logged and goes on hearing", async () => {
+test("a handler that throws keeps receiving messages", async () => {
   const on = await connectedBus([addresses[0] ?? ""]);
   const heard: string[] = [];
   const third = new Promise<void>((resolve) => {
@@ -145,9 +145,9 @@ test("a handler that throws is logged and goes on hearing", async () => {
   expect(heard).toEqual(["a", "b", "c"]);
 });
 
-test("before any server is up: resolves, drops and counts, refuses requests, then connects and subscribes by itself", async () => {
+test("without a server it counts dropped messages and rejects requests, then connects when one starts", async () => {
   const port = ports[6] ?? 0;
-  const on = await bus([`nats://127.0.0.1:${port}`]); // or else it would wait for ever
+  const on = await bus([`nats://127.0.0.1:${port}`]); // must resolve without a server
   const heard = new Promise<string>((resolve) =>
     on.subscribe("late", (payload) => resolve(text(payload))),
   );
@@ -190,7 +190,7 @@ test("close delivers what was published", async () => {
   expect(await heard).toBe("word");
 });
 
-test("a server that accepts and says nothing does not keep the bus from the next", async () => {
+test("skips a server that accepts the connection but stays silent", async () => {
   const mute: Server = createServer((socket) => socket.on("error", () => {}));
   await new Promise<void>((resolve) => mute.listen(0, "127.0.0.1", resolve));
   const { port } = mute.address() as { port: number };
@@ -202,9 +202,9 @@ test("a server that accepts and says nothing does not keep the bus from the next
   expect(on.connected()).toBe(true);
 });
 
-// How many words get lost on the way home depends on how late a busy machine lets each side run
+// Retried, because the number of messages lost while switching back depends on machine load.
 test(
-  "loss of the local server: the next takes over; when the local one is back the bus goes home and loses no answer",
+  "fails over when the local server dies, and switches back without losing a reply",
   { retry: 3 },
   async () => {
     const on = await connectedBus(addresses, "mover");
@@ -237,12 +237,12 @@ test(
     let sent = 0;
     const counting = setInterval(() => other.publish("count", bytes(String((sent += 1)))), 5);
     await expect.poll(() => counted.size).toBeGreaterThan(100);
-    const unsubscribed = Math.min(...counted.keys()) - 1; // sent before the route had the interest
+    const unsubscribed = Math.min(...counted.keys()) - 1; // sent before the subscription propagated
     await startServer(0);
     const answers: Promise<Uint8Array>[] = [];
     const ask = (): void => {
       const answer = on.request("slow", bytes("x"), 60_000);
-      answer.catch(() => {}); // a failure is seen below
+      answer.catch(() => {}); // failures are asserted below
       answers.push(answer);
     };
     const asking = setInterval(ask, 100);
@@ -273,19 +273,19 @@ test(
   },
 );
 
-test("another list of servers: whoever answers and whoever asks moves, and no request is lost or seen twice", async () => {
+test("changing the server list moves requester and responder without losing or repeating a request", async () => {
   const [first = "", second = "", third = ""] = addresses;
   const [answering, asking] = [await connectedBus([first]), await connectedBus([first])];
   const heard = new Map<string, number>();
   answering.subscribe("work", (payload, { reply }) => {
     heard.set(text(payload), (heard.get(text(payload)) ?? 0) + 1);
-    setTimeout(() => reply?.(payload), 700); // after it has left the server where this was asked
+    setTimeout(() => reply?.(payload), 700); // by then the responder has switched servers
   });
   await answering.flush();
   const answers: Promise<string>[] = [];
   const ticker = setInterval(() => {
     const answer = asking.request("work", bytes(String(answers.length)), 60_000).then(text);
-    answer.catch(() => {}); // a failure is seen below
+    answer.catch(() => {}); // failures are asserted below
     answers.push(answer);
   }, 2);
   await expect.poll(() => heard.size).toBeGreaterThan(20);
@@ -293,7 +293,8 @@ test("another list of servers: whoever answers and whoever asks moves, and no re
     statusOf(answering, ({ server }) => server === third),
     statusOf(asking, ({ server }) => server === second),
   ];
-  answering.useServers([third, first]); // one leaves a server that stays in the list, the other one that does not
+  // here the old server stays in the list; below it is removed
+  answering.useServers([third, first]);
   asking.useServers([second]);
   await Promise.all(moved);
   await sleep(600);
@@ -306,7 +307,7 @@ test("another list of servers: whoever answers and whoever asks moves, and no re
   ]);
 });
 
-test("a server that left the list is kept while no other one answers", async () => {
+test("keeps using a server that was removed from the list while no other answers", async () => {
   const on = await connectedBus([addresses[0] ?? ""]);
   const seen: BusStatus[] = [];
   on.onStatus((status) => seen.push(status));
@@ -317,7 +318,7 @@ test("a server that left the list is kept while no other one answers", async () 
   await on.flush();
 });
 
-test("a local server that is stopped but not dead is left", async () => {
+test("fails over from a local server that hangs", async () => {
   const on = await connectedBus(addresses, "hung");
   expect(on.connected()).toBe(true);
   const next = statusOf(on, (status) => status.connected && status.server !== addresses[0]);

@@ -1,9 +1,9 @@
 /**
- * The bus between services: core NATS, at most once. A client uses the first server of its list
- * that works, and at its start waits a moment for the first of all. When that is lost the next one
- * takes over in about 100 ms; when the first is back, and joined to the others again, the client
- * moves home. At the moment of a move a message may be lost or, rarely, seen twice. Nothing is
- * stored: what is published while no server is reachable is dropped and counted.
+ * The message bus between services: core NATS, with at-most-once delivery. A client uses the first
+ * working server in its list, and on startup briefly waits for the first ("home") server. If its
+ * server is lost it fails over in about 100 ms, and it switches back once the home server has
+ * rejoined the mesh. During a switch a message may be lost or, rarely, duplicated. Nothing is
+ * buffered: messages published while no server is reachable are dropped and counted.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -28,7 +28,7 @@ import {
 
 export interface BusContext {
   readonly subject: string;
-  /** Answers a request; null when the message was not one. */
+  /** Sends the reply. Null if the message is not a request. */
   readonly reply: ((payload: Uint8Array) => void) | null;
 }
 
@@ -37,43 +37,37 @@ export type BusHandler = (payload: Uint8Array, context: BusContext) => void;
 export interface BusStatus {
   readonly connected: boolean;
   readonly server: string | null;
-  /** It is the first of the list, which is this node's own. */
+  /** True if the server is this node's own, which is the first in the list. */
   readonly isOwn: boolean;
 }
 
 export interface Bus {
-  /**
-   * Never throws for the state of the connection. Over 1 MiB a payload travels in pieces; 9 MiB is
-   * the most.
-   */
+  /** Does not throw when disconnected. Payloads over 1 MiB are chunked; the limit is 9 MiB. */
   publish(subject: string, payload: Uint8Array): void;
-  /**
-   * Made now or when a server is reachable, and made again after each move. An error thrown by
-   * `handler` is logged.
-   */
+  /** The subscription survives reconnects and server switches. Errors from `handler` are logged. */
   subscribe(subject: string, handler: BusHandler): { unsubscribe(): void };
   /**
-   * Rejects with QUORATE_TIMEOUT, or QUORATE_DISCONNECTED: no server, nobody listens, or the
-   * connection broke (outcome unknown). An answer over 1 MiB comes in pieces, each within
-   * `timeoutMs`.
+   * Rejects with QUORATE_TIMEOUT, or with QUORATE_DISCONNECTED if there is no server or subscriber
+   * or the connection broke (outcome unknown). A reply over 1 MiB arrives in chunks, and
+   * `timeoutMs` applies to each chunk.
    */
   request(subject: string, payload: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
   connected(): boolean;
   /**
-   * Another list, as in `BusOptions`. A server that is not on it any more is left once another one
-   * has taken its place; no request is lost over it.
+   * Replaces the server list. If the current server was removed, the bus stays on it until another
+   * server is connected, so that no request is lost.
    */
   useServers(servers: readonly string[]): void;
-  /** Called at each change from now on. */
+  /** Calls `handler` on every later status change. */
   onStatus(handler: (status: BusStatus) => void): void;
-  /** Messages dropped since the start because no server took them. */
+  /** Total number of messages dropped because no server accepted them. */
   dropped(): number;
   /**
    * Resolves when the server has everything published so far. Rejects with QUORATE_DISCONNECTED or
    * QUORATE_TIMEOUT.
    */
   flush(): Promise<void>;
-  /** Delivers what is under way, for at most two seconds, then closes. */
+  /** Drains pending messages for at most two seconds, then closes. */
   close(): Promise<void>;
 }
 
@@ -83,22 +77,19 @@ export interface BusOptions extends LinkOptions {
   readonly log: Logger;
 }
 
-/** What a server takes as one message. */
+/** The maximum size of one NATS message. */
 const BUS_PAYLOAD_BYTES_MAX = 1_048_576;
-/**
- * More than this without an answer of the server means that it does not read; further messages are
- * dropped.
- */
+/** Beyond this many unacknowledged bytes the server is not reading, and messages are dropped. */
 const UNCONFIRMED_BYTES_MAX = 32 * 1_048_576;
 const RETRY_MS = 100;
-/** At the start no other server is used for so long. */
+/** On startup, only the home server is tried for this long. */
 const HOME_FIRST_MS = 1_500;
 const HOME_CHECK_MS = 2_000;
 const HOME_PROBE_MS = 5_000;
-/** After the first echo from home, time for the interest of every route to arrive. */
+/** Time for subscriptions to propagate over all routes after the new server's first echo. */
 const HOME_SETTLE_MS = 300;
 const RETIRE_MS = 5_000;
-/** What was published before a move may still arrive on the connection that was left. */
+/** Messages published before a switch may still arrive on the old connection for this long. */
 const LATE_MS = 300;
 const CLOSE_MS = 2_000;
 const REPEATED_WARNING_MS = 30_000;
@@ -109,15 +100,14 @@ interface BusSubscription {
   readonly made: Map<Link, Subscription>;
   readonly joiner: PieceJoiner;
   /**
-   * Where requests that were delivered during a move are to be answered: each arrives on both
-   * connections.
+   * Reply subjects of the requests delivered during a switch, when both connections receive them.
    */
   readonly seen: Set<string>;
 }
 
 const buses = new WeakMap<Bus, NatsBus>();
 
-/** Returns at once; the connection is made and kept in the background, for ever. */
+/** Returns immediately. Connects in the background, and reconnects indefinitely. */
 export function connectBus(options: BusOptions): Promise<Bus> {
   assert(options.servers.length > 0, "a bus needs servers");
   const bus = new NatsBus(options);
@@ -126,7 +116,7 @@ export function connectBus(options: BusOptions): Promise<Bus> {
   return Promise.resolve(bus);
 }
 
-/** The connection that the bus uses now; for jet-stream.ts only. */
+/** Returns the bus's current connection. For jet-stream.ts only. */
 export function connectionOf(bus: Bus): NatsConnection | null {
   return buses.get(bus)?.connection() ?? null;
 }
@@ -140,7 +130,7 @@ class NatsBus implements Bus {
   readonly #answers = new KeptAnswers();
   readonly #stop = new AbortController();
   #active: Link | null = null;
-  /** Left a moment ago: requests still arrive there. */
+  /** Connections that were just replaced, but may still receive requests. */
   readonly #retiring = new Set<Link>();
   #connecting = false;
   #hasBegun = false;
@@ -209,7 +199,7 @@ class NatsBus implements Bus {
     if (whole === null)
       throw new QuorateError(
         "QUORATE_DISCONNECTED",
-        `request on ${subject}: the rest of a large answer is gone`,
+        `request on ${subject}: the rest of a large reply is no longer available`,
       );
     return whole;
   }
@@ -232,7 +222,7 @@ class NatsBus implements Bus {
           `request on ${subject}: no answer within ${timeoutMs} ms`,
           { cause },
         );
-      const reason = cause instanceof errors.NoRespondersError ? "nobody listens" : reasonOf(cause);
+      const reason = cause instanceof errors.NoRespondersError ? "no subscriber" : reasonOf(cause);
       throw new QuorateError("QUORATE_DISCONNECTED", `request on ${subject}: ${reason}`, { cause });
     } finally {
       link.pendingRequests -= 1;
@@ -280,7 +270,7 @@ class NatsBus implements Bus {
     void link.connection.close();
   }
 
-  /** Tries all servers again and again until one accepts. */
+  /** Retries all servers until one accepts. */
   async #connect(): Promise<void> {
     if (this.#connecting) return;
     this.#connecting = true;
@@ -302,8 +292,9 @@ class NatsBus implements Bus {
   }
 
   /**
-   * Once, at the start: the local server may still be starting, or be slow on a busy machine. Where
-   * no route holds, the services of a node that began on different servers would never meet.
+   * On startup only, waits for the local server, which may still be starting or be slow. Otherwise
+   * the services of one node could connect to different servers, and could not communicate while
+   * the routes are down.
    */
   async #beginAtHome(): Promise<Link | null> {
     const [home, ...others] = this.#servers;
@@ -343,10 +334,10 @@ class NatsBus implements Bus {
   }
 
   /**
-   * Goes back to the first server, or leaves one that is not in the list any more, once the new one
-   * is known to be joined to the rest: something published there must arrive at the connection in
-   * use. A server accepts clients before its routes are up, and would cut us off from the others.
-   * In the same way a connection gives way to one with the login that is wanted now.
+   * Switches back to the home server, away from a server that was removed from the list, or to the
+   * currently preferred login. The switch waits until a message published on the new connection
+   * arrives on the current one: a server accepts clients before its routes are up, and switching
+   * earlier would isolate this client.
    */
   async #move(): Promise<void> {
     const away = this.#active;
@@ -356,7 +347,8 @@ class NatsBus implements Bus {
     let link: Link | null = null;
     try {
       link = await openFirst(goals, this.#linkOptions);
-      if (link.server === away.server && link.user === away.user) return; // it does not know the new login yet
+      // the server does not accept the new login yet
+      if (link.server === away.server && link.user === away.user) return;
       for (const subscription of this.#subscriptions) this.#make(subscription, link);
       const joined = await this.#joined(link, away);
       if (
@@ -371,7 +363,10 @@ class NatsBus implements Bus {
         void this.#retire(away);
       }
     } catch (error) {
-      this.#log.debug({ servers: goals, reason: reasonOf(error) }, "no better bus server yet");
+      this.#log.debug(
+        { servers: goals, reason: reasonOf(error) },
+        "no preferred bus server is available yet",
+      );
     } finally {
       if (link !== null) this.#discard(link);
       this.#moving = false;
@@ -404,7 +399,7 @@ class NatsBus implements Bus {
     }
   }
 
-  /** Leaves a connection whose place was taken; requests on it still get their answers. */
+  /** Closes a replaced connection once its pending requests have been answered. */
   async #retire(link: Link): Promise<void> {
     const leftAt = performance.now();
     const isNeeded = (): boolean => {
@@ -438,8 +433,8 @@ class NatsBus implements Bus {
   }
 
   /**
-   * Of what arrives on two connections during a move: a request exactly once, anything else on the
-   * one in use.
+   * Deduplicates during a switch. Accepts each request once from either connection, and other
+   * messages only from the active connection.
    */
   #counts({ seen }: BusSubscription, link: Link, { reply = "" }: Msg): boolean {
     const isActive = link === this.#active;
@@ -461,17 +456,18 @@ class NatsBus implements Bus {
       const payload = piece === null ? message.data : subscription.joiner.add(piece);
       if (payload !== null) subscription.handler(payload, { subject: message.subject, reply });
     } catch (error) {
-      this.#log.error({ error, subject: message.subject }, "handler of a bus message failed");
+      this.#log.error({ error, subject: message.subject }, "bus message handler failed");
     }
   }
 
   #answer(link: Link, answerTo: string, payload: Uint8Array): void {
     const large = payload.byteLength > BUS_PAYLOAD_BYTES_MAX;
-    const way = link.connection.isClosed() ? this.#active : link; // it may have been left since
+    // the bus may have switched since the request
+    const way = link.connection.isClosed() ? this.#active : link;
     this.#send(way, answerTo, large ? this.#answers.keep(payload, performance.now()) : payload);
   }
 
-  /** What is not kept here may be kept by another listener, who answers. */
+  /** Stays silent about an unknown chunk, because another subscriber may hold that reply. */
   #answerPiece(piece: Piece, reply: BusContext["reply"]): void {
     const found = this.#answers.piece(piece);
     if (found !== null) reply?.(found);
@@ -510,7 +506,7 @@ class NatsBus implements Bus {
       try {
         handler(status);
       } catch (error) {
-        this.#log.error({ error }, "handler of a bus status failed");
+        this.#log.error({ error }, "bus status handler failed");
       }
     }
   }

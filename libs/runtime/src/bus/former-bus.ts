@@ -1,6 +1,7 @@
 /**
- * While `quorate init --adopt` takes over a cluster node by node, its services go on with the
- * nats-servers that they had. Each node notes here how it reaches them, until all nodes are ready.
+ * While `quorate init --adopt` converts a cluster node by node, its services keep using the
+ * existing nats-servers. Each node saves the previous connection settings here until all nodes are
+ * converted.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -10,14 +11,14 @@ import { readText, writeDurable } from "../files.ts";
 
 type Paths = Pick<QuorateConfig["paths"], "data">;
 
-/** As quorate.yaml had it. Names the file of the password, and has no secret. */
+/** The previous `nats` section of quorate.yaml. It names the password file but holds no secret. */
 export type FormerBus = QuorateConfig["nats"];
 
 function fileOf({ data }: Paths): string {
   return join(data, "former-bus.json");
 }
 
-/** Null: this node uses the bus that its cluster makes for itself. @throws the system's error */
+/** Returns null if the node uses the cluster-managed bus. File system errors propagate. */
 export async function readFormerBus(paths: Paths): Promise<FormerBus | null> {
   try {
     return JSON.parse(await readText(fileOf(paths))) as FormerBus;
@@ -27,7 +28,7 @@ export async function readFormerBus(paths: Paths): Promise<FormerBus | null> {
   }
 }
 
-/** Null: it is not needed any more. @throws the system's error */
+/** Deletes the file if `bus` is null. File system errors propagate. */
 export async function writeFormerBus(paths: Paths, bus: FormerBus | null): Promise<void> {
   if (bus === null) await rm(fileOf(paths), { force: true });
   else await writeDurable(fileOf(paths), `${JSON.stringify(bus, null, 2)}\n`, 0o600);

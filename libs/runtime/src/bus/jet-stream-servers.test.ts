@@ -1,4 +1,4 @@
-/** JetStream on the servers of a cluster with `secure: true`, of which some go for good. */
+/** Tests JetStream in a cluster with `secure: true` that permanently loses some servers. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -64,7 +64,7 @@ beforeAll(async () => {
   await vi.waitFor(() => expect(bus.connected()).toBe(true), PATIENCE);
 });
 
-/** As with three nodes, to which others have come since. */
+/** Three replicas, as in a cluster that has grown from three nodes. */
 const open = (): Promise<EventStream> =>
   ensureEventStream({ bus, cluster: CLUSTER, servers: 3, timeoutMs: 5_000 });
 const publish = async (id: string): Promise<number> =>
@@ -80,7 +80,7 @@ async function streamInfo(): Promise<StreamInfo> {
 }
 
 test(
-  "a stream that lost most of its servers for good gets others, with its events",
+  "a stream that permanently lost most of its servers moves to others and keeps its events",
   LONG,
   async () => {
     await vi.waitFor(() => publish("1.0"), PATIENCE);
@@ -98,15 +98,15 @@ test(
       lost.toSorted(),
     ]);
     const forgotten: string[] = [];
-    // One at a time, where the copies take longer
+    // If replication is slow, each call removes only one server.
     while (forgotten.length < lost.length) forgotten.push(...(await forget(left, 0)).forgotten);
     expect(forgotten.toSorted()).toEqual(lost.toSorted());
     await vi.waitFor(() => publish("2.0"), PATIENCE);
     expect((await vi.waitFor(streamInfo, PATIENCE)).state.messages).toBe(2);
     expect(await vi.waitFor(() => forget(left), PATIENCE)).toEqual({ forgotten: [], others: [] });
 
-    // After a restart of all nobody has heard of a third one
-    // The oldest event may be only where it was from the beginning: that server stays
+    // Remove a third server during a full restart, so that no server has ever seen it. Keep the
+    // original replica, which may hold the only copy of the oldest event.
     const keeper = holders.find((name) => !lost.includes(name));
     const gone = left.findLast((name) => name !== "n1" && name !== keeper)!;
     const rest = left.filter((name) => name !== gone);
@@ -117,7 +117,7 @@ test(
     });
     expect((await forget(rest)).forgotten).toHaveLength(1);
     await vi.waitFor(() => publish("3.0"), PATIENCE);
-    // nats-server may lose an old event when it ends while another one still copies it
+    // nats-server may lose an old event if it exits while another server is still copying it.
     expect((await vi.waitFor(streamInfo, PATIENCE)).state.messages).toBeGreaterThan(1);
   },
 );

@@ -1,7 +1,7 @@
 /**
- * The servers that JetStream counts for its majority. One that is gone for good counts until
- * somebody says so; then its copies move to others. Only the system account may say it, in which
- * clusters with `secure: true` have a user.
+ * Removes departed nodes' servers from JetStream. A server that is gone still counts towards
+ * JetStream's majority until it is removed; its replicas then move to other servers. Removal needs
+ * the system account, which has a user in clusters with `secure: true`.
  */
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -18,24 +18,26 @@ export interface ForgetServersOptions {
   /** URLs of nats-servers. */
   readonly servers: readonly string[];
   readonly paths: Pick<QuorateConfig["paths"], "data" | "keyFile">;
-  /** The nodes of the cluster: their servers have the same names. */
+  /** The cluster's node names, which are also the names of their servers. */
   readonly nodes: readonly string[];
-  /** A server that was heard since then may belong to a node that is about to join. */
+  /** Servers seen more recently than this are kept, since their node may be about to join. */
   readonly silentMsMin?: number;
 }
 
 export interface ForgottenServers {
   readonly forgotten: readonly string[];
-  /** Of no node either, but heard of late: look again. */
+  /**
+   * Servers without a node that were not removed this time. The caller should check again later.
+   */
   readonly others: readonly string[];
 }
 
 const LOGIN = "jetstream";
 const SILENT_MS_MIN = 30_000;
 const ANSWER_MS = 3_000;
-/** Servers that do not answer within it have no say in whether copies are whole. */
+/** Servers that do not answer within this time are ignored when checking replication. */
 const ALL_ANSWER_MS = 500;
-/** There may be no server left that could take a copy. */
+/** Timeout for replication, since no server may be left that can take a replica. */
 const COPY_MS_MAX = 10_000;
 const LOOK_MS = 200;
 const TIMES_SEEN = 3;
@@ -43,7 +45,7 @@ const NS_PER_MS = 1_000_000;
 const ID_LENGTH = 8;
 const ID_DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-/** `active`: nanoseconds since their leader heard it; 0 and offline: it never did. */
+/** `active` is the nanoseconds since the leader last saw the server. If offline, 0 means never. */
 const MEMBER = z.object({
   name: z.string(),
   peer: z.string(),
@@ -61,7 +63,7 @@ const MEMBERS = z.object({
 });
 const REMOVED = z.object({ error: z.object({ description: z.string() }).optional() });
 
-/** What one server has of the streams. */
+/** One server's report of its stream replicas. */
 const COPIES = z.object({
   data: z.object({
     account_details: z
@@ -87,8 +89,8 @@ const COPIES = z.object({
 type Member = z.infer<typeof MEMBER>;
 
 /**
- * Makes JetStream forget all servers whose node has left the cluster.
- * @throws Error when no server lets us in, or most of them are not there.
+ * Removes from JetStream all servers whose node has left the cluster.
+ * @throws Error if no server accepts the login, or if a majority of servers is down.
  */
 export async function forgetServers(options: ForgetServersOptions): Promise<ForgottenServers> {
   const { servers, paths, nodes, silentMsMin = SILENT_MS_MIN } = options;
@@ -109,7 +111,7 @@ export async function forgetServers(options: ForgetServersOptions): Promise<Forg
     for (const member of gone) {
       await remove(connection, member);
       left = left.slice(1);
-      if (!(await awaitCopies(connection, left))) break; // the rest at the next look
+      if (!(await awaitCopies(connection, left))) break; // the next call removes the rest
     }
     const forgotten = gone.slice(0, gone.length - left.length);
     const others = strangers.filter((member) => !forgotten.includes(member));
@@ -126,14 +128,17 @@ async function findStrangers(
   const answer = await ask(connection, "$SYS.REQ.SERVER.PING.JSZ", { leader_only: true });
   const { leader, peer: leaderId, replicas } = MEMBERS.parse(answer).data.meta_cluster;
   if (leaderId !== idOf(leader)) {
-    const flaw = `${leader} has the id ${leaderId}, and not ${idOf(leader)}`;
-    throw new QuorateError("QUORATE_WIRE_INVALID", `servers of JetStream cannot be told: ${flaw}`);
+    const flaw = `${leader} has the id ${leaderId}, expected ${idOf(leader)}`;
+    throw new QuorateError(
+      "QUORATE_WIRE_INVALID",
+      `cannot identify the JetStream servers: ${flaw}`,
+    );
   }
   const known = nodes.map(idOf);
   return replicas.filter(({ name, peer }) => !known.includes(peer) && !nodes.includes(name));
 }
 
-/** As every nats-server works it out, so that one is known that was never heard. */
+/** Derives the peer id as nats-server does, to recognize servers that were never seen. */
 function idOf(server: string): string {
   const bytes = createHash("sha256").update(server).digest().subarray(0, ID_LENGTH);
   return [...bytes].map((byte) => ID_DIGITS[byte % ID_DIGITS.length]).join("");
@@ -147,17 +152,18 @@ async function remove(connection: NatsConnection, member: Member): Promise<void>
   const who = { peer: "", peer_id: member.peer };
   const { error } = REMOVED.parse(await ask(connection, "$JS.API.SERVER.REMOVE", who));
   if (error === undefined) return;
-  const what = `JetStream keeps ${nameOf(member)}: ${error.description}`;
+  const what = `JetStream did not remove ${nameOf(member)}: ${error.description}`;
   throw new QuorateError("QUORATE_NOT_FOUND", what);
 }
 
 /**
- * Another server takes the place of a removed one, and begins empty. Two of them at once would be a
- * majority without the events. False: the copies are not known to be whole.
+ * Waits until the streams are fully replicated, and returns false on timeout. A removed server's
+ * replacement starts empty, and two empty replicas at once could form a majority without the
+ * events.
  */
 async function awaitCopies(connection: NatsConnection, lost: readonly Member[]): Promise<boolean> {
   const untilMs = performance.now() + COPY_MS_MAX;
-  // The next server is not chosen at once
+  // Require several successes in a row, because the replacement is not chosen immediately.
   for (let times = 0; performance.now() < untilMs; await sleep(LOOK_MS)) {
     times = (await areCopied(connection, lost)) ? times + 1 : 0;
     if (times === TIMES_SEEN) return true;
@@ -165,7 +171,7 @@ async function awaitCopies(connection: NatsConnection, lost: readonly Member[]):
   return false;
 }
 
-/** `lost`: servers that are still counted, and have no copy any more. */
+/** `lost` lists the servers that JetStream still counts, but whose replicas are gone. */
 async function areCopied(connection: NatsConnection, lost: readonly Member[]): Promise<boolean> {
   const payload = JSON.stringify({ accounts: true, streams: true });
   const options = { strategy: "timer", maxWait: ALL_ANSWER_MS } as const;

@@ -18,7 +18,7 @@ const dir = mkdtempSync(join(tmpdir(), "quorate-js-"));
 const servers: NatsServerHandle[] = [];
 const buses: Bus[] = [];
 let binary = "";
-/** Longer than a test may take: a call that ends at all did not wait for this limit. */
+/** Exceeds the test timeout, so a call that returns at all did not wait for it. */
 const timeoutMs = 3_600_000;
 const RETRIES = { timeout: 120_000, interval: 250 };
 
@@ -53,7 +53,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-test("an event published twice is stored once, and bounds of the stream may change", async () => {
+test("an event published twice is stored once, and the stream's limits can be changed", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("single", { port });
   const stream = await ensureEventStream({ bus, cluster: "pvfs2-ha", servers: 1, timeoutMs });
@@ -73,10 +73,10 @@ test("an event published twice is stored once, and bounds of the stream may chan
   });
   await again.publishEvent("quorate.pvfs2-ha.events.fencing.succeeded", "19.0", Buffer.from("{}"));
   expect(await stream.lastEventId()).toBe("19.0");
-  expect(seen.length).toBe(4); // core subscribers see what is published, the stream keeps it once
+  expect(seen.length).toBe(4); // core subscribers also see the duplicate
 });
 
-test("an event that no server will ever take is told from one that has to wait", async () => {
+test("an event that can never be stored is rejected as invalid", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("strict", { port });
   const stream = await ensureEventStream({ bus, cluster: "t", servers: 1, timeoutMs });
@@ -96,7 +96,7 @@ test("an event that no server will ever take is told from one that has to wait",
   expect([bus.connected(), await stream.lastEventId()]).toEqual([true, "2.0"]);
 });
 
-test("JetStream off, and no server at all, are errors without waiting for the limit", async () => {
+test("fails immediately if JetStream is off or there is no server", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("core", { port, jetStream: false });
   await expect(
@@ -109,7 +109,7 @@ test("JetStream off, and no server at all, are errors without waiting for the li
   ).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
 });
 
-test("one server of three alone has no JetStream, which is an error within the limit", async () => {
+test("fails within the timeout if only one of three servers is up", async () => {
   const ports = await freePorts(4);
   const bus = await start("lonely", {
     port: ports[0] ?? 0,
@@ -119,44 +119,38 @@ test("one server of three alone has no JetStream, which is an error within the l
   const outcome = await ensureEventStream({ bus, cluster: "t", servers: 3, timeoutMs: 400 }).catch(
     ({ code, message }: QuorateError) => `${code}: ${message}`,
   );
-  // A timeout of the NATS client, which comes later, has another message
+  // The NATS client's own timeout fires later and has a different message.
   expect(outcome).toMatch(/^QUORATE_DISCONNECTED|^QUORATE_TIMEOUT: .* no answer within 400 ms$/);
 });
 
-test(
-  "two of five servers are lost, and events are stored all the same",
-  { timeout: 600_000 },
-  async () => {
-    const ports = await freePorts(10);
-    const routes = ports.slice(5).map((port) => `127.0.0.1:${port}`);
-    const mesh: Bus[] = [];
-    for (const at of [0, 1, 2, 3])
-      mesh.push(
-        await start(`five-${at}`, { port: ports[at]!, clusterListen: routes[at]!, routes }),
-      );
-    const [bus] = mesh as [Bus];
-    const open = (): ReturnType<typeof ensureEventStream> =>
-      ensureEventStream({ bus, cluster: "five", servers: 5, timeoutMs: 5_000 });
-    // The fifth is missing at first
-    const early = await vi.waitFor(open, RETRIES);
-    const publish = (id: string): Promise<number> =>
-      early.publishEvent("quorate.five.events.node.lost", id, Buffer.from("{}"));
-    await vi.waitFor(() => publish("1.0"), RETRIES);
-    await start("five-4", { port: ports[4]!, clusterListen: routes[4]!, routes });
-    const copies = async (): Promise<number> =>
-      (await (await jetstreamManager(connectionOf(bus)!)).streams.info(eventStreamName("five")))
-        .config.num_replicas;
-    await vi.waitFor(async () => {
-      await open();
-      expect(await copies()).toBe(5);
-    }, RETRIES);
-    for (const server of servers.slice(-2)) await server.kill();
-    await vi.waitFor(() => publish("2.0"), RETRIES);
-    expect(await vi.waitFor(() => early.lastEventId(), RETRIES)).toBe("2.0");
-  },
-);
+test("still stores events after losing two of five servers", { timeout: 600_000 }, async () => {
+  const ports = await freePorts(10);
+  const routes = ports.slice(5).map((port) => `127.0.0.1:${port}`);
+  const mesh: Bus[] = [];
+  for (const at of [0, 1, 2, 3])
+    mesh.push(await start(`five-${at}`, { port: ports[at]!, clusterListen: routes[at]!, routes }));
+  const [bus] = mesh as [Bus];
+  const open = (): ReturnType<typeof ensureEventStream> =>
+    ensureEventStream({ bus, cluster: "five", servers: 5, timeoutMs: 5_000 });
+  // The fifth is missing at first
+  const early = await vi.waitFor(open, RETRIES);
+  const publish = (id: string): Promise<number> =>
+    early.publishEvent("quorate.five.events.node.lost", id, Buffer.from("{}"));
+  await vi.waitFor(() => publish("1.0"), RETRIES);
+  await start("five-4", { port: ports[4]!, clusterListen: routes[4]!, routes });
+  const copies = async (): Promise<number> =>
+    (await (await jetstreamManager(connectionOf(bus)!)).streams.info(eventStreamName("five")))
+      .config.num_replicas;
+  await vi.waitFor(async () => {
+    await open();
+    expect(await copies()).toBe(5);
+  }, RETRIES);
+  for (const server of servers.slice(-2)) await server.kill();
+  await vi.waitFor(() => publish("2.0"), RETRIES);
+  expect(await vi.waitFor(() => early.lastEventId(), RETRIES)).toBe("2.0");
+});
 
-test("one server for all nodes keeps one copy", async () => {
+test("a single server shared by all nodes keeps one replica", async () => {
   const [port = 0] = await freePorts(1);
   const bus = await start("shared", { port });
   const stream = await ensureEventStream({ bus, cluster: "t", servers: 3, timeoutMs });
@@ -165,7 +159,7 @@ test("one server for all nodes keeps one copy", async () => {
   expect(await stream.lastEventId()).toBe("1.0");
 });
 
-test("names of streams have no characters that NATS forbids there", () => {
+test("stream names contain no characters that NATS forbids", () => {
   expect(eventStreamName("pvfs2-ha")).toBe("QUORATE_EVENTS_pvfs2-ha");
   expect(eventStreamName("a.b *")).toBe("QUORATE_EVENTS_a_b__");
 });

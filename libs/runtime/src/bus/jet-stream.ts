@@ -1,6 +1,6 @@
 /**
- * The copy of all events for subscribers (decision D9). Nothing that decides waits for it: every
- * call here has a time limit, and JetStream being away is an error of that call.
+ * The JetStream copy of all events, for external subscribers (decision D9). Cluster decisions never
+ * wait for it: every call has a timeout, and fails if JetStream is unavailable.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -24,11 +24,10 @@ import { type Bus, connectionOf } from "./bus.ts";
 
 export interface EventStream {
   /**
-   * Stores one event. `msgId` is the event's id: one published again within the duplicate window is
-   * stored once. `lastSequence`: refused when another message than that is the last. Resolves with
-   * its sequence.
-   * Rejects with QUORATE_DISCONNECTED or QUORATE_TIMEOUT; the event may be stored all the same.
-   * Rejects with QUORATE_WIRE_INVALID when no server will ever take it.
+   * Stores one event and resolves with its sequence number. `msgId` deduplicates within the
+   * duplicate window. If `lastSequence` is given, it must be the stream's last sequence number.
+   * Rejects with QUORATE_DISCONNECTED or QUORATE_TIMEOUT (the event may have been stored anyway),
+   * or with QUORATE_WIRE_INVALID if the event can never be stored.
    */
   publishEvent(
     subject: string,
@@ -36,24 +35,24 @@ export interface EventStream {
     payload: Uint8Array,
     lastSequence?: number,
   ): Promise<number>;
-  /** Where the stream ends. Rejects like `publishEvent`. */
+  /** Returns the stream's last position. Rejects like `publishEvent`. */
   end(): Promise<StreamEnd>;
   /**
-   * Whether the message with this sequence, which was stored just now, can be read. After a power
-   * cut nats-server may write behind what is damaged in a file, and find nothing there. Rejects
-   * like `publishEvent`.
+   * True if the message that was just stored with this sequence number can be read back. After a
+   * power failure nats-server may append to a damaged file and then be unable to read the new
+   * messages. Rejects like `publishEvent`.
    */
   hasMessage(sequence: number): Promise<boolean>;
-  /** Deletes the stream and all that is in it. Rejects like `publishEvent`. */
+  /** Deletes the stream and its contents. Rejects like `publishEvent`. */
   remove(): Promise<void>;
   /** Id of the newest event in the stream; null when it is empty. Rejects like `publishEvent`. */
   lastEventId(): Promise<string | null>;
 }
 
 export interface StreamEnd {
-  /** Of the last message that the stream ever got; 0: it never got one. */
+  /** Sequence number of the last message ever stored, or 0 if there was none. */
   readonly sequence: number;
-  /** Null: no message is left, or the last one is no event. */
+  /** Null if the stream is empty or its last message is not an event. */
   readonly eventId: string | null;
 }
 
@@ -71,18 +70,17 @@ const TIMEOUT_MS = 2_000;
 const MAX_AGE_MS = 7 * 86_400_000;
 const MAX_BYTES = 256 * 1_048_576;
 const DUPLICATE_WINDOW_MS = 600_000;
-/** What a server takes that does not say it. */
+/** Payload limit assumed if the server does not announce one. */
 const PAYLOAD_MAX = 1_048_576;
-/** Of the message id and the name of the stream, which count as payload. */
+/** Room for the headers (message id and stream name), which count towards the payload limit. */
 const HEADER_BYTES_MAX = 512;
-/** A server reads lines of 4096 bytes, with more in them than the subject. */
+/** The server's protocol line limit is 4096 bytes, and the line holds more than the subject. */
 const SUBJECT_BYTES_MAX = 3_584;
 
 /**
- * Makes sure that the stream exists with these bounds (an existing one is updated), and returns the
- * way into it.
- * Rejects with QUORATE_DISCONNECTED or QUORATE_TIMEOUT: call again later. Rejects with
- * QUORATE_NOT_FOUND when no server that answers has JetStream.
+ * Creates or updates the stream with these limits, and returns a handle to it. Rejects with
+ * QUORATE_DISCONNECTED or QUORATE_TIMEOUT (retry later), or with QUORATE_NOT_FOUND if no reachable
+ * server has JetStream enabled.
  */
 export async function ensureEventStream(options: EventStreamOptions): Promise<EventStream> {
   const timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
@@ -97,7 +95,7 @@ export async function ensureEventStream(options: EventStreamOptions): Promise<Ev
     limited(options.bus, timeoutMs, "read last event", async (connection) => {
       const { streams } = await managerOf(connection);
       const subject = busSubjects(options.cluster).events(SUBJECT_WILDCARD);
-      // The last message that is left may be an older one
+      // The last remaining message may be older than `last_seq`.
       const { last_seq: sequence } = (await streams.info(stream)).state;
       const last = await streams.getMessage(stream, { last_by_subj: subject });
       return { sequence, eventId: last?.header.get("Nats-Msg-Id") || null };
@@ -120,7 +118,7 @@ export async function ensureEventStream(options: EventStreamOptions): Promise<Ev
       limited(options.bus, timeoutMs, "read an event", async (connection) => {
         const { streams } = await managerOf(connection);
         if ((await streams.getMessage(stream, { seq: sequence })) !== null) return true;
-        // A new leader of the stream may not have it yet
+        // A new stream leader may not have the message yet.
         return (await streams.info(stream)).state.last_seq < sequence;
       }),
     remove: () =>
@@ -131,21 +129,24 @@ export async function ensureEventStream(options: EventStreamOptions): Promise<Ev
   };
 }
 
-/** Sent all the same, some of these would end the connection of the whole service. */
+/**
+ * Returns the reason why the message cannot be published, or null. Sending some invalid messages
+ * would make the server close the service's connection.
+ */
 export function flawOf(
   subject: string,
   payload: Uint8Array,
   payloadMax: number = PAYLOAD_MAX,
 ): string | null {
   if (subject.split(".").includes("") || /[\s\p{Cc}]/u.test(subject)) {
-    return "its type cannot be part of a subject of the bus";
+    return "its type is not valid in a NATS subject";
   }
   const length = Buffer.byteLength(subject);
   if (length > SUBJECT_BYTES_MAX)
-    return `its subject has ${length} bytes, ${SUBJECT_BYTES_MAX} is the most`;
+    return `its subject has ${length} bytes; the limit is ${SUBJECT_BYTES_MAX}`;
   const size = payload.byteLength + HEADER_BYTES_MAX;
   return size > payloadMax
-    ? `it has ${payload.byteLength} bytes, a message of the bus ${payloadMax}`
+    ? `it has ${payload.byteLength} bytes; the limit for a message with headers is ${payloadMax}`
     : null;
 }
 
@@ -165,9 +166,9 @@ function streamConfig(
   };
 }
 
-/** Whatever leaves the cluster a majority leaves the stream one: of five nodes, two may be lost. */
+/** The replica count. The stream should tolerate as many failures as the cluster: 2 of 5 nodes. */
 function copiesFor(servers: number): number {
-  if (servers >= 5) return 5; // JetStream knows no more
+  if (servers >= 5) return 5; // JetStream's maximum
   return Math.max(1, Math.min(3, servers));
 }
 
@@ -190,12 +191,12 @@ async function createOrUpdate(
   } catch (error) {
     if (hasCode(error, ALONE)) return void (await save(1));
     if (!hasCode(error, UNPLACED)) throw error;
-    // Not all servers are there: fewer copies for now
+    // Some servers are unavailable, so use fewer replicas for now.
     await save(present?.config.num_replicas ?? Math.min(3, config.num_replicas ?? 1));
   }
 }
 
-/** Codes of JetStream: not so many servers are there, or have room; this one belongs to no mesh. */
+/** JetStream error codes: too few servers with room for a replica; server is not clustered. */
 const UNPLACED = [10_005, 10_023];
 const ALONE = [10_074];
 
@@ -211,7 +212,7 @@ function isNotFound(error: unknown): boolean {
   );
 }
 
-/** Runs one exchange with JetStream within the limit and maps its errors. */
+/** Runs one JetStream call with a timeout, and converts its errors to QuorateError. */
 async function limited<T>(
   bus: Bus,
   timeoutMs: number,
@@ -225,7 +226,7 @@ async function limited<T>(
   const late = sleep(timeoutMs, undefined, { signal: stop.signal }).then(() => {
     throw new QuorateError("QUORATE_TIMEOUT", `${what}: no answer within ${timeoutMs} ms`);
   });
-  late.catch(() => {}); // aborted when the exchange is over
+  late.catch(() => {}); // aborted when the call completes
   try {
     return await Promise.race([run(connection), late]);
   } catch (cause) {

@@ -57,7 +57,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-test("nats-server accepts the text with every block, and our own route is left out", () => {
+test("nats-server accepts a full configuration, which omits the route to itself", () => {
   const routeUser = { user: "route", password: "p@ss/w:ord" };
   const text = natsServerConfig(options({ users, routeUser }));
   expect([
@@ -70,7 +70,7 @@ test("nats-server accepts the text with every block, and our own route is left o
   expect(() => execFileSync(binary, ["-t", "-c", file], { stdio: "pipe" })).not.toThrow();
 });
 
-test("the file with the passwords is for its owner alone", () => {
+test("the file with the passwords is readable only by its owner", () => {
   expect(statSync(join(dir, "run", "nats-server.conf")).mode & 0o777).toBe(0o600);
 });
 
@@ -90,10 +90,7 @@ async function connected(role: NatsRole): Promise<Bus> {
   return bus;
 }
 
-/**
- * True when what `from` publishes on the subject reaches `to`. A second message that is allowed to
- * both bounds the wait.
- */
+/** True if a message that `from` publishes on the subject reaches `to`. */
 async function reaches(from: Bus, to: Bus, subject: string): Promise<boolean> {
   let heard = false;
   const subscription = to.subscribe(subject, () => void (heard = true));
@@ -129,7 +126,7 @@ test.each<{ from: NatsRole; to: NatsRole; subject: string; want: boolean }>([
   expect(await reaches(await connected(from), await connected(to), subject)).toBe(want);
 });
 
-test("requests work within the permissions, and one user cannot hear another's replies", async () => {
+test("permitted requests work, and one user cannot read another's replies", async () => {
   const [engine, executor, notifier] = [
     await connected("policy-engine"),
     await connected("executor"),
@@ -148,7 +145,7 @@ test("requests work within the permissions, and one user cannot hear another's r
   expect(overheard).toBe(0);
 });
 
-test("a wrong password never connects, keeps trying, and the log says why without the password", async () => {
+test("with a wrong password it keeps retrying, and logs the reason without the password", async () => {
   const warnings: string[] = [];
   const log: Logger = {
     ...silentLogger,
@@ -166,7 +163,7 @@ test("a wrong password never connects, keeps trying, and the log says why withou
   ]).toEqual([false, true, false]);
 });
 
-test("a server that cannot start, even where another one answers, is reported with the end of its log", async () => {
+test("a server that cannot start is reported with its log tail, even if another has the port", async () => {
   const taken = options({ listen: `127.0.0.1:${port}`, clusterListen: null, jetStream: false });
   await expect(startNatsServer({ ...taken, binary, dir: join(dir, "bad") })).rejects.toMatchObject({
     code: "QUORATE_SPAWN_FAILED",
@@ -174,7 +171,7 @@ test("a server that cannot start, even where another one answers, is reported wi
   });
 });
 
-test("an old or broken nats-server is passed over, a good one taken; what cannot be obtained is said in words", async () => {
+test("skips an old or broken nats-server binary, and explains when none can be found", async () => {
   const place = (name: string, script: string): string => {
     const made = join(dir, name);
     mkdirSync(made);
@@ -190,7 +187,7 @@ test("an old or broken nats-server is passed over, a good one taken; what cannot
     join(good, "nats-server"),
   );
   const path = process.env["PATH"];
-  process.env["PATH"] = old; // no apt-get there
+  process.env["PATH"] = old; // so that apt-get is not found
   try {
     await expect(findNatsServer(join(dir, "nowhere"), [old, broken])).rejects.toMatchObject({
       code: "QUORATE_NOT_FOUND",

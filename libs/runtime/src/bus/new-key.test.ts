@@ -1,4 +1,4 @@
-/** A new cluster key changes the logins of the services while they talk. */
+/** Rotating the cluster key changes the services' logins while they are exchanging messages. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,7 +26,7 @@ afterAll(async () => {
 
 const [OLD, NEW] = ["the old key, long enough", "the new key, long enough"];
 
-test("services change their users with the cluster key, and no request is lost", async () => {
+test("services switch logins when the cluster key changes, and no request is lost", async () => {
   const [nats = 0] = await freePorts(1);
   const data = join(dir, "data");
   mkdirSync(data);

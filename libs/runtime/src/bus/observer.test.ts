@@ -1,4 +1,4 @@
-/** A program of an observer, as in deploy/notify, reads events in a cluster with `secure: true`. */
+/** Tests that the example observer in deploy/notify can read events with `secure: true`. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -51,7 +51,7 @@ async function openStream(url: string): Promise<EventStream> {
   return ensureEventStream({ bus, cluster: "web", servers: 1, timeoutMs: 60_000 });
 }
 
-/** What the program prints, line by line; it lies where its user has installed its packages. */
+/** Runs the example from a directory with node_modules, and returns its growing output lines. */
 function follow(url: string): readonly string[] {
   const home = join(dir, "program");
   mkdirSync(home, { recursive: true });
@@ -69,7 +69,7 @@ function follow(url: string): readonly string[] {
   return lines;
 }
 
-test("it gets past and new events, goes on from there, and notices a new stream", async () => {
+test("the observer reads past and new events, resumes after a restart, and detects a new stream", async () => {
   const [port = 0] = await freePorts(1);
   const url = `tls://127.0.0.1:${port}`;
   let server = await startServer(port);

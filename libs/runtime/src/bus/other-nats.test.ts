@@ -1,4 +1,4 @@
-/** A user of an account with JWTs, as `nsc` makes them. Source: NATS, "In depth JWT guide". */
+/** Builds a JWT account user as `nsc` would. Source: NATS, "In depth JWT guide". */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ function token(issuer: Key, subject: Key, nats: object): string {
   return `${text}.${encoded(issuer.sign(new TextEncoder().encode(text)))}`;
 }
 
-test("whoever has the credentials of a user may publish, and nobody else", async () => {
+test("publishing succeeds only with a user's valid credentials", async () => {
   const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
   const dir = mkdtempSync(join(tmpdir(), "quorate-other-nats-"));
   const [port = 0] = await freePorts(1);

@@ -1,6 +1,6 @@
 /**
- * Publishes on nats-servers that are not the cluster's own. Each message is acknowledged: by a
- * stream, or else by the server, which says before its next answer what it did not allow.
+ * Publishes to external nats-servers. Each message is acknowledged, either by a stream or by a
+ * flush: the server reports permission errors before it answers the flush.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { jetstream } from "@nats-io/jetstream";
@@ -11,15 +11,17 @@ import { flawOf } from "./jet-stream.ts";
 
 export interface OtherNatsOptions extends Omit<LinkOptions, "forServer" | "logins"> {
   readonly servers: readonly string[];
-  /** A stream is to keep each message. */
+  /** If true, each message must be stored by a JetStream stream. */
   readonly isStored: boolean;
 }
 
 export interface OtherNats {
   /**
-   * `msgId`: a stream that has it already keeps it once. Rejects with QUORATE_WIRE_INVALID when no
-   * server will ever take it, with QUORATE_FORBIDDEN or QUORATE_NOT_FOUND when this user may not or
-   * no stream listens, with QUORATE_TIMEOUT or QUORATE_DISCONNECTED when it may have arrived.
+   * Streams deduplicate by `msgId`. Rejects with:
+   * - QUORATE_WIRE_INVALID if the message can never be accepted
+   * - QUORATE_FORBIDDEN if the user lacks permission
+   * - QUORATE_NOT_FOUND if no stream covers the subject
+   * - QUORATE_TIMEOUT or QUORATE_DISCONNECTED if the outcome is unknown
    */
   publish(message: OtherNatsMessage): Promise<void>;
   close(): Promise<void>;
@@ -32,7 +34,7 @@ export interface OtherNatsMessage {
   readonly timeoutMs: number;
 }
 
-/** Connects with the first message, and again after a connection is lost. */
+/** Connects on the first publish, and reconnects after the connection is lost. */
 export function createOtherNats({ servers, isStored, ...options }: OtherNatsOptions): OtherNats {
   let link: Link | null = null;
 
@@ -55,7 +57,7 @@ export function createOtherNats({ servers, isStored, ...options }: OtherNatsOpti
         named.set("Nats-Msg-Id", msgId);
         connection.publish(subject, payload, { headers: named });
         await connection.flush();
-        await nextTurn(); // what the server said before is told now
+        await nextTurn(); // let pending permission errors be delivered
       }
     } catch (error) {
       if (denied.reason() === null) throw error;
@@ -77,16 +79,16 @@ export function createOtherNats({ servers, isStored, ...options }: OtherNatsOpti
       const stop = new AbortController();
       const { timeoutMs } = message;
       const late = sleep(timeoutMs, undefined, { signal: stop.signal }).then(() => {
-        const who = isStored ? "no stream answers" : "no answer";
+        const who = isStored ? "no answer from a stream" : "no answer";
         throw new QuorateError("QUORATE_TIMEOUT", `${who} within ${timeoutMs} ms`);
       });
-      late.catch(() => {}); // aborted when the message is through
+      late.catch(() => {}); // aborted when the publish completes
       try {
         await Promise.race([send(message), late]);
       } catch (error) {
         const known = errorOf(error, message.subject);
         if (known.code === "QUORATE_TIMEOUT" || known.code === "QUORATE_DISCONNECTED") {
-          await close().catch(() => {}); // the next message has a new connection
+          await close().catch(() => {}); // the next message reconnects
         }
         throw known;
       } finally {
@@ -102,7 +104,7 @@ interface Denial {
   stop(): void;
 }
 
-/** A server does not answer a message that it may not pass on; it complains beside. */
+/** Watches for permission errors, which the server reports asynchronously, not as a reply. */
 function denialOn(connection: NatsConnection): Denial {
   let reason: string | null = null;
   const status = connection.status();
@@ -126,7 +128,7 @@ function errorOf(cause: unknown, subject: string): QuorateError {
   return new QuorateError(code, reasonOf(cause), { cause });
 }
 
-/** The client says so in three ways. */
+/** The NATS client reports "no responders" in three different ways. */
 function isNoResponder(cause: unknown): boolean {
   if (cause instanceof Error && cause.name === "JetStreamNotEnabled") return true;
   if (cause instanceof errors.NoRespondersError) return true;

@@ -13,8 +13,11 @@ test.each([
   { name: "this machine", servers: ["nats://127.0.0.1:4222", "nats://[::1]:4222"], isNoted: false },
   { name: "tls://", servers: ["tls://10.0.0.1:4222"], isNoted: false },
   { name: "certificates", servers: ["nats://10.0.0.1:4222"], more: { tls }, isNoted: false },
-])("a bus that others can hear is noted: $name", ({ servers, more, isNoted }) => {
-  const nats = { servers, user: "", passwordFile: null, ...more };
-  expect(plainBusNote({ secure: false, nats }) !== null).toBe(isNoted);
-  expect(plainBusNote({ secure: true, nats })).toBeNull();
-});
+])(
+  "warns only if the bus is unencrypted and leaves the machine: $name",
+  ({ servers, more, isNoted }) => {
+    const nats = { servers, user: "", passwordFile: null, ...more };
+    expect(plainBusNote({ secure: false, nats }) !== null).toBe(isNoted);
+    expect(plainBusNote({ secure: true, nats })).toBeNull();
+  },
+);

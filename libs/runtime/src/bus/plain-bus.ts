@@ -1,8 +1,8 @@
-/** A bus that others on its network can listen to. */
+/** Warns about unencrypted cluster traffic. */
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { isLoopback } from "../host-port.ts";
 
-/** For people; null: it is encrypted, or does not leave this machine. */
+/** Returns the warning, or null if the bus is encrypted or uses only loopback. */
 export function plainBusNote({
   secure,
   nats,
@@ -14,7 +14,7 @@ export function plainBusNote({
   };
   if (!nats.servers.some(isOpen)) return null;
   return (
-    "The bus is not encrypted: whoever is on its network can read what nodes say to each other, " +
-    "and say it himself. deploy/README.md has how to encrypt it"
+    "Cluster traffic is not encrypted: anyone on this network can read or forge it. " +
+    "Run `quorate init --adopt` on each node"
   );
 }

@@ -1,7 +1,4 @@
-/**
- * What the configuration says about the bus reaches the connection, and what it does not say is
- * left out.
- */
+/** Checks that exactly the configured bus settings are passed to the connection. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,7 +18,7 @@ vi.doMock("./bus.ts", () => ({
     return Promise.resolve(isSimple ? options : { ...options, close, useServers });
   },
 }));
-// Other files of tests use the same copy of a module, which is not to be theirs here
+// Test files share the module cache, and must not see this mock.
 vi.resetModules();
 const { connectServiceBus } = await import("./service-bus.ts");
 afterAll(() => {
@@ -63,7 +60,7 @@ test.each([
   expect(options).toStrictEqual({ servers, name: "executor.n1", log, ...want });
 });
 
-test("while a cluster is taken over, each server is tried as it was and as it will be", async () => {
+test("during adoption, each server is tried with both the previous and the new settings", async () => {
   writeFileSync(paths.keyFile, "0123456789abcdef0123456789abcdef\n", { mode: 0o600 });
   await writeFormerBus(paths, { servers, user: "quorate", passwordFile, tls: undefined });
   const now = ["tls://127.0.0.1:4222", "tls://127.0.0.2:4222", "tls://10.0.0.3:4222"];
@@ -84,7 +81,7 @@ test("while a cluster is taken over, each server is tried as it was and as it wi
   await options.close();
 });
 
-test("a password that is not there is an error, not a connection without one", async () => {
+test("a missing password file is an error, not a login without a password", async () => {
   const nats = { ...open, passwordFile: join(folder, "none") };
   const config = { node: "n1", nats, secure: false, paths };
   const connecting = connectServiceBus({ service: "executor", config, log });

@@ -1,4 +1,4 @@
-/** The bus as the configuration of a node describes it for its services. */
+/** Connects a service to the bus according to the node's configuration. */
 import type { QuorateConfig } from "../config/config-schema.ts";
 import type { ServiceName } from "../config/named-files.ts";
 import { readSecret } from "../files.ts";
@@ -23,9 +23,9 @@ export interface ServiceBusOptions {
 const ASKING: ServiceName = "policy-engine";
 
 /**
- * Connects under the name `<service>.<node>`, which the nats-server shows.
- * @throws QuorateError QUORATE_NOT_FOUND when the file of the password does not exist,
- * QUORATE_CONFIG_INVALID when a secure cluster has no good key.
+ * Connects with the client name `<service>.<node>`.
+ * @throws QuorateError QUORATE_NOT_FOUND if the password file does not exist, or
+ *   QUORATE_CONFIG_INVALID if a secure cluster has no valid key.
  */
 export async function connectServiceBus({
   service,
@@ -36,7 +36,7 @@ export async function connectServiceBus({
   const { servers } = config.nats;
   const echo = noEcho ? { noEcho } : {};
   const common = { servers, name: `${service}.${config.node}`, log, ...echo };
-  // Whoever gives the services a user of his own runs his own nats-server
+  // A configured `nats.user` means that the administrator runs their own nats-server.
   if (config.secure && config.nats.user === "")
     return connectSecurely(common, service, config.paths);
   const { user, passwordFile, tls } = config.nats;
@@ -55,9 +55,7 @@ export interface SecureServers {
   readonly ring: KeyRing;
 }
 
-/**
- * Whether one of these servers takes what services of a cluster with `secure: true` log in with.
- */
+/** True if one of the servers accepts a login derived from the cluster key (`secure: true`). */
 export async function isSecureBus({ servers, paths, ring }: SecureServers): Promise<boolean> {
   if (servers.length === 0) return false;
   const logins = validKeysOf(ring).map((key) => natsLogin(key, ASKING));
@@ -68,9 +66,7 @@ export async function isSecureBus({ servers, paths, ring }: SecureServers): Prom
   return link !== null;
 }
 
-/**
- * As the service's own user, with what follows from the cluster key, and again when that changes.
- */
+/** Connects with the service's login derived from the cluster key, and follows key changes. */
 async function connectSecurely(
   options: BusOptions,
   service: ServiceName,
@@ -79,8 +75,9 @@ async function connectSecurely(
   let logins: readonly BusLogin[] = [];
   const ring = await openKeyRing({
     paths,
-    log: { info: () => undefined, warn: options.log.warn.bind(options.log) }, // the key's owners tell
-    // The last login stays as a way in: other nodes may learn later that it has ended
+    // other services log key changes
+    log: { info: () => undefined, warn: options.log.warn.bind(options.log) },
+    // Keep the previous login as a fallback, since other nodes may retire it later.
     onChange: (next) => (logins = [...loginsOf(next), ...logins.slice(0, 1)]),
   });
   function loginsOf(keys: typeof ring.ring): readonly BusLogin[] {

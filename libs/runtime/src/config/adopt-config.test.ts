@@ -1,4 +1,4 @@
-/** Files of clusters that were made by hand, as `quorate init --adopt` takes them over. */
+/** Tests how `quorate init --adopt` converts hand-written configuration files. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { networkText, parseNetwork } from "@quorate/core";
@@ -25,7 +25,7 @@ RPC: { listen: "127.0.0.1:7421" }
 log: { level: warn } # less to read
 `,
   },
-])("$name: what is not in the file comes from the network, and all else is as before", (given) => {
+])("$name: the removed keys come from the network document, and the rest is unchanged", (given) => {
   const { text } = given;
   const before = parseConfig({ file: "quorate.yaml", text, env: {} });
   const network = networkOfConfig(before, PORTS);
@@ -49,7 +49,7 @@ log: { level: warn } # less to read
   expect(after).not.toContain("nats://");
 });
 
-test("comments stay, and a section that would be empty goes", () => {
+test("keeps comments and removes sections that become empty", () => {
   const text = `# Ours
 cluster: web # the name
 node: a
@@ -72,7 +72,7 @@ log: { level: debug }
 `);
 });
 
-test("machines that join later get the times of the file", () => {
+test("nodes that join later get the timings from the adopted file", () => {
   const membership = { deadTimeMs: 10_000, commandDeadTimeMs: 10_000 };
   const nodes = [{ name: "a", address: "10.0.0.1" }];
   const file = { cluster: "c", node: "a", nodes, nats: { servers: ["nats://a:4222"] }, membership };

@@ -1,6 +1,6 @@
 /**
- * What becomes of a node's quorate.yaml when its cluster takes over addresses and secrets (`quorate
- * init --adopt`): they go into the network of the cluster, and all else stays in the file.
+ * Converts a node's quorate.yaml for `quorate init --adopt`. Addresses move to the cluster's
+ * network document and the cluster manages the secrets; everything else stays in the file.
  */
 import { type ClusterNetwork, LINK_PORT } from "@quorate/core";
 import { type Document, type Pair, type YAMLMap, isMap, isScalar, parseDocument } from "yaml";
@@ -8,7 +8,7 @@ import type { QuorateConfig } from "./config-schema.ts";
 
 const MAIN_LINK = "udp:lan";
 
-/** Without a link of its own the cluster gets one between the addresses of its nodes. */
+/** If no link is configured, adds one that uses the nodes' main addresses. */
 export function networkOfConfig(
   { nodes, membership }: Pick<QuorateConfig, "nodes" | "membership">,
   ports: ClusterNetwork["ports"],
@@ -20,17 +20,17 @@ export function networkOfConfig(
     ...(multicast === undefined ? {} : { multicast }),
   }));
   const main = { name: MAIN_LINK, port: LINK_PORT, addresses };
-  // For machines that join later: they do not have this file
+  // Include the timings, because nodes that join later do not have this file.
   const { beatIntervalMs, deadTimeMs, commandDeadTimeMs } = membership;
   const times = { beatIntervalMs, deadTimeMs, commandDeadTimeMs };
   return { nodes: listed, links: links.length === 0 ? [main] : links, ports, times };
 }
 
-/** The text of quorate.yaml without what the cluster has now. Comments stay. */
+/** Returns quorate.yaml without the keys that the cluster now manages. Preserves comments. */
 export function adoptedText(text: string): string {
   const document = parseDocument(text);
   const { contents } = document as Document;
-  if (!isMap(contents)) return text; // it was read before, so it is a mapping
+  if (!isMap(contents)) return text; // unreachable: the file was already validated
   const membership = pairOf(contents, "membership")?.value;
   if (isMap(membership)) {
     remove(membership, "links");
@@ -47,7 +47,7 @@ function remove(map: YAMLMap, name: string): void {
   if (pair !== undefined) map.items.splice(map.items.indexOf(pair), 1);
 }
 
-/** Keys may have another letter case. */
+/** Finds a key, ignoring case. */
 function pairOf(map: YAMLMap, name: string): Pair | undefined {
   return map.items.find(
     ({ key }) => isScalar(key) && String(key.value).toLowerCase() === name.toLowerCase(),

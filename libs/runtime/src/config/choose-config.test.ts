@@ -1,4 +1,4 @@
-/** What a service starts with when its file, or one that it names, cannot be used any more. */
+/** Tests the fallback when the configuration file, or a file that it names, is unusable. */
 import {
   mkdirSync,
   mkdtempSync,
@@ -62,35 +62,35 @@ async function startWith(text: string, env: Env = {}): Promise<LastGood> {
 
 const TYPO = "membership: { deadtme: 900 }";
 
-test("without a last good one a file with a problem is refused, as ever", () => {
+test("rejects an invalid file if there is no last good configuration", () => {
   const { refused } = choose(`${good()}qourum: 2\n`);
   expect(refused).toMatch(/^q.yaml:10: qourum: unknown key/);
 });
 
 test.each([
   { name: "a misspelt key", broken: () => good().replace(/membership.*/, TYPO), why: "q.yaml:9: " },
-  { name: "no YAML", broken: () => `${good()}log: [\n`, why: "q.yaml:11: " },
+  { name: "invalid YAML", broken: () => `${good()}log: [\n`, why: "q.yaml:11: " },
   { name: "an empty file", broken: () => "", why: "q.yaml: cluster: is missing" },
   { name: "no file", broken: () => null, why: "q.yaml: cannot be read (ENOENT)" },
   {
-    name: "another key file, which is not there",
+    name: "a missing key file",
     broken: () => good().replace("/key", "/kee"),
     why: "q.yaml:6: paths.keyFile: kee cannot be read: there is no such file",
   },
   {
-    name: "a misspelt name of the node",
+    name: "a misspelt node name",
     broken: () => good().replace("node: n1", "node: n3"),
     why: 'q.yaml:2: node: "n3" is not among nodes',
   },
-])("$name: the last good one goes on", async ({ broken, why }) => {
+])("$name: falls back to the last good configuration", async ({ broken, why }) => {
   await startWith(good());
   const { config, said, source } = choose(broken());
   expect(config).toMatchObject({ node: "n1", membership: { deadTimeMs: 900 } });
   expect(said?.[0]).toContain(why);
-  expect(source).toBeNull(); // and is not kept for good
+  expect(source).toBeNull(); // the invalid file is not saved
 });
 
-test("a variable may be what is wrong, and those of then go on", async () => {
+test("an invalid environment variable falls back to the saved variables", async () => {
   await startWith(good(), { QUORATE_MEMBERSHIP_DEAD_TIME_MS: "700", HOME: "/root" });
   const { config, said } = choose(good(), { QUORATE_MEMBERSHIP_DEAD_TIME_MS: "7" });
   expect(config).toMatchObject({ membership: { deadTimeMs: 700 } });
@@ -100,7 +100,7 @@ test("a variable may be what is wrong, and those of then go on", async () => {
 test.each([
   { what: "node", from: "node: n1", to: "node: n2" },
   { what: "cluster", from: "cluster: c", to: "cluster: d" },
-])("a file that names another $what does not bring back the old one", async ({ from, to }) => {
+])("does not fall back if the file names a different $what", async ({ from, to }) => {
   await startWith(good());
   const { refused } = choose(
     good()
@@ -113,8 +113,8 @@ test.each([
 test.each([
   { name: "lost", harm: () => rmSync(join(dir, "key")) },
   { name: "emptied", harm: () => writeFileSync(join(dir, "key"), "") },
-  { name: "cut off", harm: () => writeFileSync(join(dir, "key"), "first-k") },
-])("a cluster key that was $name: its copy stands in, and is private", async ({ harm }) => {
+  { name: "truncated", harm: () => writeFileSync(join(dir, "key"), "first-k") },
+])("a cluster key that was $name is replaced by its copy, which is private", async ({ harm }) => {
   await startWith(good());
   harm();
   const { config, said, source } = choose(good().replace("900", "800"));
@@ -128,14 +128,14 @@ test.each([
   expect(source).toBeNull();
 });
 
-test("a new key that can be used is used, also with the last good file", async () => {
+test("a valid new key is used even with the last good file", async () => {
   await startWith(good());
   writeFileSync(join(dir, "key"), "second-key-of-the-cluster");
   const { config } = choose("");
   expect(config?.paths.keyFile).toBe(join(dir, "key"));
 });
 
-test("a configuration that the service cannot start with is tried every other time", async () => {
+test("a configuration that failed to start is retried on every second start", async () => {
   const lastGood = await startWith(good());
   const other = { text: good().replace("900", "800"), env: {}, network: null };
   lastGood.refuse(other, "rpc 127.0.0.1:1: another process listens on this address");
@@ -145,7 +145,7 @@ test("a configuration that the service cannot start with is tried every other ti
   expect(choose(other.text).config).toMatchObject({ membership: { deadTimeMs: 800 } });
 });
 
-test("a path of the data where none are does not make the node a stranger", async () => {
+test("falls back if paths.data was changed to an empty directory", async () => {
   const at = (folder: string): string =>
     good().replace("paths: {", `paths: { data: ${dir}/${folder},`);
   mkdirSync(join(dir, "data", "policy-engine"), { recursive: true });
@@ -165,20 +165,20 @@ test("a path of the data where none are does not make the node a stranger", asyn
 const NETWORK = `{ "nodes": [
   { "name": "n1", "address": "127.0.0.1" }, { "name": "n2", "address": "127.0.0.2" } ] }`;
 
-/** Leaves the addresses to the cluster's network. */
+/** A configuration that takes its addresses from network.json. */
 const short = (): string => `cluster: c
 node: n1
 paths: { data: ${dir}, keyFile: ${dir}/key }
 `;
 
 test.each([
-  { name: "lost", harm: () => rmSync(join(dir, "network.json")), why: "is not there" },
+  { name: "lost", harm: () => rmSync(join(dir, "network.json")), why: "does not exist" },
   {
     name: "damaged",
     harm: () => writeFileSync(join(dir, "network.json"), NETWORK.slice(0, 40)),
-    why: "is no JSON: .*",
+    why: "is not valid JSON: .*",
   },
-])("a network of the cluster that was $name: its copy stands in", async ({ harm, why }) => {
+])("a network.json that was $name is replaced by its copy", async ({ harm, why }) => {
   writeFileSync(join(dir, "network.json"), NETWORK);
   await startWith(short());
   harm();
@@ -188,12 +188,12 @@ test.each([
     expect.stringMatching(new RegExp(`^network.json: ${why}; its last good copy is used$`)),
   ]);
   expect(source).toBeNull();
-  // Also for the last good file, and for nobody else
+  // The copy also applies to the last good file, but not to another cluster.
   expect(choose(`${short()}qourum: 2\n`).config?.nodes).toHaveLength(2);
   expect(choose(short().replace("cluster: c", "cluster: d"))).toHaveProperty("refused");
 });
 
-test("the last good file goes on with the addresses of today", async () => {
+test("the last good file is combined with the current addresses", async () => {
   writeFileSync(join(dir, "network.json"), NETWORK);
   await startWith(short());
   writeFileSync(join(dir, "network.json"), NETWORK.replace("127.0.0.2", "127.0.0.9"));
@@ -202,7 +202,7 @@ test("the last good file goes on with the addresses of today", async () => {
   expect(said?.[0]).toContain("qourum: unknown key");
 });
 
-test("one of another machine, or half written, is none", async () => {
+test("ignores a last good configuration that is from another machine or half written", async () => {
   const { place } = await startWith(good());
   const context = join(place, "..", "context.json");
   const whole = readFileSync(context, "utf8");
@@ -214,7 +214,7 @@ test("one of another machine, or half written, is none", async () => {
   expect(choose("")).toHaveProperty("refused");
 });
 
-test("the copy lies where systemd keeps the state of the service", async () => {
+test("the copy is stored in the service's systemd state directory", async () => {
   const state = mkdtempSync(join(dir, "state-"));
   const { place } = await startWith(good(), { STATE_DIRECTORY: state });
   expect(place).toBe(join(state, "q.yaml.last-good", "membership", "q.yaml"));

@@ -1,4 +1,4 @@
-/** What a service starts with: the file, or the last good one in place of what cannot be used. */
+/** Chooses a service's startup configuration: the file or, if unusable, the last good one. */
 import { readdirSync } from "node:fs";
 import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
 import type { ConfigReading, ConfigSourceText, Environment } from "./config-reading.ts";
@@ -10,15 +10,15 @@ import { verifyConfig, verifyText } from "./verify-config.ts";
 
 export interface Chosen {
   readonly config: QuorateConfig;
-  /** Of the file as it is now. */
+  /** Problems of the current file. */
   readonly problems: readonly ConfigProblem[];
-  /** Why the file is not used, or not all that it names. Empty: all is in order. */
+  /** Reasons why the file, or a file that it names, is not used. Empty if there are none. */
   readonly troubles: readonly string[];
-  /** What `config` was read from. */
+  /** The source that `config` was read from. */
   readonly used: ConfigSourceText;
-  /** The same, to be kept once the service runs; null with troubles. */
+  /** The source to save as last good once the service runs. Null if a fallback was used. */
   readonly source: GoodConfig | null;
-  /** Where the last good one is, if that is used. */
+  /** Path of the last good configuration if it is in use, otherwise null. */
   readonly place: string | null;
 }
 
@@ -28,7 +28,7 @@ interface Options {
   readonly env: Environment;
 }
 
-/** @throws QuorateError QUORATE_CONFIG_INVALID when there is nothing to start with. */
+/** @throws QuorateError QUORATE_CONFIG_INVALID if there is no usable configuration. */
 export function chooseConfig({ service, file, env }: Options, lastGood: LastGood): Chosen {
   const current = verifyConfig({ service, file, env, copies: lastGood });
   const { problems, config, text, missed } = current;
@@ -51,19 +51,19 @@ export function chooseConfig({ service, file, env }: Options, lastGood: LastGood
   return { config, problems, troubles: missed, used, source: isWhole ? source : null, place: null };
 }
 
-/** Without its data a node is a stranger to its cluster: a misspelt path must not make it one. */
+/** Detects a mistyped `paths.data`, which would make the node lose its cluster identity. */
 function leftData(config: QuorateConfig, kept: QuorateConfig): string | null {
   const { data } = config.paths;
   const before = kept.paths.data;
   if (data === before || !isEmptyFolder(data) || isEmptyFolder(before)) return null;
-  return `paths.data: ${data} is empty, and this node has its data in ${before}; move them first`;
+  return `paths.data: ${data} is empty, and this node has its data in ${before}; move the data first`;
 }
 
 function isEmptyFolder(folder: string): boolean {
   try {
     return readdirSync(folder).every((name) => name === "lost+found");
   } catch {
-    return true; // it is not there
+    return true; // the directory does not exist
   }
 }
 
@@ -81,13 +81,13 @@ function readKept(service: ServiceName, lastGood: LastGood): Kept | null {
 }
 
 /**
- * A file that names another node or cluster is meant for something else: the old configuration
- * would take part where this machine no longer belongs.
+ * False if the file names a different node or cluster. Falling back would then make the machine
+ * rejoin a cluster that it no longer belongs to.
  */
 function isSameNode(reading: ConfigReading | null, kept: QuorateConfig): boolean {
   const named = reading?.config ?? null;
   if (reading === null || named === null) return true;
-  const isListed = named.nodes.some(({ name }) => name === named.node); // else it is misspelt
+  const isListed = named.nodes.some(({ name }) => name === named.node); // otherwise assume a typo
   const isOther = (key: "cluster" | "node"): boolean =>
     reading.holds([key]) && named[key] !== kept[key];
   return !isOther("cluster") && !(isListed && isOther("node"));

@@ -21,7 +21,7 @@ function problemsOf(service: ServiceName, path: string): string[] {
   return problems.map((problem) => problemText(problem).replaceAll(`${dir}/`, ""));
 }
 
-/** What a service warns of, with the place. */
+/** Returns the service's warnings, with file and line. */
 function warnings(service: ServiceName, changes: readonly [from: string, to: string][]): string[] {
   let text = `cluster: c
 node: n1
@@ -40,7 +40,7 @@ nats:
 }
 
 const SERVICES = ["membership", "policy-engine", "executor", "notifier", "node"] as const;
-test.each(SERVICES)("%s: nothing is said of a good configuration", (service) => {
+test.each(SERVICES)("%s: a valid configuration has no warnings", (service) => {
   expect(warnings(service, [])).toEqual([]);
 });
 
@@ -60,17 +60,17 @@ test.each<{ name: string; service: ServiceName; from: string; to: string; want: 
     want: ['quorate.yaml:11: membership.links[0].addresses.n1: "san1" is a host name; give'],
   },
   {
-    name: "control from everywhere",
+    name: "a remote control port without TLS",
     service: "policy-engine",
     from: "nats:",
     to: "rpc:\n  listen: n1:7421\nnats:",
     want: [
       'quorate.yaml:9: rpc.listen: "n1" is a host name; give',
-      "quorate.yaml:9: rpc.listen: not opened without rpc.tls: whoever reaches n1:7421 could",
+      "quorate.yaml:9: rpc.listen: not opened without rpc.tls: anyone who can reach n1:7421 could",
     ],
   },
   {
-    name: "control from this machine",
+    name: "a local control port",
     service: "policy-engine",
     from: "nats:",
     to: "rpc:\n  listen: localhost:7421\nnats:",
@@ -81,7 +81,7 @@ test.each<{ name: string; service: ServiceName; from: string; to: string; want: 
     service: "executor",
     from: "nats://10.0.0.1:4222",
     to: "nats://10.0.0.1/x:4222",
-    want: ['quorate.yaml:9: nats.servers[0]: "nats://10.0.0.1/x:4222" is more or less than'],
+    want: ['quorate.yaml:9: nats.servers[0]: "nats://10.0.0.1/x:4222" does not have the form'],
   },
   {
     name: "IPv6 and TLS",
@@ -95,7 +95,7 @@ test.each<{ name: string; service: ServiceName; from: string; to: string; want: 
   expect(said).toEqual(want.map((text) => expect.stringContaining(text)));
 });
 
-test("a key or a password that everybody can read", () => {
+test("warns about a world-readable key or password", () => {
   file("open", 0o644);
   const password = file("password", 0o604);
   const said = warnings("membership", [
@@ -115,7 +115,7 @@ nats: { servers: [ "nats://10.0.0.1:4222" ] }
 notifier: { sinks: [ { name: a, kind: email, smtp: { host: h }, from: "Zürich <a@b>", to: [ a@b ] }]}
 `;
 
-/** As an editor saved it: the sender's name, and what is warned of. */
+/** Loads the bytes as a configuration file. Returns its first sink and the warnings. */
 function loaded(bytes: string | Buffer): unknown {
   const path = join(dir, "saved.yaml");
   writeFileSync(path, bytes);
@@ -124,15 +124,15 @@ function loaded(bytes: string | Buffer): unknown {
 }
 
 test.each([
-  { name: "a mark", bytes: `\ufeff${YAML}` },
+  { name: "a byte order mark", bytes: `\ufeff${YAML}` },
   { name: "CRLF", bytes: YAML.replaceAll("\n", "\r\n") },
   { name: "CR alone", bytes: YAML.replaceAll("\n", "\r") },
   { name: "UTF-16", bytes: Buffer.from(`\ufeff${YAML}`, "utf16le") },
-])("a file with $name is read as it is meant", ({ bytes }) => {
+])("reads a file with $name correctly", ({ bytes }) => {
   expect(loaded(bytes)).toEqual([expect.objectContaining({ from: "Zürich <a@b>" }), []]);
 });
 
-test("a file in Windows-1252 is read as such, and the line is named", () => {
+test("reads a Windows-1252 file and warns with the line number", () => {
   expect(loaded(Buffer.from(YAML, "latin1"))).toEqual([
     expect.objectContaining({ from: "Zürich <a@b>" }),
     [expect.stringMatching(/^saved\.yaml:5: is not UTF-8 and was read as Windows-1252/)],
@@ -142,13 +142,13 @@ test("a file in Windows-1252 is read as such, and the line is named", () => {
 test.each([
   { name: "a tab before a list", from: "nodes: [", to: "nodes:\n\t[", line: 4 },
   { name: "a no-break space", from: "node: ", to: "node:\u00a0", line: 2 },
-])("$name can only mean spaces, and is named", ({ from, to, line }) => {
+])("$name is read as spaces, with a warning", ({ from, to, line }) => {
   const [sink, said] = loaded(YAML.replace(from, to)) as [unknown, string[]];
   expect(sink).toMatchObject({ name: "a" });
   expect(said).toEqual([expect.stringContaining(`saved.yaml:${line}: has a tab or no-break`)]);
 });
 
-test("a tab that could be several widths is refused, and named", () => {
+test("rejects a tab whose width is ambiguous", () => {
   const [, said] = loaded(`${YAML}rpc:\n  tls:\n\tlisten: null\n`) as [unknown, string[]];
   expect(said[0]).toMatch(/^saved\.yaml:8: begins with a tab/);
 });

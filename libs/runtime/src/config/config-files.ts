@@ -1,4 +1,4 @@
-/** Files that the configuration names, and values that are accepted but seldom meant. */
+/** Checks the files that the configuration names, and warns about valid but suspicious values. */
 import { isIP } from "node:net";
 import { parseHostPort } from "../host-port.ts";
 import { rpcListen } from "../rpc/rpc-listen.ts";
@@ -18,11 +18,11 @@ import {
 const NATS_SERVER = /^(?:nats|tls):\/\/(?:\[[0-9a-fA-F:.]+\]|[^/?#,:[\]]+):(\d+)$/;
 
 export interface ConfigFinding extends ConfigNote {
-  /** With an error the service does not start. */
+  /** An error prevents the service from starting. */
   readonly severity: ConfigProblem["severity"];
 }
 
-/** What a service finds beside the file itself. */
+/** Returns the problems that schema validation cannot find. */
 export function configFindings(config: QuorateConfig, service: ServiceName): ConfigFinding[] {
   const warnings = configWarnings(config, service);
   return [
@@ -50,7 +50,7 @@ function fileFindings(named: NamedFile): ConfigFinding[] {
   return exposed === null ? [] : [{ path, message: exposed, severity: "warning" }];
 }
 
-/** An empty password is one: whoever has such a server can log in with it. */
+/** An empty password is only a warning, because a server may accept it. */
 function severityOf({ needed, kind }: NamedFile, flaw: FileFlaw): ConfigProblem["severity"] {
   const isPassword = kind === "secret" && flaw.kind === "empty";
   return needed && !isPassword ? "error" : "warning";
@@ -72,7 +72,7 @@ function hostNames({ nodes, membership }: QuorateConfig): ConfigNote[] {
 }
 
 function hostNameText(name: string): string {
-  return `"${name}" is a host name; give the numeric address, which is there without a name server`;
+  return `"${name}" is a host name; give the numeric address, which works without DNS`;
 }
 
 function listenWarnings({ secure, rpc }: QuorateConfig): ConfigNote[] {
@@ -84,7 +84,7 @@ function listenWarnings({ secure, rpc }: QuorateConfig): ConfigNote[] {
   if (rpcListen({ secure, rpc }).refused !== null) {
     notes.push({
       path,
-      message: `not opened without rpc.tls: whoever reaches ${rpc.listen} could change the cluster`,
+      message: `not opened without rpc.tls: anyone who can reach ${rpc.listen} could change the cluster`,
     });
   }
   return notes;
@@ -93,6 +93,6 @@ function listenWarnings({ secure, rpc }: QuorateConfig): ConfigNote[] {
 function serverWarning(server: string, index: number): ConfigNote[] {
   const port = Number(NATS_SERVER.exec(server)?.[1] ?? 0);
   if (port >= 1 && port <= 65_535) return [];
-  const message = `"${server}" is more or less than SCHEME://HOST:PORT; the rest is ignored`;
+  const message = `"${server}" does not have the form SCHEME://HOST:PORT; extra parts are ignored`;
   return [{ path: ["nats", "servers", index], message }];
 }

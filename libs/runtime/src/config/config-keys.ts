@@ -1,6 +1,6 @@
 /**
- * What people write for what they mean: keys in another letter case, numbers in quotes, `yes`, one
- * text where a list belongs; and the key that was probably meant by one that does not exist.
+ * Lenient parsing: accepts keys in any case, quoted numbers, `yes` and `no`, and a single string
+ * for a list. Also suggests corrections for unknown keys.
  */
 import { editDistance } from "@quorate/core";
 import { z } from "zod";
@@ -10,7 +10,7 @@ import { type ConfigPath, dottedPath } from "./config-path.ts";
 type Schema = z.core.$ZodType;
 type Shape = Readonly<Record<string, Schema>>;
 
-/** The same value as the schema takes it. What cannot be understood is left for the schema. */
+/** Normalizes a value for the schema. Anything unrecognized is left for the schema to report. */
 export function asMeant(schema: Schema, value: unknown): unknown {
   const kind = z.globalRegistry.get(schema)?.["env"] as EnvKind | undefined;
   if (kind !== undefined) return scalarAsMeant(kind, value);
@@ -34,7 +34,9 @@ function scalarAsMeant(kind: EnvKind, value: unknown): unknown {
   return value === "" ? value : [value];
 }
 
-/** The value that a text stands for, or the text itself: the schema then says what is wrong. */
+/**
+ * Converts a string to the key's type. Returns it unchanged if invalid, for the schema to report.
+ */
 export function envValue(kind: EnvKind, text: string): unknown {
   switch (kind) {
     case "integer":
@@ -53,7 +55,7 @@ export function envValue(kind: EnvKind, text: string): unknown {
   }
 }
 
-/** In another letter case, unless both are there. */
+/** Returns the schema's spelling of a key, unless that spelling is also present. */
 function keyAsMeant(shape: Shape, key: string, siblings: Readonly<Record<string, unknown>>) {
   if (Object.hasOwn(shape, key)) return key;
   const small = key.toLowerCase();
@@ -61,7 +63,7 @@ function keyAsMeant(shape: Shape, key: string, siblings: Readonly<Record<string,
   return known === undefined || Object.hasOwn(siblings, known) ? key : known;
 }
 
-/** What to write instead of the unknown key at `path`: `; did you mean "deadTimeMs"?`. */
+/** Returns a hint for the unknown key at `path`, such as `; did you mean "deadTimeMs"?`. */
 export function keyAdvice(schema: Schema, path: ConfigPath): string {
   const key = String(path.at(-1));
   const section = path.slice(0, -1).filter((part) => typeof part === "string");
@@ -72,9 +74,9 @@ export function keyAdvice(schema: Schema, path: ConfigPath): string {
   const elsewhere = allKeys(schema).filter((known) => known.at(-1) === key);
   const [place] = elsewhere;
   if (place !== undefined && elsewhere.length === 1) {
-    return `; it belongs to ${dottedPath(place.slice(0, -1)) || "the top of the file"}`;
+    return `; it belongs ${place.length > 1 ? `under ${dottedPath(place.slice(0, -1))}` : "at the top level"}`;
   }
-  return here.length === 0 ? "" : `; known here: ${here.join(", ")}`;
+  return here.length === 0 ? "" : `; valid keys: ${here.join(", ")}`;
 }
 
 function nearestKey(given: string, known: readonly string[]): string | null {
@@ -86,9 +88,7 @@ function nearestKey(given: string, known: readonly string[]): string | null {
   return nearest?.key ?? null;
 }
 
-/**
- * The beginning or the end of a key, or letters in another order, are as near as one wrong letter.
- */
+/** Edit distance, except that a prefix, suffix or anagram of the key counts as one edit. */
 function distanceOf(given: string, key: string): number {
   const [short, long] = given.length < key.length ? [given, key] : [key, given];
   const isPart = short.length > 2 && (long.startsWith(short) || long.endsWith(short));
@@ -110,7 +110,7 @@ function shapeAt(schema: Schema, section: readonly string[]): Shape | null {
   return child === undefined ? null : shapeAt(child, rest);
 }
 
-/** Of entries that may be of several kinds: the keys of all. */
+/** For a discriminated union, returns the keys of all variants. */
 function shapeOf(schema: Schema): Shape | null {
   if (schema instanceof z.ZodObject) return schema.shape as Shape;
   if (!(schema instanceof z.ZodDiscriminatedUnion)) return null;

@@ -1,4 +1,4 @@
-/** Single values of quorate.yaml: what is accepted, and what is said of anything else. */
+/** Schemas and error messages for the individual values in quorate.yaml. */
 import { z } from "zod";
 
 /** How the text of an environment variable becomes the value of a key. */
@@ -66,17 +66,17 @@ export function paths(min = 0): z.ZodCustom<string[], string[]> {
   return list("absolute paths", ABSOLUTE, min);
 }
 
-/** Not shown when wrong: people write the secret itself where its file belongs. */
+/** An invalid value is not echoed, because users may have entered the secret instead of a path. */
 export function secretFile(): z.ZodCustom<string | null, string | null> {
   const expected = "absolute path of a file that holds the secret, or null";
   const isGood = (value: unknown): boolean => value === null || isText(value, ABSOLUTE);
   return leaf("nullable", expected, isGood, false);
 }
 
-/** YAML makes a number of 2024, and a truth value of true. */
+/** YAML parses an unquoted 2024 as a number, and true as a boolean. */
 function quoteAdvice(value: unknown): string {
   const isOther = typeof value === "number" || typeof value === "boolean";
-  return isOther ? "; write it in quotes if it is a text" : "";
+  return isOther ? "; put it in quotes if it is a string" : "";
 }
 
 function describe(expected: string, value: unknown, shown: boolean): string {

@@ -27,7 +27,7 @@ function write(text: string): void {
   writeFileSync(join(data, "network.json"), text);
 }
 
-/** What is not said in `more`: the cluster, this node and its folder. */
+/** Builds a configuration from `more`, with defaults for cluster, node and data directory. */
 function source(more: object) {
   const text = JSON.stringify({ cluster: "c", node: "n1", paths: { data }, ...more });
   return { file: "q.yaml", text, env: {} };
@@ -43,7 +43,7 @@ function problems(more: object): string[] {
   return found.map((problem) => problem.replaceAll(data, "DATA"));
 }
 
-test("what quorate.yaml does not say comes from the network of the cluster", () => {
+test("keys missing from quorate.yaml come from network.json", () => {
   write(networkText(NETWORK));
   expect(parse({})).toEqual({
     nodes: [
@@ -66,7 +66,7 @@ test.each([
   expect([config.servers.length, config.servers[0], config.listen]).toEqual([3, own, listen]);
 });
 
-test("nodes that share one machine have a server each", () => {
+test("nodes that share one machine each use their own server", () => {
   const nodes = ["1", "2"].map((at) => ({
     name: `n${at}`,
     address: `127.0.0.${at}`,
@@ -77,7 +77,7 @@ test("nodes that share one machine have a server each", () => {
   expect(servers).toEqual(["nats://127.0.0.2:4333", "nats://127.0.0.1:4333"]);
 });
 
-test("a key of quorate.yaml wins", () => {
+test("a key in quorate.yaml overrides network.json", () => {
   write(networkText(NETWORK));
   const own = {
     nodes: [
@@ -91,7 +91,7 @@ test("a key of quorate.yaml wins", () => {
   const { nodes, servers, links, listen } = own;
   const whole = { secure: true, nodes, nats: { servers }, membership: { links }, rpc: { listen } };
   expect(parse(whole)).toEqual(own);
-  // Links of nodes that it does not list would be refused
+  // Link addresses of unlisted nodes are dropped, since validation would reject them.
   expect(parse({ nodes })).toEqual({
     nodes,
     servers: ["nats://127.0.0.1:4333", "nats://10.9.0.4:4333"],
@@ -101,29 +101,32 @@ test("a key of quorate.yaml wins", () => {
 });
 
 // Releases 0.1.0 and 0.2.0
-test.each(["e6c18d8", "b94f72d"])("quorate.yaml of %s means what it meant then", (commit) => {
-  const folder = join(import.meta.dirname, "..", "..", "testdata", "released");
-  const then = JSON.parse(readFileSync(join(folder, `${commit}.json`), "utf8")) as object;
-  const text = readFileSync(join(folder, `${commit}.yaml`), "utf8");
-  const now = parseConfig({ file: "q.yaml", text, env: {} });
-  expect(now).toMatchObject(then);
-  expect(now.secure).toBe(false);
-  write(networkText(NETWORK)); // another one: every address of the file wins
-  const env = { QUORATE_PATHS_DATA: data };
-  const { paths, ...rest } = parseConfig({ file: "q.yaml", text, env });
-  expect({ paths: { ...paths, data: now.paths.data }, ...rest }).toEqual(now);
-});
+test.each(["e6c18d8", "b94f72d"])(
+  "quorate.yaml from release commit %s keeps its meaning",
+  (commit) => {
+    const folder = join(import.meta.dirname, "..", "..", "testdata", "released");
+    const then = JSON.parse(readFileSync(join(folder, `${commit}.json`), "utf8")) as object;
+    const text = readFileSync(join(folder, `${commit}.yaml`), "utf8");
+    const now = parseConfig({ file: "q.yaml", text, env: {} });
+    expect(now).toMatchObject(then);
+    expect(now.secure).toBe(false);
+    write(networkText(NETWORK)); // a different network, which the file overrides entirely
+    const env = { QUORATE_PATHS_DATA: data };
+    const { paths, ...rest } = parseConfig({ file: "q.yaml", text, env });
+    expect({ paths: { ...paths, data: now.paths.data }, ...rest }).toEqual(now);
+  },
+);
 
-test("without a network the addresses are asked for", () => {
+test("without network.json the addresses are required", () => {
   const [nodes, nats] = problems({});
   expect(nodes).toBe(
     "q.yaml: nodes: is missing; expected array, and there is no DATA/network.json; " +
-      "run `quorate init` or `quorate join`, or write it here",
+      "run `quorate init` or `quorate join`, or add the key to this file",
   );
   expect(nats).toMatch(/^q.yaml: nats: is missing; .*`quorate join`/);
 });
 
-test("a damaged network is named once; where nothing needs it, services start", () => {
+test("a damaged network.json is reported once, and is not fatal if it is not needed", () => {
   write('{ "nodes": [ {} ] }');
   const why = "DATA/network.json: nodes[0].name: is missing; expected node name of letters";
   expect(problems({})).toEqual([expect.stringContaining(why)]);
@@ -136,7 +139,7 @@ test("a damaged network is named once; where nothing needs it, services start", 
   expect(problems({})).toEqual([expect.stringContaining("network.json: cannot be read (EISDIR)")]);
 });
 
-test("a node that is not in the network is told where it looked", () => {
+test("reports a node that is missing from the network, and an invalid port", () => {
   write(networkText(NETWORK));
   expect(problems({ node: "n7" })).toEqual([
     'q.yaml:1: node: "n7" is not among nodes (n1, n2, n3)',
@@ -145,7 +148,7 @@ test("a node that is not in the network is told where it looked", () => {
   expect(problems({})).toEqual([expect.stringContaining("ports.nats: expected a port")]);
 });
 
-test("a new cluster has its addresses in quorate.yaml, until the nodes have those of the cluster", () => {
+test("a new cluster uses initialNetwork until network.json exists", () => {
   const { nodes, links } = NETWORK;
   const initialNetwork = { nodes: nodes.map(({ name, address }) => ({ name, address })), links };
   const first = parse({ initialNetwork, secure: true });
@@ -156,19 +159,19 @@ test("a new cluster has its addresses in quorate.yaml, until the nodes have thos
   expect(parse({ initialNetwork, secure: true }).servers[1]).toBe("tls://10.0.0.2:4333");
 });
 
-test("what is wrong with the addresses of a new cluster is told with its line, and nothing else", () => {
+test("an error in initialNetwork is reported once, with its line", () => {
   const [one, two] = NETWORK.nodes;
   const nodes = [one, { ...two, address: one?.address }];
   expect(problems({ initialNetwork: { nodes } })).toEqual([
-    'q.yaml:1: initialNetwork: nodes[1].address: "10.0.0.1" is there twice',
+    'q.yaml:1: initialNetwork: nodes[1].address: "10.0.0.1" is listed twice',
   ]);
   write("{");
   expect(problems({ initialNetwork: { nodes: [one] } })).toEqual([
-    expect.stringMatching(/^DATA\/network.json: is no JSON: .*copy the file from another node/),
+    expect.stringMatching(/^DATA\/network.json: is not valid JSON: .*copy the file from another node/),
   ]);
 });
 
-test("the times of the cluster hold, unless quorate.yaml has its own", () => {
+test("the cluster's timings apply unless quorate.yaml has its own", () => {
   const times = { beatIntervalMs: 1_000, deadTimeMs: 10_000, commandDeadTimeMs: 12_000 };
   write(networkText({ ...NETWORK, times }));
   expect(parseConfig(source({})).membership).toMatchObject(times);
@@ -180,13 +183,13 @@ test("the times of the cluster hold, unless quorate.yaml has its own", () => {
   });
 });
 
-test("a node whose data directory is empty is told to mount it, not to create a cluster", () => {
+test("with an empty data directory, advises mounting it, not creating a cluster", () => {
   const found = problems({ secure: true });
   expect(found).toEqual([expect.stringMatching(/^DATA.network.json: .*mount.*--replace/)]);
   expect(found[0]).not.toContain("quorate init");
 });
 
-test("a node that has its store but no network is told to copy the file", () => {
+test("with a store but no network.json, advises copying the file", () => {
   mkdirSync(join(data, "policy-engine"));
   expect(problems({ secure: true })).toEqual([expect.stringContaining("copy the file")]);
 });

@@ -1,7 +1,4 @@
-/**
- * Addresses, links, ports and times that quorate.yaml leaves to the cluster's network
- * (network-file.ts).
- */
+/** Fills in the addresses, links, ports and timings that quorate.yaml omits, from network.json. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type ClusterNetwork, type NetworkNode, checkNetwork, networkText } from "@quorate/core";
@@ -19,25 +16,24 @@ interface FilledValue {
 
 export interface NetworkUse extends FilledValue {
   readonly file: string;
-  /** For later starts; null: nothing was taken from it. */
+  /** The copy to save for later starts. Null if no key came from the network. */
   readonly source: NetworkCopy | null;
-  /** `lost`: it is needed, and neither it nor a copy can be used. */
+  /** `lost` means that the file is needed, but neither it nor a copy is usable. */
   readonly state: "whole" | "absent" | "lost" | "copied";
-  /** What is wrong with the file. */
+  /** The problem with network.json, if any. */
   readonly problem: ConfigProblem | null;
 }
 
-/** A network that was good once. */
+/** The last good copy of network.json. */
 export interface NetworkCopy {
-  /** It is nobody else's. */
+  /** The copy is valid only for this cluster and node. */
   readonly cluster: string;
   readonly node: string;
   readonly text: string;
 }
 
 /**
- * Fills a configuration that was not checked yet. `copy` stands in for a file that is lost or
- * damaged.
+ * Completes a configuration before validation. `copy` replaces a missing or damaged network.json.
  */
 export function useNetwork(value: unknown, copy: NetworkCopy | null): NetworkUse {
   const folder = valueAt(value, ["paths", "data"]);
@@ -54,7 +50,7 @@ export function useNetwork(value: unknown, copy: NetworkCopy | null): NetworkUse
   });
   const nothing = { value, filled: [], file, source: null };
   if (needsNetwork(value)) {
-    const why = flaw ?? "is not there";
+    const why = flaw ?? "does not exist";
     const kept = isOwnCopy(copy, value) ? networkOf(copy.text).network : null;
     if (kept !== null) {
       const problem = say("warning", `${why}; its last good copy is used`);
@@ -71,7 +67,10 @@ export function useNetwork(value: unknown, copy: NetworkCopy | null): NetworkUse
   return { ...nothing, state: "absent", problem: say("warning", `${flaw}; ${COPY_ADVICE}`) };
 }
 
-/** `quorate init` and `quorate join` write such a configuration, after they wrote the network. */
+/**
+ * True if the configuration looks like one from `quorate init` or `quorate join`, which write
+ * network.json first.
+ */
 function wasSetUp(value: unknown): boolean {
   const isListed = ["initialNetwork", "nodes"].some((key) => valueAt(value, [key]) !== undefined);
   return valueAt(value, ["secure"]) === true && !isListed;
@@ -79,23 +78,23 @@ function wasSetUp(value: unknown): boolean {
 
 function missingDataAdvice(folder: string): string {
   return (
-    `neither is the other data of this node. If ${folder} is on a disk of its own, mount it and ` +
+    `the node's other data is missing too. If ${folder} is on a separate disk, mount it and ` +
     "run `systemctl restart quorate.target`. If the data is lost, move /etc/quorate away and run " +
     "the command that `quorate token` prints on another node, with --replace"
   );
 }
 
-/** A cluster that has not begun has its addresses in quorate.yaml of each node, if anywhere. */
+/** Before bootstrap, the addresses can only come from `initialNetwork` in quorate.yaml. */
 function useInitial(value: unknown, file: string): NetworkUse {
   const nothing = { value, filled: [], file, source: null, problem: null };
   const initial = valueAt(value, ["initialNetwork"]);
   if (initial === undefined) return { ...nothing, state: "absent" };
   const checked = checkNetwork(initial);
-  if (!checked.ok) return { ...nothing, state: "lost" }; // the schema says what is wrong
+  if (!checked.ok) return { ...nothing, state: "lost" }; // the schema reports the errors
   return { ...nothing, ...withNetwork(value, checked.value), state: "whole" };
 }
 
-const COPY_ADVICE = "copy the file from another node, where it is the same";
+const COPY_ADVICE = "copy the file from another node";
 
 function filledFrom(
   network: ClusterNetwork,
@@ -116,7 +115,7 @@ function isOwnCopy(copy: NetworkCopy | null, value: unknown): copy is NetworkCop
   );
 }
 
-/** A key that the value has stays as it is. */
+/** Adds the missing keys from `network`. Existing keys are not changed. */
 export function withNetwork(value: unknown, network: ClusterNetwork): FilledValue {
   const filled: ConfigPath[] = [];
   let whole = value;
@@ -132,7 +131,7 @@ export function withNetwork(value: unknown, network: ClusterNetwork): FilledValu
   fill(["nats", "servers"], serversOf({ nodes, own, isSecure, port: network.ports.nats }));
   fill(["membership", "links"], linksOf(network, nodes));
   const times = Object.entries(network.times ?? {});
-  // Some of them alone may not fit those of the file
+  // Take all timings or none, since a mix of both sources may be inconsistent.
   if (times.every(([key]) => isMissing(value, ["membership", key]))) {
     for (const [key, ms] of times) fill(["membership", key], ms);
   }
@@ -143,7 +142,7 @@ export function withNetwork(value: unknown, network: ClusterNetwork): FilledValu
   return { value: whole, filled };
 }
 
-/** Whether a service cannot do without the network. */
+/** True if required keys are missing, so that network.json is needed. */
 function needsNetwork(value: unknown): boolean {
   return isMissing(value, ["nodes"]) || isMissing(value, ["nats", "servers"]);
 }
@@ -162,9 +161,9 @@ interface ServersOptions {
 }
 
 /**
- * This node's own server first. Services reach it over the loopback interface, so that a new
- * address of the machine does not cut them off; where nodes share one machine, each has an address
- * there.
+ * Lists this node's server first. Services reach it over loopback, so that a change of the
+ * machine's address does not disconnect them. Nodes that share a machine each use their own
+ * loopback address.
  */
 function serversOf({ nodes, own, isSecure, port }: ServersOptions): string[] {
   const scheme = isSecure ? "tls" : "nats";
@@ -176,7 +175,7 @@ function serversOf({ nodes, own, isSecure, port }: ServersOptions): string[] {
   return [urlOf(isShared ? own.address : "127.0.0.1"), ...others];
 }
 
-/** Without nodes that quorate.yaml does not list: it would be refused for them. */
+/** Drops the addresses of nodes that quorate.yaml does not list, which would fail validation. */
 function linksOf({ links }: ClusterNetwork, nodes: readonly Listed[]): object[] {
   const names = new Set(nodes.map(({ name }) => name));
   return links.map(({ addresses, ...link }) => ({
@@ -185,7 +184,7 @@ function linksOf({ links }: ClusterNetwork, nodes: readonly Listed[]): object[] 
   }));
 }
 
-/** What is there need not be a list of nodes: the schema has not seen it yet. */
+/** Ignores malformed entries, because the value has not been validated yet. */
 function nodesOf(value: unknown): readonly Listed[] {
   const nodes = valueAt(value, ["nodes"]);
   if (!Array.isArray(nodes)) return [];
@@ -195,7 +194,7 @@ function nodesOf(value: unknown): readonly Listed[] {
   );
 }
 
-/** `nats:` without anything below it counts as nothing. */
+/** Keys under an empty section, such as a bare `nats:`, count as missing. */
 function isMissing(value: unknown, path: readonly string[]): boolean {
   return valueAt(value, path) === undefined && isOpen(value, path);
 }

@@ -1,13 +1,13 @@
-/** Where a value stands in the configuration. */
+/** The path of a value in the configuration. */
 export type ConfigPath = readonly (string | number)[];
 
-/** `nodes[2].address`. */
+/** Formats a path as `nodes[2].address`. */
 export function dottedPath(path: ConfigPath): string {
   const parts = path.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`));
   return parts.join("").replace(/^\./, "");
 }
 
-/** Whether one of the two lies within the other, or they are the same. */
+/** True if the paths are equal or one is a prefix of the other. */
 export function pathsMeet(a: ConfigPath, b: ConfigPath): boolean {
   return a.slice(0, b.length).every((key, at) => key === b[at]);
 }

@@ -1,24 +1,24 @@
-/** One thing that is wrong with a configuration, with its place. */
+/** A configuration error or warning, with its location. */
 import type { ConfigPath } from "./config-path.ts";
 
-/** About one key of the file. */
+/** A message about one key of the file. */
 export interface ConfigNote {
   readonly path: ConfigPath;
   readonly message: string;
 }
 
 export interface ConfigProblem {
-  /** With an error no service that needs the key starts. */
+  /** An error prevents the services that need the key from starting. */
   readonly severity: "error" | "warning";
   /** The file, or the environment variable that overrides the key. */
   readonly source: string;
-  /** Null: none, or not known. */
+  /** Null if there is no line or it is unknown. */
   readonly line: number | null;
-  /** `nodes[2].address`; "" for the whole. */
+  /** For example `nodes[2].address`; "" for the whole file. */
   readonly field: string;
   /** What is wrong, what was expected, what to do. Holds no secret. */
   readonly message: string;
-  /** The data directory of a node is empty, so starting again does not help. */
+  /** Set if the node's data directory is empty, so that a restart would not help. */
   readonly isDataMissing?: true;
 }
 

@@ -1,6 +1,4 @@
-/**
- * Every problem at once, with what was probably meant; and what can only mean one thing is taken.
- */
+/** All problems are reported at once, with suggestions, and unambiguous variants are accepted. */
 import { expect, test } from "vitest";
 import { problemText } from "./config-problem.ts";
 import { readConfig } from "./config-reading.ts";
@@ -18,7 +16,7 @@ function problems(text: string, env: Record<string, string> = {}): string[] {
   return readConfig({ file: "q.yaml", text, env }).problems.map(problemText);
 }
 
-test("a wrong key hides no other problem, and is not taken for its default in the rules", () => {
+test("an invalid key hides no other problem, and its default is not used in cross-field checks", () => {
   const text = `${GOOD}membership:
   deadtime: 700
   deadTimeMs: soon
@@ -35,7 +33,7 @@ policyEngine:
   ]);
 });
 
-test("what has no default may be wrong too: the rest is checked all the same", () => {
+test("still checks the rest when a required key is invalid", () => {
   const text = `${GOOD.replace("node: n1", "node: N 1").replace("servers", "server")}rpc:
   tls: { caFile: /a }
 notifier: { retryMs: { first: 900, max: 800 } }
@@ -51,20 +49,20 @@ notifier: { retryMs: { first: 900, max: 800 } }
 });
 
 test.each([
-  { line: "deadTimeMs: 900", says: "deadTimeMs: unknown key; it belongs to membership" },
+  { line: "deadTimeMs: 900", says: "deadTimeMs: unknown key; it belongs under membership" },
   { line: "loglevel: info", says: 'loglevel: unknown key; did you mean "log"?' },
   { line: "log: { lvel: info }", says: 'log.lvel: unknown key; did you mean "level"?' },
   { line: "lgo: { level: info }", says: 'lgo: unknown key; did you mean "log"?' },
-  { line: "rpc: { cluster: x }", says: "rpc.cluster: unknown key; it belongs to the top" },
+  { line: "rpc: { cluster: x }", says: "rpc.cluster: unknown key; it belongs at the top level" },
   {
     line: "notifier: { sinks: [ { name: a, kind: webhook, url: 'http://x/', from: a@b } ] }",
     says: "notifier.sinks[0].from: unknown key for an entry of this kind",
   },
-])("$line: the key that was meant", ({ line, says }) => {
+])("$line: suggests the intended key", ({ line, says }) => {
   expect(problems(`${GOOD}${line}\n`)).toEqual([expect.stringContaining(`q.yaml:8: ${says}`)]);
 });
 
-test("letter case, quotes, yes and no, and a list of one are read as they are meant", () => {
+test("accepts any letter case, quoted numbers, yes and no, and a string for a list", () => {
   const text = `${GOOD}Membership:
   DeadtimeMs: "900"
   natsLink: Yes
@@ -82,7 +80,7 @@ notifier:
   });
 });
 
-test("a key in another letter case is found again, and is unknown beside the right one", () => {
+test("locates a key written in another case, and rejects it beside the correct spelling", () => {
   expect(problems(`${GOOD}MEMBERSHIP:\n  DEADTIMEMS: 1\n`)).toEqual([
     "q.yaml:9: membership.deadTimeMs: expected integer 300..600000, got 1",
   ]);
@@ -91,15 +89,15 @@ test("a key in another letter case is found again, and is unknown beside the rig
   ]);
 });
 
-test("a number where a text belongs is told to be written in quotes", () => {
+test("suggests quotes for a number where a string is expected", () => {
   expect(problems(GOOD.replace("cluster: c", "cluster: 2024"))).toEqual([
     expect.stringMatching(
-      /cluster: expected name .*, got 2024; write it in quotes if it is a text$/,
+      /cluster: expected name .*, got 2024; put it in quotes if it is a string$/,
     ),
   ]);
 });
 
-test("a text that is no YAML: only that is told, and what it says is known as far as it goes", () => {
+test("invalid YAML reports only the syntax error, and keeps the part that was parsed", () => {
   const reading = readConfig({ file: "q.yaml", text: `${GOOD}log: [\n`, env: {} });
   expect(reading.problems).toHaveLength(1);
   expect(reading.config?.cluster).toBe("c");

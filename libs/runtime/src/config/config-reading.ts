@@ -1,4 +1,4 @@
-/** Everything that a configuration says, and everything that is wrong with it, at once. */
+/** Reads a configuration and collects all its problems in one pass. */
 import type { z } from "zod";
 import { asMeant, envValue, keyAdvice } from "./config-keys.ts";
 import { type NetworkCopy, type NetworkUse, useNetwork } from "./config-network.ts";
@@ -14,7 +14,7 @@ import {
 } from "./config-source.ts";
 import { withPlainSpaces } from "./plain-spaces.ts";
 
-/** Names the file. */
+/** The environment variable that names the configuration file. */
 export const FILE_VARIABLE = "QUORATE_CONFIG";
 
 /** Commands and scripts read these, and a service may inherit them from a shell or a container. */
@@ -33,26 +33,26 @@ export function isOverride(name: string): boolean {
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface ConfigSourceText {
-  /** Its name in messages. */
+  /** The file name used in messages. */
   readonly file: string;
   readonly text: string;
   readonly env: Environment;
-  /** Stands in for a network.json that cannot be used. Default: none. */
+  /** Used if network.json is unusable. */
   readonly networkCopy?: NetworkCopy | null;
 }
 
 export interface ConfigReading {
-  /** In the order of the schema. Without an error `config` is what the file says. */
+  /** In schema order. If there are no errors, `config` reflects the file exactly. */
   readonly problems: readonly ConfigProblem[];
-  /** With defaults where something is wrong. Null: the file is no mapping. */
+  /** Invalid values are replaced by defaults. Null if the file is not a mapping. */
   readonly config: QuorateConfig | null;
-  /** False: the text is no YAML, and `config` is made of what the parser understood. */
+  /** False if the text is invalid YAML. `config` then holds the part that could be parsed. */
   readonly isYaml: boolean;
-  /** What it takes from the cluster's network. */
+  /** The keys taken from network.json, and the state of that file. */
   readonly network: NetworkUse;
-  /** Whether `config` has there what is written, or the default of what is not. */
+  /** False if the value at `path` was invalid and was replaced in `config`. */
   holds(path: ConfigPath): boolean;
-  /** A problem with the place of its key. */
+  /** Turns a note into a problem by adding the source and line of its key. */
   locate(note: ConfigNote, severity: ConfigProblem["severity"]): ConfigProblem;
 }
 
@@ -81,7 +81,7 @@ export function readConfig(given: ConfigSourceText): ConfigReading {
   const ofText = textProblems(source.problems, isYaml).map(({ line, message }) => {
     return { severity: "error", source: file, line, field: "", message } as const;
   });
-  // What is missing may only be behind the place where the parser lost its way
+  // After a syntax error, keys may only seem to be missing, so skip the key errors.
   const ofKeys = isYaml ? checked.notes.map((note) => locate(note, "error")) : [];
   const problems = [
     ...ofText,
@@ -93,18 +93,21 @@ export function readConfig(given: ConfigSourceText): ConfigReading {
   return { problems, config: checked.config, isYaml, network, holds: checked.holds, locate };
 }
 
-/** A node that never was in a cluster has no network, and need not have its keys either. */
+/**
+ * Adds advice for a node that has never joined a cluster, and so lacks both network.json and the
+ * address keys.
+ */
 function withNetworkAdvice(problem: ConfigProblem, { file, state }: NetworkUse): ConfigProblem[] {
   const { field, message } = problem;
   const isElsewhere = ["nodes", "nats", "nats.servers"].includes(field);
   if (!isElsewhere || !message.startsWith("is missing")) return [problem];
-  if (state === "lost") return []; // the problem is that file
-  const advice = "run `quorate init` or `quorate join`, or write it here";
+  if (state === "lost") return []; // the error about network.json is enough
+  const advice = "run `quorate init` or `quorate join`, or add the key to this file";
   return [{ ...problem, message: `${message}, and there is no ${file}; ${advice}` }];
 }
 
 interface SourceText extends ConfigText {
-  /** First line with spaces that YAML does not take, and that were read as those it does. */
+  /** First line whose tabs or no-break spaces were read as ordinary spaces. */
   readonly spacesLine: number | null;
 }
 
@@ -118,14 +121,14 @@ function parseSource(text: string): SourceText {
 
 function spaceWarnings(source: string, { spacesLine: line }: SourceText): ConfigProblem[] {
   if (line === null) return [];
-  const message = "has a tab or no-break space, which was read as ordinary spaces; write those";
+  const message = "has a tab or no-break space, which was read as ordinary spaces; replace it";
   return [{ severity: "warning", source, line, field: "", message }];
 }
 
-/** After the first few, the parser only stumbles over what it has not understood before. */
+/** Syntax errors after the first few are usually follow-on errors. */
 const SYNTAX_ERRORS_MAX = 3;
 
-/** Each begins with its line. */
+/** Parses problems of the form `<line>: <message>`. */
 function textProblems(
   problems: readonly string[],
   isYaml: boolean,
@@ -170,7 +173,7 @@ interface Checked extends Pick<ConfigReading, "config" | "holds"> {
 /** Removing a wrong value can leave its section incomplete, which is then removed too. */
 const ROUNDS_MAX = 8;
 
-/** Takes away what is wrong until the rest can be read, so that the rest is checked as well. */
+/** Removes invalid values until the schema passes, so that cross-field checks still run. */
 function checkValue(value: unknown): Checked {
   const notes: ConfigNote[] = [];
   const removed: ConfigPath[] = [];
@@ -198,7 +201,7 @@ function checkValue(value: unknown): Checked {
   return { notes, config: null, holds: () => false };
 }
 
-/** For keys without a default, so that the others can be checked. */
+/** Placeholders for invalid required keys, so that the other keys can be checked. */
 const STAND_INS: Readonly<Record<string, unknown>> = {
   cluster: "unknown",
   node: "unknown",
@@ -207,7 +210,7 @@ const STAND_INS: Readonly<Record<string, unknown>> = {
   "nats.servers": ["nats://0.0.0.0:4222"],
 };
 
-/** A list goes as a whole; what was removed in vain goes with its section. */
+/** Removes a list as a whole. If removing a key did not help, removes its section. */
 function placeToRemove(path: ConfigPath, removed: readonly ConfigPath[]): ConfigPath {
   const index = path.findIndex((part) => typeof part === "number");
   let place = index < 0 ? path : path.slice(0, index);
@@ -216,7 +219,7 @@ function placeToRemove(path: ConfigPath, removed: readonly ConfigPath[]): Config
   return place;
 }
 
-/** A copy with another value at `path`, or without one. */
+/** Returns a copy with `value` at `path`. An undefined value deletes the key. */
 function replaced(root: unknown, [key, ...rest]: ConfigPath, value: unknown): unknown {
   if (key === undefined) return value;
   const copy: Record<string, unknown> = typeof root === "object" ? { ...root } : {};

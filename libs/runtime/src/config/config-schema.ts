@@ -1,6 +1,4 @@
-/**
- * The shape, the ranges and the defaults of quorate.yaml. docs of each key: deploy/quorate.yaml.
- */
+/** The schema, ranges and defaults of quorate.yaml. deploy/quorate.yaml documents each key. */
 import {
   BUS_LINK,
   type ClusterNetwork,
@@ -35,7 +33,6 @@ import {
 } from "./config-leaves.ts";
 import { type SinkConfig, sinkFlaws, sinkSchema } from "./sinks/kinds.ts";
 
-/** Everything below an object or a list is readonly too. */
 export type DeepReadonly<T> = T extends readonly (infer E)[]
   ? readonly DeepReadonly<E>[]
   : T extends object
@@ -45,11 +42,11 @@ export type DeepReadonly<T> = T extends readonly (infer E)[]
 export interface LinkConfig {
   readonly name: string;
   readonly port: number;
-  /** Numeric address of each node on this link; a node that is not on it is left out. */
+  /** IP address of each node on this link. Nodes that are not on the link are omitted. */
   readonly addresses: Readonly<Record<string, string>>;
   /**
-   * Beats go to this IPv4 group, out of the interface with the node's address. If absent, to each
-   * node by itself.
+   * IPv4 multicast group for heartbeats, which are sent from the interface that has the node's
+   * address. If absent, they are sent by unicast.
    */
   readonly multicast?: string | undefined;
 }
@@ -62,13 +59,13 @@ export interface QuorateConfig {
    * All connections between nodes are encrypted, with keys that are derived from `paths.keyFile`.
    */
   readonly secure: boolean;
-  /** All full nodes; every one votes. */
+  /** All nodes of the cluster, including witnesses. Each has a vote. */
   readonly nodes: readonly {
     readonly name: string;
     readonly address: string;
-    /** Votes, and runs nothing. */ readonly witness?: boolean | undefined;
+    /** True if the node only votes. */ readonly witness?: boolean | undefined;
   }[];
-  /** Addresses of a new cluster, used until it has its own. */
+  /** Addresses of a new cluster, used until network.json exists. */
   readonly initialNetwork?: ClusterNetwork | undefined;
   readonly paths: {
     readonly data: string;
@@ -108,10 +105,10 @@ export interface QuorateConfig {
     readonly shutdownDeadlineMs: number;
   };
   readonly fencing: {
-    /** How often the way to fence each node is proven; 0: never by itself. */
+    /** Interval of the automatic fence device check. 0 disables it. */
     readonly rehearsalMinutes: number;
   };
-  /** `device` null: this node has none that is to be used. */
+  /** If `device` is null, this node uses no watchdog. */
   readonly watchdog: {
     readonly device: string | null;
     readonly leaseMs: number;
@@ -123,7 +120,7 @@ export interface QuorateConfig {
     readonly timeoutMs: number;
   };
   readonly metrics: {
-    /** Address on which Prometheus gets the metrics of this node; null: none. */
+    /** Listen address of this node's Prometheus endpoint. Null disables it. */
     readonly listen: string | null;
   };
   readonly log: { readonly level: LogLevel };
@@ -136,12 +133,12 @@ const HOST_PORT = /^(\[[0-9a-fA-F:.]+(?:%[\w.-]+)?\]|[^:\s]+):\d{1,5}$/;
 const nodeName = (): z.ZodCustom<string, string> =>
   text(`node name of ${NODE_NAME_TEXT}`, NODE_NAME);
 const tls = z.strictObject({ caFile: path(), certFile: path(), keyFile: path() }).optional();
-/** A server that knows its clients by their passwords wants no certificate of them. */
+/** The client certificate is optional, because a server may authenticate by password. */
 const busTls = z
   .strictObject({ caFile: path(), certFile: path().optional(), keyFile: path().optional() })
   .optional();
 
-/** By the rules for the cluster's own document. */
+/** Validated by the same rules as the replicated `network` document. */
 const network = z.unknown().transform((value, context): ClusterNetwork => {
   const checked = checkNetwork(value);
   if (checked.ok) return checked.value;
@@ -249,10 +246,10 @@ export const configSchema: z.ZodType<QuorateConfig> = z.strictObject({
     .prefault({}),
 });
 
-/** Recipient of the copy of all events on JetStream. */
+/** Reserved name of the built-in sink that copies all events to JetStream. */
 const JETSTREAM_SINK = "jetstream";
 
-/** What one key alone cannot show. */
+/** A problem that involves more than one key. */
 export interface CrossFieldProblem {
   readonly path: readonly (string | number)[];
   readonly message: string;
@@ -260,7 +257,7 @@ export interface CrossFieldProblem {
   readonly reads: readonly (readonly string[])[];
 }
 
-/** In the order of the file's sections. */
+/** Returns the problems in the order of the file's sections. */
 export function crossFieldProblems(config: QuorateConfig): CrossFieldProblem[] {
   const problems: CrossFieldProblem[] = [];
   const demand = (
@@ -277,7 +274,7 @@ export function crossFieldProblems(config: QuorateConfig): CrossFieldProblem[] {
       demand(
         values.indexOf(value) === index,
         [...section, index, key],
-        `"${value}" is there twice`,
+        `"${value}" is listed twice`,
       );
   };
   const listed = `(${[...known].join(", ")})`;
@@ -291,7 +288,7 @@ export function crossFieldProblems(config: QuorateConfig): CrossFieldProblem[] {
   demand(
     watchdog.timeoutMs % 1_000 === 0,
     ["watchdog", "timeoutMs"],
-    `must be whole seconds, as devices count, got ${watchdog.timeoutMs}`,
+    `must be a whole number of seconds, got ${watchdog.timeoutMs}`,
   );
   demand(
     membership.deadTimeMs >= 3 * membership.beatIntervalMs,
@@ -327,7 +324,7 @@ export function crossFieldProblems(config: QuorateConfig): CrossFieldProblem[] {
     demand(
       sink.name !== JETSTREAM_SINK,
       ["notifier", "sinks", index, "name"],
-      `"${JETSTREAM_SINK}" is the notifier's own`,
+      `"${JETSTREAM_SINK}" is reserved for the built-in sink`,
     );
   for (const { path, message } of sinkFlaws(notifier.sinks)) {
     demand(false, ["notifier", "sinks", ...path], message);
@@ -360,7 +357,7 @@ type Demand = (
   ...reads: string[][]
 ) => void;
 
-/** A node needs a way for its beats, and each way a name. */
+/** Checks that this node has a heartbeat link, and that no link uses the reserved name. */
 function linkProblems({ node, membership }: QuorateConfig, demand: Demand): void {
   const { links, natsLink } = membership;
   const section = ["membership", "links"];
@@ -369,7 +366,7 @@ function linkProblems({ node, membership }: QuorateConfig, demand: Demand): void
       demand(
         name !== BUS_LINK,
         [...section, index, "name"],
-        `"${BUS_LINK}" is the name of the link over the bus`,
+        `"${BUS_LINK}" is reserved for the built-in NATS link`,
       );
   } else if (links.length === 0) {
     demand(false, ["membership"], "needs at least one link, or natsLink: true", section);
@@ -377,7 +374,7 @@ function linkProblems({ node, membership }: QuorateConfig, demand: Demand): void
     demand(
       links.some(({ addresses }) => addresses[node] !== undefined),
       section,
-      `${node} has an address on none of them, and natsLink is false`,
+      `${node} has no address on any link, and natsLink is false`,
       ["node"],
     );
   }

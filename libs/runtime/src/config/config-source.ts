@@ -14,20 +14,20 @@ import type { EnvKind } from "./config-leaves.ts";
 import type { ConfigPath } from "./config-path.ts";
 
 export interface ConfigText {
-  /** Empty when the text is no YAML. */
+  /** Empty if the text is invalid YAML. */
   readonly value: unknown;
-  /** What the parser makes of it all the same. */
+  /** The parser's best-effort result, even if the text is invalid. */
   readonly guess: unknown;
-  /** Problems of the text itself, with their lines. */
+  /** Syntax problems, each as `<line>: <message>`. */
   readonly problems: readonly string[];
-  /** Line of the deepest part of the path that the file has; null when it has none. */
+  /** Returns the line of the longest prefix of `path` that is in the file, or null. */
   lineOf(path: ConfigPath): number | null;
 }
 
-/** `failsafe`: every value is the text that was written, so that 007 keeps its noughts. */
+/** With `failsafe` every value is a string, so that 007 keeps its leading zeros. */
 export type YamlSchema = "core" | "failsafe";
 
-/** The rest of the text means what it says. */
+/** Parser errors after which the rest of the document is still reliable. */
 const HARMLESS: ReadonlySet<string> = new Set(["DUPLICATE_KEY", "MULTIPLE_DOCS"]);
 
 /** Reads YAML 1.2. An empty file is an empty mapping. */
@@ -62,11 +62,11 @@ function guessOf(document: Document): unknown {
   try {
     return valueOf(document);
   } catch {
-    return {}; // the parser has said what is wrong
+    return {}; // the parser has already reported the error
   }
 }
 
-/** Spaces that look right and are none in YAML: what the parser says of them leads nowhere. */
+/** Reports tabs and no-break spaces, for which the parser's own errors are misleading. */
 function strangeSpaces(text: string): string[] {
   return text.split("\n").flatMap((line, index) => {
     const at = index + 1;
@@ -138,8 +138,8 @@ function envName(path: readonly string[]): string {
 }
 
 /**
- * A copy of `root` with the value at `path`. Mappings are made on the way; anything else in the way
- * is left for the schema to report.
+ * Returns a copy of `root` with `value` at `path`, creating mappings as needed. A non-mapping on
+ * the path is left for the schema to report.
  */
 export function withValue(root: unknown, path: readonly string[], value: unknown): unknown {
   const [key, ...rest] = path;

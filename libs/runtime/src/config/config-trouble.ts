@@ -1,6 +1,6 @@
 /**
- * What the services of a node have to say about its configuration, for `quorate status`. It lies in
- * the run directory, which a boot empties.
+ * Records each service's configuration problems for `quorate status`. The files are in the run
+ * directory, so a reboot clears them.
  */
 import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +19,7 @@ function folderOf({ run }: Paths): string {
   return join(run, "config-trouble");
 }
 
-/** No problems: the service runs with the configuration as it is. @throws the system's error */
+/** An empty list clears the service's record. File system errors propagate. */
 export function tellConfigTrouble(
   paths: Paths,
   service: ServiceName,
@@ -42,6 +42,6 @@ export function readConfigTrouble(paths: Paths): ConfigTrouble[] {
         problems: readFileSync(join(folder, service), "utf8").split("\n"),
       }));
   } catch {
-    return []; // nobody has told anything, or takes it back just now
+    return []; // nothing was recorded, or a record was just removed
   }
 }

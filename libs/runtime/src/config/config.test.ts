@@ -78,7 +78,7 @@ test("a minimal file gets every default", () => {
   });
 });
 
-test("every section can be written out, and the result cannot be changed", () => {
+test("every section can be set, and the result is frozen", () => {
   const config = parse(`${MINIMAL}
 membership:
   links: [ { name: "udp:lan", port: 694, addresses: { node1: 10.77.0.1, node2: "fd00::2" } } ]
@@ -118,12 +118,12 @@ test.each([
   {
     name: "unknown key at the top",
     text: `${MINIMAL}qourum: 2\n`,
-    want: [/^quorate\.yaml:8: qourum: unknown key; known here: cluster, node, .*, log$/],
+    want: [/^quorate\.yaml:8: qourum: unknown key; valid keys: cluster, node, .*, log$/],
   },
   {
     name: "unknown key in a list",
     text: MINIMAL.replace("10.77.0.2 }", "10.77.0.2, weight: 2 }"),
-    want: ["quorate.yaml:5: nodes[1].weight: unknown key; known here: name, address, witness"],
+    want: ["quorate.yaml:5: nodes[1].weight: unknown key; valid keys: name, address, witness"],
   },
   {
     name: "an unknown key does not show its value",
@@ -139,7 +139,7 @@ test.each([
     name: "missing section",
     text: MINIMAL.slice(0, MINIMAL.indexOf("nats:")),
     want: [
-      /^quorate\.yaml: nats: is missing; expected object, and there is no \/var\/lib\/quorate\/network\.json; run `quorate init` or `quorate join`, or write it here$/,
+      /^quorate\.yaml: nats: is missing; expected object, and there is no \/var\/lib\/quorate\/network\.json; run `quorate init` or `quorate join`, or add the key to this file$/,
     ],
   },
   {
@@ -167,22 +167,22 @@ test.each([
   {
     name: "a node twice",
     text: MINIMAL.replace("name: node2", "name: node1"),
-    want: ['quorate.yaml:5: nodes[1].name: "node1" is there twice'],
+    want: ['quorate.yaml:5: nodes[1].name: "node1" is listed twice'],
   },
   {
     name: "an address twice",
     text: MINIMAL.replace("10.77.0.2 }", "10.77.0.1 }"),
-    want: ['quorate.yaml:5: nodes[1].address: "10.77.0.1" is there twice'],
+    want: ['quorate.yaml:5: nodes[1].address: "10.77.0.1" is listed twice'],
   },
   {
-    name: "dead time under three beats",
+    name: "dead time under three heartbeats",
     text: `${MINIMAL}membership:\n  beatIntervalMs: 250\n`,
     want: [
       "quorate.yaml:8: membership.deadTimeMs: must be at least 3 * beatIntervalMs (750), got 600",
     ],
   },
   {
-    name: "dead time equal to three beats is accepted",
+    name: "dead time equal to three heartbeats is accepted",
     text: `${MINIMAL}membership:\n  beatIntervalMs: 200\n`,
     want: [],
   },
@@ -192,12 +192,12 @@ test.each([
     want: [/commandDeadTimeMs: must be at least deadTimeMs \(6000\), got 5000/],
   },
   {
-    name: "a watchdog that is to wait for half a second more",
+    name: "a watchdog timeout with a fraction of a second",
     text: `${MINIMAL}watchdog: { timeoutMs: 5500 }\n`,
-    want: ["quorate.yaml:8: watchdog.timeoutMs: must be whole seconds, as devices count, got 5500"],
+    want: ["quorate.yaml:8: watchdog.timeoutMs: must be a whole number of seconds, got 5500"],
   },
   {
-    name: "a watchdog that is none",
+    name: "an invalid watchdog device",
     text: `${MINIMAL}watchdog: { device: watchdog }\n`,
     want: ['quorate.yaml:8: watchdog.device: expected absolute path or null, got "watchdog"'],
   },
@@ -209,7 +209,7 @@ test.each([
     ],
   },
   {
-    name: "a link that names a stranger",
+    name: "a link that names an unknown node",
     text: `${MINIMAL}membership:\n  links:\n    - name: lan\n      addresses:\n        node1: 10.0.0.1\n        node7: 10.0.0.7\n`,
     want: [
       'quorate.yaml:13: membership.links[0].addresses.node7: "node7" is not among nodes (node1, node2)',
@@ -231,29 +231,29 @@ test.each([
     want: [/links\[1\]\.port: a multicast link needs a port of its own/],
   },
   {
-    name: "a group that is none",
+    name: "an invalid multicast group",
     text: `${MINIMAL}membership:\n  links:\n    - { name: b, addresses: {}, multicast: 10.1.2.3 }\n`,
     want: [/links\[0\]\.multicast: expected IPv4 multicast address/],
   },
   {
     name: "two sinks of one name",
     text: `${MINIMAL}notifier:\n  sinks:\n    - { name: a, kind: webhook, url: "http://x/" }\n    - { name: a, kind: webhook, url: "http://y/" }\n`,
-    want: ['quorate.yaml:11: notifier.sinks[1].name: "a" is there twice'],
+    want: ['quorate.yaml:11: notifier.sinks[1].name: "a" is listed twice'],
   },
   {
-    name: "a sink with the name of the notifier's own",
+    name: "a sink with the reserved name",
     text: `${MINIMAL}notifier:\n  sinks:\n    - { name: jetstream, kind: webhook, url: "http://x/" }\n`,
-    want: [/notifier\.sinks\[0\]\.name: "jetstream" is the notifier's own/],
+    want: [/notifier\.sinks\[0\]\.name: "jetstream" is reserved for the built-in sink/],
   },
   {
-    name: "a password that would go out in clear",
+    name: "a password that would go out in clear text",
     text: `${MINIMAL}notifier:\n  sinks:\n    - { name: a, kind: email, smtp: { host: mail, tls: none, user: u, passwordFile: /p }, from: a@b, to: [ a@b ] }\n`,
     want: [
-      "quorate.yaml:10: notifier.sinks[0].smtp.tls: none would send the password to mail in clear",
+      "quorate.yaml:10: notifier.sinks[0].smtp.tls: none would send the password to mail in clear text",
     ],
   },
   {
-    name: "a form that is none",
+    name: "an unknown form",
     text: `${MINIMAL}notifier:
   sinks:
     - { name: b, kind: webhook, form: slag, url: "http://x/" }
@@ -269,12 +269,12 @@ test.each([
     want: [/sinks\[0\]\.tokenFile: is missing; /, /headers\.Host: is written by the notifier/],
   },
   {
-    name: "a sink of no known kind",
+    name: "an unknown sink kind",
     text: `${MINIMAL}notifier:\n  sinks:\n    - { name: a, kind: pager }\n`,
     want: [/^quorate\.yaml:10: notifier\.sinks\[0\]\.kind: .*email.*webhook/],
   },
   {
-    name: "retry that shrinks",
+    name: "a maximum retry delay below the first",
     text: `${MINIMAL}notifier: { retryMs: { first: 900, max: 800 } }\n`,
     want: [/notifier\.retryMs\.max: must be at least first \(900\), got 800/],
   },
@@ -319,7 +319,7 @@ test.each([
     name: "a token in a wrong webhook URL",
     text: `${MINIMAL}notifier: { sinks: [ { name: a, kind: webhook, url: "hooks/geheim" } ] }\n`,
   },
-])("$name is refused without being shown", ({ text }) => {
+])("rejects $name without echoing it", ({ text }) => {
   const found = problems(text);
   expect(found).toHaveLength(1);
   expect(found[0]).not.toContain("geheim");
@@ -338,9 +338,9 @@ test.each([
     path: ["membership", "natsLink"],
     want: true,
   },
-  { name: "a text", env: { QUORATE_NODE: "node2" }, path: ["node"], want: "node2" },
+  { name: "a string", env: { QUORATE_NODE: "node2" }, path: ["node"], want: "node2" },
   {
-    name: "a text of digits stays a text",
+    name: "a string of digits",
     env: { QUORATE_CLUSTER: "42" },
     path: ["cluster"],
     want: "42",
@@ -382,20 +382,20 @@ test.each([
     want: ["QUORATE_POLICY_ENGINE_TICK_MS: policyEngine.tickMs: expected integer 5..1000, got 0"],
   },
   {
-    name: "that is no number",
+    name: "that is not a number",
     env: { QUORATE_POLICY_ENGINE_TICK_MS: "50ms" },
     want: [
       'QUORATE_POLICY_ENGINE_TICK_MS: policyEngine.tickMs: expected integer 5..1000, got "50ms"',
     ],
   },
   {
-    name: "against another key",
+    name: "that conflicts with another key",
     env: { QUORATE_NODE: "node9" },
     want: ['QUORATE_NODE: node: "node9" is not among nodes (node1, node2)'],
   },
 ])("a variable $name is an error", ({ env, want }) => expect(problems(MINIMAL, env)).toEqual(want));
 
-test("every key of one value or a list of texts has a variable of its own", () => {
+test("every scalar or string list key has its own environment variable", () => {
   const paths = [...envKeys(configSchema).values()].map((key) => key.path.join("."));
   expect(new Set(paths).size).toBe(paths.length);
   const walk = (value: unknown, path: string): string[] =>
@@ -413,7 +413,7 @@ test("every key of one value or a list of texts has a variable of its own", () =
 const dir = mkdtempSync(join(tmpdir(), "quorate-config-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-test("the file is the argument, or QUORATE_CONFIG; one that cannot be read is named", () => {
+test("reads the given file or QUORATE_CONFIG, and names an unreadable file", () => {
   const file = join(dir, "a.yaml");
   writeFileSync(file, MINIMAL);
   expect(loadConfig({ file, env: { QUORATE_CONFIG: "/nonexistent" } }).node).toBe("node1");
@@ -423,7 +423,7 @@ test("the file is the argument, or QUORATE_CONFIG; one that cannot be read is na
   );
 });
 
-test("the founding hash rests on the cluster's name and its nodes, in any order, and on nothing else", () => {
+test("the bootstrap hash depends only on the cluster name and its nodes, in any order", () => {
   const base = configHash(parse(MINIMAL));
   expect(base).toMatch(/^[0-9a-f]{64}$/);
   const swapped = MINIMAL.replace("  - { name: node1, address: 10.77.0.1 }\n", "").replace(

@@ -1,4 +1,4 @@
-/** One YAML file per node for all services, with QUORATE_* variables over it. */
+/** Loads the node's YAML file, which all services share. QUORATE_* variables override its keys. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { QuorateError } from "@quorate/core";
@@ -20,9 +20,8 @@ export function configFileOf(env: Environment): string {
 }
 
 /**
- * Reads `file` (or QUORATE_CONFIG, or the default place) and the QUORATE_* variables of `env`.
- * @throws QuorateError QUORATE_CONFIG_INVALID with every problem, one per line: `quorate.yaml:12:
- *  membership.deadTimeMs: expected integer 300..600000, got "x"`.
+ * Reads `file` (or QUORATE_CONFIG, or the default path) and the QUORATE_* variables of `env`.
+ * @throws QuorateError QUORATE_CONFIG_INVALID with all problems, one per line.
  */
 export function loadConfig(options: {
   readonly file: string | null;
@@ -32,7 +31,7 @@ export function loadConfig(options: {
   return parseConfig({ file, text: readConfigFile(file).text, env: options.env });
 }
 
-/** `loadConfig` for a text that was read already; `file` is only its name. */
+/** Like `loadConfig`, for text that has already been read. `file` is used only in messages. */
 export function parseConfig(source: ConfigSourceText): QuorateConfig {
   const { problems, config } = readConfig(source);
   const errors = problems.filter(isError);
@@ -59,9 +58,8 @@ export function invalidConfig(problems: readonly ConfigProblem[]): QuorateError 
 }
 
 /**
- * Identity of the cluster's founding configuration: nodes bootstrap together only when all have the
- * same (decision D1). SHA-256, hexadecimal, over the cluster's name and its nodes sorted by name;
- * nothing else of the file takes part.
+ * Hash of the bootstrap configuration. Nodes bootstrap together only if their hashes match
+ * (decision D1). It is the hex SHA-256 of the cluster name and the nodes sorted by name.
  */
 export function configHash(config: Pick<QuorateConfig, "cluster" | "nodes">): string {
   const nodes = config.nodes
@@ -72,7 +70,7 @@ export function configHash(config: Pick<QuorateConfig, "cluster" | "nodes">): st
     .digest("hex");
 }
 
-/** Nodes that vote and run nothing. */
+/** Returns the names of the vote-only nodes. */
 export function witnessesOf({ nodes }: Pick<QuorateConfig, "nodes">): readonly string[] {
   return nodes.filter(({ witness }) => witness === true).map(({ name }) => name);
 }

@@ -1,4 +1,4 @@
-/** Copies of keys, passwords and certificates in place of those that cannot be used any more. */
+/** Substitutes saved copies for keys, passwords and certificates that have become unusable. */
 import type { NetworkCopy } from "./config-network.ts";
 import type { ConfigPath } from "./config-path.ts";
 import type { ConfigNote } from "./config-problem.ts";
@@ -6,16 +6,16 @@ import type { QuorateConfig } from "./config-schema.ts";
 import { type ServiceName, fileFlaw, namedFiles } from "./named-files.ts";
 
 export interface FileCopies {
-  /** Where the copy of a file would be. */
+  /** Returns the path for a file's copy, which may not exist. */
   copyOf(file: string): string;
-  /** The cluster's network, where the service has needed it. */
+  /** The saved network.json, if the service needed one. */
   readonly network: NetworkCopy | null;
 }
 
 export interface CopiedConfig {
-  /** Names copies where they stand in. */
+  /** The configuration, with the paths of unusable files replaced by those of their copies. */
   readonly config: QuorateConfig;
-  /** What is wrong with the originals. */
+  /** The problems with the original files. */
   readonly missed: readonly ConfigNote[];
 }
 

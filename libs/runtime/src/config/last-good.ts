@@ -1,6 +1,7 @@
 /**
- * The configuration that a service last started with, and the keys, passwords and certificates that
- * it names. Only the owner can read the copies, and they stay on the disk of the original.
+ * Saves the configuration that a service last started with, and the keys, passwords and
+ * certificates that it names. The copies are readable only by the owner, and stay on the same disk
+ * as the originals.
  */
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -13,9 +14,9 @@ import type { ServiceName } from "./named-files.ts";
 
 export interface GoodConfig {
   readonly text: string;
-  /** The QUORATE_* variables of then. */
+  /** The QUORATE_* variables at that time. */
   readonly env: Environment;
-  /** The cluster's network of then; null: the text has its own. */
+  /** network.json at that time. Null if the configuration did not use it. */
   readonly network: NetworkCopy | null;
 }
 
@@ -26,18 +27,18 @@ export interface LastGoodOptions {
   readonly service: ServiceName;
 }
 
-/** Beside the text: what else made it what it was, and for whom. */
+/** Metadata saved beside the configuration text. */
 interface Context {
   readonly env: Environment;
-  /** A copy of the folder on another machine is no configuration of that one. */
+  /** The machine id, so that a directory copied to another machine is ignored. */
   readonly machine: string;
-  /** Of the text: the two files are not written at one moment. */
+  /** Digest of the configuration text, because the two files are not written atomically. */
   readonly digest: string;
-  /** If absent, of a version that knew none. */
+  /** Absent if written by a version without network.json. */
   readonly network?: NetworkCopy | null;
 }
 
-/** Of an environment only what overrides keys. */
+/** Returns only the variables that override configuration keys. */
 export function overridesOf(env: Environment): Environment {
   return Object.fromEntries(Object.entries(env).filter(([name]) => isOverride(name)));
 }
@@ -52,7 +53,7 @@ const REFUSED = "refused.json";
 const MACHINE_ID = "/etc/machine-id";
 
 export class LastGood {
-  /** Where the text is kept, for people to compare. */
+  /** Path of the saved text, which administrators can compare with the current file. */
   readonly place: string;
   readonly #folder: string;
   readonly #service: ServiceName;
@@ -63,7 +64,7 @@ export class LastGood {
     this.place = join(this.#folder, basename(file));
   }
 
-  /** Null: none is kept, or not of this machine. */
+  /** Returns null if nothing is saved, or if the copy is incomplete or from another machine. */
   read(): GoodConfig | null {
     try {
       const text = readFileSync(this.place, "utf8");
@@ -72,7 +73,7 @@ export class LastGood {
       const { env, network = null } = context;
       return isWhole ? { text, env, network } : null;
     } catch {
-      return null; // whoever asks says what is wrong with the file itself
+      return null; // the caller reports the problem with the current file
     }
   }
 
@@ -80,12 +81,12 @@ export class LastGood {
     return this.read()?.network ?? null;
   }
 
-  /** Where the copy of a file would be. */
+  /** Returns the path for a file's copy, which may not exist. */
   copyOf(file: string): string {
     return join(this.#folder, `copy-${digestOf(file).slice(0, 16)}`);
   }
 
-  /** The service could not start with this: once more it would only fail again. */
+  /** Records that the service failed to start with `config`, so that the next start falls back. */
   refuse(config: GoodConfig, why: string): void {
     const known = this.read();
     if (known === null || digestOfConfig(known) === digestOfConfig(config)) return;
@@ -93,7 +94,10 @@ export class LastGood {
     writeFileSync(join(this.#folder, REFUSED), JSON.stringify(refusal), { mode: 0o600 });
   }
 
-  /** Why the last start with it failed, told once: by the next start the cause may be gone. */
+  /**
+   * Returns and clears the reason why the last start with `config` failed. It is cleared because
+   * the cause may be gone by the following start.
+   */
   takeRefusal(config: GoodConfig): string | null {
     const file = join(this.#folder, REFUSED);
     try {
@@ -101,11 +105,11 @@ export class LastGood {
       rmSync(file);
       return refusal.digest === digestOfConfig(config) ? refusal.why : null;
     } catch {
-      return null; // there was none
+      return null; // no failure was recorded
     }
   }
 
-  /** Writes only what has changed. @throws the system's error */
+  /** Saves the configuration, writing only files that changed. File system errors propagate. */
   async keep({ text, env, network }: GoodConfig, named: readonly string[]): Promise<void> {
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
     const device = statSync(this.#folder).dev;
@@ -130,7 +134,10 @@ export class LastGood {
   }
 }
 
-/** The state directory that systemd gives to the service, where it is on the disk of the file. */
+/**
+ * Uses the service's systemd state directory if it is on the same disk as `file`, and otherwise the
+ * directory of `file`.
+ */
 function homeOf(file: string, env: Environment): string {
   const beside = dirname(file);
   const [state = ""] = (env["STATE_DIRECTORY"] ?? "").split(":");
@@ -150,7 +157,10 @@ const SEPARATE: readonly ServiceName[] = [
   "notifier",
 ];
 
-/** A node has either quorate-node or the separate services: what the others had grows old. */
+/**
+ * A node runs either quorate-node or the separate services. Returns the services of the other mode,
+ * whose copies would go stale.
+ */
 function replacedBy(service: ServiceName): readonly ServiceName[] {
   if (service === "node") return SEPARATE;
   return SEPARATE.includes(service) ? ["node"] : [];

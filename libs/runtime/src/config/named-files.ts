@@ -1,4 +1,4 @@
-/** Files that the configuration names, and what is wrong with each. */
+/** Lists and validates the files that the configuration names. */
 import { X509Certificate, createPrivateKey } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { reasonOf } from "@quorate/core";
@@ -24,11 +24,11 @@ export interface NamedFile {
   readonly path: ConfigPath;
   readonly file: string;
   readonly kind: FileKind;
-  /** Without it the service does not start; else it goes on without what needs the file. */
+  /** True if the service cannot start without the file. Otherwise only one feature is affected. */
   readonly needed: boolean;
 }
 
-/** Those that the service reads. `node` reads all. */
+/** Returns the files that the service reads. `node` reads all of them. */
 export function namedFiles(config: QuorateConfig, service: ServiceName): NamedFile[] {
   const { paths, nats, rpc, notifier } = config;
   const files: NamedFile[] = [];
@@ -69,14 +69,14 @@ export function isSecret({ kind }: Pick<NamedFile, "kind">): boolean {
 }
 
 export interface FileFlaw {
-  /** `unreadable`: nobody can tell what is in it. `empty`: it is there, and says nothing. */
+  /** `wrong` means that the content is invalid for this kind of file. */
   readonly kind: "unreadable" | "empty" | "wrong";
   readonly message: string;
-  /** Of the system, such as ENOENT. */
+  /** The system error code, such as ENOENT. */
   readonly code?: string;
 }
 
-/** Never shows what is in the file. Null: it can be used. */
+/** Returns null if the file is usable. The message never includes the file's content. */
 export function fileFlaw({ file, kind }: Pick<NamedFile, "file" | "kind">): FileFlaw | null {
   let text: string;
   try {
@@ -102,9 +102,9 @@ function contentFlaw(text: string, kind: FileKind): string | null {
     case "cluster key":
       return thrownBy(() => createPacketSeal(text.replace(/\r?\n$/, "")));
     case "certificate":
-      return thrownBy(() => new X509Certificate(text)) === null ? null : "is no PEM certificate";
+      return thrownBy(() => new X509Certificate(text)) === null ? null : "is not a PEM certificate";
     case "private key":
-      return thrownBy(() => createPrivateKey(text)) === null ? null : "is no PEM private key";
+      return thrownBy(() => createPrivateKey(text)) === null ? null : "is not a PEM private key";
     case "webhook form":
       return thrownBy(() => parseWebhookForm(text));
     case "secret":
@@ -124,7 +124,7 @@ function thrownBy(work: () => unknown): string | null {
 
 const OTHERS_MAY_READ = 0o004;
 
-/** Null: only its owner and group can read it. */
+/** Returns a warning if the file is world-readable, otherwise null. */
 export function exposure({ file }: Pick<NamedFile, "file">): string | null {
   if ((statSync(file).mode & OTHERS_MAY_READ) === 0) return null;
   const advice = `make it private with: chmod o-rwx ${file}`;

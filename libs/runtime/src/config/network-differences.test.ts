@@ -22,9 +22,9 @@ afterAll(() => rmSync(data, { recursive: true, force: true }));
 const nodes = NETWORK.nodes.map(({ name, address }) => ({ name, address }));
 
 test.each([
-  { name: "nothing of its own", own: {}, want: null },
+  { name: "no overrides", own: {}, want: null },
   {
-    name: "the same, written out",
+    name: "overrides that equal the cluster's values",
     own: {
       nodes,
       nats: { servers: ["nats://10.0.0.1:4222", "nats://10.0.0.2:4222"] },
@@ -35,10 +35,10 @@ test.each([
   {
     name: "another address and a missing node",
     own: { nodes: [{ name: "n1", address: "10.0.0.9" }] },
-    want: /: nodes: n1 is 10\.0\.0\.9, and 10\.0\.0\.1 in the cluster; n2 is missing; nats\.servers: /,
+    want: /: nodes: n1 is 10\.0\.0\.9 here, but 10\.0\.0\.1 in the cluster; n2 is missing; nats\.servers: /,
   },
   {
-    name: "a link that only it has",
+    name: "a link that the cluster lacks",
     own: { membership: { links: [{ name: "san", addresses: { n1: "10.1.0.1" } }] } },
     want: /membership\.links\[0\]: the cluster has no san; membership\.links: lan is missing/,
   },

@@ -1,18 +1,20 @@
-/** Where quorate.yaml says something else than the cluster. A key there wins, on this node only. */
+/**
+ * Finds where quorate.yaml differs from the cluster's network. The file wins, on this node only.
+ */
 import type { ClusterNetwork } from "@quorate/core";
 import { withNetwork } from "./config-network.ts";
 import { dottedPath } from "./config-path.ts";
 import type { ConfigNote } from "./config-problem.ts";
 import type { LinkConfig, QuorateConfig } from "./config-schema.ts";
 
-/** For people; null: the file says the same, or leaves it to the cluster. */
+/** Returns a warning, or null if the file has no conflicting keys. */
 export function differenceNote(config: QuorateConfig, network: ClusterNetwork): string | null {
   const differences = networkDifferences(config, network);
   if (differences.length === 0) return null;
   const told = differences.map(({ path, message }) => `${dottedPath(path)}: ${message}`).join("; ");
   return (
-    `quorate.yaml of ${config.node} has other addresses than the cluster, and goes first there: ` +
-    `${told}. Take these keys out of the file to use those of the cluster`
+    `quorate.yaml on ${config.node} overrides the cluster's addresses: ` +
+    `${told}. Remove these keys from the file to use the cluster's values`
   );
 }
 
@@ -20,7 +22,7 @@ export function differenceNote(config: QuorateConfig, network: ClusterNetwork): 
 function networkDifferences(config: QuorateConfig, network: ClusterNetwork): ConfigNote[] {
   const { cluster, node, secure } = config;
   const { value } = withNetwork({ cluster, node, secure }, network);
-  const roster = value as QuorateConfig; // of a network that was checked
+  const roster = value as QuorateConfig; // safe: the network was validated
   return [
     ...note(["nodes"], addressesOf(config.nodes), addressesOf(roster.nodes)),
     ...note(["nats", "servers"], serversOf(config), serversOf({ ...roster, node })),
@@ -45,7 +47,7 @@ function note(path: ConfigNote["path"], here: Facts, there: Facts): ConfigNote[]
       const [own, common] = [here.get(name), there.get(name)];
       if (own === undefined) return `${name} is missing`;
       if (common === undefined) return `the cluster has no ${name}`;
-      return `${name} is ${own}, and ${common} in the cluster`;
+      return `${name} is ${own} here, but ${common} in the cluster`;
     });
   return differences.length === 0 ? [] : [{ path, message: differences.join("; ") }];
 }
@@ -59,7 +61,7 @@ function addressesOf(nodes: QuorateConfig["nodes"]): Facts {
   );
 }
 
-/** The own server may be named by the loopback interface or by the address of the node. */
+/** Treats the loopback address and the node's own address as the same server. */
 function serversOf({ node, nodes, nats }: Pick<QuorateConfig, "node" | "nodes" | "nats">): Facts {
   const own = nodes.find(({ name }) => name === node)?.address ?? "";
   const plain = nats.servers.map((server) => server.replace("//127.0.0.1:", `//${own}:`));

@@ -1,6 +1,6 @@
 /**
- * The cluster's network as this node last knew it. Its policy-engine writes the file when the
- * replicated document changes; services read there what quorate.yaml does not say.
+ * network.json: this node's copy of the replicated `network` document. The policy-engine rewrites
+ * it on every change, and services read from it the keys that quorate.yaml omits.
  */
 import { readFileSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
@@ -16,9 +16,9 @@ export function networkFileOf({ data }: Paths): string {
 }
 
 export interface FoundNetwork {
-  /** Null: there is none that can be used. */
+  /** Null if the file is missing or unusable. */
   readonly network: ClusterNetwork | null;
-  /** What is wrong with the file; null: nothing, or there is none. */
+  /** Why the file is unusable. Null if it is valid or does not exist. */
   readonly flaw: string | null;
 }
 
@@ -49,7 +49,7 @@ export function networkOf(text: string): FoundNetwork {
     : { network: null, flaw: parsed.error.join("; ") };
 }
 
-/** Another text when the file may be another one; "" when there is none. */
+/** Returns a fingerprint that changes when the file does, or "" if the file is missing. */
 export async function networkState(paths: Paths): Promise<string> {
   try {
     const { ino, size, mtimeMs } = await stat(networkFileOf(paths));
@@ -59,10 +59,7 @@ export async function networkState(paths: Paths): Promise<string> {
   }
 }
 
-/**
- * Durable when it resolves. Writes nothing when the file says so already. @throws the system's
- * error
- */
+/** Writes the file durably, unless it is up to date. File system errors propagate. */
 export async function writeNetwork(paths: Paths, network: ClusterNetwork): Promise<void> {
   const file = networkFileOf(paths);
   const text = networkText(network);

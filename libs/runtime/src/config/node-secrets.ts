@@ -1,16 +1,14 @@
-/** Every secret that the configuration of a node names, so that none of them leaves it. */
+/** Collects every secret that a node's configuration names, so that output can be redacted. */
 import { readFileSync } from "node:fs";
 import { parameterSecrets } from "@quorate/core";
 import { readAgentEnvironment } from "../process/agent-environment.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import { isSecret, namedFiles } from "./named-files.ts";
 
-/** Shorter ones stand in many words. */
+/** Shorter lines would also match ordinary text. */
 const LINE_LENGTH_MIN = 16;
 
-/**
- * Of keys and credentials of several lines each line counts too. What cannot be read is left out.
- */
+/** Multi-line keys and credentials are listed line by line. Unreadable files are skipped. */
 export function secretsOfNode(config: QuorateConfig): readonly string[] {
   const files = namedFiles(config, "node").filter((file) => isSecret(file));
   const variables = readAgentEnvironment(config.paths.agentEnvironment);
@@ -19,7 +17,7 @@ export function secretsOfNode(config: QuorateConfig): readonly string[] {
     ...files.flatMap(({ file }) => textOf(file)),
     ...parameterSecrets(variables, (name) => ({ isPrivate: /_proxy$/i.test(name) })),
     ...config.notifier.sinks.flatMap(settingSecrets),
-    // Whoever knows such an address may write there: it has its token in the path
+    // The path of a webhook URL often contains its token.
     ...addresses.flatMap((url) => /^[a-z]+:\/\/[^/]+\/(.{8,})$/i.exec(url)?.[1] ?? []),
   ];
   return [...new Set(found.flatMap(withLines))].filter((secret) => secret !== "");

@@ -1,6 +1,6 @@
 /**
- * YAML is indented with ordinary spaces only. A tab or a no-break space looks like some of them:
- * where every width of a tab gives the same document, it is clear what is meant.
+ * YAML allows only ordinary spaces for indentation. Tabs and no-break spaces are converted if every
+ * tab width that parses gives the same document.
  */
 import { parseConfigText } from "./config-source.ts";
 
@@ -13,7 +13,7 @@ export interface PlainText {
   readonly line: number;
 }
 
-/** Null when nothing is strange, or when it could mean several things, or nothing. */
+/** Returns null if there is nothing to convert, or if the result is ambiguous or invalid. */
 export function withPlainSpaces(text: string): PlainText | null {
   const line = text.split("\n").findIndex((each) => STRANGE.test(each)) + 1;
   if (line === 0) return null;

@@ -33,12 +33,12 @@ test.each<{ service: ServiceName; taken: string[]; waiting: string[] }>([
     taken: ["membership.deadTimeMs", "notifier.timeoutMs", "log.level"],
     waiting: ["membership.commandDeadTimeMs", "executor.parallelMax"],
   },
-])("$service takes what it can, and names what needs a restart", (want) => {
+])("$service applies the reloadable keys and lists the keys that need a restart", (want) => {
   const { taken, waiting } = planReload({ service: want.service, running, next });
   expect({ taken, waiting }).toEqual({ taken: want.taken, waiting: want.waiting });
 });
 
-test("what runs afterwards has what was taken and nothing else, so the rest is named again", () => {
+test("keys that need a restart are not applied, and are listed again on the next reload", () => {
   const plan = planReload({ service: "node", running, next });
   expect(plan.config.membership).toEqual({ ...running.membership, deadTimeMs: 900 });
   expect(plan.config.executor).toEqual(running.executor);

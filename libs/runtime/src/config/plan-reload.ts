@@ -1,20 +1,20 @@
-/** What a running service can take from a changed configuration, and what needs a restart. Pure. */
+/** Determines which configuration changes a running service can apply, and which need a restart. */
 import type { QuorateConfig } from "./config-schema.ts";
 import type { ServiceName } from "./named-files.ts";
 
 export interface ReloadPlan {
-  /** What runs now, with what is taken. */
+  /** The running configuration with the reloadable changes applied. */
   readonly config: QuorateConfig;
-  /** Changed keys, as `membership.deadTimeMs`. */
+  /** Changed keys that were applied, such as `membership.deadTimeMs`. */
   readonly taken: readonly string[];
-  /** Changed keys that this service reads at its start only. */
+  /** Changed keys that this service reads only on startup. */
   readonly waiting: readonly string[];
 }
 
 interface Use {
   /** Sections or keys that the service reads. */
   readonly reads: readonly string[];
-  /** Those of them that it takes while it runs. */
+  /** The subset that the service can reload while running. */
   readonly takes: readonly string[];
 }
 
@@ -23,7 +23,7 @@ const BEATS = ["beatIntervalMs", "deadTimeMs", "links", "natsLink"].map(
   (key) => `membership.${key}`,
 );
 
-/** Addresses may change at any time: no service needs more than to be told. */
+/** Every service can reload these address keys. */
 const NETWORK = ["nodes", "nats.servers", "membership.links"];
 
 const DECIDES = ["nodes", "policyEngine", "rpc", "membership", "fencing", "metrics"];
@@ -76,17 +76,14 @@ export function planReload(options: {
   };
 }
 
-/**
- * What a service takes when the network of the cluster has changed, and its file was not read
- * again.
- */
+/** Plans a reload of only the address keys, for when network.json has changed. */
 export function planNetwork(options: Parameters<typeof planReload>[0]): ReloadPlan {
   const { running, next } = options;
   const changed = NETWORK.reduce((config, key) => withKey(config, key, next), running);
   return planReload({ ...options, next: changed });
 }
 
-/** Whether addresses, links or servers are among the keys that were taken. */
+/** True if the reload changed addresses, links or servers. */
 export function changesNetwork({ taken }: Pick<ReloadPlan, "taken">): boolean {
   return taken.some(isOfNetwork);
 }
@@ -114,7 +111,7 @@ function isWithin(key: string, sections: readonly string[]): boolean {
   return sections.some((section) => key === section || key.startsWith(`${section}.`));
 }
 
-/** Down to the keys of a section. */
+/** Lists the changed keys, at most two levels deep. */
 function changedKeys(running: QuorateConfig, next: QuorateConfig): string[] {
   return Object.keys({ ...running, ...next }).flatMap((section) => {
     const before = sectionsOf(running)[section];
@@ -131,7 +128,7 @@ function isSection(value: unknown): value is Section {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Both were made by one schema, so their keys have one order. */
+/** Both values come from the same schema, so their keys are in the same order. */
 function isSame(a: unknown, b: unknown): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }

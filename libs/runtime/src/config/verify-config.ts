@@ -1,4 +1,4 @@
-/** A configuration as a service finds it: the file, its variables, and the files that it names. */
+/** Validates a service's configuration: the file, environment overrides, and the files it names. */
 import { QuorateError, isQuorateError } from "@quorate/core";
 import { configFindings } from "./config-files.ts";
 import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
@@ -11,26 +11,26 @@ import type { ServiceName } from "./named-files.ts";
 export interface VerifiedConfig {
   /** In the order of the file, errors first. */
   readonly problems: readonly ConfigProblem[];
-  /** Null: the file cannot be read. */
+  /** Null if the file cannot be read. */
   readonly reading: ConfigReading | null;
-  /** Null with an error. */
+  /** Null if there is an error. */
   readonly config: QuorateConfig | null;
-  /** Null: the file cannot be read. */
+  /** Null if the file cannot be read. */
   readonly text: string | null;
-  /** Files that it names, and that copies stand in for. */
+  /** One message for each unusable file that was replaced by its copy. */
   readonly missed: readonly string[];
 }
 
 export interface VerifyOptions {
   readonly file: string;
   readonly env: Environment;
-  /** `node`: for all services. */
+  /** Pass `node` to validate for all services. */
   readonly service: ServiceName;
-  /** Stand in for files that cannot be used. Default: none. */
+  /** Copies to use in place of unusable files. */
   readonly copies?: FileCopies;
 }
 
-/** Never throws for what is wrong with a file. */
+/** Reports problems with the files in its result, and does not throw for them. */
 export function verifyConfig(options: VerifyOptions): VerifiedConfig {
   try {
     return verifyText({ ...options, ...readConfigFile(options.file) });

@@ -1,8 +1,5 @@
-/**
- * Makes certificates. Import it only where that is done, and when: its library takes a tenth of a
- * second to load.
- */
-import "reflect-metadata"; // before the library, which needs it
+/** Issues certificates. Import this module lazily, because its library takes 100 ms to load. */
+import "reflect-metadata"; // must be loaded before the X.509 library
 import { type KeyObject, webcrypto } from "node:crypto";
 import {
   AuthorityKeyIdentifierExtension,
@@ -19,7 +16,7 @@ import {
 
 export interface Authority {
   readonly key: KeyObject;
-  /** Of its owner, in its certificates. */
+  /** The CA's common name. */
   readonly name: string;
 }
 
@@ -36,11 +33,11 @@ export interface IssuedCertificate {
 }
 
 const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
-/** An authority ends with its cluster key, not on a day (RFC 5280, 4.1.2.5: "no expiration"). */
+/** The CA is valid as long as its cluster key (RFC 5280, 4.1.2.5: "no expiration"). */
 const AUTHORITY_FROM = new Date("2020-01-01T00:00:00Z");
 const AUTHORITY_UNTIL = new Date("9999-12-31T23:59:59Z");
 
-/** PEM. Each node signs its own: same name, same key. */
+/** Returns the CA certificate as PEM. Each node self-signs a copy with the same name and key. */
 export async function authorityCertificate(authority: Authority): Promise<string> {
   const keys = await importKeys(authority.key);
   const made = await X509CertificateGenerator.createSelfSigned({
@@ -58,7 +55,7 @@ export async function authorityCertificate(authority: Authority): Promise<string
   return pemOf(made);
 }
 
-/** A new key, and a certificate for both ends of a connection. */
+/** Generates a key and a certificate that is valid for both client and server use. */
 export async function issueCertificate(
   authority: Authority,
   subject: Subject,

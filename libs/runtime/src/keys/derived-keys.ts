@@ -1,32 +1,29 @@
 /**
- * All secrets of a cluster follow from its cluster key, with HKDF (RFC 5869) and a label for each
- * purpose, so that none leads to another. Each node works them out for itself; only the cluster key
- * is ever distributed (docs/adr/0026-one-secret.md).
+ * Derives all of a cluster's secrets from the cluster key, using HKDF (RFC 5869) with one label per
+ * purpose, so that no secret reveals another. Each node derives them locally; only the cluster key
+ * is distributed (docs/adr/0026-one-secret.md).
  */
 import { type KeyObject, createECDH, createHash, createPrivateKey, hkdfSync } from "node:crypto";
 import { type KeyRing, keyId } from "./key-ring.ts";
 
-/** Order of the group of P-256 (SEC 2, 2.4.2). */
+/** The group order of P-256 (SEC 2, 2.4.2). */
 const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
-/** 128 bits more than the order has: what the reduction prefers is too little to find. */
+/** 128 bits longer than the group order, which makes the modulo bias negligible. */
 const SCALAR_SEED_BYTES = 48;
 const SECRET_BYTES = 32;
 const SHORT_ID_LENGTH = 8;
 
-/**
- * The key that every node has. While a new one goes round, what must be accepted everywhere is
- * still made with the former.
- */
+/** Returns the key that every node has. During a key rotation that is the previous key. */
 export function commonKeyOf({ key, former }: KeyRing): string {
   return former ?? key;
 }
 
-/** All that count, the one that every node has first. */
+/** Returns all valid keys, starting with the key that every node has. */
 export function validKeysOf(ring: KeyRing): readonly string[] {
   return ring.former === null ? [ring.key] : [ring.former, ring.key];
 }
 
-/** Part of the names of users and authorities, so that those of two keys can stand side by side. */
+/** Suffix for user and CA names, so that those of two cluster keys can coexist. */
 export function shortKeyId(key: string): string {
   return keyId(key).slice(0, SHORT_ID_LENGTH);
 }
@@ -36,18 +33,18 @@ export interface DerivedLogin {
   readonly password: string;
 }
 
-/** What a service, the routes or an observer log in with on nats-server. */
+/** Derives the nats-server login of a service, the routes or an observer. */
 export function natsLogin(key: string, name: string): DerivedLogin {
   const password = derive(key, `nats ${name}`, SECRET_BYTES).toString("hex");
   return { user: `${name}-${shortKeyId(key)}`, password };
 }
 
-/** Makes and checks tokens. */
+/** Derives the HMAC key for join and login tokens. */
 export function tokenKey(key: string): Buffer {
   return derive(key, "tokens", SECRET_BYTES);
 }
 
-/** ECDSA P-256: the same on every node with this cluster key. */
+/** Derives the CA's ECDSA P-256 key, which is the same on every node with this cluster key. */
 export function authorityKey(clusterKey: string): KeyObject {
   const seed = derive(clusterKey, "certificate authority", SCALAR_SEED_BYTES).toString("hex");
   const scalar = (BigInt(`0x${seed}`) % (P256_ORDER - 1n)) + 1n;
@@ -62,8 +59,8 @@ export function authorityKey(clusterKey: string): KeyObject {
 }
 
 /**
- * What tells an authority or a user by the public key, whoever signed the certificate: SHA-256 of
- * its SubjectPublicKeyInfo.
+ * Returns the SHA-256 of the SubjectPublicKeyInfo. It identifies a CA or user regardless of who
+ * signed the certificate.
  */
 export function pinOf(publicKey: KeyObject): Buffer {
   const spki = publicKey.export({ type: "spki", format: "der" });

@@ -1,4 +1,4 @@
-/** A new key on one node after the other: who can open whose packets, after every step. */
+/** Rotates the key node by node, and checks after each step that all packets still verify. */
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,7 +21,7 @@ function nodePaths(name: string) {
   return paths;
 }
 
-test("a new key, node by node: all hear each other after each step, whatever the order of the end", async () => {
+test("all nodes accept each other's packets after every step of a key rotation", async () => {
   const nodes = ["a", "b", "c"].map(nodePaths);
   for (const paths of nodes) await keepCommonKey(paths, OLD);
   const expectAllHeard = async (): Promise<void> => {
@@ -49,7 +49,7 @@ test("a new key, node by node: all hear each other after each step, whatever the
   ).toBeNull();
 });
 
-test("a node of a release before 0.3.0 hears one that has a new key already", async () => {
+test("a node older than 0.3.0 accepts packets from a node that already has the new key", async () => {
   const paths = nodePaths("d");
   await keepCommonKey(paths, OLD);
   await replaceKey(paths, NEW);
@@ -59,13 +59,13 @@ test("a node of a release before 0.3.0 hears one that has a new key already", as
   expect(packets.map((packet) => old.open(packet)?.isCurrent ?? null)).toEqual([null, true]);
 });
 
-test("a key of several lines is one key, as it was before", async () => {
+test("a multi-line key file is read as a single key", async () => {
   const paths = nodePaths("e");
   writeFileSync(paths.keyFile, "first line of it\nsecond line\n");
   expect(await readKeyRing(paths)).toEqual({ key: "first line of it\nsecond line", former: null });
 });
 
-test("a box opens with its key, for its purpose and unchanged, and does not show what is in it", () => {
+test("a box hides its content, and opens only unmodified and with the same key and context", () => {
   const box = closeBox(OLD, "to b", Buffer.from(NEW));
   expect(Buffer.from(box).toString("latin1")).not.toContain(NEW);
   expect(Buffer.from(openBox(OLD, "to b", box)!).toString()).toBe(NEW);

@@ -1,7 +1,7 @@
 /**
- * The cluster key of a node, and beside it the last one with which all nodes heard each other. As
- * long as they differ both are valid: beats leave under each, and are taken under either. So a new
- * key can be put on one node after the other, in any order, and no node falls silent for it.
+ * Holds a node's cluster key and the last key that all nodes shared. While they differ both are
+ * valid: heartbeats are sent with each key and accepted with either. A new key can therefore be
+ * installed node by node, in any order, without any node appearing to be lost.
  */
 import { createHmac } from "node:crypto";
 import { chown, realpath, stat } from "node:fs/promises";
@@ -12,9 +12,9 @@ import { readSecret, writeDurable } from "../files.ts";
 import { createPacketSeal, readKey } from "./sealed-packet.ts";
 
 export interface KeyRing {
-  /** What `paths.keyFile` holds. */
+  /** The content of `paths.keyFile`. */
   readonly key: string;
-  /** The key that all nodes had; null: there is no other. */
+  /** The previous key, which all nodes had. Null if no rotation is in progress. */
   readonly former: string | null;
 }
 
@@ -22,34 +22,31 @@ type Paths = Pick<QuorateConfig["paths"], "data" | "keyFile">;
 
 const SECRET_MODE = 0o600;
 
-/**
- * @throws QuorateError QUORATE_CONFIG_INVALID when the key file cannot be read or holds no good
- * key.
- */
+/** @throws QuorateError QUORATE_CONFIG_INVALID if the key file is unreadable or invalid. */
 export async function readKeyRing(paths: Paths): Promise<KeyRing> {
-  // In this order: whoever changes the key between the two has it in one of them
+  // Read in this order, so that a concurrent key change is seen by at least one of the reads.
   const common = await readCommonKey(paths);
   const key = await readKey(paths.keyFile);
   return { key, former: common === key ? null : common };
 }
 
-/** All nodes have this key now: no other is valid from here on. */
+/** Records that all nodes now have this key, which invalidates the previous key. */
 export async function keepCommonKey({ data }: Paths, key: string): Promise<void> {
   await writeDurable(commonFile(data), `${key}\n`, SECRET_MODE);
 }
 
-/** Null: no node was heard with any key yet, or a release before 0.3.0 ran here. */
+/** Returns null if no shared key was recorded yet. Releases before 0.3.0 did not record one. */
 export async function readCommonKey({ data }: Paths): Promise<string | null> {
   try {
     const key = await readSecret(commonFile(data));
     createPacketSeal(key);
     return key;
   } catch {
-    return null; // it is written again
+    return null; // the file will be rewritten
   }
 }
 
-/** Puts another key in its place, with the owner and mode that the file has. */
+/** Replaces the cluster key, preserving the file's owner and mode. */
 export async function replaceKey({ keyFile }: Paths, key: string): Promise<void> {
   createPacketSeal(key);
   try {
@@ -58,13 +55,13 @@ export async function replaceKey({ keyFile }: Paths, key: string): Promise<void>
     await writeDurable(path, `${key}\n`, mode & 0o777);
     await chown(path, uid, gid);
   } catch (cause) {
-    const why = (cause as NodeJS.ErrnoException).code ?? "it failed";
+    const why = (cause as NodeJS.ErrnoException).code ?? "unknown error";
     const message = `${keyFile} cannot be written (${why})`;
     throw new QuorateError("QUORATE_STORE_FAILED", message, { cause });
   }
 }
 
-/** Tells keys apart without telling them. */
+/** Returns a fingerprint that identifies a key without revealing it. */
 export function keyId(key: string): string {
   return createHmac("sha256", key).update("quorate key id").digest("hex").slice(0, 16);
 }

@@ -1,4 +1,4 @@
-/** First contact with a cluster of which only a token is known. */
+/** Verifies a cluster's CA on first contact, using only the pin in a token. */
 import type { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { connect } from "node:tls";
@@ -9,15 +9,14 @@ import { pinOf } from "./derived-keys.ts";
 import { type Token, tokenPin } from "./token.ts";
 
 const TIMEOUT_MS = 5_000;
-/** A server sends its own certificate and that of its authority. */
+/** A server normally sends just its own certificate and its CA's. */
 const CHAIN_LENGTH_MAX = 4;
 
 /**
- * Connects by TLS, sends nothing, and compares the server's authority with the pin of the token.
- * Returns the authority's certificate (PEM): trust it, and nothing else, on the connection that
- * carries the token.
- * @throws QuorateError QUORATE_UNSAFE when another cluster answers, or something that is none;
- * QUORATE_DISCONNECTED, QUORATE_TIMEOUT when nobody does.
+ * Connects with TLS, sends no data, and compares the server's CA with the token's pin. Returns the
+ * CA certificate (PEM), which must be the only trust root of the connection that sends the token.
+ * @throws QuorateError QUORATE_UNSAFE if the server does not belong to the token's cluster, or
+ *   QUORATE_DISCONNECTED or QUORATE_TIMEOUT if no server answers.
  */
 export async function pinnedAuthority(
   address: string,
@@ -26,10 +25,10 @@ export async function pinnedAuthority(
 ): Promise<string> {
   const own = await certificateOf(address, timeoutMs);
   const authority = issuersOf(own).find((one) => tokenPin(pinOf(one.publicKey)).equals(pin));
-  // A server may send any certificate beside its own: the signature is what counts
+  // A server can include any certificate in its chain, so the signature must be verified too.
   if (authority !== undefined && own.verify(authority.publicKey)) return authority.toString();
-  const message = `${address} does not belong to the cluster that made the token: nothing was sent to it`;
-  const advice = "check the address; if the cluster got new keys since, make a new token";
+  const message = `${address} does not belong to the cluster that issued the token, so nothing was sent to it`;
+  const advice = "Check the address. If the cluster key has changed, create a new token";
   throw new QuorateError("QUORATE_UNSAFE", `${message}. ${advice}`);
 }
 
@@ -43,7 +42,7 @@ function certificateOf(address: string, timeoutMs: number): Promise<X509Certific
     port,
     ...(isIP(host) === 0 ? { servername: host } : {}),
     ALPNProtocols: ["h2"],
-    rejectUnauthorized: false, // decided by the pin
+    rejectUnauthorized: false, // verified by the pin instead
   });
   const timer = setTimeout(() => {
     fail("QUORATE_TIMEOUT", `no answer within ${timeoutMs / 1_000} s`);
@@ -51,7 +50,7 @@ function certificateOf(address: string, timeoutMs: number): Promise<X509Certific
   }, timeoutMs);
   socket.on("secureConnect", () => {
     const certificate = socket.getPeerX509Certificate();
-    if (certificate === undefined) fail("QUORATE_DISCONNECTED", "shows no certificate");
+    if (certificate === undefined) fail("QUORATE_DISCONNECTED", "presented no certificate");
     else resolve(certificate);
     socket.destroy();
   });

@@ -1,4 +1,4 @@
-/** Seals and opens packets with the keys that are valid now, which may change at any time. */
+/** Signs and verifies packets with the currently valid keys, which may change at any time. */
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { FileWatch } from "../file-watch.ts";
 import type { Logger } from "../logger.ts";
@@ -9,27 +9,25 @@ import { every } from "../timers.ts";
 
 export interface OpenedPacket {
   readonly body: Uint8Array;
-  /** It was made with the key of the key file, not with the former one. */
+  /** True if the packet was signed with the current key, not the previous one. */
   readonly isCurrent: boolean;
 }
 
 export interface RingSeal {
-  /** One packet for each valid key: whoever has one of them can open one. */
+  /** Returns one signed packet per valid key, so that a node with either key can verify one. */
   seal(body: Uint8Array): readonly Uint8Array[];
-  /** Null: it was made with another key. */
+  /** Returns null if no valid key verifies the packet. */
   open(packet: Uint8Array): OpenedPacket | null;
 }
 
 export interface LiveRing extends RingSeal {
   readonly ring: KeyRing;
-  /**
-   * Reads the files at once. Never rejects: with a key that cannot be used the last one goes on.
-   */
+  /** Rereads the key files now. Never rejects: if the key is unusable, keeps the last good one. */
   reload(): Promise<KeyRing>;
   close(): void;
 }
 
-/** Within the dead time: until then others may not be heard. */
+/** Must be shorter than the dead time, since heartbeats may be rejected until the key is reread. */
 const LOOK_MS = 500;
 
 export function createRingSeal({ key, former }: KeyRing): RingSeal {
@@ -48,7 +46,7 @@ export function createRingSeal({ key, former }: KeyRing): RingSeal {
   };
 }
 
-/** @throws QuorateError QUORATE_CONFIG_INVALID when there is no good key at the start. */
+/** @throws QuorateError QUORATE_CONFIG_INVALID if there is no valid key on startup. */
 export async function openKeyRing(options: {
   readonly paths: QuorateConfig["paths"];
   readonly log: Pick<Logger, "info" | "warn">;
@@ -72,13 +70,13 @@ export async function openKeyRing(options: {
       seal = createRingSeal(found);
       onChange?.(found);
     } catch (error) {
-      if (!isWarned) log.warn({ error }, "the cluster key cannot be read; the last one goes on");
+      if (!isWarned) log.warn({ error }, "cannot read the cluster key; keeping the last good key");
       isWarned = true;
     }
     return ring;
   }
 
-  /** After one that is under way: what it has read may be old. */
+  /** Queues behind any read in progress, whose result may already be out of date. */
   async function reload(): Promise<KeyRing> {
     waiting += 1;
     last = last.then(read);
@@ -88,7 +86,7 @@ export async function openKeyRing(options: {
   }
 
   const watch = new FileWatch(ringFiles(paths), reload);
-  // A disk may hang
+  // Skip the poll while a read is pending, because the disk may be hung.
   const stop = every(LOOK_MS, () => void (waiting === 0 && watch.look()));
   return {
     seal: (body) => seal.seal(body),

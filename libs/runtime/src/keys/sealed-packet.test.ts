@@ -9,7 +9,7 @@ afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 const body = new TextEncoder().encode("a beat");
 
-test("a packet opens with the key it was sealed with, and gives the body", () => {
+test("a packet verifies with its signing key and yields its body", () => {
   const key = createPacketSeal("0123456789abcdef");
   expect(key.open(key.seal(body))).toEqual(body);
 });
@@ -25,8 +25,8 @@ test.each([
   },
   { name: "a changed seal", spoil: (packet: Uint8Array) => packet.with(0, packet[0]! ^ 1) },
   { name: "a packet that is too short", spoil: (packet: Uint8Array) => packet.subarray(0, 31) },
-  { name: "nothing", spoil: () => new Uint8Array() },
-])("$name does not open", ({ spoil }) => {
+  { name: "an empty packet", spoil: () => new Uint8Array() },
+])("rejects $name", ({ spoil }) => {
   const key = createPacketSeal("0123456789abcdef");
   expect(key.open(spoil(key.seal(body)))).toBeNull();
 });
@@ -39,7 +39,7 @@ test.each([
     want: /must be text/,
   },
   { name: "no file", text: null, want: /keyFile .*cannot be read/ },
-])("the key file is refused in words: $name", async ({ text, want }) => {
+])("rejects an invalid key file with an explanation: $name", async ({ text, want }) => {
   const path = join(dir, "key");
   rmSync(path, { force: true });
   if (text !== null) writeFileSync(path, text);
@@ -51,7 +51,7 @@ test.each([
   if (typeof text === "string") expect(String(error)).not.toContain(text.trim());
 });
 
-test("the end of the key's line is not part of the key", async () => {
+test("the trailing newline is not part of the key", async () => {
   const path = join(dir, "good");
   writeFileSync(path, "0123456789abcdef\n");
   expect(await readKey(path)).toBe("0123456789abcdef");

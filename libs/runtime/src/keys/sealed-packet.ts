@@ -1,27 +1,24 @@
 /**
- * Packets that only holders of the cluster key can make: HMAC-SHA-256 over the body, in front of
- * it. No secrecy, no freshness.
+ * Authenticates packets with the cluster key, by prepending an HMAC-SHA-256 of the body. Provides
+ * neither encryption nor replay protection.
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { QuorateError, isQuorateError } from "@quorate/core";
 import { readSecret } from "../files.ts";
 
-/** Stand before the body of a packet. */
+/** Length of the HMAC that precedes the body. */
 export const SEAL_BYTES = 32;
 const KEY_BYTES_MIN = 16;
 
 export interface PacketSeal {
   seal(body: Uint8Array): Uint8Array;
-  /**
-   * The body; null when the packet was not made with this key. Takes the same time for every wrong
-   * packet of one length.
-   */
+  /** Returns the body, or null if the HMAC is wrong. The comparison takes constant time. */
   open(packet: Uint8Array): Uint8Array | null;
 }
 
 /**
- * @throws QuorateError QUORATE_CONFIG_INVALID when the key is not text or shorter than 16 bytes.
- * Never shows the key.
+ * @throws QuorateError QUORATE_CONFIG_INVALID if the key is not text or is shorter than 16 bytes.
+ *   The message never contains the key.
  */
 export function createPacketSeal(key: string): PacketSeal {
   if (key.includes("\uFFFD"))
@@ -53,8 +50,8 @@ export function createPacketSeal(key: string): PacketSeal {
 }
 
 /**
- * Reads the cluster key. @throws QuorateError QUORATE_CONFIG_INVALID, naming the file, when it
- * cannot be read or is no good key.
+ * Reads the cluster key.
+ * @throws QuorateError QUORATE_CONFIG_INVALID if the file is unreadable or the key is invalid.
  */
 export async function readKey(keyFile: string): Promise<string> {
   const invalid = (problem: string, cause: unknown): QuorateError =>

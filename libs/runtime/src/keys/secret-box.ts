@@ -1,7 +1,7 @@
 /**
- * A secret on its way between two services that share a key: AES-256-GCM under a key that is
- * derived again for each message. What it is for and whom it is for are part of it, so it opens
- * nowhere else.
+ * Encrypts a secret in transit between two services that share a key. Uses AES-256-GCM with a new
+ * derived key per message. The purpose and recipient are authenticated, so the ciphertext cannot be
+ * reused elsewhere.
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from "node:crypto";
 
@@ -11,7 +11,7 @@ const TAG_BYTES = 16;
 const HEAD_BYTES: number = SALT_BYTES + NONCE_BYTES + TAG_BYTES;
 const CIPHER = "aes-256-gcm";
 
-/** `context`: what must be the same for whoever opens it. */
+/** Encrypts `content`. Decryption requires the same `context`. */
 export function closeBox(key: string, context: string, content: Uint8Array): Uint8Array {
   const [salt, nonce] = [randomBytes(SALT_BYTES), randomBytes(NONCE_BYTES)];
   const cipher = createCipheriv(CIPHER, derived(key, salt), nonce);
@@ -20,7 +20,7 @@ export function closeBox(key: string, context: string, content: Uint8Array): Uin
   return Buffer.concat([salt, nonce, cipher.getAuthTag(), hidden]);
 }
 
-/** Null: it was made with another key, for something else, or was changed. */
+/** Returns null if the key or context differs, or if the box was modified. */
 export function openBox(key: string, context: string, box: Uint8Array): Uint8Array | null {
   if (box.byteLength < HEAD_BYTES) return null;
   const nonceAt = SALT_BYTES;

@@ -1,4 +1,4 @@
-/** Certificates that nodes make for themselves: who trusts whom, after each step of a new key. */
+/** Tests the nodes' self-issued certificates, including trust at each step of a key rotation. */
 import { X509Certificate, createPublicKey } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { type AddressInfo } from "node:net";
@@ -33,7 +33,7 @@ function filesOf(node: string) {
   return { ca: readFileSync(caFile, "utf8"), own: readFileSync(certFile, "utf8") };
 }
 
-/** Each shows its certificate to the other. Null: both accept. */
+/** Performs a mutual TLS handshake. Returns null on success, otherwise the error. */
 async function greeting(client: string, server: string): Promise<string | null> {
   const [one, other] = [filesOf(client), filesOf(server)];
   const tls = { requestCert: true, rejectUnauthorized: true };
@@ -54,9 +54,9 @@ async function greeting(client: string, server: string): Promise<string | null> 
   }
 }
 
-test("an authority's key follows from the cluster key alone, and each purpose has its own secret", () => {
+test("the CA key depends only on the cluster key, and each purpose has its own secret", () => {
   const pin = (key: string): string => pinOf(createPublicKey(authorityKey(key))).toString("hex");
-  // A change here locks out every cluster that exists
+  // Changing these values would lock out every existing cluster.
   expect(pin("0123456789abcdef")).toMatchInlineSnapshot(
     `"70aada54d8abce32f5a855dd0d75c81234fce7529a7c49ddc98ba17963cec2e1"`,
   );
@@ -71,7 +71,7 @@ test("an authority's key follows from the cluster key alone, and each purpose ha
   expect(new Set(passwords).size).toBe(2);
 });
 
-test("nodes accept each other after each step of a new key, and nobody with another key", async () => {
+test("nodes accept each other at every step of a key rotation, and reject other keys", async () => {
   const steps: readonly (readonly Keys[])[] = [
     [
       { key: OLD, former: null },
@@ -107,7 +107,7 @@ test("nodes accept each other after each step of a new key, and nobody with anot
   ]);
 });
 
-test("the certificate has all addresses, and is renewed for others, at half its time, and when damaged", async () => {
+test("the certificate lists all addresses, and is renewed if they change, at half-life, or if damaged", async () => {
   const ring = { key: OLD, former: null };
   const first = [
     await write("c", ring),

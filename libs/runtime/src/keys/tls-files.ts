@@ -1,6 +1,6 @@
 /**
- * Certificates of a cluster with `secure: true`. Each node makes its own, signed with the
- * authority's key, which it works out from the cluster key.
+ * Writes the TLS files for a cluster with `secure: true`. Each node issues its own certificate,
+ * signed with the CA key that it derives from the cluster key.
  */
 import { type KeyObject, X509Certificate, createPrivateKey, createPublicKey } from "node:crypto";
 import { mkdir } from "node:fs/promises";
@@ -17,26 +17,26 @@ import type { KeyRing } from "./key-ring.ts";
 export interface TlsFilesOptions {
   readonly paths: Pick<QuorateConfig["paths"], "data">;
   readonly ring: KeyRing;
-  /** The former key that ended just now: for some seconds others may still use it. */
+  /** A cluster key that has just been retired. Other nodes may still use it for a few seconds. */
   readonly retired?: string | null;
   readonly cluster: string;
   readonly node: string;
-  /** Addresses and names under which this node is reached, besides its own name and localhost. */
+  /** The node's addresses and host names, in addition to its node name and localhost. */
   readonly addresses: readonly string[];
   readonly now: Date;
 }
 
 const DAY_MS = 86_400_000;
 const LIFE_MS = 365 * DAY_MS;
-/** The same as the authority's. A start that came from the clock could lie in the future. */
+/** Fixed, like the CA's. A start time taken from a wrong clock could be in the future. */
 const VALID_FROM_MS = Date.UTC(2020, 0, 1);
 const LOCAL = ["localhost", "127.0.0.1", "::1"];
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
- * `ca.pem` has the authorities that count: one, or two while a new cluster key goes round.
- * `node.pem` has this node's certificate, that of its authority and the private key in one file, so
- * that after a power cut there is never one without the other.
+ * `ca.pem` holds the trusted CAs: one, or two during a key rotation. `node.pem` holds the node's
+ * certificate, its CA's certificate and the private key. They share one file so that a power
+ * failure cannot leave them mismatched.
  */
 export function tlsFilesOf({ data }: Pick<QuorateConfig["paths"], "data">): TlsFiles {
   const own = join(data, "tls", "node.pem");
@@ -44,8 +44,8 @@ export function tlsFilesOf({ data }: Pick<QuorateConfig["paths"], "data">): TlsF
 }
 
 /**
- * Makes the files, or renews them when keys, addresses or their age ask for it. True: something was
- * written, and whoever uses the files must read them again.
+ * Creates the files, or renews them if keys or addresses changed or they are getting old. Returns
+ * true if anything was written, in which case the files must be reloaded.
  */
 export async function writeTlsFiles(options: TlsFilesOptions): Promise<boolean> {
   const { paths, ring } = options;
@@ -54,7 +54,7 @@ export async function writeTlsFiles(options: TlsFilesOptions): Promise<boolean> 
     () => renewAuthorities(files.caFile, options),
     () => renewNode(files.certFile, options),
   ];
-  // Nothing that is in use is signed by an authority that is not trusted
+  // Order the writes so that the certificate in use is always signed by a trusted CA.
   if (ring.former === null) steps.reverse();
   await mkdir(join(paths.data, "tls"), { recursive: true, mode: 0o700 });
   let isChanged = false;
@@ -94,7 +94,7 @@ async function renewNode(file: string, options: TlsFilesOptions): Promise<boolea
   return true;
 }
 
-/** With the key's id in its name nobody takes a certificate of one key for one of another. */
+/** The name includes the key id, so that the CAs of different cluster keys are never confused. */
 function authorityOf(key: string, cluster: string): Authority {
   return { key: authorityKey(key), name: `Quorate ${cluster} ${shortKeyId(key)}` };
 }
@@ -105,7 +105,7 @@ interface Hosts {
 }
 
 function hostsOf({ node, addresses }: TlsFilesOptions): Hosts {
-  // The zone of a link-local address is this machine's own affair
+  // Strip the zone of a link-local address, which is meaningful only on this machine.
   const all = [node, ...addresses, ...LOCAL].map((host) => host.replace(/%.*$/, "").toLowerCase());
   const hosts = [...new Set(all)];
   return {
@@ -148,7 +148,7 @@ interface Found {
   readonly pin: string;
 }
 
-/** None when one of them cannot be read: they are made again then. */
+/** Returns an empty list if any certificate is unreadable, so that all are reissued. */
 function certificatesIn(text: string): readonly Found[] {
   try {
     return [...text.matchAll(CERTIFICATE)].map(([pem]) => {

@@ -36,7 +36,7 @@ const hasOpenssl = (() => {
 })();
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-/** Files of a node whose certificate is signed by an authority of that name. */
+/** Issues a node certificate signed by the named CA, and returns the file paths. */
 function issue(authority: string, node: string): TlsFiles {
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
   try {
@@ -96,7 +96,7 @@ describe.runIf(hasOpenssl)("mutual TLS", () => {
   const files = ours as TlsFiles;
   const strange = { ...(theirs as TlsFiles), caFile: files?.caFile ?? "" };
 
-  test("rpc: our certificate is served; none, or a stranger's, is not", async () => {
+  test("rpc: accepts our certificate, and rejects a missing or foreign one", async () => {
     const text = (value: string): Buffer => Buffer.from(value);
     const definition: ServiceDefinition = {
       ask: {
@@ -130,7 +130,7 @@ describe.runIf(hasOpenssl)("mutual TLS", () => {
     expect(outcomes).toEqual(["hi", "QUORATE_DISCONNECTED", "QUORATE_DISCONNECTED"]);
   });
 
-  test("bus: two servers join by certificate; a client with ours connects, none or a stranger's does not", async () => {
+  test("bus: servers and clients connect with our certificate, but not with a missing or foreign one", async () => {
     const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
     const ports = await freePorts(4);
     const server = (index: number) =>
@@ -170,7 +170,7 @@ describe.runIf(hasOpenssl)("mutual TLS", () => {
   });
 });
 
-test("bus: a certificate for the address of a server alone is enough, and one for another is refused", async () => {
+test("bus: accepts a certificate for the server's IP address, and rejects one for another address", async () => {
   const authority = { key: authorityKey("a cluster key"), name: "ours" };
   const caFile = join(dir, "address-ca.pem");
   writeFileSync(caFile, await authorityCertificate(authority));
@@ -225,7 +225,7 @@ test("bus: a certificate for the address of a server alone is enough, and one fo
   expect(outcomes).toEqual([true, false]);
 });
 
-/** A server without TLS that keeps what it is told. */
+/** Starts a plaintext server that records the bytes it receives. */
 async function listenPlainly(
   info: object,
 ): Promise<{ port: number; heard: () => string; close: () => void }> {
@@ -249,9 +249,9 @@ async function listenPlainly(
 const INFO = { server_id: "x", version: "2.10.0", proto: 1, headers: true, max_payload: 1_048_576 };
 
 test.each([
-  { name: "that has none", offer: {}, answer: "" },
-  { name: "that only claims to have it", offer: { tls_required: true }, answer: "\x16\x03" },
-])("tls:// without files: no password leaves for a server $name", async ({ offer, answer }) => {
+  { name: "without TLS", offer: {}, answer: "" },
+  { name: "that only claims to support TLS", offer: { tls_required: true }, answer: "\x16\x03" },
+])("tls:// without files: sends no password to a server $name", async ({ offer, answer }) => {
   const server = await listenPlainly({ ...INFO, auth_required: true, ...offer });
   const servers = [`tls://127.0.0.1:${server.port}`];
   const login = { user: "quorate", password: "geheim" };

@@ -1,4 +1,4 @@
-/** A token from the cluster to a stranger, and what each mistake with it is answered. */
+/** Tests join and login tokens, and the error for each kind of invalid token. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -29,7 +29,7 @@ const problem = (step: () => unknown): string => {
 const check = (token: string, ring = RING, now = NOW) =>
   checkToken(ring, token, { purpose: "join", now });
 
-test("a token is one word of letters and digits, and says what it was made for", () => {
+test("a token is one alphanumeric word, and carries its purpose", () => {
   const token = makeToken({ ...JOIN, ring: RING });
   expect(token).toMatch(/^[A-Za-z0-9]{60,70}$/);
   expect(check(` ${token}\n`)).toMatchObject({ ...JOIN, name: "" });
@@ -39,7 +39,7 @@ test("a token is one word of letters and digits, and says what it was made for",
   expect(problem(() => check(another))).toMatch(/is for `quorate login`, not for `quorate join`/);
 });
 
-test("mistyped, cut, expired and foreign tokens are told apart", () => {
+test("distinguishes mistyped or truncated, expired and foreign tokens", () => {
   const token = makeToken({ ...JOIN, ring: RING });
   const wrong = [
     token.slice(1),
@@ -53,16 +53,16 @@ test("mistyped, cut, expired and foreign tokens are told apart", () => {
     "x".repeat(100_000),
   ];
   for (const one of wrong)
-    expect(problem(() => readToken(one))).toMatch(/mistyped or not complete/);
+    expect(problem(() => readToken(one))).toMatch(/mistyped or incomplete/);
   expect(problem(() => check(token, RING, JOIN.expiresAt))).toBe(
-    "the token expired at 2026-12-21 13:00:00 UTC (it is 2026-12-21 13:00:00 UTC on this machine): make a new one",
+    "the token expired at 2026-12-21 13:00:00 UTC (it is 2026-12-21 13:00:00 UTC on this machine): create a new one",
   );
   expect(problem(() => check(token, { key: NEW, former: null }))).toMatch(
-    /made by another cluster/,
+    /issued by another cluster/,
   );
 });
 
-test("while a new cluster key goes round, tokens count on every node", () => {
+test("tokens are valid on every node during a key rotation", () => {
   const rings: KeyRing[] = [RING, { key: NEW, former: OLD }];
   for (const maker of rings) {
     const token = makeToken({ ...JOIN, ring: maker });
@@ -70,7 +70,7 @@ test("while a new cluster key goes round, tokens count on every node", () => {
   }
 });
 
-test("only the cluster that made the token is trusted, before anything is sent", async () => {
+test("trusts only the cluster that issued the token, and sends nothing before that", async () => {
   const received: Buffer[] = [];
   const serve = async (cluster: string, key: string): Promise<string> => {
     const paths = { data: join(dir, cluster) };

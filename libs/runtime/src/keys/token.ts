@@ -1,11 +1,10 @@
 /**
- * Tokens that let a stranger in once he is expected: a new node that joins, a person who logs in.
- * A token is never stored. Each has the pin of the cluster's authority, so that whoever uses it
- * knows the right server before he sends anything, and a code that only holders of the cluster key
- * can make.
+ * Tokens that admit a joining node or a user who logs in. A token is never stored. It contains the
+ * pin of the cluster's CA, so that the client can verify the server before sending anything, and an
+ * HMAC that only holders of the cluster key can compute.
  *
- * Written in letters and digits, the bytes are: version (1), end in seconds since 1970 (4), pin
- * (16), code (16), purpose and name as text, checksum (4).
+ * The base58-encoded bytes are: version (1), expiry in Unix seconds (4), pin (16), HMAC (16),
+ * purpose and name as text, checksum (4).
  */
 import { createHash, createHmac, createPublicKey, timingSafeEqual } from "node:crypto";
 import { QuorateError } from "@quorate/core";
@@ -18,7 +17,7 @@ export interface TokenContent {
   readonly purpose: TokenPurpose;
   /** The user that a login token is for, or the id of a join token. Default: empty. */
   readonly name?: string;
-  /** In whole seconds. */
+  /** Truncated to whole seconds. */
   readonly expiresAt: Date;
 }
 
@@ -35,11 +34,11 @@ const PIN_AT = 5;
 const CODE_AT: number = PIN_AT + PIN_BYTES;
 const TEXT_AT: number = CODE_AT + CODE_BYTES;
 const LENGTH_MAX = 500;
-/** Without those that look alike: 0 and O, I and l. */
+/** The base58 alphabet, which omits the look-alikes 0, O, I and l. */
 const DIGITS = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
 const BASE = BigInt(DIGITS.length);
 
-/** While a new cluster key goes round it is made with the former, which every node knows. */
+/** During a key rotation the token is signed with the previous key, which every node has. */
 export function makeToken(options: TokenContent & { readonly ring: KeyRing }): string {
   const { ring, purpose, name = "", expiresAt } = options;
   const key = commonKeyOf(ring);
@@ -53,8 +52,8 @@ export function makeToken(options: TokenContent & { readonly ring: KeyRing }): s
 }
 
 /**
- * What it says, to whoever has no key: nobody vouches for it yet.
- * @throws QuorateError QUORATE_USAGE when it is no token, mistyped or cut.
+ * Decodes a token without authenticating it, which needs no key.
+ * @throws QuorateError QUORATE_USAGE if the token is malformed, mistyped or truncated.
  */
 export function readToken(text: string): Token {
   const bytes = decode(text.trim());
@@ -72,7 +71,7 @@ export function readToken(text: string): Token {
   };
 }
 
-/** @throws QuorateError QUORATE_USAGE when it does not count here and now; the message says why. */
+/** @throws QuorateError QUORATE_USAGE if the token is foreign, expired or for another purpose. */
 export function checkToken(
   ring: KeyRing,
   text: string,
@@ -96,14 +95,14 @@ export function checkToken(
 function refuseExpired({ expiresAt }: Pick<Token, "expiresAt">, now: Date): void {
   if (now < expiresAt) return;
   const clocks = `it is ${timeText(now)} on this machine`;
-  const message = `the token expired at ${timeText(expiresAt)} (${clocks}): make a new one`;
+  const message = `the token expired at ${timeText(expiresAt)} (${clocks}): create a new one`;
   throw new QuorateError("QUORATE_USAGE", message);
 }
 
-const MISTYPED = "the token is mistyped or not complete: copy the whole of it again";
-const NEWER = "the token was made by a newer version of Quorate: install the same version here";
+const MISTYPED = "the token is mistyped or incomplete: copy all of it again";
+const NEWER = "the token was issued by a newer version of Quorate: install the same version here";
 const FOREIGN =
-  "the token was made by another cluster, or before this one got new keys: make a new one";
+  "the token was issued by another cluster, or before the cluster key changed: create a new one";
 
 function timeText(time: Date): string {
   return time
@@ -112,12 +111,12 @@ function timeText(time: Date): string {
     .replace(/\.\d+Z$/, " UTC");
 }
 
-/** How a token names the authority with this cluster key. */
+/** Returns the token pin of the CA that belongs to this cluster key. */
 function authorityPin(key: string): Buffer {
   return tokenPin(pinOf(createPublicKey(authorityKey(key))));
 }
 
-/** From the whole pin of an authority. */
+/** Truncates a CA's full pin to the length used in tokens. */
 export function tokenPin(pin: Buffer): Buffer {
   return pin.subarray(0, PIN_BYTES);
 }
@@ -142,7 +141,7 @@ function encode(bytes: Buffer): string {
   return text;
 }
 
-/** Null: another character is in it, or it is too short or too long for a token. */
+/** Returns null if the text has an invalid character or the wrong length. */
 function decode(text: string): Buffer | null {
   if (text.length > LENGTH_MAX) return null;
   let value = 0n;
@@ -151,7 +150,7 @@ function decode(text: string): Buffer | null {
     if (digit === -1) return null;
     value = value * BASE + BigInt(digit);
   }
-  // The first byte is the version: below 16, and never 0
+  // Restore the leading hex zero: the first byte is the version, which is between 1 and 15.
   const bytes = Buffer.from(`0${value.toString(16)}`, "hex");
   return bytes.length > TEXT_AT + CHECKSUM_BYTES ? bytes : null;
 }

@@ -1,4 +1,4 @@
-/** User certificates against the profile of RFC 5280. */
+/** Checks user certificates against the RFC 5280 profile. */
 import { X509Certificate } from "node:crypto";
 import { expect, test } from "vitest";
 import { makeUserCertificate } from "./user-certificate.ts";

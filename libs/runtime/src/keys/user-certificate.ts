@@ -1,12 +1,12 @@
 /**
- * What a person shows who controls a cluster from elsewhere. The cluster knows the key, whoever
- * signed it.
+ * Client certificates for remote users. The cluster identifies a user by public key, regardless of
+ * who signed the certificate.
  */
 import { generateKeyPairSync } from "node:crypto";
 import type { IssuedCertificate } from "./certificates.ts";
 
 const DAY_MS = 86_400_000;
-/** It ends when the user is removed from the cluster, not on a day. */
+/** Effectively no expiry: access ends when the user is removed from the cluster. */
 const LIFE_MS = 100 * 365 * DAY_MS;
 /** RFC 5280, A.1: ub-common-name. The name is only a label: the key identifies the user. */
 const NAME_LENGTH_MAX = 64;

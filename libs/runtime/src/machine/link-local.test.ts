@@ -1,4 +1,4 @@
-/** Only with a resolver of its own: nothing here connects anywhere. */
+/** These tests use a fake resolver and open no connections. */
 import type { LookupFunction } from "node:net";
 import { expect, test } from "vitest";
 import { guardedLookup, isLinkLocal } from "./link-local.ts";
@@ -43,7 +43,7 @@ test.each([
   { name: "good.example.org", all: false, want: "192.0.2.1" },
   { name: "both.example.org", all: true, want: [{ address: "192.0.2.1", family: 4 }] },
   { name: "both.example.org", all: false, want: "192.0.2.1" },
-  { name: "bad.example.org", all: true, want: "bad.example.org leads to 169.254.7.7, fe80::1" },
+  { name: "bad.example.org", all: true, want: "bad.example.org resolves to 169.254.7.7, fe80::1" },
   { name: "gone.example.org", all: true, want: "ENOTFOUND" },
 ])("$name (all: $all): $want", async ({ name, all, want }) => {
   expect(await look(name, all)).toEqual(want);

@@ -1,6 +1,6 @@
 /**
- * Addresses that mean something else on every network: a machine in a cloud gets its own secrets
- * from one. No event is sent there by mistake. Source: RFC 3927; RFC 4291, 2.5.6; RFC 6052, 2.1.
+ * Blocks link-local addresses, so that events are not sent to one by mistake. Cloud machines get
+ * their credentials from such an address. Source: RFC 3927; RFC 4291, 2.5.6; RFC 6052, 2.1.
  */
 import type { LookupAddress } from "node:dns";
 import { BlockList, type LookupFunction, isIP } from "node:net";
@@ -8,9 +8,9 @@ import { BlockList, type LookupFunction, isIP } from "node:net";
 const LINK_LOCAL = new BlockList();
 LINK_LOCAL.addSubnet("169.254.0.0", 16, "ipv4"); // also as ::ffff:169.254.0.0
 LINK_LOCAL.addSubnet("fe80::", 10, "ipv6");
-LINK_LOCAL.addSubnet("64:ff9b::a9fe:0", 112, "ipv6"); // the first, behind a translator
+LINK_LOCAL.addSubnet("64:ff9b::a9fe:0", 112, "ipv6"); // 169.254.0.0/16 through NAT64
 
-/** False for names: what matters is where they lead. */
+/** Always false for host names: check their resolved addresses instead. */
 export function isLinkLocal(host: string): boolean {
   const address = host.replace(/^\[(.*)\]$/, "$1").replace(/%.*$/, "");
   const family = isIP(address);
@@ -19,7 +19,7 @@ export function isLinkLocal(host: string): boolean {
 
 export class RefusedAddressError extends Error {}
 
-/** Looks names up as `lookup` does, and leaves out what is refused. */
+/** Wraps `lookup` and removes the refused addresses from its results. */
 export function guardedLookup(
   lookup: LookupFunction,
   isRefused: (address: string) => boolean,
@@ -32,7 +32,7 @@ export function guardedLookup(
       const [first] = good;
       if (first === undefined) {
         const listed = all.map(({ address }) => address).join(", ");
-        return done(new RefusedAddressError(`${name} leads to ${listed}`), []);
+        return done(new RefusedAddressError(`${name} resolves to ${listed}`), []);
       }
       return options.all === true ? done(null, good) : done(null, first.address, first.family);
     });

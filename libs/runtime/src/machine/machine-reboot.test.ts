@@ -1,4 +1,4 @@
-/** Nothing here may name the real command, or the kernel's file: see `means`. */
+/** These tests must never use the real reboot command or sysrq file. `means` creates fakes. */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,42 +16,42 @@ function means(script: string | null): RebootMeans & { readonly sysrq: string } 
   return given;
 }
 
-test("the command is asked first, and to do it at once", async () => {
+test("first runs the reboot command, with --force --force", async () => {
   const said = join(dir, "said");
   await rebootMachine(means(`echo "$@ $(wc -c < ${join(dir, "sysrq")})" > ${said}`), 60_000);
   expect(readFileSync(said, "utf8")).toMatch(/^--force --force +0\n$/);
 });
 
 test.each([
-  { name: "is not there", script: null },
+  { name: "is missing", script: null },
   { name: "fails", script: "exit 1" },
   { name: "hangs", script: "exec /bin/sleep 600" },
-])("the kernel is told when the command $name", async ({ script }) => {
+])("falls back to sysrq if the command $name", async ({ script }) => {
   const given = means(script);
   await rebootMachine(given, script?.includes("sleep") ? 100 : 60_000);
   expect(readFileSync(given.sysrq, "utf8")).toBe("b");
 });
 
-test("that the kernel cannot be told is an error", async () => {
+test("fails if sysrq cannot be written", async () => {
   const { command } = means("exit 1");
   const sysrq = join(dir, "none", "sysrq");
   await expect(rebootMachine({ command, sysrq })).rejects.toThrow("ENOENT");
 });
 
-test("in a container the kernel is never told", async () => {
+test("never uses sysrq in a container", async () => {
   const link = join(dir, "pid");
   symlinkSync("pid:[4026532811]", link);
   expect(await sysrqOf(link)).toBeNull();
   const { command } = means("exit 1");
-  await expect(rebootMachine({ command, sysrq: null })).rejects.toThrow("did not end");
+  await expect(rebootMachine({ command, sysrq: null })).rejects.toThrow("did not stop");
 });
 
 test.each([
-  { name: "nodes of their own", servers: ["10.0.0.1", "10.0.0.2"], own: "net:[1]", want: null },
-  { name: "one node alone", servers: ["127.0.0.1"], own: "net:[1]", want: null },
+  { name: "separate machines", servers: ["10.0.0.1", "10.0.0.2"], own: "net:[1]", want: null },
+  { name: "a single node", servers: ["127.0.0.1"], own: "net:[1]", want: null },
   { name: "loopback", servers: ["127.0.0.1", "[::1]"], own: "net:[1]", want: /loopback/ },
   { name: "a namespace", servers: ["10.0.0.1", "10.0.0.2"], own: "net:[2]", want: /namespace/ },
-])("whose machine it is: $name", async ({ servers, own, want }) => {
+])("detects a shared machine: $name", async ({ servers, own, want }) => {
   const networks = [join(dir, "own"), join(dir, "machine")] as const;
   symlinkSync(own, networks[0]);
   symlinkSync("net:[1]", networks[1]);

@@ -1,34 +1,29 @@
-/**
- * Reboots the machine at once, without stopping anything: the last answer of a node that must end.
- */
+/** Reboots the machine immediately, without stopping anything: the last resort for self-fencing. */
 import { readlink, writeFile } from "node:fs/promises";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { exists } from "../files.ts";
 import { isLoopback } from "../host-port.ts";
 import { runProcess } from "../process/spawn.ts";
 
-/** Nothing here has a default: whoever calls must say which machine is meant. */
+/** There are deliberately no defaults, so that no caller reboots the real machine by accident. */
 export interface RebootMeans {
-  /** The program `reboot`. */
+  /** Path of the `reboot` program. */
   readonly command: string;
   /**
-   * Takes one letter for the kernel; for when the command hangs, on a file system that is gone say.
-   * Null: what it reboots is more than this machine.
+   * Path of the sysrq trigger, used if the command hangs, for example on a lost file system. Null
+   * in a container, where it would reboot the host.
    */
   readonly sysrq: string | null;
 }
 
 const COMMAND = "/sbin/reboot";
 const SYSRQ = "/proc/sysrq-trigger";
-/** Of the kernel's first namespace for processes (PROC_PID_INIT_INO), where no container is. */
+/** The kernel's initial PID namespace (PROC_PID_INIT_INO), which is outside any container. */
 const FIRST_NAMESPACE = "pid:[4026531836]";
 const COMMAND_MS = 5_000;
 const REBOOT_NOW = "b";
 
-/**
- * Whoever is still there when it resolves was not rebooted yet. @throws when the kernel cannot be
- * told.
- */
+/** If this resolves, the reboot has not happened yet. Throws if sysrq cannot be triggered. */
 export async function rebootMachine(
   { command, sysrq }: RebootMeans,
   timeoutMs: number = COMMAND_MS,
@@ -37,25 +32,25 @@ export async function rebootMachine(
     const args = ["--force", "--force"];
     await runProcess({ command, args, env: {}, timeoutMs }).result;
   }
-  if (sysrq === null) throw new Error(`${command} did not end this container`);
+  if (sysrq === null) throw new Error(`${command} did not stop this container`);
   await writeFile(sysrq, REBOOT_NOW, { flag: "r+" });
 }
 
-/** @throws also where the node is not a machine of its own. */
+/** Throws instead of rebooting if the node shares its machine with other nodes. */
 export async function rebootThisMachine(config: Pick<QuorateConfig, "nats">): Promise<void> {
   const shared = await whyShared(config, ["/proc/self/ns/net", "/proc/1/ns/net"]);
-  if (shared !== null) throw new Error(`this machine is not the node's own: ${shared}`);
+  if (shared !== null) throw new Error(`the node may share this machine with others: ${shared}`);
   await rebootMachine({ command: COMMAND, sysrq: await sysrqOf("/proc/self/ns/pid") });
 }
 
-/** In a container the command ends that alone, but the kernel would reboot the whole machine. */
+/** Returns null in a container: `reboot` stops only the container, but sysrq reboots the host. */
 export async function sysrqOf(namespace: string): Promise<string | null> {
   return (await readlink(namespace)) === FIRST_NAMESPACE ? SYSRQ : null;
 }
 
 /**
- * A cluster for tests has all its nodes on one machine. `networks`: of this process, and of the
- * machine.
+ * Returns the reason to believe that several nodes share this machine, as in a test cluster, or
+ * null. `networks` holds the network namespace links of this process and of PID 1.
  */
 export async function whyShared(
   { nats }: { readonly nats: Pick<QuorateConfig["nats"], "servers"> },

@@ -1,11 +1,9 @@
-/** Whether this machine is being shut down or rebooted, by systemd's own word. */
+/** Asks systemd whether this machine is shutting down or rebooting. */
 import { runProcess } from "../process/spawn.ts";
 
 const TIMEOUT_MS = 500;
 
-/**
- * Where there is no systemd, or no answer in time: false. `path`: where `systemctl` is looked for.
- */
+/** False if systemd is absent or does not answer in time. `path` is the PATH for `systemctl`. */
 export async function isMachineStopping(
   path: string | undefined = process.env["PATH"],
   timeoutMs: number = TIMEOUT_MS,

@@ -40,7 +40,7 @@ test("a multicast group reaches every member of the host", async () => {
   expect((await heard).map(({ text }) => text)).toEqual(["all", "all"]);
 });
 
-test("a card that is not there yet leaves no socket behind", async () => {
+test("leaks no socket if the interface does not exist yet", async () => {
   const probe = await openUdp({ bind: "0.0.0.0:0" });
   const bind = `0.0.0.0:${probe.address.port}`;
   await probe.close();
@@ -49,7 +49,7 @@ test("a card that is not there yet leaves no socket behind", async () => {
   await socket({ bind });
 });
 
-test("a port in use and a host that is not ours are refused; sending into nothing is counted, never thrown", async () => {
+test("rejects a port in use and a foreign address; counts send errors without throwing", async () => {
   const a = await socket({ bind: "127.0.0.1:0" });
   await expect(openUdp({ bind: `127.0.0.1:${a.address.port}` })).rejects.toMatchObject({
     code: "QUORATE_CONFIG_INVALID",

@@ -1,4 +1,4 @@
-/** Datagrams of the membership links. Losing one is normal; nothing here retries. */
+/** UDP sockets for the heartbeat links. Packet loss is normal, so nothing is retried. */
 import { createSocket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import { QuorateError } from "@quorate/core";
@@ -10,14 +10,14 @@ export interface UdpAddress {
 }
 
 export interface UdpSocket {
-  /** The address that was really bound (port 0 asks for a free one). */
+  /** The address that was actually bound, which matters if port 0 was requested. */
   readonly address: UdpAddress;
   /**
    * Fire and forget. `host` is a numeric address: names would cost a resolver call per datagram.
    */
   send(payload: Uint8Array, host: string, port: number): void;
   onMessage(handler: (payload: Uint8Array, from: UdpAddress) => void): void;
-  /** Datagrams that the kernel refused since the start (no route, buffer full), for a gauge. */
+  /** Total number of datagrams that the kernel refused (no route, buffer full), for metrics. */
   sendErrors(): number;
   close(): Promise<void>;
 }
@@ -58,7 +58,7 @@ export async function openUdp(options: UdpOptions): Promise<UdpSocket> {
       socket.setMulticastInterface(interfaceAddress);
       socket.setMulticastTTL(1);
     } catch (error) {
-      socket.close(); // whoever tries again until the card is there would open one each time
+      socket.close(); // otherwise each retry would leak a socket
       throw error;
     }
   }

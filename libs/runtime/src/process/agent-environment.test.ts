@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readAgentEnvironment, withAgentEnvironment } from "./agent-environment.ts";
 
-test("a file that is missing or far too large gives none", () => {
+test("a missing or oversized file yields no variables", () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-environment-"));
   writeFileSync(join(dir, "good"), "A=1\n");
   writeFileSync(join(dir, "large"), `A=1\n${"#".repeat(70_000)}`);
@@ -18,7 +18,7 @@ test("a file that is missing or far too large gives none", () => {
   rmSync(dir, { recursive: true });
 });
 
-test("what the cluster says wins, but for the language", () => {
+test("the cluster's variables win, except for the locale", () => {
   const own = { PATH: "/bin", LC_ALL: "C", OCF_ROOT: "/usr/lib/ocf" };
   const given = { PATH: "/opt", OCF_ROOT: "/tmp", https_proxy: "p" };
   expect(withAgentEnvironment(own, given)).toEqual({ ...own, https_proxy: "p" });

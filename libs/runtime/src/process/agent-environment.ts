@@ -1,14 +1,14 @@
 /**
- * Variables that all agents get, such as a proxy or the language: agents of resources and fence
- * agents inherit nothing from our services. The file is written as systemd reads an
- * `EnvironmentFile` (systemd.exec(5)), and read again for each run.
+ * Reads the variables that all agents get, such as a proxy or the locale. Resource and fence agents
+ * inherit nothing from our services. The file has the format of systemd's `EnvironmentFile`
+ * (systemd.exec(5)), and is reread for each run.
  */
 import { readFileSync, statSync } from "node:fs";
 import { type Variables, parseEnvironment } from "@quorate/core";
 
 const BYTES_MAX = 65_536;
 
-/** Without the file there are none. */
+/** Returns no variables if the file is missing, unreadable or too large. */
 export function readAgentEnvironment(file: string): Variables {
   try {
     return statSync(file).size > BYTES_MAX ? {} : parseEnvironment(readFileSync(file, "utf8"));
@@ -17,10 +17,7 @@ export function readAgentEnvironment(file: string): Variables {
   }
 }
 
-/**
- * What the cluster itself says wins, but for the language: LC_ALL would hide all other words for
- * it.
- */
+/** The cluster's variables win, but its LC_ALL is dropped if the user configured a locale. */
 export function withAgentEnvironment(own: Variables, given: Variables): Record<string, string> {
   const { LC_ALL, ...rest } = own;
   const hasLanguage = Object.keys(given).some((name) => name === "LANG" || name.startsWith("LC_"));

@@ -1,17 +1,15 @@
-/** What /proc says about processes and process groups. */
+/** Inspects processes and process groups through /proc. */
 import { readFileSync, readdirSync } from "node:fs";
 
 interface ProcessStat {
   readonly state: string;
   readonly group: number;
   readonly session: number;
-  /** Clock ticks since boot. With the pid it names one process for ever. */
+  /** Clock ticks since boot. Together with the pid it identifies a process uniquely. */
   readonly startTime: string;
 }
 
-/**
- * Fields after the command name, which itself may hold spaces and parentheses (proc(5), "stat").
- */
+/** Parses the fields after the command name, which may contain spaces and parentheses (proc(5)). */
 function readStat(pid: number | string): ProcessStat | null {
   let text: string;
   try {
@@ -32,26 +30,19 @@ function readStat(pid: number | string): ProcessStat | null {
   return { state, group: Number(group), session: Number(session), startTime };
 }
 
-/**
- * Start time of a live process, field 22 of its stat; null when it is gone or a zombie. Guards
- * against a pid used again.
- */
+/** Returns the process's start time, or null if it is gone or a zombie. Detects pid reuse. */
 export function processStartTime(pid: number): string | null {
   const stat = readStat(pid);
   return stat === null || stat.state === "Z" || stat.state === "X" ? null : stat.startTime;
 }
 
-/**
- * Whether this process is the first of its session, as systemd starts a service, and not one among
- * others of somebody's login.
- */
+/** True if this process is a session leader, as under systemd, and not part of a login session. */
 export function leadsSession(): boolean {
   return readStat("self")?.session === process.pid;
 }
 
 /**
- * True while the group has a member that is not a zombie: zombies hold nothing, and some containers
- * never reap them.
+ * True if the group has a non-zombie member. Zombies hold no resources, and may never be reaped.
  */
 export function groupAlive(pgid: number): boolean {
   try {
@@ -67,11 +58,11 @@ export function groupAlive(pgid: number): boolean {
 }
 
 /**
- * SIGKILL for every member; nothing when there is none. The caller checks with `groupAlive`: a
- * process in an uninterruptible wait stays.
+ * Sends SIGKILL to the group, if it exists. The caller should check `groupAlive`, because a process
+ * in uninterruptible sleep survives.
  */
 export function killGroup(pgid: number): void {
-  if (pgid <= 1) return; // 0 and 1 would mean ourselves and everybody
+  if (pgid <= 1) return; // 0 would kill our own group, and 1 every process
   try {
     process.kill(-pgid, "SIGKILL");
   } catch (error) {

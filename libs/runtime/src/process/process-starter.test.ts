@@ -1,4 +1,4 @@
-/** What a starter does beside starting (spawn.test.ts has that, for it and for Node.js alike). */
+/** Tests failures of the helper process. spawn.test.ts covers normal process behaviour. */
 import { readFileSync, readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { silentLogger } from "../logger.ts";
@@ -8,7 +8,7 @@ import { createProcessStarter } from "./process-starter.ts";
 const env = { PATH: process.env["PATH"] ?? "/usr/bin:/bin" };
 const shell = (script: string) => ({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000 });
 
-/** The helper of the one starter that is open. Those of earlier tests may still be ending. */
+/** Returns the pid of the open starter's helper, once those of earlier tests have exited. */
 async function findHelper(): Promise<number> {
   await expect.poll(helpers).toHaveLength(1);
   return helpers()[0]!;
@@ -30,7 +30,7 @@ function helpers(): number[] {
     });
 }
 
-test("when the helper dies, what it started is ended, and the next process starts", async () => {
+test("if the helper dies, its running processes are killed and the next process still starts", async () => {
   const starter = createProcessStarter(silentLogger);
   const daemon = starter.run(shell("sleep 60 & true"));
   expect(await daemon.result).toMatchObject({ code: 0 });
@@ -45,7 +45,7 @@ test("when the helper dies, what it started is ended, and the next process start
   starter.close();
 });
 
-test("what waits for a helper that dies never runs, and may be tried again", async () => {
+test("a process queued on a helper that dies never runs, and fails with EAGAIN", async () => {
   const starter = createProcessStarter(silentLogger);
   expect(await starter.run(shell("true")).result).toMatchObject({ code: 0 });
   const helper = await findHelper();
@@ -57,7 +57,7 @@ test("what waits for a helper that dies never runs, and may be tried again", asy
   starter.close();
 });
 
-test("time is over before the helper has begun: it never runs", async () => {
+test("a process that times out before the helper starts it never runs", async () => {
   const starter = createProcessStarter(silentLogger);
   expect(await starter.run(shell("true")).result).toMatchObject({ code: 0 });
   const helper = await findHelper();
@@ -69,7 +69,7 @@ test("time is over before the helper has begun: it never runs", async () => {
   starter.close();
 });
 
-test("values of any form arrive as they are, and many processes run at once", async () => {
+test("passes unusual variables unchanged, and runs many processes at once", async () => {
   const starter = createProcessStarter(silentLogger);
   const odd = { ...env, "a-b.c": "x=y\n'z' \"ü\"", EMPTY: "" };
   const printed = starter.run({ ...shell(""), command: "env", args: [], env: odd });

@@ -1,8 +1,8 @@
 /**
- * Starts processes through a small helper. Node.js itself copies its whole address space for each
- * (fork), and waits until the new process has come to life: in a service that takes tens of
- * milliseconds, on a busy machine a second, in which nobody gets an answer. The helper costs one.
- * What is started is supervised as by `runProcess`.
+ * Spawns processes through a small helper process. Node.js forks its whole address space for each
+ * child and blocks until the child has started. In a service that takes tens of milliseconds, or a
+ * second on a busy machine; the helper takes about one millisecond. Children are supervised as with
+ * `runProcess`.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";
@@ -23,9 +23,9 @@ import {
 } from "./supervise-process.ts";
 
 export interface ProcessStarter {
-  /** As `runProcess`; standard input is empty. */
+  /** Like `runProcess`, but standard input is empty. */
   readonly run: (options: Omit<RunOptions, "stdin">) => RunningProcess;
-  /** What runs goes on, and is heard no more. */
+  /** Stops the helper, after which no output or exit status can be received from its children. */
   close(): void;
 }
 
@@ -73,7 +73,9 @@ class Run implements Spawned {
     return this.#pid;
   }
 
-  /** It exists, and waits. False: it is not to run any more. */
+  /**
+   * Called when the child is forked and waiting to exec. Returns false if it was already killed.
+   */
   begin(pid: number): boolean {
     this.#pid = pid;
     this.#start(pid);
@@ -81,7 +83,7 @@ class Run implements Spawned {
     return !this.#unwanted;
   }
 
-  /** Nobody will tell its end. What waited to be started never runs. */
+  /** Kills the child because the helper is gone and cannot report its exit. */
   async abandon(): Promise<void> {
     if (!this.#ended) {
       this.kill();
@@ -92,7 +94,7 @@ class Run implements Spawned {
     this.stderr.end();
   }
 
-  /** It has ended, and nothing can be heard of what it left running. */
+  /** True once the child has exited and both output streams are closed. */
   get over(): boolean {
     return this.#ended && this.stdout.writableEnded && this.stderr.writableEnded;
   }
@@ -110,7 +112,7 @@ class Starter {
   readonly #runs = new Map<number, Run>();
   #helper: ChildProcess | null = null;
   #lastId = 0;
-  /** This machine has no perl, or none that works. */
+  /** True if this machine has no working perl. */
   #isUnusable = false;
   #isClosed = false;
 
@@ -124,7 +126,7 @@ class Starter {
     const words = [command, ...args];
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     const fields = [cwd, String(words.length), ...words, ...variables];
-    // Such a command is refused by everybody; the reason is then Node's
+    // NUL bytes are always invalid. Let `runProcess` produce Node's error message.
     const isOdd = fields.some((field) => field.includes("\0"));
     if (this.#isUnusable || this.#isClosed || isOdd) return runProcess(options);
     this.#helper ??= this.#launch();
@@ -152,15 +154,15 @@ class Starter {
       heard = true;
       received = this.#take(received.length === 0 ? part : Buffer.concat([received, part]));
     });
-    helper.stdin.on("error", () => {}); // its end tells
+    helper.stdin.on("error", () => {}); // handled by the close event
     helper.on("error", (error) => this.#onEnd(helper, error.message, heard));
     helper.on("close", (code, signal) => {
-      this.#onEnd(helper, `it ended with ${signal ?? `code ${code}`}`, heard);
+      this.#onEnd(helper, `it exited with ${signal ?? `code ${code}`}`, heard);
     });
     return helper;
   }
 
-  /** Returns what is left of the last message. */
+  /** Handles all complete messages, and returns the remaining bytes. */
   #take(received: Buffer): Buffer {
     let at = 0;
     while (received.length - at >= HEAD_BYTES) {
@@ -210,12 +212,16 @@ class Starter {
     this.#helper?.stdin?.write(Buffer.concat([head, data]));
   }
 
-  /** Nobody would tell how its processes end: they are ended. Others are started by the next. */
+  /**
+   * Kills the dead helper's children, whose exits would go unreported. The next run launches a new
+   * helper.
+   */
   #onEnd(helper: ChildProcess, why: string, heard: boolean): void {
     if (this.#helper !== helper) return;
     this.#helper = null;
     this.#isUnusable = !heard;
-    if (!this.#isClosed) this.#log.warn({ why }, "the helper that starts agents is gone");
+    if (!this.#isClosed)
+      this.#log.warn({ why }, "the helper process that starts agents has exited");
     for (const run of this.#runs.values()) void run.abandon();
     this.#runs.clear();
   }
@@ -231,11 +237,11 @@ function neverRan(why: string): Exit {
   return { code: null, signal: null, spawnError: `spawn ${why}` };
 }
 
-/** One that has no group of its own yet. */
+/** Kills a child that does not have its own process group yet. */
 function killSingle(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It is gone
+    // Already gone.
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ProgramAbsences } from "./program-absences.ts";
 
-test("one that worked may return for a minute, counted once for all who ask", () => {
+test("a program that worked before gets one minute to return, shared by all callers", () => {
   const absences = new ProgramAbsences(["a"]);
   expect(absences.mayReturn("a", 1_000)).toBe(true);
   expect(absences.mayReturn("a", 60_999)).toBe(true);
@@ -11,7 +11,7 @@ test("one that worked may return for a minute, counted once for all who ask", ()
   expect(absences.mayReturn("a", 91_000)).toBe(true);
 });
 
-test("one that never worked does not", () => {
+test("a program that never worked is not waited for", () => {
   const absences = new ProgramAbsences();
   expect(absences.mayReturn("a", 0)).toBe(false);
   absences.noteWorked("a");

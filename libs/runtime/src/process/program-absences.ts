@@ -1,7 +1,7 @@
 /**
- * Agents and other programs that are gone for a moment, because their package is being replaced.
- * One that has worked here since the boot is worth waiting for. One that never has is not: on a
- * node without the software "not installed" is the right answer, and a quick one.
+ * Tracks agents and other programs that are briefly missing during a package upgrade. A program
+ * that has worked since boot is worth waiting for. For any other, "not installed" is the right
+ * answer and should come quickly.
  */
 
 /** npm takes seconds to replace a package, and half a minute on a busy machine. */
@@ -11,7 +11,7 @@ export class ProgramAbsences {
   readonly #worked: Set<string>;
   readonly #missingSinceMs = new Map<string, number>();
 
-  /** `worked`: names of those that are known to have worked already. */
+  /** `worked` lists the programs that are already known to have worked. */
   constructor(worked: Iterable<string> = []) {
     this.#worked = new Set(worked);
   }
@@ -22,8 +22,8 @@ export class ProgramAbsences {
   }
 
   /**
-   * Asked whenever it is missing: whether it may soon be back. Its time is counted once for all who
-   * ask, so that several operations do not wait one after the other.
+   * Call when the program is missing. True if it may be back soon. All callers share one grace
+   * period, so that several operations do not each wait in turn.
    */
   mayReturn(name: string, nowMs: number): boolean {
     if (!this.#worked.has(name)) return false;

@@ -1,14 +1,13 @@
-/** What comes with Quorate for agents: the files of `deploy/ocf`. */
+/** Locates the agent support files that ship with Quorate (`deploy/ocf`). */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** Every copy of the files has it. */
+/** Marker file that every copy of the directory contains. */
 const KNOWN = join("lib", "working-helper");
 const INSTALLED = "/usr/share/quorate/ocf";
 
 /**
- * They are in a directory of agents, in a directory above this program, or where packages put them.
- * Null: nowhere.
+ * Searches the agent directories, this module's ancestors, then the install path. Null if absent.
  */
 export function findShippedFiles(agentDirectories: readonly string[]): string | null {
   const above: string[] = [];

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runProcess } from "./spawn.ts";
 
-test("a process that not even SIGKILL ends, for it waits for a disk, has timed out all the same", async () => {
+test("a process that survives SIGKILL in uninterruptible sleep is still reported as timed out", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const kill = process.kill.bind(process);

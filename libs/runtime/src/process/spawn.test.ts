@@ -123,7 +123,7 @@ describe.each([
     process.kill();
   });
 
-  test("a daemon that holds stdout open does not hold the result, is not killed, and may go on writing", async () => {
+  test("a daemon that keeps stdout open does not delay the result, is not killed, and can still write", async () => {
     const dir = temporaryDirectory();
     const agent = shell(
       "(until [ -e go ]; do sleep 0.02; done; echo late && echo later >&2 && touch wrote; sleep 60) & echo hi",
@@ -138,7 +138,7 @@ describe.each([
     await expect.poll(() => groupAlive(agent.pid)).toBe(false);
   });
 
-  test("what goes on in the background is heard for a while", async () => {
+  test("stderr of background processes is captured for lateMs", async () => {
     const cwd = temporaryDirectory();
     const late = "until [ -e go ]; do sleep 0.02; done; echo no route >&2";
     const agent = shell(`(${late}) & echo moved >&2`, { cwd, lateMs: 600_000 });
@@ -154,7 +154,7 @@ describe.each([
     expect(await silent.lateStderr).toBe("");
   });
 
-  test("all output is there when many commands write and end at once while daemons hold their pipes", async () => {
+  test("no output is lost when many commands exit at once while daemons hold their pipes", async () => {
     const want = Array.from({ length: 5_000 }, (_, i) => `${i + 1}\n`).join("");
     const agents = Array.from({ length: 12 }, () => shell("sleep 60 & exec seq 1 5000"));
     const outputs = await Promise.all(agents.map(async (agent) => (await agent.result).stdout));
@@ -163,8 +163,7 @@ describe.each([
   });
 
   test("the result of a killed group waits for a member that takes time to die", async () => {
-    // Giving back this much memory takes the kernel a while after SIGKILL; the leader is gone at
-    // once.
+    // Freeing this much memory takes a while after SIGKILL, while the leader exits at once.
     const agent = shell("head -c 150000000 /dev/zero | tail -c 150000000 | sleep 60 & wait", {
       timeoutMs: 700,
     });
@@ -204,7 +203,7 @@ describe.each([
     expect(groupAlive(agent.pid)).toBe(false);
   });
 
-  test("the group of a process is its own, not ours", async () => {
+  test("a process gets its own group and session", async () => {
     const agent = shell("sleep 60");
     const pid = String(await agent.started);
     const fields = (): string[] | undefined =>
@@ -215,7 +214,7 @@ describe.each([
   });
 });
 
-test("start time: the same while the process lives, different for another, null when it is gone", async () => {
+test("the start time is stable, differs between processes, and is null after exit", async () => {
   const [a, own] = [shell("sleep 60"), processStartTime(process.pid)];
   const start = processStartTime(a.pid);
   expect(start).toMatch(/^\d+$/);
@@ -227,7 +226,7 @@ test("start time: the same while the process lives, different for another, null 
 });
 
 test("a group of zombies only is not alive", async () => {
-  // Nobody waits for the child: `sleep` took the place of the shell that started it.
+  // The child is never reaped, because `sleep` replaced the shell that started it.
   const holder = runProcess({
     command: "sh",
     args: ["-c", "setsid sh -c 'echo $$; exit 0' & exec sleep 60"],
@@ -247,7 +246,7 @@ test("a group of zombies only is not alive", async () => {
   await holder.result;
 });
 
-test("killing a group that is gone, or the ids that mean everybody, does nothing", () => {
+test("killGroup ignores missing groups and the special ids 0, 1 and -1", () => {
   for (const pgid of [0, 1, -1, 4_000_000]) killGroup(pgid);
   expect(groupAlive(4_000_000)).toBe(false);
 });

@@ -1,7 +1,7 @@
 /**
- * Child processes: resource agents and fence agents. Each runs in its own session and process
- * group, so that one signal reaches all that it started. See supervise-process.ts for what becomes
- * of it, and process-starter.ts for who starts many.
+ * Runs child processes such as resource and fence agents. Each gets its own session and process
+ * group, so that one signal reaches all its descendants. See supervise-process.ts for timeouts and
+ * output, and process-starter.ts for a cheaper way to spawn many processes.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { killGroup } from "./process-group.ts";
@@ -13,9 +13,7 @@ import {
   supervise,
 } from "./supervise-process.ts";
 
-/**
- * Starts a command at once. Arguments and environment are given as they are; no shell is involved.
- */
+/** Starts a command immediately. Arguments and environment are passed verbatim, without a shell. */
 export function runProcess(options: RunOptions): RunningProcess {
   const startedAt = performance.now();
   let child: ChildProcessWithoutNullStreams;
@@ -37,7 +35,7 @@ export function runProcess(options: RunOptions): RunningProcess {
       result: error.then((cause) => neverStarted(cause, startedAt).result),
     };
   }
-  child.on("error", () => {}); // a failed kill or stdin; the exit tells the rest
+  child.on("error", () => {}); // such as a failed kill; the exit event reports the outcome
   child.stdin.on("error", () => {}); // an agent need not read its input
   child.stdin.end(options.stdin ?? "");
   const exited = new Promise<Exit>((resolve) =>

@@ -11,7 +11,7 @@ function frame(letter: string, text: string): Buffer {
   return Buffer.concat([length, data]);
 }
 
-/** The messages of the helper, as `P123`; `next` waits for one that begins with the letter. */
+/** Starts the helper. `next` waits for a message with the given letter, formatted as `P123`. */
 function startHelper(): {
   send: (letter: string, text: string) => void;
   next: (letter: string) => Promise<string>;
@@ -40,8 +40,8 @@ function startHelper(): {
   };
 }
 
-// A reload of the unit signals all of its processes
-test("a process that is signalled before it may run runs all the same", async () => {
+// Reloading the systemd unit signals all of its processes.
+test("a process that gets SIGHUP before exec still runs", async () => {
   const { send, next } = startHelper();
   send("S", ["/", "3", "sh", "-c", "exit 3", `PATH=${PATH}`].join("\0"));
   const pid = Number((await next("P")).slice(1));
@@ -50,7 +50,7 @@ test("a process that is signalled before it may run runs all the same", async ()
   expect(await next("X")).toBe(`X${3 << 8}`);
 });
 
-test("a process has the variables that were given for it, and no others", async () => {
+test("a process gets exactly the variables that were given for it", async () => {
   const { send, next } = startHelper();
   const run = async (...variables: readonly string[]): Promise<readonly string[]> => {
     send("S", ["/", "1", "/usr/bin/env", ...variables].join("\0"));

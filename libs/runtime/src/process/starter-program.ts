@@ -1,14 +1,22 @@
 /**
- * The program of process-starter.ts, in Perl: it is small, so that a fork costs little, and on
- * every Debian. It loads nothing that is not in the Essential package perl-base.
+ * The helper program of process-starter.ts. It is written in Perl, which is small enough to fork
+ * cheaply and is present on every Debian system. It uses only the Essential package perl-base.
  *
- * Messages in both directions are a length (32 bits, big endian), a letter, the number of the run
- * (32 bits) and data. It gets S: make a process (folder, number of words, words, environment,
- * joined by NUL); G: it may run. It says P: pid; O, R: output, errors; C, D: output, errors closed;
- * X: status of wait(2); E: it could not be run, errno.
+ * Each message is a length (32 bits, big endian), a letter, a run id (32 bits) and data.
  *
- * Memory that is written after a fork has to be copied, by the helper as by the new process, which
- * takes longer than the fork itself. So what can be done before is done before.
+ * Requests:
+ * - S: fork a child (directory, word count, words and environment, joined by NUL)
+ * - G: let the child exec
+ *
+ * Replies:
+ * - P: the child's pid
+ * - O, R: stdout or stderr data
+ * - C, D: stdout or stderr closed
+ * - X: the wait(2) status
+ * - E: the child could not be run, with errno
+ *
+ * Pages written after a fork must be copied, which takes longer than the fork itself, so as much
+ * work as possible is done before forking.
  */
 export const STARTER_PROGRAM: string = String.raw`
 use strict;
@@ -18,15 +26,15 @@ use POSIX ();
 my (%run, %stream);
 my ($received, $unsaid) = ('', '');
 open(my $nothing, '<', '/dev/null') or exit 1;
-# What has a handler here is as usual in a new program, what is ignored would be ignored there.
-# HUP asks services to read their configuration; who signals the whole unit must not end this
+# Use handlers, not IGNORE: exec resets handlers, but children would inherit ignored signals.
+# A reload sends HUP to the whole unit, and must not kill this helper.
 $SIG{$_} = sub { } for qw(CHLD HUP PIPE);
 
 for (;;) {
     say_all();
     my $ready = '';
     vec($ready, $_, 1) = 1 for 0, keys %stream;
-    # The end of a process may come just before select, which then does not notice.
+    # Use a timeout, because select misses a child that exited just before the call.
     my $count = select($ready, undef, undef, %run ? 0.05 : undef);
     if ($count > 0) {
         relay($_) for grep { vec($ready, $_, 1) } keys %stream;
@@ -43,7 +51,7 @@ sub say_frame {
     say_all() if length $unsaid > 1 << 16;
 }
 
-# Together, so that the service wakes up once for the end of a process and of its output.
+# Frames are batched, so that the service wakes once for a child's last output and its exit.
 sub say_all {
     while ($unsaid ne '') {
         my $count = syswrite(STDOUT, $unsaid);
@@ -77,7 +85,7 @@ sub start {
     return say_frame('E', $id, $! + 0) if !defined $pid;
     if ($pid == 0) {
         close $go_in;
-        # Nothing is run of which nobody knows. A signal is no end of the waiting.
+        # Do not exec until the service knows the pid. Keep waiting after a signal.
         my $count = sysread($go, my $word, 1);
         $count = sysread($go, $word, 1) while !defined $count && $!{EINTR};
         POSIX::_exit(127) if !$count;
@@ -98,7 +106,7 @@ sub start {
     $stream{fileno $err} = { id => $id, file => $err, letter => 'R', end => 'D' };
 }
 
-# The same as before but for a few variables, mostly.
+# Changes only the variables that differ, which are usually few.
 sub set_environment {
     my %wanted = map { /^([^=]*)=(.*)\z/s } @_;
     exists $wanted{$_} or delete $ENV{$_} for keys %ENV;
@@ -113,12 +121,12 @@ sub go {
     syswrite(delete $run->{go}, '.') if $run && $run->{go};
 }
 
-# What a process wrote comes before its end.
+# Relays a child's remaining output before reporting its exit.
 sub ended {
     my ($pid, $status) = @_;
     my $run = delete $run{$pid} or return;
     for my $number (@{ $run->{streams} }) {
-        # As much as a pipe holds; a daemon that was left behind may go on writing.
+        # Read at most one full pipe, since a daemon left behind may keep writing.
         for (1 .. 16) {
             last if !exists $stream{$number} || $stream{$number}{id} != $run->{id};
             my $ready = '';

@@ -1,7 +1,6 @@
 /**
- * What becomes of a process that was started: its result, its time limit, its output. A daemon that
- * an agent leaves behind may hold stdout and stderr open; the end of the agent is the end of the
- * run.
+ * Supervises a spawned process: its result, timeout and output. The run ends when the agent exits,
+ * even if a daemon that it left behind keeps stdout and stderr open.
  */
 import { setImmediate as nextRound, setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
@@ -16,11 +15,11 @@ export interface RunOptions {
   readonly env: Record<string, string>;
   readonly stdin?: string;
   readonly timeoutMs: number;
-  /** Pauses of the machine do not count against `timeoutMs`; see `TimeLimit`. Default: they do. */
+  /** If true, machine pauses do not count against `timeoutMs` (see `TimeLimit`). */
   readonly excludesPauses?: boolean;
-  /** Characters kept of each stream, the last ones. Default: `OUTPUT_LENGTH_MAX`. */
+  /** Number of trailing characters kept per stream. Default: `OUTPUT_LENGTH_MAX`. */
   readonly outputLimit?: number;
-  /** How long `lateStderr` listens to what the process leaves running. Default 0. */
+  /** How long `lateStderr` keeps reading from background processes. Default: 0. */
   readonly lateMs?: number;
   readonly cwd?: string;
   /** Aborting it has the effect of `kill`. */
@@ -28,13 +27,10 @@ export interface RunOptions {
 }
 
 export interface RunResult {
-  /** Exit code, null when a signal ended it or it never ran. */
+  /** Null if the process was killed by a signal or never ran. */
   readonly code: number | null;
   readonly signal: string | null;
-  /**
-   * The whole group was killed because the time was over. What the agent had done by then is
-   * unknown.
-   */
+  /** True if the group was killed on timeout. The agent may have done any part of its work. */
   readonly timedOut: boolean;
   readonly stdout: string;
   readonly stderr: string;
@@ -49,7 +45,7 @@ export interface RunResult {
 export interface RunningProcess {
   /** Also the id of the process group; 0 when the command was not started (yet). */
   readonly pid: number;
-  /** The same, once it is known. Never rejects. */
+  /** Resolves with `pid` once it is known. Never rejects. */
   readonly started: Promise<number>;
   /**
    * Never rejects. After a timeout or `kill` it resolves when the group is gone, or 5 s after the
@@ -57,45 +53,45 @@ export interface RunningProcess {
    */
   readonly result: Promise<RunResult>;
   /**
-   * What came on stderr after the result, from parts that went on in the background: once all of
-   * them have closed it, or `lateMs` are over. Never rejects.
+   * The stderr that background processes wrote after the result. Resolves when they have all closed
+   * the stream, or after `lateMs`. Never rejects.
    */
   readonly lateStderr: Promise<string>;
-  /** SIGKILL for the whole group. */
+  /** Sends SIGKILL to the whole process group. */
   kill(): void;
 }
 
 export interface Exit {
   readonly code: number | null;
   readonly signal: string | null;
-  /** Why it never ran. */
+  /** Set if the process never ran. */
   readonly spawnError?: string;
 }
 
-/** A process that was started, by whomever. */
+/** A child process, spawned by either Node.js or the helper. */
 export interface Spawned {
   readonly stdout: NodeJS.ReadableStream;
   readonly stderr: NodeJS.ReadableStream;
-  /** Comes after what the process wrote. */
+  /** Resolves after the process's output has been delivered. */
   readonly exited: Promise<Exit>;
-  /** Never rejects; 0: it was not started. */
+  /** Resolves with the pid, or with 0 if the process was not started. Never rejects. */
   readonly started: Promise<number>;
-  /** 0 while it is not known. */
+  /** Returns 0 until the pid is known. */
   pid(): number;
-  /** SIGKILL for the whole group; one that does not run yet never will. */
+  /** Sends SIGKILL to the whole group. A process that has not started yet never will. */
   kill(): void;
 }
 
 export const OUTPUT_LENGTH_MAX = 65_536;
 /**
- * The event loop reads the pipes before it reports the exit, and what the process wrote was there
- * by then; the rounds are for a poll that was full. Waiting for the end of the pipes instead would
- * wait for every daemon that inherited them.
+ * Event loop turns to wait for remaining output after the exit. Pipes are normally read before the
+ * exit is reported; the extra turns cover a full poll batch. Waiting for EOF instead would block on
+ * every daemon that inherited the pipes.
  */
 const DRAIN_ROUNDS = 2;
 const GROUP_GONE_MS = 5_000;
 
-/** What could not be started. */
+/** Returns the handle for a command that could not be started. */
 export function neverStarted(error: unknown, startedAt: number): RunningProcess {
   const result = { code: null, signal: null, timedOut: false, stdout: "", stderr: "" };
   const elapsedMs = performance.now() - startedAt;
@@ -127,7 +123,7 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
   options.signal?.addEventListener("abort", kill);
 
   const finish = async (): Promise<RunResult> => {
-    // One that waits for a disk does not exit, whatever it is sent
+    // A process in uninterruptible sleep does not exit, even on SIGKILL.
     const { code, signal, spawnError = null } = await Promise.race([child.exited, unkillable]);
     cancelLimit();
     options.signal?.removeEventListener("abort", kill);
@@ -159,7 +155,7 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
   };
 }
 
-/** Returns the function that cancels it. */
+/** Starts the timeout, and returns a function that cancels it. */
 function startLimit({ timeoutMs, excludesPauses }: RunOptions, onExpiry: () => void): () => void {
   if (excludesPauses === true) {
     const limit = new TimeLimit(timeoutMs, { onExpiry });
@@ -169,7 +165,7 @@ function startLimit({ timeoutMs, excludesPauses }: RunOptions, onExpiry: () => v
   return () => clearTimeout(timer);
 }
 
-/** Kill can meet a member that is just forking, so it is repeated until nobody is left. */
+/** Kills the group repeatedly until it is empty, because a member may fork during a kill. */
 export async function groupGone(pgid: number): Promise<void> {
   const until = performance.now() + GROUP_GONE_MS;
   for (
@@ -182,7 +178,7 @@ export async function groupGone(pgid: number): Promise<void> {
   }
 }
 
-/** Waits for it, but not longer; keeps no program alive. */
+/** Waits for `event` for at most `forMs`, without keeping the process alive. */
 function within(forMs: number, event: Promise<void>): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, forMs);
@@ -196,14 +192,11 @@ function within(forMs: number, event: Promise<void>): Promise<void> {
 
 interface Tail {
   text(): string;
-  /**
-   * Forgets the text, and gives what comes after it until the stream ends, or for so long; then
-   * releases.
-   */
+  /** Returns the output that arrives from now until EOF or for `forMs`, then calls `release`. */
   rest(forMs: number): Promise<string>;
   /**
-   * Forgets the text. A daemon that still writes is read and ignored, so that it neither blocks nor
-   * gets SIGPIPE.
+   * Drops the text. Later output is read and discarded, so a daemon neither blocks nor gets
+   * SIGPIPE.
    */
   release(): void;
 }

@@ -1,13 +1,12 @@
 /**
- * Agents of the field call Pacemaker's tools, such as `crm_attribute`. With this environment they
- * find ours, also where a Pacemaker is installed: its own tools would talk to a cluster that is not
- * there.
+ * Existing agents call Pacemaker's tools, such as `crm_attribute`. This environment makes them find
+ * Quorate's versions even if Pacemaker is installed, whose tools would find no cluster.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { serviceAddress } from "../rpc/service-address.ts";
 
-/** Beside a program of the npm package, and in a package beside theirs in a built tree. */
+/** Location of the CLI relative to a service: in the npm package, and in a built checkout. */
 const COMMAND = ["quorate.js", "../../../quorate/dist/quorate.js"];
 
 export interface ToolEnvironmentOptions {
@@ -15,9 +14,9 @@ export interface ToolEnvironmentOptions {
   readonly shipped: string;
   /** `paths.run` */
   readonly run: string;
-  /** Where programs of the service are. */
+  /** The directory of the service's own program. */
   readonly programs: string;
-  /** For all other programs. */
+  /** The PATH for all other programs. */
   readonly path: string;
 }
 
@@ -32,7 +31,7 @@ export function toolEnvironment({
     PATH: `${join(shipped, "tools")}:${path}`,
     QUORATE_ATTRIBUTES: join(run, "attributes.sock"),
     QUORATE_SOCKET: serviceAddress(run, "policy-engine"),
-    // Without it the tools look for `quorate`
+    // Without these the tools search for `quorate`.
     ...(command === undefined ? {} : { QUORATE_NODE: process.execPath, QUORATE_CLI: command }),
   };
 }

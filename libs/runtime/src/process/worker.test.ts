@@ -6,7 +6,7 @@ const code = (text: string): URL =>
     `data:text/javascript,${encodeURIComponent(`import { parentPort, workerData } from "node:worker_threads"; ${text}`)}`,
   );
 
-test("data goes in at the start, messages go both ways, buffers can be handed over", async () => {
+test("passes initial data, exchanges messages and transfers buffers", async () => {
   const reply = new Promise<unknown>((resolve) => {
     const worker = startWorker<ArrayBuffer, unknown>({
       name: "test",
@@ -53,7 +53,7 @@ test.each([
   expect(exits).toEqual([want]);
 });
 
-test("a stop that was asked for is not reported", async () => {
+test("terminate() does not call onExit", async () => {
   let exits = 0;
   const worker = startWorker({
     name: "test",

@@ -1,41 +1,35 @@
-/**
- * One worker thread with a typed conversation: the scheduler, or membership inside quorate-node.
- */
+/** A worker thread with typed messages, such as the scheduler or membership in quorate-node. */
 import { setFlagsFromString } from "node:v8";
 import { type TransferListItem, Worker } from "node:worker_threads";
 
 export interface WorkerHandle<Request> {
   post(message: Request, transfer?: readonly TransferListItem[]): void;
-  /** Stops the thread where it stands. `onExit` is not called for a stop that we asked for. */
+  /** Stops the thread immediately, without calling `onExit`. */
   terminate(): Promise<void>;
 }
 
-/** Why the thread is gone; a worker never ends by itself. */
+/** Describes an unexpected exit. Workers are not supposed to exit on their own. */
 export interface WorkerExit {
   readonly code: number;
   readonly error: Error | null;
 }
 
 /**
- * Starts the module at `url` in a thread. Type stripping is on in threads as in the parent, so a
- * `.ts` url works under Node 24. An exception in the thread arrives once, as `onExit` with the
- * error.
+ * Starts the module at `url` in a thread. Threads inherit type stripping, so a `.ts` URL works
+ * under Node 24. An uncaught exception in the thread is reported once, through `onExit`.
  */
 export function startWorker<Request, Reply>(options: {
   url: URL;
-  /** `top -H` and `ps -L` show it, up to 15 characters. */
+  /** The thread name shown by `top -H` and `ps -L`, up to 15 characters. */
   name: string;
   data: unknown;
   onMessage: (message: Reply) => void;
   onExit: (exit: WorkerExit) => void;
-  /**
-   * Room for what is made and soon dropped, in MB; taken only when it is needed. Absent: V8's own
-   * limit.
-   */
+  /** Limit of V8's young generation in MB, allocated on demand. Defaults to V8's own limit. */
   youngMb?: number;
-  /** Room for what is kept, in MB: the thread ends when it wants more. Absent: V8's own limit. */
+  /** Limit of V8's old generation in MB. The thread exits if it is exceeded. Defaults to V8's. */
   oldMb?: number;
-  /** What the thread prints. If absent, it goes where this process prints. */
+  /** Receives the thread's stdout and stderr. By default they go to the process's own. */
   onOutput?: (text: string) => void;
 }): WorkerHandle<Request> {
   const { data, name, youngMb, oldMb, onOutput } = options;
@@ -45,7 +39,7 @@ export function startWorker<Request, Reply>(options: {
   };
   const isHeard = onOutput !== undefined;
   const own = { name, workerData: data, resourceLimits, stdout: isHeard, stderr: isHeard };
-  // What the process was started with would count for its threads too, whatever their limits are
+  // Reset the process's command-line flag, which would override the thread's resource limits.
   setFlagsFromString("--max-semi-space-size=0");
   const worker = new Worker(options.url, own);
   if (isHeard) {

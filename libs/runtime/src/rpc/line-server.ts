@@ -1,7 +1,4 @@
-/**
- * One line answers one line, on a unix socket: for programs that cannot wait for a gRPC client to
- * start.
- */
+/** A one-line request protocol on a unix socket, for programs that cannot afford to start gRPC. */
 import { chmodSync, rmSync } from "node:fs";
 import { type Socket, createServer } from "node:net";
 import { reasonOf } from "@quorate/core";
@@ -15,16 +12,16 @@ export interface LineServer {
 
 export interface LineServerOptions {
   readonly path: string;
-  /** The answer, without its line end. It ends with the connection, and may have more lines. */
+  /** Returns the reply without a final newline. It may span lines, since the connection ends it. */
   readonly answer: (line: string) => Promise<string>;
   readonly log: Logger;
-  /** Who may connect. Default: as for gRPC. */
+  /** File mode of the socket. Defaults to that of the gRPC sockets. */
   readonly mode?: number;
 }
 
 const CONNECTIONS_MAX = 256;
 const LINE_MAX = 1_048_576;
-/** A client says its line at once; the answer may wait for a majority. */
+/** Connection timeout. The request arrives at once, but the reply may wait for a Raft commit. */
 const CONNECTION_MS = 30_000;
 
 /** @throws QuorateError QUORATE_EXISTS when another process serves the socket. */
@@ -43,7 +40,7 @@ export async function serveLines({
     const limit = new TimeLimit(CONNECTION_MS, { onExpiry: () => socket.destroy() });
     socket.on("close", () => limit.cancel());
     socket.on("error", (error) =>
-      log.debug({ why: reasonOf(error) }, "a client of the socket went"),
+      log.debug({ why: reasonOf(error) }, "a socket client disconnected"),
     );
     socket.on("close", () => open.delete(socket));
     socket.on("data", (part: string) => {
@@ -55,7 +52,7 @@ export async function serveLines({
       void answer(heard.slice(0, end))
         .then((text) => socket.end(`${text}\n`))
         .catch((error: unknown) => {
-          log.error({ error }, "a line could not be answered");
+          log.error({ error }, "failed to answer a socket request");
           socket.destroy();
         });
     });
@@ -64,7 +61,9 @@ export async function serveLines({
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject).listen(path, resolve);
   });
-  server.on("error", (error) => log.warn({ why: reasonOf(error) }, "the socket has an error"));
+  server.on("error", (error) =>
+    log.warn({ why: reasonOf(error) }, "error on the listening socket"),
+  );
   chmodSync(path, mode);
   return {
     async close() {

@@ -1,4 +1,4 @@
-/** Calling gRPC services: one call, or a stream that is opened again for ever. */
+/** gRPC client helpers: unary calls, and streams that reconnect indefinitely. */
 import {
   type ChannelCredentials,
   type ChannelOptions,
@@ -14,8 +14,7 @@ import { type RpcProof, proofInterceptor } from "./rpc-proof.ts";
 import { quorateErrorOf } from "./rpc-status.ts";
 
 /**
- * A whole CIB with its history can be large. Reconnection is quick: the peers are daemons that
- * restart in a fraction of a second.
+ * Messages can be large (a CIB with its history). Backoff is short: daemons restart in under 1 s.
  */
 export const rpcChannelOptions: ChannelOptions = {
   "grpc.max_receive_message_length": 64 * 1_048_576,
@@ -27,13 +26,13 @@ export const rpcChannelOptions: ChannelOptions = {
   "grpc.enable_http_proxy": 0,
 };
 
-/** PEM files as they are read. */
+/** Contents of PEM files. */
 export interface RpcCertificates {
   readonly ca: Uint8Array;
-  /** With its key: what this side shows. */
+  /** The client certificate. Requires `key`. */
   readonly certificate?: Uint8Array;
   readonly key?: Uint8Array;
-  /** The authority signs for one cluster only: whatever name the server has, it belongs there. */
+  /** Skips the host name check, which is safe if the CA signs for one cluster only. */
   readonly isAnyName?: boolean;
 }
 
@@ -44,8 +43,8 @@ export type RpcClientConstructor<C> = new (
 ) => C;
 
 /**
- * A client of the class that ts-proto generated. Nothing is dialled before the first call. Close it
- * with `client.close()`. Certificates are for TCP addresses; without them the connection is plain.
+ * Creates a client from a ts-proto class. It connects on the first call; close it with
+ * `client.close()`. Certificates apply to TCP addresses; without them the connection is plaintext.
  */
 export function createRpcClient<C>(
   ClientConstructor: RpcClientConstructor<C>,
@@ -54,7 +53,7 @@ export function createRpcClient<C>(
   proof?: RpcProof,
 ): C {
   const interceptors = proof === undefined ? {} : { interceptors: [proofInterceptor(proof)] };
-  // TLS has no names for addresses, and grpc-js would send one all the same
+  // TLS does not allow an IP address as the server name, but grpc-js would send one.
   const named = tls?.isAnyName === true ? { "grpc.ssl_target_name_override": "quorate" } : {};
   const options = { ...rpcChannelOptions, ...named, ...interceptors };
   return new ClientConstructor(address, channelCredentials(address, tls), options);
@@ -80,8 +79,8 @@ type Unary<Method> =
   Method extends UnaryMethod<infer Req, infer Res> ? { request: Req; response: Res } : never;
 
 /**
- * Like `unaryCall`, but pauses of this machine count against `timeoutMs`: for an answer that is
- * valid only for a limited time.
+ * Like `unaryCall`, but machine pauses count against `timeoutMs`. Use it for replies that are valid
+ * only for a limited time.
  */
 export function strictUnaryCall<C, M extends keyof C & string>(
   client: C,
@@ -101,9 +100,9 @@ export function strictUnaryCall<C, M extends keyof C & string>(
 }
 
 /**
- * One call of `method`. Rejects with the QuorateError of the server, or with QUORATE_TIMEOUT or
- * QUORATE_DISCONNECTED, after which the outcome is unknown. `name`: of the call, in errors. Pauses
- * of this machine do not count against `timeoutMs`.
+ * Calls `method` once. Rejects with the server's QuorateError, or with QUORATE_TIMEOUT or
+ * QUORATE_DISCONNECTED if the outcome is unknown. `name` labels the call in errors. Machine pauses
+ * do not count against `timeoutMs`.
  */
 export function unaryCall<C, M extends keyof C & string>(
   client: C,
@@ -131,8 +130,8 @@ export function unaryCall<C, M extends keyof C & string>(
 }
 
 /**
- * Follows a server stream. "open" is reported when the server has accepted it, "closed" when it
- * ended; then it is opened again after `retryMs`.
+ * Follows a server stream. Reports "open" when the server accepts it and "closed" when it ends,
+ * then reopens it after `retryMs`.
  */
 export function followStream<Res>(options: {
   open: () => ClientReadableStream<Res>;

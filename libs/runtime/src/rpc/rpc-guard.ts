@@ -1,20 +1,17 @@
-/**
- * The one place through which the calls of others than administrators come, before any handler
- * runs.
- */
+/** Authorizes every call from a non-administrator before its handler runs. */
 import type { ServerUnaryCall, ServerWritableStream, UntypedHandleCall } from "@grpc/grpc-js";
 import type { RpcService } from "./rpc-service.ts";
 import { statusOf } from "./rpc-status.ts";
 
 export interface GuardedCall {
-  /** Tells this call from all others, also in its handler. */
+  /** The call object, which also identifies the call in its handler. */
   readonly key: object;
   /** `/quorate.cib.v1.CibService/Query`. */
   readonly path: string;
   readonly request: unknown;
-  /** What the caller sent as `quorate-proof`. */
+  /** The caller's `quorate-proof` metadata. */
   readonly proof: string | null;
-  /** Address and port of the caller, as `TLSSocket` has them; "unknown" for unix sockets. */
+  /** The caller's address and port, as in `TLSSocket`; "unknown" for unix sockets. */
   readonly peer: string;
 }
 
@@ -23,7 +20,7 @@ export type RpcGuard = (call: GuardedCall) => Promise<void> | void;
 
 export interface GuardedServices {
   readonly services: readonly RpcService[];
-  /** Asks again about every stream that is open, and ends those that are not allowed any more. */
+  /** Authorizes all open streams again, and ends any that are no longer allowed. */
   recheck(): Promise<void>;
 }
 
@@ -32,7 +29,7 @@ export const PROOF_KEY = "quorate-proof";
 type Call = ServerUnaryCall<unknown, unknown> | ServerWritableStream<unknown, unknown>;
 type Handler = (call: Call, callback: (error: unknown) => void) => void;
 
-/** For services with unary calls and streams of answers; other methods are left out. */
+/** Wraps unary and server-streaming methods. Client-streaming methods are not served. */
 export function guardServices(services: readonly RpcService[], guard: RpcGuard): GuardedServices {
   const streams = new Map<Call, GuardedCall>();
   const end = (call: Call, error: unknown): void => {

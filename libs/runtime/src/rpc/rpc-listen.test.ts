@@ -18,7 +18,7 @@ test.each([
   expect(rpcListen({ secure: false, rpc: { listen, tls } })).toEqual(withTls);
 });
 
-test("a secure cluster opens nothing that asks nobody who he is", () => {
+test("a secure cluster opens no unauthenticated listener", () => {
   for (const listen of ["0.0.0.0:7421", "127.0.0.1:7421", null]) {
     const want = { open: null, refused: null, control: listen };
     expect(rpcListen({ secure: true, rpc: { listen } })).toEqual(want);

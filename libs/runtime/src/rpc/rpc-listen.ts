@@ -1,13 +1,13 @@
-/** Where the control interface is served. Who reaches it can change the cluster. */
+/** Chooses the TCP listener for the control API, whose clients can change the cluster. */
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { isLoopback, parseHostPort } from "../host-port.ts";
 
 export interface RpcListen {
-  /** Address to be opened beside the unix socket; null: none. */
+  /** Address to listen on in addition to the unix socket, or null. */
   readonly open: string | null;
-  /** Configured, and not opened: others could reach it, and nothing would show who they are. */
+  /** A configured address that is not opened, because it would be remote and unauthenticated. */
   readonly refused: string | null;
-  /** Where callers show who they are with certificates of the cluster; null: nowhere. */
+  /** Address of the control port, where callers authenticate with certificates, or null. */
   readonly control: string | null;
 }
 

@@ -1,11 +1,11 @@
-/** Calls that say with each request who makes them, over a socket that everybody may open. */
+/** Attaches the caller's proof of identity to each request on a world-accessible socket. */
 import { type Interceptor, InterceptingCall, status } from "@grpc/grpc-js";
 import { PROOF_KEY } from "./rpc-guard.ts";
 
 export interface RpcProof {
-  /** Asked before each call. */
+  /** Called before each request. */
   get(): Promise<string>;
-  /** The server does not know it any more, as after a restart. */
+  /** Called when the server rejects the proof, for example after a restart. */
   forget(): void;
 }
 
@@ -24,7 +24,7 @@ export function proofInterceptor(proof: RpcProof): Interceptor {
           if (value !== "") metadata.set(PROOF_KEY, value);
           next(metadata, { onReceiveStatus });
         };
-        proof.get().then(send, () => send("")); // the server says what is missing
+        proof.get().then(send, () => send("")); // the server will report the missing proof
       },
     });
 }

@@ -1,4 +1,4 @@
-/** Serving gRPC on unix sockets, and on TCP when the configuration says so. */
+/** Serves gRPC on unix sockets and, if configured, on TCP. */
 import { chmodSync, readFileSync, rmSync } from "node:fs";
 import { connect as dial } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -28,34 +28,34 @@ export interface RpcServerOptions {
   readonly services: readonly RpcService[];
   /** Mutual TLS for the TCP addresses; without it they are plain (loopback only). */
   readonly tls?: TlsFiles;
-  /** Asked before every call. If absent, whoever can connect may do everything. */
+  /** Authorizes every call. If absent, any client that can connect has full access. */
   readonly guard?: RpcGuard;
-  /** Who may connect to the unix sockets. */
+  /** File mode of the unix sockets. */
   readonly mode?: number;
   readonly log: Logger;
 }
 
 export interface RpcServer {
-  /** The addresses as clients write them, with the real ports. */
+  /** The bound addresses, with the actual ports. */
   readonly addresses: readonly string[];
-  /** Asks the guard again about open streams. */
+  /** Runs the guard again for all open streams. */
   recheck(): Promise<void>;
-  /** No new calls; those under way may finish within the deadline and are then cut. */
+  /** Stops accepting calls. Calls in progress are cancelled after the deadline. */
   close(deadlineMs: number): Promise<void>;
 }
 
-/** Group may connect, others not. */
+/** Only the owner and group may connect. */
 export const SOCKET_MODE = 0o660;
-/** Messages a slow reader of a stream may be behind. */
+/** Maximum number of messages queued for a slow stream reader. */
 const STREAM_BACKLOG_MAX = 1_000;
 
 /**
- * Serves until closed. A socket file left by a process that is gone is replaced.
- * @throws QuorateError QUORATE_EXISTS when another process has the address, QUORATE_CONFIG_INVALID
- *  when it cannot be bound.
+ * Serves until closed. Replaces a stale socket file.
+ * @throws QuorateError QUORATE_EXISTS if the address is in use, or QUORATE_CONFIG_INVALID if it
+ *   cannot be bound.
  */
 export async function serveRpc(options: RpcServerOptions): Promise<RpcServer> {
-  setLogVerbosity(logVerbosity.NONE); // grpc-js writes to stderr what it also returns as errors
+  setLogVerbosity(logVerbosity.NONE); // grpc-js would also print its errors to stderr
   const server = new Server(rpcChannelOptions);
   const { guard, mode = SOCKET_MODE } = options;
   const guarded = guard === undefined ? null : guardServices(options.services, guard);
@@ -79,7 +79,7 @@ export async function serveRpc(options: RpcServerOptions): Promise<RpcServer> {
     await close(0);
     throw error;
   }
-  options.log.debug({ addresses: bound }, "rpc served");
+  options.log.debug({ addresses: bound }, "rpc server listening");
   return { addresses: bound, recheck: async () => guarded?.recheck(), close };
 }
 
@@ -133,11 +133,11 @@ export async function removeStaleSocket(path: string): Promise<void> {
 }
 
 /**
- * Errors of a connection to a socket that somebody serves: too busy to take it, or of another user.
+ * Connect errors that mean the socket is in use: its server is busy, or belongs to another user.
  */
 const SERVED: ReadonlySet<string | undefined> = new Set(["EAGAIN", "EACCES", "EPERM"]);
 
-/** Whether a process serves this unix socket. */
+/** True if a process is listening on this unix socket. */
 export async function socketAnswers(path: string): Promise<boolean> {
   const { promise, resolve } = deferred<boolean>();
   const socket = dial(path, () => resolve(true));
@@ -148,8 +148,8 @@ export async function socketAnswers(path: string): Promise<boolean> {
 }
 
 /**
- * A unary implementation from an async function. QuorateErrors reach the client as they are; other
- * errors are logged and become INTERNAL; a failed assertion ends the process.
+ * Adapts an async function to a unary handler. QuorateErrors reach the client unchanged, other
+ * errors are logged and become INTERNAL, and a failed assertion crashes the process.
  */
 export function rpcHandler<Req, Res>(
   handle: (request: Req, call: ServerUnaryCall<Req, Res>) => Promise<Res> | Res,
@@ -173,17 +173,17 @@ export function rpcHandler<Req, Res>(
 /** The sending end of a server stream. */
 export interface RpcStream<Res> {
   /**
-   * Queues a message. When the reader is `STREAM_BACKLOG_MAX` behind, the stream ends with
-   * QUORATE_OVERLOADED instead: the reader opens it again and starts from the present state. False
-   * once the stream is over.
+   * Queues a message, or returns false if the stream has ended. If the reader is
+   * `STREAM_BACKLOG_MAX` messages behind, ends the stream with QUORATE_OVERLOADED; the reader then
+   * reconnects and starts from the current state.
    */
   send(message: Res): boolean;
   /** Resolves when the reader has room for more, or the stream is over. */
   drained(): Promise<void>;
-  /** Orderly end. */
+  /** Ends the stream normally. */
   end(): void;
   fail(error: QuorateError): void;
-  /** Called once when the stream is over, whoever ended it. */
+  /** Calls `handler` once when either side ends the stream. */
   onClose(handler: () => void): void;
 }
 
@@ -201,7 +201,7 @@ export function rpcStreamHandler<Req, Res>(
 ): handleServerStreamingCall<Req, Res> {
   return (call) => {
     const stream = openSendingEnd(call, options.backlogMax ?? STREAM_BACKLOG_MAX);
-    call.sendMetadata(new Metadata()); // tells the reader that the stream is open before there is anything to say
+    call.sendMetadata(new Metadata()); // signals that the stream is open before the first message
     const run = async (): Promise<void> => open(call.request, stream, call);
     run().catch((error: unknown) => {
       noteBug(error, call.getPath(), options.log);
@@ -224,7 +224,8 @@ function openSendingEnd<Req, Res>(
   call.on("close", finish).on("cancelled", finish).on("error", finish);
   const fail = (error: unknown): void => {
     if (over) return;
-    call.emit("error", Object.assign(new Error("stream failed"), statusOf(error))); // how grpc-js is told to end with a status
+    // this is how grpc-js ends a stream with a status
+    call.emit("error", Object.assign(new Error("stream failed"), statusOf(error)));
     finish();
   };
   return {

@@ -1,4 +1,4 @@
-/** A gRPC service: what it offers, and what answers. */
+/** A gRPC service definition with its handlers. */
 import type { ServiceDefinition, UntypedServiceImplementation } from "@grpc/grpc-js";
 
 export interface RpcService {

@@ -1,4 +1,4 @@
-/** What people read when a call to a daemon fails. The texts are those that grpc-js gives. */
+/** Tests the messages that users see when a gRPC call fails. The inputs are real grpc-js texts. */
 import { Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import { QuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -52,7 +52,7 @@ test.each([
     want: "QUORATE_DISCONNECTED status: UNAVAILABLE: later",
   },
   {
-    name: "the server's own word",
+    name: "a Quorate error from the server",
     error: failure(status.FAILED_PRECONDITION, "node2 is heard", {
       "quorate-code": "QUORATE_UNSAFE",
       "quorate-details-bin": "no JSON",
@@ -60,7 +60,7 @@ test.each([
     want: "QUORATE_UNSAFE node2 is heard",
   },
   {
-    name: "no error of gRPC",
+    name: "an error that is not from gRPC",
     error: new TypeError("x"),
     want: "QUORATE_WIRE_INVALID status: TypeError: x",
   },
@@ -69,7 +69,7 @@ test.each([
   expect([`${code} ${message}`, cause]).toEqual([want, error]);
 });
 
-test("an error of ours stays what it is", () => {
+test("a QuorateError is returned unchanged", () => {
   const error = new QuorateError("QUORATE_NOT_DC", "moved");
   expect(quorateErrorOf(error, "status")).toBe(error);
 });

@@ -1,16 +1,16 @@
 /**
- * gRPC statuses and QuorateErrors, both ways. The code travels in the trailers, so that both ends
- * see the same error.
+ * Converts between gRPC statuses and QuorateErrors. The code is sent in the trailers, so that both
+ * ends see the same error.
  */
 import { Metadata, type ServiceError, type StatusObject, status } from "@grpc/grpc-js";
 import { QUORATE_ERRORS, QuorateError, type QuorateErrorCode, isQuorateError } from "@quorate/core";
 
 const CODE_KEY = "quorate-code";
 const DETAILS_KEY = "quorate-details-bin";
-/** A status that is longer, as sent, ends the connection: HTTP/2 takes headers of 64 KiB. */
+/** Limit on the encoded status text. Headers over 64 KiB would close the HTTP/2 connection. */
 const TEXT_BYTES_MAX = 48_000;
 
-/** What a call that ended without a code of ours means. */
+/** The error code for a status that carries no Quorate code. */
 const CODE_OF_STATUS: Partial<Record<status, QuorateErrorCode>> = {
   [status.DEADLINE_EXCEEDED]: "QUORATE_TIMEOUT",
   [status.UNAVAILABLE]: "QUORATE_DISCONNECTED",
@@ -22,8 +22,7 @@ const CODE_OF_STATUS: Partial<Record<status, QuorateErrorCode>> = {
 };
 
 /**
- * The status to end a call with. Anything but a QuorateError becomes INTERNAL without its text:
- * that belongs in our log.
+ * Converts an error to a status. Anything but a QuorateError becomes INTERNAL, without its text.
  */
 export function statusOf(error: unknown): Partial<StatusObject> {
   if (!isQuorateError(error)) return { code: status.INTERNAL, details: "internal error" };
@@ -37,7 +36,7 @@ export function statusOf(error: unknown): Partial<StatusObject> {
   };
 }
 
-/** gRPC sends what is not printable ASCII as three characters a byte. */
+/** Truncates the text to the limit. gRPC encodes each non-printable byte as three characters. */
 function fitting(text: string): string {
   const bytes = Buffer.from(text);
   let sent = 0;
@@ -47,13 +46,13 @@ function fitting(text: string): string {
   });
   return end < 0
     ? text
-    : `${bytes.toString("utf8", 0, end).replace(/\uFFFD$/, "")} … (cut: it has ${bytes.length} bytes)`;
+    : `${bytes.toString("utf8", 0, end).replace(/\uFFFD$/, "")} … (truncated from ${bytes.length} bytes)`;
 }
 
 /**
- * What a failed call means to the caller. `name`: of the call, for people. Without a code of ours
- * QUORATE_TIMEOUT and QUORATE_DISCONNECTED leave the outcome unknown; QUORATE_WIRE_INVALID means
- * that the peer failed in a way its contract does not have.
+ * Converts a failed call's error to a QuorateError. `name` labels the call in the message. If the
+ * server sent no Quorate code, QUORATE_TIMEOUT and QUORATE_DISCONNECTED mean that the outcome is
+ * unknown, and QUORATE_WIRE_INVALID means that the peer failed outside its contract.
  */
 export function quorateErrorOf(error: unknown, name: string): QuorateError {
   if (isQuorateError(error)) return error;
@@ -71,9 +70,7 @@ export function quorateErrorOf(error: unknown, name: string): QuorateError {
   return new QuorateError(mapped, `${name}: ${reasonOf(error)}`, { cause: error });
 }
 
-/**
- * gRPC adds to a time-out where the time went, and to a lost connection several frames of its own.
- */
+/** Strips the diagnostic noise that gRPC adds to timeouts and connection errors. */
 function reasonOf({ code, details }: ServiceError): string {
   const seconds = /^Deadline exceeded after ([\d.]+)s/.exec(details)?.[1];
   if (code === status.DEADLINE_EXCEEDED)
@@ -83,7 +80,7 @@ function reasonOf({ code, details }: ServiceError): string {
   return `${status[code] ?? code}: ${details}`;
 }
 
-/** The connection ended in the middle of the call; grpc-js calls that an internal error. */
+/** True if the connection closed during the call, which grpc-js reports as INTERNAL. */
 function isCutOff({ code, details }: ServiceError): boolean {
   return code === status.INTERNAL && details.startsWith("Received RST_STREAM");
 }
@@ -112,6 +109,6 @@ function detailsOf(metadata: Metadata): Record<string, string | number> {
       ),
     );
   } catch {
-    return {}; // details are only for people
+    return {}; // details are informational only
   }
 }

@@ -1,6 +1,6 @@
 /**
- * gRPC over TLS for callers who are told apart by their certificate, or have none. grpc-js by
- * itself refuses all whose certificate no authority has signed, so the connections are taken here.
+ * gRPC over TLS for callers that are identified by certificate or are anonymous. grpc-js rejects
+ * certificates that no trusted CA has signed, so this module accepts the connections itself.
  */
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -18,13 +18,13 @@ import { rpcChannelOptions } from "./rpc-client.ts";
 import { type GuardedCall, type RpcGuard, guardServices } from "./rpc-guard.ts";
 import type { RpcService } from "./rpc-service.ts";
 
-/** Whoever is at the other end has the key of this certificate. */
+/** A certificate whose private key the peer has proven to hold. */
 export interface PeerCertificate {
-  /** SHA-256 of the public key, as SPKI, in hexadecimal. */
+  /** Hex SHA-256 of the public key (SPKI). */
   readonly pin: string;
-  /** Signed by the cluster's authority, and valid now. */
+  /** True if the certificate is signed by the cluster's CA and currently valid. */
   readonly isOfCluster: boolean;
-  /** Its common name. */
+  /** The certificate's common name. */
   readonly name: string;
 }
 
@@ -33,28 +33,25 @@ export interface TlsRpcOptions {
   readonly address: string;
   readonly files: TlsFiles;
   readonly services: readonly RpcService[];
-  /** `peer` null: the caller showed no certificate. */
+  /** `peer` is null if the caller presented no certificate. */
   readonly guard: (call: GuardedCall, peer: PeerCertificate | null) => Promise<void> | void;
-  /** Whether the connection may send large messages and stay. */
+  /** True if the peer is exempt from the size and time limits for unknown peers. */
   readonly isKnown: (peer: PeerCertificate) => boolean;
   readonly log: Logger;
 }
 
 export interface TlsRpcServer {
   readonly port: number;
-  /** Reads the files again: new connections get the new certificate. */
+  /** Reloads the TLS files. New connections use the new certificate. */
   renew(): Promise<void>;
-  /**
-   * To be called when rights have changed: ends streams and connections that are not allowed any
-   * more.
-   */
+  /** Call after permissions change. Closes streams and connections that are no longer allowed. */
   recheck(): Promise<void>;
   close(deadlineMs: number): Promise<void>;
 }
 
 const CONNECTIONS_MAX = 1_000;
 const HANDSHAKE_MS = 10_000;
-/** Strangers have something to ask at once, and it is short. */
+/** Limits for unknown peers, which only need to send one short request right away. */
 const STRANGER_MS = 60_000;
 const STRANGERS_MAX = 100;
 const STRANGER_BYTES_MAX = 65_536;
@@ -101,7 +98,7 @@ export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer>
   });
   listener.maxConnections = CONNECTIONS_MAX;
   listener.on("tlsClientError", (error) =>
-    log.debug({ why: reasonOf(error) }, "no TLS connection"),
+    log.debug({ why: reasonOf(error) }, "TLS handshake failed"),
   );
   listener.on("secureConnection", (socket) => {
     socket.on("error", (error) => log.debug({ why: reasonOf(error) }, "a connection broke"));
@@ -127,12 +124,12 @@ export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer>
   listener.once("error", (error) => listening.reject(listenError(address, error)));
   listener.listen(parseHostPort(address), () => listening.resolve());
   await listening.promise;
-  listener.on("error", (error) => log.error({ error }, "the control port has an error"));
+  listener.on("error", (error) => log.error({ error }, "error on the control port"));
   return {
     port: (listener.address() as AddressInfo).port,
     async renew() {
       listener.setSecureContext(await contextOf(files));
-      // Whoever has a certificate of an authority that has ended must show a new one
+      // Force cluster peers to reconnect, since their CA may have been retired.
       for (const { socket, certificate } of connections.values()) {
         if (certificate?.isOfCluster === true) socket.destroy();
       }

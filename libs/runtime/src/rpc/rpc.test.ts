@@ -88,14 +88,14 @@ const ask = (
   timeoutMs = 20_000,
 ): Promise<string> => unaryCall(to, "ask", request, timeoutMs);
 
-test("a call over a unix socket, which only the owner and the group may use", async () => {
+test("serves calls on a unix socket that only the owner and group may use", async () => {
   const address = socket();
   await serve(address, { ask: (request) => `${request}!` });
   expect(await ask(client(address), "hi")).toBe("hi!");
   expect(statSync(address.slice(5)).mode & 0o777).toBe(0o660);
 });
 
-test("a call over TCP on a port that was free", async () => {
+test("serves calls on an ephemeral TCP port", async () => {
   const server = await serve("127.0.0.1:0", {});
   expect(await ask(client(server.addresses[0] ?? ""), "tcp")).toBe("tcp");
 });
@@ -121,7 +121,7 @@ test.each(Object.keys(QUORATE_ERRORS) as QuorateErrorCode[])(
 );
 
 test.each(["x", "ü", "%\n"])(
-  "an error whose text is too long for a status arrives cut, not as a lost connection: %j",
+  "an oversized error message is truncated without closing the connection: %j",
   async (part) => {
     const address = socket();
     await serve(address, {
@@ -130,12 +130,12 @@ test.each(["x", "ü", "%\n"])(
       },
     });
     const error = await ask(client(address), "x").catch((caught: unknown) => caught);
-    const message = expect.stringMatching(/^line 1: .* … \(cut: it has \d+ bytes\)$/s);
+    const message = expect.stringMatching(/^line 1: .* … \(truncated from \d+ bytes\)$/s);
     expect(error).toMatchObject({ code: "QUORATE_CIB_INVALID", message });
   },
 );
 
-test("a server that does not answer is QUORATE_TIMEOUT, none at all is QUORATE_DISCONNECTED, and a bug there is neither and stays secret", async () => {
+test("distinguishes a timeout, a missing server and a server bug, whose text is not leaked", async () => {
   const address = socket();
   const logged: unknown[] = [];
   const log = {
@@ -163,7 +163,7 @@ test("a server that does not answer is QUORATE_TIMEOUT, none at all is QUORATE_D
   ]);
 });
 
-test("a failed assertion in a handler ends the process instead of becoming an answer only", async () => {
+test("a failed assertion in a handler crashes the process", async () => {
   const address = socket();
   await serve(address, {
     ask: () => {
@@ -181,7 +181,7 @@ test("a failed assertion in a handler ends the process instead of becoming an an
   expect(await thrown).toMatchObject({ message: "wrong program" });
 });
 
-test("a stale socket file is replaced, one that is served is not", async () => {
+test("replaces a stale socket file, but not one that is in use", async () => {
   const address = socket();
   writeFileSync(address.slice(5), "");
   await serve(address, {});
@@ -230,7 +230,7 @@ test("close cuts a call after the deadline", async () => {
   expect(await outcome).toMatchObject({ code: "QUORATE_DISCONNECTED" });
 });
 
-/** Follows `watch` and keeps the trace: messages, +open and -closed. */
+/** Follows `watch` and records a trace: the messages, "+" for open and "-" for closed. */
 function follow(address: string): { trace: string[]; close(): void } {
   const from = client(address);
   const trace: string[] = [];
@@ -244,7 +244,7 @@ function follow(address: string): { trace: string[]; close(): void } {
   return { trace, close: () => following.close() };
 }
 
-test("a stream is open before the first message, ends, and is opened again; close ends it for good and tells the server", async () => {
+test("a stream opens before its first message and reopens after it ends, until it is closed", async () => {
   const address = socket();
   let opened = 0;
   let gone = 0;
@@ -269,7 +269,7 @@ test("a stream is open before the first message, ends, and is opened again; clos
   expect([opened, trace.at(-1)]).toEqual([4, "+"]);
 });
 
-test("a stream follows its server through a restart", async () => {
+test("a stream reconnects after a server restart", async () => {
   const address = socket();
   const first = await serve(address, { watch: (_, stream) => void stream.send("one") });
   const { trace } = follow(address);

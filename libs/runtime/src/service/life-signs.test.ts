@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { startWorker } from "../process/worker.ts";
 import { LifeSigns } from "./life-signs.ts";
 
-test("a sign is heard once, and only of whoever gave it", () => {
+test("a signal is seen once, and only for the service that sent it", () => {
   const signs = new LifeSigns();
   expect(signs.heard("executor")).toBe(false);
   signs.give("executor");
@@ -12,7 +12,7 @@ test("a sign is heard once, and only of whoever gave it", () => {
   expect(signs.heard("executor")).toBe(false);
 });
 
-test("a sign of another thread is heard", async () => {
+test("a signal from another thread is seen", async () => {
   const signs = new LifeSigns();
   const module = JSON.stringify(new URL("./life-signs.ts", import.meta.url).href);
   const code = `import { workerData } from "node:worker_threads";

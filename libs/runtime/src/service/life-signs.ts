@@ -1,6 +1,6 @@
 /**
- * Signs of life between services that are threads of one process. A message for each of them would
- * wake two threads several times a second.
+ * Liveness signals between services that are threads of one process, through shared memory. Sending
+ * each as a message would wake two threads several times a second.
  */
 const GIVERS = ["membership", "policyEngine", "executor"] as const;
 const INT32_MAX = 2 ** 31 - 1;
@@ -9,8 +9,8 @@ export type SignGiver = (typeof GIVERS)[number];
 
 export class LifeSigns {
   /**
-   * Shared with other threads through `new LifeSigns(counts)`. Holds a counter for each service,
-   * followed by each service's wait for its disk.
+   * Shared with other threads by passing it to the constructor. Holds a counter for each service,
+   * followed by each service's disk wait.
    */
   readonly counts: Int32Array<SharedArrayBuffer>;
   readonly #seen = new Map<SignGiver, number>();
@@ -29,12 +29,12 @@ export class LifeSigns {
     Atomics.add(this.counts, at, 1);
   }
 
-  /** How long the service had been blocked by its disk at its last sign; 0 if it was not. */
+  /** How long the service had been blocked on its disk at its last signal, or 0. */
   diskWaitMs(giver: SignGiver): number {
     return Atomics.load(this.counts, GIVERS.length + GIVERS.indexOf(giver));
   }
 
-  /** Whether there was a sign since this was asked last. */
+  /** True if the service has signalled since the previous call. */
   heard(giver: SignGiver): boolean {
     const count = Atomics.load(this.counts, GIVERS.indexOf(giver));
     const isNew = count !== (this.#seen.get(giver) ?? 0);

@@ -13,7 +13,7 @@ const service = [process.execPath, "--input-type=module", "-e", program];
 test.runIf(existsSync("/proc/self/autogroup")).each([
   { name: "a service at niceness 0 changes nothing", nice: 0, command: service, want: 0 },
   {
-    name: "a service at niceness 7 has it in the whole machine",
+    name: "a service at niceness 7 applies it to its autogroup",
     nice: 7,
     command: service,
     want: 7,

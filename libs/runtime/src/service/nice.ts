@@ -1,15 +1,14 @@
-/** How much of a busy machine a service gets. */
+/** Gives a service its intended share of the CPU on a busy machine. */
 import { writeFileSync } from "node:fs";
 import { getPriority } from "node:os";
 import type { Logger } from "../logger.ts";
 import { leadsSession } from "../process/process-group.ts";
 
 /**
- * Makes the niceness of this process count against the whole machine. Linux shares the processor
- * out between sessions first, and heeds niceness only within one: a service at -10 would get no
- * more of it than each single agent does. Source: sched(7), "The autogroup feature". Without effect
- * in a cgroup that has a processor share of its own. A service that somebody started by hand leaves
- * the rest of that session alone.
+ * Makes this process's nice value apply machine-wide. Linux first divides the CPU between sessions
+ * and applies nice only within each, so a service at -10 would get no more than any single agent.
+ * Source: sched(7), "The autogroup feature". Has no effect in a cgroup with its own CPU share. Does
+ * nothing if the service was started from a shell, to avoid affecting that session.
  */
 export function honourNice(log: Logger): void {
   const nice = getPriority();
@@ -17,6 +16,6 @@ export function honourNice(log: Logger): void {
   try {
     writeFileSync("/proc/self/autogroup", String(nice));
   } catch (error) {
-    log.debug({ error, nice }, "niceness counts within this process only");
+    log.debug({ error, nice }, "cannot set the autogroup's nice value");
   }
 }

@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.useRealTimers());
 
-test("ready when every named condition holds; told once; never again after stopping", () => {
+test("is ready when all conditions hold, notifies once, and is never ready after stopping", () => {
   const readiness = createReadiness(["bus", "store"], { notify });
   expect(readiness.ready()).toEqual({ ready: false, missing: ["bus: not yet", "store: not yet"] });
   readiness.set("bus", true, "");
@@ -33,7 +33,7 @@ function waiting(): Readiness {
 
 const STATUS = "STATUS=Waiting: not heard: node2, node3";
 
-test("a start waits for others for 10 s, and says what is missing", () => {
+test("startup waits 10 s for external conditions, and reports the missing ones", () => {
   waiting();
   vi.advanceTimersByTime(9_900);
   expect(told).toEqual([STATUS]);
@@ -41,18 +41,18 @@ test("a start waits for others for 10 s, and says what is missing", () => {
   expect(told).toEqual([STATUS, "READY=1"]);
 });
 
-test("a start does not wait for what will take long", () => {
+test("waitNoLonger() completes startup immediately", () => {
   waiting().waitNoLonger();
   expect(told).toEqual([`READY=1 ${STATUS}`]);
 });
 
-test("what a service itself has to do is waited for", () => {
+test("the service's own conditions are waited for indefinitely", () => {
   createReadiness(["store"], { others: ["bus"], notify }).set("bus", true, "");
   vi.advanceTimersByTime(600_000);
   expect(told.filter((text) => text.includes("READY"))).toEqual([]);
 });
 
-test("what is missing later is told when it lasts", () => {
+test("a condition that fails later is reported only if the failure persists", () => {
   const readiness = createReadiness([], { others: ["cluster"], notify });
   readiness.set("cluster", true, "");
   told = [];

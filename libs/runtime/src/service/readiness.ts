@@ -1,19 +1,19 @@
-/** Whether a service may be given work, told to systemd and to whoever asks. */
+/** Tracks whether a service is ready for work, and reports it to systemd. */
 import { spawn } from "node:child_process";
 
 export interface ReadinessState {
   readonly ready: boolean;
-  /** What is not in order, as `name: why`, sorted by name. */
+  /** The unmet conditions, as `name: why`, sorted by name. */
   readonly missing: readonly string[];
 }
 
 export interface Readiness {
-  /** States one condition. `why` is read by people when `ok` is false. */
+  /** Updates one condition. `why` is shown to users if `ok` is false. */
   set(name: string, ok: boolean, why: string): void;
-  /** What others do is not to be expected soon: the start does not wait for it any longer. */
+  /** Stops delaying startup for the external conditions, because they will not be met soon. */
   waitNoLonger(): void;
   ready(): ReadinessState;
-  /** The service was asked to stop: never ready again. */
+  /** Marks the service as stopping. It never becomes ready again. */
   stopping(): void;
 }
 
@@ -23,26 +23,25 @@ export type Notify = (states: readonly string[]) => void;
 export interface ReadinessOptions {
   /** Conditions that other processes or nodes fulfil. */
   readonly others?: readonly string[];
-  /** Default: systemd is told. */
+  /** Defaults to notifying systemd. */
   readonly notify?: Notify;
-  /** How long the start waits for the others. */
+  /** How long startup waits for the `others` conditions. */
   readonly patienceMs?: number;
-  /** How long a change must last before it is told. */
+  /** How long a change must persist before it is reported. */
   readonly settleMs?: number;
 }
 
-/** Longer than a service beside this one, or an election, takes to be there. */
+/** Longer than it takes a sibling service to start, or an election to finish. */
 const PATIENCE_MS = 10_000;
 const SETTLE_MS = 1_000;
 const NOT_YET = "not yet";
 
 /**
- * Ready when every named condition holds; the names are fixed at the start, so a condition that was
- * never stated counts as missing.
+ * The service is ready when every named condition holds. A condition that was never set is unmet.
  *
- * systemd gets READY=1 (type=notify units only) the first time all hold, but does not wait for the
- * `others` for long: `systemctl enable --now` would hang until they are there. What is missing
- * then, and later, is in `systemctl status`.
+ * systemd gets READY=1 (Type=notify units only) the first time all conditions hold. The `others`
+ * conditions are waited for only briefly, because `systemctl enable --now` would otherwise hang.
+ * Unmet conditions are shown in `systemctl status`.
  */
 export function createReadiness(
   own: readonly string[] = [],
@@ -55,7 +54,7 @@ export function createReadiness(
   );
   let isAnnounced = false;
   let isPatient = others.length > 0;
-  /** Null: systemd may still have the words of an earlier process. */
+  /** The last status sent. Initially null, since systemd may still show a previous process's. */
   let told: string | null = null;
   let telling: NodeJS.Timeout | null = null;
 
@@ -69,12 +68,12 @@ export function createReadiness(
     });
     return missing.length === 0 ? "" : `Waiting: ${missing.join("; ")}`;
   };
-  /** Null when it was told already. */
+  /** Returns the STATUS assignment, or null if the status has not changed. */
   const news = (): string | null => {
     const text = statusText();
     if (text === told) return null;
     told = text;
-    return `STATUS=${text.replaceAll(/\s+/g, " ")}`; // a new line would begin another assignment
+    return `STATUS=${text.replaceAll(/\s+/g, " ")}`; // a newline would start another assignment
   };
   const announce = (): void => {
     if (isAnnounced || !holds(own) || (isPatient && !holds(others))) return;
@@ -119,8 +118,8 @@ export function createReadiness(
 }
 
 /**
- * Node has no unix datagram sockets; systemd's own tool has. Needs NotifyAccess=all in the unit.
- * Never fails the service.
+ * Runs systemd-notify, because Node has no unix datagram sockets. Needs NotifyAccess=all in the
+ * unit. Never throws.
  */
 export function notifySystemd(
   states: readonly string[],
@@ -130,6 +129,6 @@ export function notifySystemd(
   const args = [`--pid=${process.pid}`, ...states];
   const env = { ...process.env, NOTIFY_SOCKET: socket };
   const child = spawn("systemd-notify", args, { stdio: "ignore", env });
-  child.on("error", () => {}); // not installed: the unit's start timeout will say so
+  child.on("error", () => {}); // if it is not installed, the unit's start times out
   child.unref();
 }

@@ -1,16 +1,13 @@
 /**
- * Changes of the configuration while the service runs, one at a time: SIGHUP reads the file again,
- * and a new network of the cluster is taken by itself.
+ * Applies configuration changes to a running service, one at a time. SIGHUP rereads the file, and
+ * changes to network.json are picked up automatically.
  */
 import { networkFileOf } from "../config/network-file.ts";
 import { FileWatch } from "../file-watch.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { every } from "../timers.ts";
 
-/**
- * Well within the dead time: meanwhile some nodes beat on the new links only, and others on the
- * former ones.
- */
+/** Must be well below the dead time: until all nodes switch, they may use different links. */
 const LOOK_MS = 250;
 
 export class Reloads {
@@ -18,7 +15,7 @@ export class Reloads {
   readonly #take: TakeSettings;
   readonly #network: FileWatch<void>;
   #isRunning = false;
-  /** Asked for since the last one began: the file may have changed. */
+  /** True if a reload was requested since the last one began. */
   #isWanted = false;
   #underWay: Promise<void> = Promise.resolve();
   #stopLooking = (): void => {};
@@ -32,7 +29,7 @@ export class Reloads {
     process.on("SIGHUP", () => this.#ask());
   }
 
-  /** What was asked for during the start is done now. */
+  /** Starts handling reloads, including any that was requested during startup. */
   begin(): void {
     const wasWanted = this.#isWanted;
     this.#isRunning = true;
@@ -41,7 +38,7 @@ export class Reloads {
     this.#stopLooking = every(LOOK_MS, () => this.#lookAtNetwork());
   }
 
-  /** Resolves when none is under way, and none will be. */
+  /** Stops handling reloads, and waits for the one in progress. */
   async end(): Promise<void> {
     this.#isRunning = false;
     this.#stopLooking();
@@ -50,7 +47,7 @@ export class Reloads {
   }
 
   #lookAtNetwork(): void {
-    if (this.#isLooking) return; // a disk that hangs
+    if (this.#isLooking) return; // the disk may be hung
     this.#isLooking = true;
     this.#underWay = this.#underWay
       .then(() => (this.#isRunning ? this.#network.look() : undefined))

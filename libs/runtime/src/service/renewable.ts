@@ -1,4 +1,4 @@
-/** A service that takes another configuration by beginning again within its process. */
+/** Applies a new configuration to a service by restarting it within the same process. */
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { type ReloadPlan, changesNetwork, isOfNetwork } from "../config/plan-reload.ts";
 
@@ -6,9 +6,9 @@ export interface RenewableOptions<Service> {
   readonly config: QuorateConfig;
   readonly make: (config: QuorateConfig) => Service;
   readonly start: (service: Service) => Promise<void>;
-  /** In good order, as for a restart. */
+  /** Stops the service gracefully. */
   readonly end: (service: Service) => Promise<void>;
-  /** Takes other addresses, links and servers without beginning again. */
+  /** Applies new addresses, links and servers without a restart. */
   readonly useNetwork: (service: Service, config: QuorateConfig) => Promise<void>;
 }
 
@@ -27,10 +27,7 @@ export class Renewable<Service> {
     return this.#current;
   }
 
-  /**
-   * Begins again when something in its section of the configuration has changed, other than
-   * addresses.
-   */
+  /** Restarts the service if its configuration section changed in more than the addresses. */
   async take(plan: ReloadPlan, section: string): Promise<void> {
     const { config, taken } = plan;
     if (taken.some((key) => key.startsWith(`${section}.`) && !isOfNetwork(key))) {
@@ -41,7 +38,7 @@ export class Renewable<Service> {
     }
   }
 
-  /** When it does not start with the new one, it goes on with the old one, and this rejects. */
+  /** If the service fails to start with `config`, restarts it with the previous one and rejects. */
   async renew(config: QuorateConfig): Promise<void> {
     const { make, start, end } = this.#options;
     await end(this.#current);

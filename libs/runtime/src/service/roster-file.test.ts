@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(data, { recursive: true, force: true }));
 
-test("what was told is read, and nothing else lies there", async () => {
+test("reads back the member list, and leaves no other file", async () => {
   expect(await readRoster({ data })).toBeNull();
   for (const names of [null, ["a", "b"], ["a"]]) {
     await writeRoster({ data }, { names });
@@ -33,7 +33,7 @@ test("what was told is read, and nothing else lies there", async () => {
   expect(readdirSync(join(data, "policy-engine"))).toEqual(["roster.json"]);
 });
 
-test("what is the same already is not written again", async () => {
+test("does not rewrite an unchanged member list", async () => {
   await writeRoster({ data }, { names: ["a", "b"] });
   const { ino } = statSync(file);
   await writeRoster({ data }, { names: ["a", "b"] });
@@ -41,7 +41,7 @@ test("what is the same already is not written again", async () => {
 });
 
 test.each(["", "{", "null", '{"voters":[]}', '{"voters":[1]}', '{"voters":"a"}', "{}"])(
-  "%j tells nothing, and is replaced",
+  "invalid content %j is ignored and replaced",
   async (text) => {
     writeFileSync(file, text);
     expect(await readRoster({ data })).toBeNull();

@@ -1,7 +1,7 @@
 /**
- * Who votes, as the policy-engine of this node tells its membership process: the roster is in the
- * store, which only one process may open. The file lies in the store's directory, so that whoever
- * moves the store away moves it too.
+ * Passes the member list from a node's policy-engine to its membership process, which cannot open
+ * the policy-engine's store. The file is in the store's directory, so that moving the store moves
+ * it too.
  */
 import { join } from "node:path";
 import { type KnownRoster, type NodeName, isQuorateError } from "@quorate/core";
@@ -16,16 +16,14 @@ function fileOf({ data }: Paths): string {
   return join(data, "policy-engine", "roster.json");
 }
 
-/** Reads it again and again; see `readRoster`. */
+/** Returns a cached poller of `readRoster`. */
 export function watchRoster(paths: Paths): FileWatch<KnownRoster | null> {
   const files = [fileOf(paths)];
   const read = readWhenChanged(files, () => readRoster(paths));
   return new FileWatch(files, read);
 }
 
-/**
- * Null: nothing was told yet, or what is there cannot be read; the policy-engine writes it again.
- */
+/** Returns null if the file is missing or invalid. The policy-engine will then rewrite it. */
 export async function readRoster(paths: Paths): Promise<KnownRoster | null> {
   try {
     return parse(JSON.parse(await readText(fileOf(paths))));
@@ -36,10 +34,7 @@ export async function readRoster(paths: Paths): Promise<KnownRoster | null> {
   }
 }
 
-/**
- * Durable when it resolves. Writes nothing when the file says so already. @throws the system's
- * error
- */
+/** Writes the file durably, unless it is up to date. File system errors propagate. */
 export async function writeRoster(paths: Paths, roster: KnownRoster): Promise<void> {
   const text = textOf(roster);
   const known = await readRoster(paths).catch(() => null);

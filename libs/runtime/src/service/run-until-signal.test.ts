@@ -7,7 +7,7 @@ afterAll(() => {
   for (const child of running.splice(0)) child.kill("SIGKILL");
 });
 
-/** A service of its own: prints what happens, one word per line. */
+/** Spawns a minimal service that prints one word per lifecycle step. */
 function service(parts: { start?: string; stop?: string; deadlineMs?: number }) {
   const script = `
     import { createLogger } from ${JSON.stringify(new URL("../logger.ts", import.meta.url).href)};
@@ -46,7 +46,7 @@ test.concurrent.each(["SIGTERM", "SIGINT"] as const)(
   },
 );
 
-test.concurrent("a signal during the start stops after the start", async () => {
+test.concurrent("a signal during startup stops the service once it has started", async () => {
   const { child, saw, ended } = service({
     start: `say("starting"); await new Promise((r) => setTimeout(r, 300))`,
   });
@@ -104,16 +104,19 @@ test.concurrent.each([
     out: "started",
     log: "lost",
   },
-])("$name exits 1 without leaving in order, and says why", async ({ parts, signal, out, log }) => {
-  const { child, saw, ended } = service(parts);
-  if (signal) {
-    await saw("started");
-    child.kill("SIGTERM");
-  }
-  expect(await ended).toMatchObject({ code: 1, out, log: expect.stringContaining(log) });
-});
+])(
+  "$name exits 1 without a clean shutdown, and logs the cause",
+  async ({ parts, signal, out, log }) => {
+    const { child, saw, ended } = service(parts);
+    if (signal) {
+      await saw("started");
+      child.kill("SIGTERM");
+    }
+    expect(await ended).toMatchObject({ code: 1, out, log: expect.stringContaining(log) });
+  },
+);
 
-test.concurrent("a start that is refused ends with the code of docs/errors.md and no stack", async () => {
+test.concurrent("an expected startup failure exits with the documented code and no stack trace", async () => {
   const refusal = 'Object.assign(new Error("it runs already"), { code: "QUORATE_EXISTS" })';
   const { code, log } = await service({ start: `throw ${refusal}` }).ended;
   expect([code, log.trim().split("\n").length]).toEqual([108, 1]);

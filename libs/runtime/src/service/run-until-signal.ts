@@ -8,12 +8,12 @@ import { Reloads } from "./reloads.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { startFailure } from "./start-service.ts";
 
-/** Who is started again at once would only load a machine whose disk is full. */
+/** Delay before exiting on a store failure. Rapid restarts would only add load to a full disk. */
 const STORE_PAUSE_MS = 2_000;
 
 export interface Lifecycle {
   readonly log: Logger;
-  /** Bound of the whole orderly stop. */
+  /** Time limit for the whole graceful shutdown. */
   readonly deadlineMs: number;
   readonly start: () => Promise<void>;
   /**
@@ -21,20 +21,20 @@ export interface Lifecycle {
    * called.
    */
   readonly stop: ReadonlyArray<readonly [name: string, step: () => Promise<void>]>;
-  /** Absent: SIGHUP ends the process. */
+  /** If absent, SIGHUP terminates the process. */
   readonly settings?: ServiceSettings;
-  /** On SIGHUP, for what has changed. Default: only the level of the log can change. */
+  /** Applies configuration changes after SIGHUP. By default only the log level can change. */
   readonly take?: TakeSettings;
   /** Keeps the program in memory. For services whose delays can get the node fenced. */
   readonly locksMemory?: boolean;
 }
 
 /**
- * Runs a service until a signal asks it to stop, then exits: 0 after an orderly stop, 1 otherwise.
- * A crash is never turned into an orderly leave: peers must see a lost node and fence it. A signal
- * that comes during the start stops the service after the start. A second signal exits at once. A
- * start that fails because of the configuration, the disk or an address ends with one message and
- * the exit code of docs/errors.md.
+ * Runs a service until a signal stops it, then exits: with 0 after a graceful shutdown, otherwise
+ * with 1. A crash never becomes a clean leave, because peers must see a lost node and fence it. A
+ * signal during startup takes effect after startup; a second signal exits immediately. If startup
+ * fails because of the configuration, the disk or an address, the process logs one message and
+ * exits with the code from docs/errors.md.
  */
 export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   const { log, deadlineMs, start, stop, settings, take = takeNothing } = lifecycle;
@@ -52,7 +52,7 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
       resolve(name);
     };
     for (const name of ["SIGTERM", "SIGINT"] as const) process.on(name, () => onSignal(name));
-    // Whoever closes the terminal of a service wants it to end
+    // On a terminal, SIGHUP means that the terminal was closed, so stop.
     if (isatty(0)) process.on("SIGHUP", () => onSignal("SIGHUP"));
   });
   const reloads = settings === undefined || isatty(0) ? null : new Reloads(settings, take);
@@ -64,12 +64,13 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   await start().catch((error: unknown) => {
     const failure = startFailure(error);
     if (failure === null) throw error;
-    log.fatal({ code: failure.code }, `cannot start: ${failure.message}`); // it says all: no stack
+    // an expected failure needs no stack trace
+    log.fatal({ code: failure.code }, `cannot start: ${failure.message}`);
     if (isOfConfiguration(failure)) settings?.startFailed(failure);
     if (failure.code === "QUORATE_STORE_FAILED") pause(STORE_PAUSE_MS);
     process.exit(QUORATE_ERRORS[failure.code].exit);
   });
-  lockMemory?.(); // the start has added threads and libraries
+  lockMemory?.(); // startup added threads and libraries
   void settings?.started().then(() => reloads?.begin()); // a slow disk must not delay the stop
   log.info({ signal: await stopping }, "stopping");
   const onExpiry = (): void => crash(null, `stop took longer than ${deadlineMs} ms`);
@@ -85,16 +86,14 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
 
 const takeNothing: TakeSettings = async () => {};
 
-/**
- * Another start with the same configuration would fail too; a second instance is no such reason.
- */
+/** True if a retry with the same configuration would also fail. False for a second instance. */
 function isOfConfiguration(failure: QuorateError): boolean {
   const { code, details }: Pick<QuorateError, "code"> & Partial<QuorateError> = failure;
   const isAddress = details?.["address"] !== undefined;
   return code === "QUORATE_CONFIG_INVALID" || (code === "QUORATE_EXISTS" && isAddress);
 }
 
-/** Nothing else is done meanwhile: the service did not start. */
+/** Blocks the thread, which is harmless because the service did not start. */
 function pause(forMs: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, forMs);
 }

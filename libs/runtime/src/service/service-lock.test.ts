@@ -32,8 +32,8 @@ interface Contender {
 }
 
 /**
- * A process that tries to take the lock and says what came of it. With the lock it starts a child
- * that outlives it.
+ * Spawns a process that tries the lock and prints the outcome. On success it starts a child that
+ * outlives it.
  */
 async function contender(): Promise<Contender> {
   const url = (file: string): string => JSON.stringify(new URL(file, import.meta.url).href);
@@ -67,7 +67,7 @@ test("one of several processes gets the lock, until it dies; its children do not
   const proof = `process ${child.pid} holds ${dir}/data/executor.lock`;
   await expect(lock()).rejects.toMatchObject({
     code: "QUORATE_EXISTS",
-    message: `the executor of n1 runs already: ${proof}. This one changed nothing`,
+    message: `the executor of n1 is already running: ${proof}. Nothing was changed`,
   });
   const exited = new Promise((resolve) => child.once("exit", resolve));
   child.kill("SIGKILL");
@@ -88,7 +88,7 @@ test("a process takes the locks of all its services, or none", async () => {
   const one = await lock("executor");
   await expect(lockServices({ services, ...rest })).rejects.toMatchObject({
     code: "QUORATE_EXISTS",
-    message: expect.stringContaining(`the executor of n1 runs already: process ${process.pid}`),
+    message: expect.stringContaining(`the executor of n1 is already running: process ${process.pid}`),
   });
   (await lock("membership")).release();
   one.release();
@@ -99,7 +99,7 @@ test("a process takes the locks of all its services, or none", async () => {
   for (const service of services) (await lock(service)).release();
 });
 
-test("a process without a lock, as in version 0.1.0, is known by its socket", async () => {
+test("detects a process without a lock, as in version 0.1.0, by its socket", async () => {
   const path = join(dir, "run/executor.sock");
   const server: Server = await new Promise((resolve) => {
     const listening = createServer().listen(path, () => resolve(listening));
@@ -112,7 +112,7 @@ test("a process without a lock, as in version 0.1.0, is known by its socket", as
   server.close();
 });
 
-test("where nothing can be written the service goes on without a lock", async () => {
+test("the service continues without a lock if the directory is not writable", async () => {
   writeFileSync(join(dir, "data"), "no directory");
   (await lock()).release();
 });

@@ -1,7 +1,7 @@
 /**
- * One process per service and node. A second one must find out before it opens a store, votes or
- * kills leftovers. The lock is the kernel's (flock) and ends with the process, however it ends.
- * Node has no call for it, so `flock` of util-linux takes it on the open file that is handed to it.
+ * Ensures one process per service and node. A second instance must be stopped before it opens a
+ * store, votes or kills leftover agents. The lock is a kernel flock, released whenever the process
+ * exits. Node has no API for it, so util-linux's `flock` locks an inherited file descriptor.
  */
 import { spawn } from "node:child_process";
 import { closeSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
@@ -13,7 +13,7 @@ import type { Logger } from "../logger.ts";
 import { socketAnswers } from "../rpc/rpc-server.ts";
 
 export interface ServiceLock {
-  /** The end of the process does the same. */
+  /** The lock is also released when the process exits. */
   release(): void;
 }
 
@@ -32,8 +32,8 @@ export interface ServiceLocksOptions extends LockOptions {
 }
 
 /**
- * Takes the locks one after the other, on open files from 3 on. Its exit code says which one
- * somebody else has: `flock -n` ends with 1 then.
+ * Locks each file descriptor from 3 upwards. Exits with 100 + fd if another process holds that lock
+ * (`flock -n` exits with 1).
  */
 const TAKE_ALL = `for fd; do
   flock -x -n "$fd"
@@ -44,16 +44,16 @@ const FLOCK_TIMEOUT_MS = 5_000;
 const PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
- * Takes the lock of a service, or changes nothing.
- * @throws QuorateError QUORATE_EXISTS when another process has it or answers on the socket.
+ * Takes a service's lock, or fails without side effects.
+ * @throws QuorateError QUORATE_EXISTS if another process holds the lock or serves the socket.
  */
 export function lockService({ service, ...rest }: ServiceLockOptions): Promise<ServiceLock> {
   return lockServices({ services: [service], ...rest });
 }
 
 /**
- * The same for all services of a process, with one child: to start one takes this process long while
- * the machine is busy, as it is after its boot.
+ * Takes the locks of several services with a single child process, because spawning is slow on a
+ * busy machine, such as right after boot.
  */
 export async function lockServices({
   services,
@@ -63,7 +63,7 @@ export async function lockServices({
   const { paths } = config;
   const runsAlready = (service: string, proof: string): QuorateError => {
     const { node } = config;
-    const message = `the ${service} of ${node} runs already: ${proof}. This one changed nothing`;
+    const message = `the ${service} of ${node} is already running: ${proof}. Nothing was changed`;
     return new QuorateError("QUORATE_EXISTS", message, { details: { service, node } });
   };
   const sockets = services.map((service) => join(paths.run, `${service}.sock`));
@@ -85,14 +85,14 @@ export async function lockServices({
       release();
       throw error;
     }
-    // What cannot be written here is for the store to tell; the socket still keeps others out.
+    // The store will report an unwritable directory, and the socket still excludes other instances.
     const file = files.join(", ");
-    log.warn({ file, why: String(error) }, "the service runs without its lock");
+    log.warn({ file, why: String(error) }, "cannot take the service lock; continuing without it");
   }
   return { release };
 }
 
-/** Which of them another process has; null: they are all this process's. */
+/** Returns the index of a lock that another process holds, or null if all were acquired. */
 async function takeLocks(open: readonly number[]): Promise<number | null> {
   const { promise, resolve, reject } = deferred<number | null>();
   const numbers = open.map((_, at) => String(FIRST_FD + at));
@@ -105,7 +105,7 @@ async function takeLocks(open: readonly number[]): Promise<number | null> {
     .on("exit", resolve);
   const code = await promise;
   if (code === 0) return null;
-  if (code === null || code < TAKEN) throw new Error(`flock ended with code ${code}`);
+  if (code === null || code < TAKEN) throw new Error(`flock exited with code ${code}`);
   return code - TAKEN - FIRST_FD;
 }
 

@@ -1,4 +1,4 @@
-/** A service whose addresses are those of the cluster, while these change. */
+/** Tests how a running service follows changes to network.json. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -46,7 +46,7 @@ function configure(more = ""): string {
   return file;
 }
 
-test("each new network is taken once, and nothing else that quorate.yaml says meanwhile", async () => {
+test("applies each network change once, without applying other edits to quorate.yaml", async () => {
   const options = { service: "membership", file: configure(), env: {} } as const;
   const settings = new ServiceSettings(options);
   await settings.started();
@@ -57,7 +57,7 @@ test("each new network is taken once, and nothing else that quorate.yaml says me
     return plans.at(before)?.taken;
   };
   expect(await look()).toBeUndefined();
-  configure("membership: { deadTimeMs: 900 }\n"); // somebody is still writing it
+  configure("membership: { deadTimeMs: 900 }\n"); // an edit that was not reloaded
   const addresses = { n1: "127.0.1.1", n2: "127.0.1.2" };
   const more = changed(withLink(NETWORK, { name: "san", port: 7_694, addresses }));
   expect(await look()).toEqual(["membership.links"]);
@@ -66,7 +66,7 @@ test("each new network is taken once, and nothing else that quorate.yaml says me
   expect([await look(), await look()]).toEqual([["nodes", "nats.servers"], undefined]);
   expect(settings.config.nats.servers).toContain("nats://127.0.0.9:4222");
   expect(new LastGood(options).network?.text).toContain("127.0.0.9");
-  // Half a file, and one without this node
+  // A truncated file, and a file without this node.
   for (const text of ["{", networkText(NETWORK).replace('"n1"', '"n7"')]) {
     writeFileSync(join(dir, "network.json"), text);
     expect(await look()).toBeUndefined();
@@ -74,7 +74,7 @@ test("each new network is taken once, and nothing else that quorate.yaml says me
   expect(settings.config.nodes).toHaveLength(2);
 });
 
-test("a service that cannot take it goes on as it was", async () => {
+test("a service that fails to apply the change keeps its configuration", async () => {
   const settings = new ServiceSettings({ service: "executor", file: configure(), env: {} });
   changed(withAddress(NETWORK, { node: "n2", address: "127.0.0.9", link: null }));
   await settings.takeNetwork(() => Promise.reject(new Error("no")));

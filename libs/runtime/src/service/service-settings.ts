@@ -1,7 +1,7 @@
 /**
- * The configuration in the life of a service: chosen at its start, kept when it has started, and
- * read again on request. A restart with a file that cannot be used changes nothing: the service
- * goes on with the last good one, and says so (decision D13).
+ * Manages a service's configuration: chooses it on startup, saves it after a successful start, and
+ * reloads it on request. If the file is unusable after a restart, the service continues with the
+ * last good configuration and reports that (decision D13).
  */
 import { type QuorateError, reasonOf } from "@quorate/core";
 import { type Chosen, chooseConfig } from "../config/choose-config.ts";
@@ -23,7 +23,7 @@ export interface SettingsOptions {
   readonly env: Environment;
 }
 
-/** Makes a running service use what it can take; rejects when it goes on as before. */
+/** Applies a reload plan to a running service. Rejects if the service kept its old settings. */
 export type TakeSettings = (plan: ReloadPlan) => Promise<void>;
 
 export class ServiceSettings {
@@ -32,12 +32,12 @@ export class ServiceSettings {
   readonly #lastGood: LastGood;
   readonly #source: GoodConfig | null;
   #config: QuorateConfig;
-  /** What it was read from. */
+  /** The source that the configuration was read from. */
   #used: ConfigSourceText;
-  /** Of the network of the cluster, when it was read last. */
-  #networkState = "not looked at yet";
+  /** Fingerprint of network.json when it was last read. */
+  #networkState = "not read yet";
 
-  /** @throws QuorateError QUORATE_CONFIG_INVALID when there is nothing to start with. */
+  /** @throws QuorateError QUORATE_CONFIG_INVALID if there is no usable configuration. */
   constructor(options: SettingsOptions) {
     this.#options = options;
     this.#lastGood = new LastGood(options);
@@ -54,25 +54,22 @@ export class ServiceSettings {
     return this.#config;
   }
 
-  /** The service runs: what it has read is good. */
+  /** Call once the service is running. Saves its configuration as the last good one. */
   async started(): Promise<void> {
     if (this.#source !== null) await this.#keep(this.#source);
   }
 
-  /** The next start may do without what this one failed for. */
+  /** Records the failure, so that the next start can fall back to the last good configuration. */
   startFailed({ message }: QuorateError): void {
     if (this.#source === null) return;
     try {
       this.#lastGood.refuse(this.#source, message);
     } catch (error) {
-      this.log.warn({ why: reasonOf(error) }, "the failed start cannot be noted");
+      this.log.warn({ why: reasonOf(error) }, "cannot record the failed start");
     }
   }
 
-  /**
-   * Takes new addresses, links and nodes of the cluster. What else the file says now waits for a
-   * reload.
-   */
+  /** Applies changes to network.json. Other edits to quorate.yaml wait for a reload. */
   async takeNetwork(take: TakeSettings): Promise<void> {
     const state = await networkState(this.#config.paths);
     if (state === "" || state === this.#networkState) return;
@@ -81,7 +78,7 @@ export class ServiceSettings {
     const errors = problems.filter(isError);
     if (config === null || errors.length > 0) {
       for (const problem of errors) this.log.error({}, problemText(problem));
-      return this.log.error({}, `${network.file} was not taken: the service goes on as it was`);
+      return this.log.error({}, `${network.file} was not applied; keeping the current settings`);
     }
     const { service } = this.#options;
     const plan = planNetwork({ service, running: this.#config, next: config });
@@ -91,23 +88,23 @@ export class ServiceSettings {
     } catch (error) {
       return this.log.error(
         { error },
-        `${network.file} was not taken: the service goes on as it was`,
+        `${network.file} was not applied; keeping the current settings`,
       );
     }
     this.#config = deepFreeze(plan.config);
     const known = this.#lastGood.read();
     if (known !== null) await this.#keep({ ...known, network: network.source });
-    this.log.info({ taken: plan.taken.join(", ") }, "the network of the cluster has changed");
+    this.log.info({ taken: plan.taken.join(", ") }, "applied a change to the cluster's network");
   }
 
-  /** Reads the file again. With a problem in it nothing changes. */
+  /** Rereads the file. If it has errors, nothing changes. */
   async reload(take: TakeSettings): Promise<void> {
     const { file, service } = this.#options;
     const { problems, config, text, reading } = verifyConfig(this.#options);
     if (config === null || text === null) {
       const told = problems.filter(isError).map(problemText);
       for (const problem of told) this.log.error({}, problem);
-      this.log.error({}, `${file} was not taken: the service goes on as it was`);
+      this.log.error({}, `${file} was not applied; keeping the current settings`);
       return this.#tellTrouble(told);
     }
     for (const problem of problems) this.log.warn({}, problemText(problem));
@@ -115,12 +112,12 @@ export class ServiceSettings {
     try {
       if (plan.taken.length > 0) await take(plan);
     } catch (error) {
-      this.log.error({ error }, `${file} was not taken: the service goes on as it was`);
+      this.log.error({ error }, `${file} was not applied; keeping the current settings`);
       return;
     }
     this.#config = deepFreeze(plan.config);
     this.#tellTrouble([]);
-    this.log.setLevel("info"); // whoever asked for less is told that it was taken
+    this.log.setLevel("info"); // log the reload even at a quieter log level
     this.#tellPlan(plan);
     this.log.setLevel(plan.config.log.level);
     const network = reading?.network.source ?? null;
@@ -131,10 +128,10 @@ export class ServiceSettings {
 
   #tellPlan({ taken, waiting }: ReloadPlan): void {
     const { file, service } = this.#options;
-    const changes = taken.length === 0 ? "nothing to take" : `taken: ${taken.join(", ")}`;
-    this.log.info({}, `${file} was read again; ${changes}`);
+    const changes = taken.length === 0 ? "nothing to apply" : `applied: ${taken.join(", ")}`;
+    this.log.info({}, `${file} was reloaded; ${changes}`);
     if (waiting.length === 0) return;
-    const advice = `restart quorate-${service} to take ${waiting.join(", ")}`;
+    const advice = `restart quorate-${service} to apply ${waiting.join(", ")}`;
     this.log.warn({}, `some changes need a restart: ${advice}`);
   }
 
@@ -144,9 +141,12 @@ export class ServiceSettings {
     }
     if (troubles.length > 0) {
       const { file } = this.#options;
-      const used = place === null ? "copies of files that it names" : `the last good one, ${place}`;
+      const used =
+        place === null
+          ? "saved copies of the files that it names"
+          : `the last good configuration, ${place}`;
       const advice = "correct it, check it with `quorate config verify`, and restart this service";
-      this.log.error({}, `${file} CANNOT BE USED: this service goes on with ${used}; ${advice}`);
+      this.log.error({}, `${file} CANNOT BE USED: this service continues with ${used}; ${advice}`);
     }
     this.#tellTrouble(troubles);
   }
@@ -155,7 +155,10 @@ export class ServiceSettings {
     try {
       tellConfigTrouble(this.#config.paths, this.#options.service, problems);
     } catch (error) {
-      this.log.warn({ why: reasonOf(error) }, "`quorate status` cannot be told");
+      this.log.warn(
+        { why: reasonOf(error) },
+        "cannot record the configuration problems for `quorate status`",
+      );
     }
   }
 
@@ -165,8 +168,8 @@ export class ServiceSettings {
     try {
       await this.#lastGood.keep(source, files);
     } catch (error) {
-      const risk = "a restart with a file that cannot be used would fail";
-      this.log.warn({ why: reasonOf(error) }, `the configuration cannot be kept: ${risk}`);
+      const risk = "a restart with an invalid file would fail";
+      this.log.warn({ why: reasonOf(error) }, `cannot save a copy of the configuration: ${risk}`);
     }
   }
 }

@@ -1,6 +1,4 @@
-/**
- * How a service begins: with its configuration and its log, or with one message that says why not.
- */
+/** Service startup: loads the configuration and creates the logger, or exits with one message. */
 import { QUORATE_ERRORS, QuorateError, isQuorateError } from "@quorate/core";
 import type { LifeSigns } from "./life-signs.ts";
 import type { Clock } from "../clock.ts";
@@ -16,14 +14,12 @@ export interface ServiceStart {
   readonly log: Logger;
 }
 
-/** What a service is made with: by its own program, or by quorate-node beside the others. */
+/** Options for constructing a service, either standalone or inside quorate-node. */
 export interface ServiceOptions extends ServiceStart {
   readonly clock: Clock;
-  /**
-   * The process that hosts this service has its lock already. Default: it is taken at the start.
-   */
+  /** True if the host process already holds this service's lock. Otherwise it is taken on start. */
   readonly locked?: boolean;
-  /** Of the services in the same process. If absent, they are told by gRPC. */
+  /** Liveness signals shared with services in the same process. If absent, gRPC is used. */
   readonly signs?: LifeSigns;
 }
 
@@ -35,10 +31,9 @@ export interface StartedService {
 }
 
 /**
- * Reads the configuration (QUORATE_CONFIG, or the default place) for a service, or the last good
- * one when it cannot be used. Without either the process ends with the reasons on standard error
- * and the exit code of docs/errors.md. With `--version` the process prints the version and exits
- * before it reads the configuration.
+ * Reads a service's configuration (QUORATE_CONFIG or the default path), or the last good one if it
+ * is unusable. If neither works, prints the reasons to stderr and exits with the code from
+ * docs/errors.md. With `--version` it prints the version and exits without reading anything.
  */
 export function startService(
   service: ServiceName,
@@ -57,12 +52,10 @@ export function startService(
   }
 }
 
-/**
- * A start that fails for a reason of the world's, told for people; null when the program is wrong.
- */
+/** Converts an operational startup failure to a QuorateError. Returns null for a bug. */
 export function startFailure(error: unknown): QuorateError | null {
   if (isQuorateError(error)) return error;
-  // A path or an address that the configuration names, and that the system refuses
+  // The system refused a path or address from the configuration.
   const refused = error instanceof Error && "syscall" in error && "code" in error;
   return refused
     ? new QuorateError("QUORATE_CONFIG_INVALID", error.message, { cause: error })

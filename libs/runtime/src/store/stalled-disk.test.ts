@@ -13,7 +13,7 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 const STORE = JSON.stringify(new URL("store.ts", import.meta.url).href);
 
-/** Does during a stall all that a running service does with its store, then forks to end it. */
+/** Uses the store like a service during a stall, then forks a process that ends the stall. */
 const SERVICE = `
   import { execFileSync } from "node:child_process";
   import { setTimeout as sleep } from "node:timers/promises";
@@ -41,8 +41,8 @@ const SERVICE = `
   await store.close();`;
 
 /**
- * The inner file system lies in a file of the outer one: freezing the outer one stalls its device.
- * A service that blocks cannot end the stall; the script then does, and says so.
+ * The inner file system is an image on the outer one, so freezing the outer one stalls its device.
+ * If the service blocks, the script ends the stall and prints "blocked".
  */
 const SCRIPT = `
   set -e; cd "$1"; frozen="$PWD/$2"; shift 2

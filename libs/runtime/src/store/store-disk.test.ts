@@ -1,6 +1,6 @@
 /**
- * What a disk that cannot be written costs: nothing that was confirmed. The disks are real: small
- * file systems in a mount namespace where the tests may make one, a limit of file sizes elsewhere.
+ * Checks that no acknowledged write is lost when the disk becomes unwritable. Uses real, small file
+ * systems in a mount namespace if permitted, and a file size limit otherwise.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -16,8 +16,8 @@ afterAll(() => rmSync(root, { recursive: true, force: true }));
 const STORE = JSON.stringify(new URL("store.ts", import.meta.url).href);
 
 /**
- * Writes until the disk refuses, two batches at once. Prints what was confirmed, what the error
- * was, and what is there after another start.
+ * Writes two batches at a time until the disk refuses. Prints the last acknowledged write, the
+ * error, and the contents after reopening.
  */
 const WRITER = `
   import { openStore } from ${STORE};
@@ -48,7 +48,7 @@ const WRITER = `
   console.log(JSON.stringify({ code, message, details, confirmed, last, stored, later, unhandled }));
   process.exit();`;
 
-/** Opens each store and says how that went. */
+/** Opens each store and prints the outcome. */
 const OPENER = `
   import { openStore } from ${STORE};
   for (const path of process.argv.slice(1)) {
@@ -60,7 +60,7 @@ const OPENER = `
     }
   }`;
 
-/** Makes a store with this reserve, or writes to it what a service must be able to write. */
+/** Opens a store with the given reserve, and writes the given number of records. */
 const KEEPER = `
   import { openStore } from ${STORE};
   const [path, bytes, count] = process.argv.slice(1);
@@ -119,13 +119,13 @@ function expectNothingLost([line = "{}"]: readonly string[]): void {
   });
 }
 
-test.runIf(canMount)("a full disk: the cause is told, and what was confirmed is there", () => {
+test.runIf(canMount)("a full disk is reported, and acknowledged writes survive", () => {
   const { lines } = onDisk("300k", `${write} "$disk/store"`);
   expectNothingLost(lines);
   expect(lines[0]).toContain("the disk is full (ENOSPC). Free some space there, and leave the dir");
 });
 
-test.runIf(canMount)("on a full disk a store with a reserve takes what must be written", () => {
+test.runIf(canMount)("a store with a reserve still accepts writes on a full disk", () => {
   const fillUp = "fill a; fill b";
   const script = (reserve: number): string =>
     `${keep} "$disk/store" ${reserve} 1 >"$disk/said"; ${fillUp}; ${keep} "$disk/store" ${reserve} 200`;
@@ -134,7 +134,7 @@ test.runIf(canMount)("on a full disk a store with a reserve takes what must be w
 });
 
 test.runIf(canMount)(
-  "when the reserve is used up, writes are refused, and go on when there is space",
+  "writes fail when the reserve is exhausted, and resume when space is freed",
   () => {
     const first = `${keep} "$disk/store" 1048576 1 >"$disk/said"; fill a; fill b`;
     const { lines } = onDisk(
@@ -149,7 +149,7 @@ test.runIf(canMount)(
   },
 );
 
-test("a file that may not grow: what was confirmed is there", () => {
+test("acknowledged writes survive hitting the file size limit", () => {
   expectNothingLost(shell("sh", "-c", `ulimit -f 300; ${write} ${quote(join(root, "s"))}`).lines);
 });
 
@@ -162,13 +162,13 @@ test.runIf(canMount)("on a full disk a store opens; one without its lock file is
   ]);
 });
 
-test.runIf(canMount)("a read-only file system is named", () => {
+test.runIf(canMount)("reports a read-only file system", () => {
   const script = `${open} "$disk/old"; mount -o remount,ro "$disk"; ${open} "$disk/old" "$disk/new"`;
   const refused = "QUORATE_STORE_FAILED EROFS";
   expect(onDisk("1m", script).lines).toEqual(["opened", refused, refused]);
 });
 
-test("something that is no directory in its place is no damage", () => {
+test("a file in place of the directory is not reported as corruption", () => {
   const path = join(root, "file");
   writeFileSync(path, "not a directory");
   const details = { path, errno: "EEXIST" };
@@ -182,17 +182,20 @@ test.each([
   { name: "second header zeroed", damage: (data: Buffer) => data.fill(0, 4_096, 8_192) },
   { name: "cut off behind the headers", damage: (data: Buffer) => data.subarray(0, 8_192) },
   { name: "cut off in the first page", damage: (data: Buffer) => data.subarray(0, 100) },
-])("a data file that is damaged ($name) is told, and ends nothing", async ({ name, damage }) => {
-  const path = join(root, name.replaceAll(" ", "-"));
-  const store = openStore(path);
-  await store.write([{ put: "k", value: Buffer.alloc(20_000, "x") }]);
-  await store.close();
-  const file = join(path, "data.mdb");
-  writeFileSync(file, damage(readFileSync(file)));
-  const message = expect.stringContaining('Keep the directory, and see "A store is lost"');
-  const refused = expect.objectContaining({ code: "QUORATE_STORE_CORRUPT", message });
-  expect(() => [...openStore(path).range("")]).toThrow(refused);
-});
+])(
+  "a damaged data file ($name) is reported without crashing the process",
+  async ({ name, damage }) => {
+    const path = join(root, name.replaceAll(" ", "-"));
+    const store = openStore(path);
+    await store.write([{ put: "k", value: Buffer.alloc(20_000, "x") }]);
+    await store.close();
+    const file = join(path, "data.mdb");
+    writeFileSync(file, damage(readFileSync(file)));
+    const message = expect.stringContaining('Keep the directory, and see "A store is lost"');
+    const refused = expect.objectContaining({ code: "QUORATE_STORE_CORRUPT", message });
+    expect(() => [...openStore(path).range("")]).toThrow(refused);
+  },
+);
 
 const coded = (code?: string | number): Error => Object.assign(new Error("x"), { code });
 test.each([
@@ -200,6 +203,6 @@ test.each([
   { name: "a number", error: coded(5), errno: "EIO" },
   { name: "a number of lmdb", error: coded(-30_796), errno: undefined },
   { name: "no code", error: coded(), errno: undefined },
-])("an error of the system is known by $name", ({ error, errno }) => {
+])("recognizes a system error by $name", ({ error, errno }) => {
   expect(diskErrorOf(error)?.errno).toBe(errno);
 });

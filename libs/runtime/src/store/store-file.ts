@@ -1,7 +1,7 @@
 /**
- * The two files of an LMDB environment, looked at before LMDB maps them into memory: with a damaged
- * header, or with pages missing at the end, it would end the process without a message.
- * Layout: lmdb-js 3, data format 2; little-endian, as on all platforms that there are binaries for.
+ * Checks LMDB's two files before LMDB maps them. A damaged header or a truncated file would
+ * otherwise kill the process without a message. Layout: lmdb-js 3, data format 2, little-endian (as
+ * on all platforms with prebuilt binaries).
  */
 import {
   closeSync,
@@ -30,8 +30,8 @@ interface Header {
 }
 
 /**
- * Makes `directory` a place to open the store in `folder` from: LMDB follows the link to the data
- * file, and keeps its lock file beside the link. @throws the system's error
+ * Symlinks the data file of `folder` into `directory`. Opening the store from there makes LMDB keep
+ * its lock file beside the link. File system errors propagate.
  */
 export function linkDataFile({
   folder,
@@ -40,7 +40,7 @@ export function linkDataFile({
   readonly folder: string;
   readonly directory: string;
 }): void {
-  mkdirSync(dirname(directory), { recursive: true }); // with the usual mode: it holds sockets too
+  mkdirSync(dirname(directory), { recursive: true }); // default mode: it also holds sockets
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const link = join(directory, "data.mdb");
   rmSync(link, { force: true });
@@ -48,8 +48,8 @@ export function linkDataFile({
 }
 
 /**
- * Makes the lock file when there is none. LMDB would make it without writing to it, and then use it
- * through memory: on a full disk that ends the process. @throws the system's error
+ * Creates and fills the lock file if it is missing. LMDB would create a sparse file and map it,
+ * which kills the process on a full disk. File system errors propagate.
  */
 export function reserveLockFile(folder: string): void {
   const file = join(folder, "lock.mdb");
@@ -63,10 +63,9 @@ export function reserveLockFile(folder: string): void {
 }
 
 /**
- * Null, or what is wrong with the data file. Pages at its end that were freed before they were ever
- * written may be missing; they are added, so that a page that is missing for another reason is
- * found to be damaged when it is read. Nobody else may have the store open. @throws the system's
- * error
+ * Returns a description of the damage to the data file, or null. Trailing pages that were freed
+ * before being written may be legitimately absent, so the file is extended; a page that is really
+ * lost is then reported as damaged when read. The store must not be open elsewhere.
  */
 export function checkDataFile(folder: string): string | null {
   const file = openData(join(folder, "data.mdb"));
@@ -76,7 +75,7 @@ export function checkDataFile(folder: string): string | null {
     if (size === 0) return null;
     const first = readHeader(file, 0);
     const second = first === null ? null : readHeader(file, first.pageBytes);
-    if (first === null || second === null) return "the header of data.mdb is not what was written";
+    if (first === null || second === null) return "the header of data.mdb is invalid";
     const { pageBytes, lastPage } = first.transaction > second.transaction ? first : second;
     const whole = (lastPage + 1) * pageBytes;
     if (size < whole) extend(file, whole);
@@ -86,12 +85,12 @@ export function checkDataFile(folder: string): string | null {
   }
 }
 
-/** Never shortens it. */
+/** Extends the file to `bytes` by writing its last byte. */
 function extend(file: number, bytes: number): void {
   try {
     writeSync(file, Buffer.alloc(1), 0, 1, bytes - 1);
   } catch {
-    // A full disk: a sound store can be read without it
+    // The disk is full. A healthy store is readable without the extension.
   }
 }
 

@@ -1,18 +1,18 @@
 /**
- * Room for what a service must be able to write when the disk is full: the store's data file is
- * longer than its content, so that LMDB grows into blocks that nobody else can take. When that room
- * is used up too, writes are refused before LMDB sees them: it does not always survive a full disk.
+ * Reserves space so that a service can still write when the disk is full: the data file is
+ * preallocated beyond its content, and LMDB grows into those blocks. Once the reserve is used up,
+ * writes are rejected before they reach LMDB, which does not always survive a full disk.
  */
 import { closeSync, fstatSync, openSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { runProcess } from "../process/spawn.ts";
 import { freeDiskBytes } from "./disk-error.ts";
 
-/** Made only where the disk has this many times as much left: others live there, too. */
+/** Reserve space only if the disk has this many times as much free, to leave room for others. */
 const DISK_SHARE = 8;
-/** With less than this left a disk counts as full: others write, too. */
+/** A disk with less free space counts as full, because other programs also write to it. */
 const FULL_BYTES = 4 * 1_048_576;
-/** What a commit writes beside the records: the pages above them, and its list of free pages. */
+/** Overhead of a commit: branch pages and the free list. */
 const COMMIT_BYTES = 256 * 1024;
 const RECORD_COST = 4;
 const LOOK_AFTER_WRITES = 100;
@@ -20,19 +20,19 @@ const EXTEND_TIMEOUT_MS = 10_000;
 const ZEROS = Buffer.alloc(1_048_576);
 
 export interface ReserveOptions {
-  /** Folder of the store. */
+  /** The store's directory. */
   readonly path: string;
   readonly bytes: number;
-  /** As lmdb gives them. */
+  /** Returns lmdb's statistics. */
   readonly stats: () => object;
 }
 
 export interface StoreReserve {
-  /** Whether as much can be written, on a full disk too. */
+  /** True if `bytes` can be written, using the reserve if the disk is full. */
   hasRoom(bytes: number): boolean;
 }
 
-/** To be called right after the store was opened, before anything is written to it. */
+/** Call right after opening the store, before any write. */
 export function keepReserve(options: ReserveOptions): StoreReserve {
   const { path, bytes } = options;
   const file = join(path, "data.mdb");
@@ -40,7 +40,7 @@ export function keepReserve(options: ReserveOptions): StoreReserve {
   const unused = (): number => statSync(file).size - contentBytes(options.stats());
   let writes = 0;
 
-  /** The system's own tool adds blocks without touching any that LMDB may be writing. */
+  /** Uses fallocate, which adds blocks without touching any that LMDB may be writing. */
   function extend(): void {
     const missing = bytes - unused();
     if (missing < bytes / 2 || !isRoomy()) return;
@@ -73,7 +73,7 @@ function lengthen(path: string, bytes: number): void {
       end += writeSync(file, ZEROS, 0, Math.min(left, ZEROS.length), end);
     }
   } catch {
-    // Somebody was faster: what could be added stays
+    // The disk filled up meanwhile. Keep the space that was added.
   } finally {
     closeSync(file);
   }

@@ -16,7 +16,7 @@ const dump = (store: Store, prefix = ""): string[] =>
 
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-test("a batch is whole, ordered, and there after reopening", async () => {
+test("a batch is atomic, ordered, and present after reopening", async () => {
   const path = fresh();
   let store = openStore(path);
   await store.write([
@@ -36,7 +36,7 @@ test("a batch is whole, ordered, and there after reopening", async () => {
   await store.close();
 });
 
-test("empty values, binary values, large values and non-ASCII keys come back as they were", async () => {
+test("empty, binary and large values and non-ASCII keys round-trip", async () => {
   const store = openStore(fresh());
   const large = Buffer.alloc(3_000_000, "quorate");
   await store.write([
@@ -52,7 +52,7 @@ test("empty values, binary values, large values and non-ASCII keys come back as 
   await store.close();
 });
 
-test("the caller may use its buffers again at once, and what it was given does not change under it", async () => {
+test("buffers are copied on both write and read", async () => {
   const store = openStore(fresh());
   const value = Buffer.from("first");
   const written = store.write([{ put: "k", value }]);
@@ -76,7 +76,7 @@ test("writes that are not awaited are applied in the order of the calls", async 
   await store.close();
 });
 
-test("after a look at records that others follow, the file does not grow with what is replaced", async () => {
+test("an unfinished range scan does not make the file grow on later overwrites", async () => {
   const path = fresh();
   const store = openStore(path);
   await store.write([put("log/1", "a"), put("meta", "m")]);
@@ -88,7 +88,7 @@ test("after a look at records that others follow, the file does not grow with wh
   expect(statSync(join(path, "data.mdb")).size).toBeLessThan(20 * large.length);
 });
 
-test("a record that was changed on disk, moved to another key or cut short is refused with its key", async () => {
+test("a record that was modified, moved or truncated on disk is rejected, naming its key", async () => {
   const path = fresh();
   let store = openStore(path);
   await store.write([put("a", "MARKER-ONE"), put("b", "fine")]);
@@ -144,7 +144,7 @@ test.each([1, 2, 3, 4])("random batches equal a map, seed %i", async (seed) => {
   await store.close();
 });
 
-test("what was acknowledged survives SIGKILL, and a batch is never half there", async () => {
+test("acknowledged writes survive SIGKILL, and batches are atomic", async () => {
   const path = fresh();
   const script = `
     import { openStore } from ${JSON.stringify(new URL("store.ts", import.meta.url).href)};
@@ -186,8 +186,7 @@ const strace = ["/usr/bin/strace"].find((path) => {
   }
 });
 
-// The promise of write() is the base of every vote and acknowledgement, so the system calls are
-// looked at.
+// Every vote and acknowledgement relies on write() being durable, so check the system calls.
 test.runIf(strace !== undefined)(
   "each write is synced before its promise resolves: the pages by fdatasync, then the meta page through O_DSYNC",
   () => {
@@ -226,8 +225,8 @@ test.runIf(strace !== undefined)(
       .slice(1)
       .map((span) => span.slice(0, span.indexOf("<end>")));
     expect([spans.length, metaFd === undefined]).toEqual([5, false]);
-    // S: the pages are synced; M: the meta page is written through O_DSYNC; m: it is written
-    // without, which is what `overlappingSync` does.
+    // S: the pages are synced. M: the meta page is written with O_DSYNC. m: it is written without
+    // O_DSYNC, as with `overlappingSync`.
     const step = (line: string): string => {
       if (/fdatasync.*= 0$/.test(line)) return "S";
       const fd = /pwrite64\((\d+), .*, 128, \d+/.exec(line)?.[1];

@@ -21,8 +21,8 @@ export type StoreChange =
 
 export interface Store {
   /**
-   * The committed value, a copy. @throws QuorateError QUORATE_STORE_CORRUPT with `details.key` when
-   * its checksum differs.
+   * Returns a copy of the committed value.
+   * @throws QuorateError QUORATE_STORE_CORRUPT, with `details.key`, on a checksum mismatch.
    */
   get(key: string): Uint8Array | null;
   /**
@@ -31,29 +31,28 @@ export interface Store {
    */
   range(prefix: string): Iterable<[key: string, value: Uint8Array]>;
   /**
-   * Applies the changes as one atomic batch, after every batch written before it. Resolves when it
-   * is fsynced. Rejects with QUORATE_STORE_FAILED when the disk refuses. Whether the batch is on
-   * disk is then unknown, so nothing more is written, and the process should end; what resolved
-   * before is there.
+   * Applies the changes atomically, after all earlier batches, and resolves once they are fsynced.
+   * Rejects with QUORATE_STORE_FAILED on a disk error. The batch may or may not be on disk then, so
+   * all later writes fail and the process should exit. Batches that resolved earlier are safe.
    */
   write(batch: readonly StoreChange[]): Promise<void>;
   /**
-   * Whether so much more can be written, with what is set aside for a full disk where it is full.
-   * What can wait asks first: a write that fails ends all writing.
+   * True if `bytes` more can be written, counting the reserve. Check this before optional writes,
+   * because one failed write disables the store.
    */
   hasRoom(bytes: number): boolean;
-  /** Waits for writes under way, then closes. */
+  /** Waits for pending writes, then closes. */
   close(): Promise<void>;
 }
 
-/** Follows the description of a damage: who empties a store to begin again loses more than that. */
+/** Appended to corruption errors, because wiping a store loses more than the damaged data. */
 export const DAMAGED_STORE_ADVICE =
   'Keep the directory, and see "A store is lost" in docs/errors.md before you start without it';
 
 const CHECKSUM_BYTES = 4;
 /** LMDB's limit for keys is 1978 bytes with the default page size. */
 const KEY_BYTES_MAX = 1024;
-/** lmdb rejects first, and tells the cause a moment later. */
+/** lmdb rejects a failed commit first, and reports the cause a moment later. */
 const CAUSE_PATIENCE_MS = 1_000;
 
 function checksum(key: string, value: Uint8Array): number {
@@ -70,28 +69,28 @@ function seal(key: string, value: Uint8Array): Buffer {
 function unseal(path: string, key: string, record: Buffer): Uint8Array {
   const value = record.subarray(CHECKSUM_BYTES);
   if (record.byteLength < CHECKSUM_BYTES || record.readUInt32BE(0) !== checksum(key, value)) {
-    throw corrupt(path, `the checksum of record "${key}" differs`, { details: { key } });
+    throw corrupt(path, `record "${key}" has a wrong checksum`, { details: { key } });
   }
   return value;
 }
 
 export interface StoreOptions {
-  /** Space kept for writes that go on when the disk is full; default 0. */
+  /** Space reserved for writes while the disk is full. Default: 0. */
   readonly reserveBytes?: number;
   /**
-   * A directory for this store alone, on a memory file system, that holds LMDB's lock file.
-   * Default: the store's own directory, which is not fit for a service. Every transaction writes
-   * to that file through a memory map. While its file system is frozen, the page fault blocks
-   * readers on the event loop, and the writer thread holds a kernel lock that blocks `fork`.
-   * The caller must keep other processes from opening the store.
+   * A dedicated directory on a memory file system for LMDB's lock file. The default, the store's
+   * own directory, is unsuitable for a service: every transaction writes to that file through a
+   * memory map. While its file system is frozen, the page fault blocks readers on the event loop,
+   * and the writer thread holds a kernel lock that blocks `fork`. The caller must keep other
+   * processes from opening the store.
    */
   readonly lockDirectory?: string;
 }
 
 /**
- * Opens (and creates) the environment in the directory `path`.
- * @throws QuorateError QUORATE_STORE_FAILED when the disk or its permissions do not allow it,
- * QUORATE_STORE_CORRUPT when what is there is none of ours.
+ * Opens or creates the store in the directory `path`.
+ * @throws QuorateError QUORATE_STORE_FAILED on a disk or permission error, or QUORATE_STORE_CORRUPT
+ *   if the files are not a valid store.
  */
 export function openStore(path: string, options: StoreOptions = {}): Store {
   const { reserveBytes = 0, lockDirectory = path } = options;
@@ -109,7 +108,7 @@ export function openStore(path: string, options: StoreOptions = {}): Store {
       const cause = causeOf(error);
       failure ??= cause.then((known) => storeError(path, "written", known));
     }
-    // What was written after a batch that failed is not written "after every batch before it"
+    // Also fail if an earlier batch failed, since the ordering guarantee no longer holds.
     if (failure !== null) throw await failure;
   }
 
@@ -128,7 +127,7 @@ export function openStore(path: string, options: StoreOptions = {}): Store {
           yield [key, unseal(path, key, value)];
         }
       } finally {
-        // Else what is replaced from now on would be kept for this reader, and the file would grow
+        // An open reader would pin old pages, and the file would grow.
         records.return?.();
       }
     },
@@ -159,7 +158,7 @@ function reading<T>(path: string, read: () => T): T {
 
 function checkKey(key: string): void {
   const fits = key !== "" && Buffer.byteLength(key) <= KEY_BYTES_MAX;
-  assert(fits, `store key of ${key.length} characters`);
+  assert(fits, `invalid store key length: ${key.length} characters`);
 }
 
 function reserveOf(db: Environment, path: string, bytes: number): StoreReserve {
@@ -167,7 +166,7 @@ function reserveOf(db: Environment, path: string, bytes: number): StoreReserve {
 }
 
 function fullDisk(): Error {
-  return Object.assign(new Error("what was set aside for a full disk is used up"), {
+  return Object.assign(new Error("the store's disk space reserve is used up"), {
     code: FULL_DISK.errno,
   });
 }
@@ -179,7 +178,7 @@ function bytesOf(batch: readonly StoreChange[]): number {
 function applyChange(db: Environment, change: StoreChange): void {
   const done =
     "put" in change ? db.put(change.put, seal(change.put, change.value)) : db.remove(change.remove);
-  done.catch(() => undefined); // the batch that it belongs to rejects too, and is waited for
+  done.catch(() => undefined); // the enclosing batch also rejects, and is awaited
 }
 
 function openEnvironment(path: string, lockDirectory: string): Environment {
@@ -198,7 +197,7 @@ function openEnvironment(path: string, lockDirectory: string): Environment {
         maxDbs: 1,
       });
       chmodSync(path, 0o700);
-      // A new file is durable only with its name
+      // A new file is durable only once its directory entry is synced.
       for (const directory of [path, dirname(path)]) syncDirectory(directory);
       return db;
     }
@@ -221,12 +220,12 @@ function makeDirectory(path: string): void {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch {
-    // Its error is the true one: with `recursive`, a read-only disk is "no such directory"
+    // Retry for the real error: with `recursive`, a read-only disk reports ENOENT.
     mkdirSync(path, { mode: 0o700 });
   }
 }
 
-/** lmdb gives the cause of a commit that failed as a promise that rejects with it. */
+/** lmdb exposes the cause of a failed commit as a rejected promise. */
 async function causeOf(error: unknown): Promise<unknown> {
   const cause = error instanceof Error && "commitError" in error ? error.commitError : null;
   if (!(cause instanceof Promise)) return error;
@@ -244,10 +243,10 @@ function storeError(
 ): QuorateError {
   const known = diskErrorOf(cause);
   if (known === null) return corrupt(path, `it cannot be ${what}: ${String(cause)}`, { cause });
-  // lmdb calls it an I/O error, too, when a disk takes a part of what is written
+  // lmdb also reports a partial write to a full disk as EIO.
   const { errno, reason, advice } = known.errno === "EIO" && isNearlyFull(path) ? FULL_DISK : known;
   const fact = `${path} cannot be ${what}: ${reason} (${errno})`;
-  const promise = "leave the directory as it is: everything that was confirmed is in it";
+  const promise = "leave the directory as it is: it holds all committed data";
   const message = `${fact}. ${advice}, and ${promise}`;
   return new QuorateError("QUORATE_STORE_FAILED", message, { cause, details: { path, errno } });
 }

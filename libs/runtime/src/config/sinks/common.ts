@@ -1,4 +1,6 @@
-/** What every kind of recipient in `notifier.sinks` has, and what the file of a kind says of it. */
+/**
+ * The keys shared by all sinks in `notifier.sinks`, and the interface that each kind implements.
+ */
 import { LINK_NAME } from "@quorate/core";
 import { z } from "zod";
 import { list, text } from "../config-leaves.ts";
@@ -19,7 +21,7 @@ export const commonKeys: FilterKeys & {
   ...filterKeys,
 };
 
-/** Below the entry of the recipient. */
+/** Relative to the sink's entry. */
 type KeyPath = readonly (string | number)[];
 
 export interface SinkFile {
@@ -39,9 +41,9 @@ export interface SinkKind<T extends CommonSinkConfig> {
     unknown,
     z.core.$ZodTypeInternals<T> & z.core.$ZodTypeDiscriminableInternals
   >;
-  /** Files that it names. Without one of them the notifier starts, and this recipient waits. */
+  /** The files that the sink names. If one is unusable the notifier starts, but this sink waits. */
   files(sink: T): readonly SinkFile[];
-  /** What one key alone cannot show. */
+  /** Checks the rules that involve more than one key. */
   flaws(sink: T): readonly SinkFlaw[];
 }
 

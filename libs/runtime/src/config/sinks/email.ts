@@ -1,4 +1,4 @@
-/** `kind: email`. */
+/** Configuration of the email sink. */
 import { NETWORK_ADDRESS as HOST } from "@quorate/core";
 import { z } from "zod";
 import { isLoopback } from "../../host-port.ts";
@@ -15,13 +15,11 @@ export interface EmailSinkConfig extends CommonSinkConfig {
     readonly secure: boolean;
     readonly user: string;
     readonly passwordFile: string | null;
-    /**
-     * Absent: TLS where the server offers it, and always for a password that leaves this machine.
-     */
+    /** By default TLS is used if offered, and required to send a password to another machine. */
     readonly tls?: TlsPolicy | undefined;
-    /** Authority of the server's certificate; absent: those of the system. */
+    /** CA of the server's certificate. Defaults to the system CAs. */
     readonly caFile?: string | undefined;
-    /** As this machine introduces itself; absent: its full name. */
+    /** The name sent in EHLO. Defaults to this machine's fully qualified name. */
     readonly name?: string | undefined;
   };
   readonly from: string;
@@ -57,6 +55,6 @@ export const emailKind: SinkKind<EmailSinkConfig> = {
     const path = ["smtp", "tls"];
     if (secure) return [{ path, message: "none contradicts secure: true" }];
     if (passwordFile === null || isLoopback(host)) return [];
-    return [{ path, message: `none would send the password to ${host} in clear` }];
+    return [{ path, message: `none would send the password to ${host} in clear text` }];
   },
 };

@@ -2,7 +2,7 @@ import { isQuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
 import { parseConfig } from "../config.ts";
 
-/** What is wrong with a recipient that has these keys too. */
+/** Returns the validation errors of a sink with these extra keys. */
 function problems(keys: string): string {
   const head = "{ cluster: c, node: a, nodes: [{ name: a, address: 10.0.0.1 }], nats: ";
   const sink = `{ name: ops, kind: webhook, url: "http://x/", ${keys} }`;

@@ -1,18 +1,20 @@
-/** What every kind of recipient may be spared, and what comes later: the keys beside `match`. */
+/** The sink keys, besides `match`, that filter out or delay events. */
 import { EVENT_SEVERITIES, type EventSeverity } from "@quorate/core";
 import { z } from "zod";
 import { integer, leaf, list, word } from "../config-leaves.ts";
 
 export interface SinkFilters {
-  /** The least that it is told of; absent: info. */
+  /** Minimum severity. Defaults to info. */
   readonly severity?: EventSeverity | undefined;
-  /** Only events about these, with `*` as wildcard. A group stands for all that is in it. */
+  /**
+   * Only events about these nodes or resources; `*` is a wildcard. A group includes its members.
+   */
   readonly nodes?: readonly string[] | undefined;
   readonly resources?: readonly string[] | undefined;
   readonly quiet?: QuietConfig | undefined;
-  /** Events that come at once in so many minutes; the others come together afterwards. */
+  /** Rate limit. Events beyond it are sent later, as a summary. */
   readonly limit?: LimitConfig | undefined;
-  /** The same for events of one type about one thing. */
+  /** Rate limit for events of the same type about the same subject. */
   readonly repeats?: LimitConfig | undefined;
 }
 
@@ -20,7 +22,7 @@ export interface QuietConfig {
   /** `22:00-07:00`, `sat,sun 00:00-24:00`: see QUIET_HOURS. */
   readonly hours: readonly string[];
   readonly timeZone?: string | undefined;
-  /** From this severity on, events come all the same. */
+  /** Events of at least this severity are sent even during quiet hours. */
   readonly unless: EventSeverity;
 }
 
@@ -36,7 +38,7 @@ export type FilterKeys = {
 const DAY = "(?:sun|mon|tue|wed|thu|fri|sat)";
 const DAYS = `${DAY}(?:-${DAY})?`;
 const TIME = "(?:[01]?\\d|2[0-3]):[0-5]\\d|24:00";
-/** Days on which they begin, from, to. */
+/** Captures the days on which the period starts, the start time and the end time. */
 export const QUIET_HOURS: RegExp = new RegExp(
   `^(?:(${DAYS}(?:,${DAYS})*) +)?(${TIME}) ?- ?(${TIME})$`,
   "i",

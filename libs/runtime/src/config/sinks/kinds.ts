@@ -1,6 +1,4 @@
-/**
- * All kinds of recipients in `notifier.sinks`. A new one is a file beside this, and its lines here.
- */
+/** Registry of the sink kinds. To add one, create a file in this directory and list it here. */
 import { z } from "zod";
 import type { SinkFile, SinkFlaw, SinkKind } from "./common.ts";
 import { type EmailSinkConfig, emailKind } from "./email.ts";
@@ -42,7 +40,7 @@ export const sinkSchema: z.ZodType<SinkConfig> = z.discriminatedUnion("kind", [
   KINDS.webhook.schema,
 ]);
 
-/** What one key alone cannot show. Paths begin with the number of the recipient. */
+/** Runs the sinks' cross-field checks. Each path starts with the sink's index. */
 export function sinkFlaws(sinks: readonly SinkConfig[]): readonly SinkFlaw[] {
   return sinks.flatMap((sink, index) =>
     kindOf(sink)
@@ -51,7 +49,7 @@ export function sinkFlaws(sinks: readonly SinkConfig[]): readonly SinkFlaw[] {
   );
 }
 
-/** Files that they name. Paths begin with the number of the recipient. */
+/** Returns the files that the sinks name. Each path starts with the sink's index. */
 export function sinkFiles(sinks: readonly SinkConfig[]): readonly SinkFile[] {
   return sinks.flatMap((sink, index) =>
     kindOf(sink)

@@ -1,9 +1,9 @@
-/** `kind: program` and `kind: syslog`. */
+/** Tests the configuration of program and syslog sinks. */
 import { isQuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
 import { parseConfig } from "../config.ts";
 
-/** What is wrong with such a recipient. */
+/** Returns the validation errors of a sink with these keys. */
 function problems(keys: string): string {
   const head = "{ cluster: c, node: a, nodes: [{ name: a, address: 10.0.0.1 }], nats: ";
   const sinks = `notifier: { sinks: [{ name: ops, ${keys} }] }`;

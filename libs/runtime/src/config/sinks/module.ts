@@ -1,4 +1,4 @@
-/** `kind: module`: an ES module of the user. */
+/** Configuration of the module sink, which calls a user-supplied ES module. */
 import { z } from "zod";
 import { integer, path, text } from "../config-leaves.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
@@ -6,9 +6,9 @@ import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./com
 export interface ModuleSinkConfig extends CommonSinkConfig {
   readonly kind: "module";
   readonly file: string;
-  /** The module gets them as they are. */
+  /** Passed to the module unchanged. */
   readonly settings: Readonly<Record<string, string>>;
-  /** Of one event. If absent, that of all recipients. */
+  /** Timeout per event. Defaults to `notifier.timeoutMs`. */
   readonly timeoutMs?: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** `kind: nats`: nats-servers that are not the cluster's own. */
+/** Configuration of the NATS sink, which publishes to external nats-servers. */
 import { z } from "zod";
 import { flag, list, path, secretFile, text } from "../config-leaves.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
@@ -6,13 +6,13 @@ import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./com
 export interface NatsSinkConfig extends CommonSinkConfig {
   readonly kind: "nats";
   readonly servers: readonly string[];
-  /** With `{{cluster}}`, `{{type}}` and `{{severity}}` for those of the event. */
+  /** May contain the placeholders `{{cluster}}`, `{{type}}` and `{{severity}}`. */
   readonly subject: string;
-  /** Delivered is what a stream has kept; else what a server has got. */
+  /** If true, an event counts as delivered only once a JetStream stream has stored it. */
   readonly stream: boolean;
   readonly user: string;
   readonly passwordFile: string | null;
-  /** Of an account with JWTs: what `nsc generate creds` writes. */
+  /** Credentials file of a JWT account, as written by `nsc generate creds`. */
   readonly credsFile: string | null;
   readonly tls?:
     | {
@@ -55,7 +55,7 @@ export const natsKind: SinkKind<NatsSinkConfig> = {
         ? [{ path: ["passwordFile"], message: "needs user" }]
         : []),
       ...(credsFile !== null && user !== ""
-        ? [{ path: ["credsFile"], message: "stands in place of user" }]
+        ? [{ path: ["credsFile"], message: "cannot be combined with user" }]
         : []),
       ...(hasPair
         ? []

@@ -1,4 +1,4 @@
-/** `kind: program`: a program of the user on each node. */
+/** Configuration of the program sink, which runs a user-supplied program. */
 import { z } from "zod";
 import { integer, list, text, word } from "../config-leaves.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
@@ -8,13 +8,13 @@ export type ProgramStyle = (typeof PROGRAM_STYLES)[number];
 
 export interface ProgramSinkConfig extends CommonSinkConfig {
   readonly kind: "program";
-  /** The program, by its absolute path, and its first arguments. */
+  /** The program's absolute path, followed by its leading arguments. */
   readonly command: readonly string[];
-  /** How it is told of an event. */
+  /** How the event is passed to the program. */
   readonly style: ProgramStyle;
   /** For `pacemaker`: becomes CRM_alert_recipient. */
   readonly recipient?: string | undefined;
-  /** Of one call. If absent, that of all recipients. */
+  /** Timeout per run. Defaults to `notifier.timeoutMs`. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -22,7 +22,7 @@ export const programKind: SinkKind<ProgramSinkConfig> = {
   schema: z.strictObject({
     kind: kindKey("program"),
     ...commonKeys,
-    command: list("words, first the path of the program", /^[^\0]*$/, 1),
+    command: list("words, starting with the path of the program", /^[^\0]*$/, 1),
     style: word(PROGRAM_STYLES).default("json"),
     recipient: text("text", /^[^\0]*$/).optional(),
     timeoutMs: integer(100, 600_000).optional(),

@@ -1,4 +1,4 @@
-/** `kind: snmp`. */
+/** Configuration of the SNMP sink. */
 import { NETWORK_ADDRESS as HOST } from "@quorate/core";
 import { z } from "zod";
 import { flag, integer, secretFile, text, word } from "../config-leaves.ts";
@@ -11,9 +11,7 @@ import {
 } from "./common.ts";
 
 const AUTH = ["md5", "sha", "sha224", "sha256", "sha384", "sha512"] as const;
-/**
- * Keys of 256 bits are made in two ways: as Blumenthal proposed, or as Reeder did, which Cisco has.
- */
+/** AES-256 has two key extension methods: Blumenthal (b), and Reeder (r), which Cisco uses. */
 const PRIVACY = ["aes", "aes256b", "aes256r"] as const;
 
 /** Source: RFC 3411, SnmpEngineID. */
@@ -29,13 +27,13 @@ export interface SnmpSinkConfig extends CommonSinkConfig {
   readonly host: string;
   readonly port: number;
   readonly version: "v2c" | "v3";
-  /** Whether the receiver says that it has got them. */
+  /** If true, sends informs, which the receiver acknowledges, instead of traps. */
   readonly inform: boolean;
-  /** Of v2c. Null: `public`. */
+  /** v2c only. If null, the community is `public`. */
   readonly communityFile: string | null;
-  /** Of traps of v3: under which the receiver knows the user. */
+  /** v3 traps only: the engine id under which the receiver knows the user. */
   readonly engineId?: string | undefined;
-  /** Of v3, like the next two. */
+  /** v3 only, as are `auth` and `privacy`. */
   readonly user: string;
   readonly auth?: SnmpKey<(typeof AUTH)[number]> | undefined;
   readonly privacy?: SnmpKey<(typeof PRIVACY)[number]> | undefined;
@@ -71,19 +69,19 @@ export const snmpKind: SinkKind<SnmpSinkConfig> = {
     };
     const isV3 = version === "v3";
     demand(isV3 || user === "", ["user"], "needs version: v3");
-    demand(!isV3 || user !== "", ["user"], "is missing; v3 has users");
+    demand(!isV3 || user !== "", ["user"], "is missing; v3 requires a user");
     demand(isV3 || auth === undefined, ["auth"], "needs version: v3");
     demand(auth?.passwordFile !== null, ["auth", "passwordFile"], "must name a file");
     demand(privacy === undefined || auth !== undefined, ["privacy"], "needs auth");
     demand(privacy?.passwordFile !== null, ["privacy", "passwordFile"], "must name a file");
-    demand(!isV3 || communityFile === null, ["communityFile"], "is of version: v2c");
+    demand(!isV3 || communityFile === null, ["communityFile"], "needs version: v2c");
     const isTrapV3 = isV3 && !inform;
-    demand(!isTrapV3 || engineId !== undefined, ["engineId"], "is missing; traps of v3 need one");
     demand(
-      isTrapV3 || engineId === undefined,
+      !isTrapV3 || engineId !== undefined,
       ["engineId"],
-      "is for inform: false with version: v3",
+      "is missing; v3 traps require an engine id",
     );
+    demand(isTrapV3 || engineId === undefined, ["engineId"], "needs version: v3 and inform: false");
     return flaws;
   },
 };

@@ -1,11 +1,9 @@
-/** `kind: syslog`. */
+/** Configuration of the syslog sink. */
 import { z } from "zod";
 import { isText, leaf, word } from "../config-leaves.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
 
-/**
- * By their numbers. Source: RFC 5424, 6.2.1. Those of the kernel and of clocks are for nobody else.
- */
+/** Facility codes from RFC 5424, 6.2.1. The kernel and clock facilities are not offered. */
 export const SYSLOG_FACILITIES = {
   user: 1,
   mail: 2,
@@ -32,7 +30,7 @@ export interface SyslogSinkConfig extends CommonSinkConfig {
   readonly facility: SyslogFacility;
 }
 
-/** An IPv6 address stands in brackets. */
+/** An IPv6 address must be in brackets. */
 const ADDRESS = /^(?:(?:udp|tcp):\/\/(?:\[[0-9a-fA-F:.]+\]|[\w.-]+)(?::\d{1,5})?|\/[^\s\0]+)$/;
 const EXPECTED = "udp://HOST:PORT, tcp://HOST:PORT or the path of a socket";
 

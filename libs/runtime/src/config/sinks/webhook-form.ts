@@ -1,7 +1,6 @@
 /**
- * Forms of webhooks: JSON files, such as those in deploy/notify/forms, that say how an event looks
- * for the service which gets it. `{{message}}` in a text stands for a value. docs/notify.md has
- * them all.
+ * Webhook forms are JSON templates, such as those in deploy/notify/forms, that format an event for
+ * the receiving service. docs/notify.md lists the placeholders, such as `{{message}}`.
  */
 import { editDistance, reasonOf } from "@quorate/core";
 import { z } from "zod";
@@ -12,24 +11,24 @@ export interface JsonObject {
 }
 
 const MARKUPS = ["none", "slack", "markdown"] as const;
-/** What a service makes of signs in a text: values are written so that they stay what they are. */
+/** The receiving service's markup language. Values are escaped for it. */
 export type Markup = (typeof MARKUPS)[number];
 
 export interface WebhookForm {
   readonly markup: Markup;
-  /** Only events that begin or end a trouble are sent, and those that tell more about one. */
+  /** If true, only events that open, update or resolve an alert are sent. */
   readonly isOfTroubles: boolean;
   readonly contentType: string;
-  /** So many characters of a value at most. */
+  /** Maximum length of a substituted value, in characters. */
   readonly longestValue: number;
-  /** By name: which value chooses, and the word for each thing that it can be. */
+  /** Custom placeholders by name. Each is a lookup table that maps a built-in value to a string. */
   readonly words: Readonly<Record<string, Readonly<Partial<Record<FormValue, Choice>>>>>;
   readonly body: Json;
 }
 
 type Choice = Readonly<Record<string, string>>;
 
-/** And `facts.NAME`, and the names in `words`. */
+/** The built-in placeholders. `facts.NAME` and the names in `words` are also valid. */
 const FORM_VALUES = [
   "id",
   "type",
@@ -77,13 +76,13 @@ const formSchema = z.strictObject({
   body: z.json(),
 });
 
-/** Throws an error for people that says what is wrong, and where. */
+/** Throws an error with a user-facing message if the form is invalid. */
 export function parseWebhookForm(text: string): WebhookForm {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new Error(`is no JSON: ${reasonOf(error)}`, { cause: error });
+    throw new Error(`is not valid JSON: ${reasonOf(error)}`, { cause: error });
   }
   const parsed = formSchema.safeParse(value);
   if (!parsed.success) {
@@ -97,7 +96,7 @@ export function parseWebhookForm(text: string): WebhookForm {
     const nearest = known.toSorted(
       (a, b) => editDistance(a, strange) - editDistance(b, strange),
     )[0];
-    throw new Error(`body: {{${strange}}} is no value; did you mean {{${nearest}}}?`);
+    throw new Error(`body: unknown placeholder {{${strange}}}; did you mean {{${nearest}}}?`);
   }
   const isOfTroubles = only === "troubles";
   const needsTrouble = namesIn(body).find((name) => name.startsWith("trouble."));

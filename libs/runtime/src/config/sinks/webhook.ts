@@ -1,4 +1,4 @@
-/** `kind: webhook`. */
+/** Configuration of the webhook sink. */
 import { z } from "zod";
 import { flag, isText, leaf, secretFile, text } from "../config-leaves.ts";
 import {
@@ -12,19 +12,17 @@ import {
 export interface WebhookSinkConfig extends CommonSinkConfig {
   readonly kind: "webhook";
   readonly url: string;
-  /** How the event looks: one of `FORMS`, or the file of a form. If absent, cloudevents. */
+  /** The payload format: one of `FORMS`, or the path of a form file. Defaults to cloudevents. */
   readonly form?: string | undefined;
-  /** File of a token that the form names. */
+  /** File that holds the value of the form's `{{token}}` placeholder. */
   readonly tokenFile?: string | null | undefined;
-  /** Files of the values of more headers, by their names. */
+  /** Extra headers: maps each header name to a file that holds its value. */
   readonly headers?: Readonly<Record<string, string | null>> | undefined;
-  /** Key of the signature; null: not signed. */
+  /** File that holds the signing key. If null, requests are not signed. */
   readonly secretFile: string | null;
-  /**
-   * URL, or "none". If absent, as `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY` of the service say.
-   */
+  /** A URL, or "none". Defaults to the service's `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. */
   readonly proxy?: string | undefined;
-  /** Whether it may be at an address that is good on one link only. */
+  /** Allows the URL to point to a link-local address. */
   readonly allowLinkLocal?: boolean | undefined;
 }
 
@@ -39,7 +37,7 @@ const FORMS = [
   "otlp",
 ] as const;
 
-/** Not shown when wrong: it may hold a token. */
+/** An invalid URL is not echoed, because it may contain a token. */
 const url = leaf<string>(
   "text",
   "http or https URL",
@@ -51,7 +49,7 @@ const form = text(
   new RegExp(`^(?:${FORMS.join("|")}|/\\S*)$`),
 );
 const header = text("name of a header", /^[\w!#$%&'*+.^`|~-]+$/);
-/** The notifier writes them itself. */
+/** Headers that the notifier sets itself. */
 const OWN_HEADERS = /^(?:content-(?:length|type)|host|connection|transfer-encoding)$/i;
 
 export const webhookKind: SinkKind<WebhookSinkConfig> = {
