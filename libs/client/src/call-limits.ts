@@ -1,11 +1,11 @@
-/** How long calls to a cluster may take, in ms. */
+/** Timeouts for calls to a cluster, in milliseconds. */
 
 export interface CallLimits {
   /** Calls that only read. */
   readonly read: number;
-  /** Changes that are answered once committed. */
+  /** Changes, which are answered once committed. */
   readonly change: number;
-  /** Fencing: longer than the devices may take together. The policy-engine answers before that. */
+  /** Fencing. Must exceed the devices' combined timeouts, so that the server answers first. */
   readonly fence: number;
 }
 

@@ -1,6 +1,5 @@
 /**
- * The client against a real gRPC server on a unix socket: what arrives, what comes back, and what
- * each failure becomes.
+ * Tests the client's requests, responses and errors against a real gRPC server on a unix socket.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -64,7 +63,7 @@ const decision: KeptDecision = {
   bytes: 99,
 };
 
-/** Requests as the server got them. */
+/** The requests that the server received. */
 const seen: unknown[] = [];
 const policy: PolicyServiceServer = {
   status: (_, answer) => answer(null, { status: clusterStatusToProto(clusterStatus) }),
@@ -167,10 +166,10 @@ afterEach(() => {
 });
 
 describe("calls", () => {
-  test("a policy-engine before 0.3.0 keeps no documents", async () => {
+  test("a policy-engine before 0.3.0 has no documents", async () => {
     expect(await client.getDocument("network")).toBeNull();
   });
-  test("status comes as it was given", async () =>
+  test("status is returned unchanged", async () =>
     expect(await client.status()).toStrictEqual(clusterStatus));
 
   test("why: an absent node and an absent JSON form are null", async () => {
@@ -181,7 +180,7 @@ describe("calls", () => {
     expect(seen).toStrictEqual([{ resource: "server1", node: null }]);
   });
 
-  test("an outcome of fencing that this client does not know is unknown", async () => {
+  test("an unrecognized fencing outcome becomes unknown", async () => {
     expect(await client.fenceNode({ node: "node2", action: "off", by: "root" })).toStrictEqual({
       outcome: "unknown",
       detail: "d",
@@ -189,9 +188,10 @@ describe("calls", () => {
     expect(seen).toStrictEqual([{ node: "node2", action: 1, by: "root", unlessFenced: null }]);
   });
 
-  test("fence history", async () => expect(await client.fenceHistory()).toStrictEqual([record]));
+  test("returns the fence history", async () =>
+    expect(await client.fenceHistory()).toStrictEqual([record]));
 
-  test("an attribute is removed by null, and set to an empty text by an empty text", async () => {
+  test("null removes an attribute, and an empty string sets it to empty", async () => {
     await client.setAttribute({ node: "node1", name: "a", value: null });
     await client.setAttribute({ node: "node1", name: "a", value: "" });
     expect(seen).toStrictEqual([
@@ -200,7 +200,7 @@ describe("calls", () => {
     ]);
   });
 
-  test("an alarm", async () => {
+  test("raises an alarm", async () => {
     await client.raiseAlarm({
       type: "resource.alarm",
       severity: "critical",
@@ -219,7 +219,7 @@ describe("calls", () => {
     ]);
   });
 
-  test("decisions: all of them, some, and one with its document", async () => {
+  test("lists decisions with and without a limit, and fetches one with its document", async () => {
     expect(await client.listDecisions()).toStrictEqual({
       decisions: [decision],
       node: "node1",
@@ -262,7 +262,7 @@ describe("calls", () => {
 });
 
 describe("failures", () => {
-  test("the server's own code, text and details come through", async () => {
+  test("the server's code, message and details are preserved", async () => {
     const error = await errorOf(client.confirmFence({ node: "node2", by: "root" }));
     expect([error.code, error.message, error.details]).toStrictEqual([
       "QUORATE_UNSAFE",
@@ -285,7 +285,7 @@ describe("failures", () => {
     expect((await errorOf(client.status())).code).toBe("QUORATE_DISCONNECTED");
   });
 
-  test("nobody there: QUORATE_DISCONNECTED, and it names the call", async () => {
+  test("no server: QUORATE_DISCONNECTED, naming the call", async () => {
     const nobody = connectClient({ address: `unix:${join(folder, "nobody.sock")}` });
     const error = await errorOf(nobody.status());
     nobody.close();
@@ -305,7 +305,7 @@ describe("failures", () => {
   });
 });
 
-test("events go on, in order and once each, over a restart of the server", async () => {
+test("events continue in order and without duplicates across a server restart", async () => {
   const address = `unix:${join(folder, "events.sock")}`;
   const first = await serveEvents(address, ["1.0", "1.1"]);
   const followed: string[] = [];
@@ -324,7 +324,7 @@ test("events go on, in order and once each, over a restart of the server", async
   });
   await halfSeen;
   first.forceShutdown();
-  const second = await serveEvents(address, ["1.0", "1.1", "2.0"]); // sends again what the client has
+  const second = await serveEvents(address, ["1.0", "1.1", "2.0"]); // resends two events
   await allSeen;
   expect(followed).toStrictEqual(["1.0", "1.1", "2.0"]);
   events.close();

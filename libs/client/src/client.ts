@@ -1,8 +1,8 @@
 /**
- * Control of a cluster from outside its services: the CLI, consoles, scripts. One connection to one
- * policy-engine; dialled at the first call and again after a loss. Every call has a time limit and
- * fails with a QuorateError: the server's code, or QUORATE_TIMEOUT / QUORATE_DISCONNECTED. After
- * these, and after QUORATE_NO_QUORUM, the outcome of a change is unknown.
+ * A client for controlling a cluster from the CLI, consoles and scripts. It connects to one
+ * policy-engine on the first call, and reconnects after a connection loss. Every call has a timeout
+ * and fails with a QuorateError: the server's code, QUORATE_TIMEOUT or QUORATE_DISCONNECTED. After
+ * the last two, and after QUORATE_NO_QUORUM, the outcome of a change is unknown.
  */
 import type { ClusterEvent, EventSeverity, Issue, NodeName, ResourceId } from "@quorate/core";
 import { type RpcClientConstructor, createRpcClient, unaryCall } from "@quorate/runtime/rpc";
@@ -52,32 +52,31 @@ import { followEvents, type EventStream, type FollowOptions } from "./follow-eve
 export interface ClientOptions {
   /** "unix:/run/quorate/policy-engine.sock" or "host:port". */
   readonly address: string;
-  /**
-   * PEM files as they are read, for mutual TLS; for TCP addresses only. Without them the connection
-   * is plain.
-   */
+  /** Contents of PEM files for mutual TLS, for TCP addresses only. If absent, plaintext is used. */
   readonly tls?: ClientCertificates;
-  /** Sent with every call, on the socket for all users of a machine. */
+  /** Proof of identity, sent with every call on the socket that is open to all local users. */
   readonly proof?: ClientProof;
   /** Time limits in ms; see DEFAULT_LIMITS_MS. */
   readonly limitsMs?: Partial<CallLimits>;
 }
 
-/** The types of programs that know only this package: those of @quorate/runtime are not in it. */
+/**
+ * Duplicates a type of @quorate/runtime, so that users of this package do not depend on that one.
+ */
 export interface ClientCertificates {
   readonly ca: Uint8Array;
-  /** With its key: what this side shows. */
+  /** The client certificate. Requires `key`. */
   readonly certificate?: Uint8Array;
   readonly key?: Uint8Array;
-  /** The authority signs for one cluster only: whatever name the server has, it belongs there. */
+  /** Skips the host name check, which is safe if the CA signs for one cluster only. */
   readonly isAnyName?: boolean;
 }
 
-/** Who makes the calls. */
+/** Supplies the caller's proof of identity. */
 export interface ClientProof {
-  /** Asked before each call. */
+  /** Called before each request. */
   get(): Promise<string>;
-  /** The server does not know it any more, as after a restart. */
+  /** Called when the server rejects the proof, for example after a restart. */
   forget(): void;
 }
 
@@ -85,27 +84,23 @@ export interface FenceRequest {
   readonly node: NodeName;
   readonly action: FenceAction;
   readonly by: string;
-  /**
-   * Leaves a node alone that was fenced and has not joined again since. Default: that is refused.
-   */
+  /** If the node was fenced and has not rejoined, do nothing. By default that case is an error. */
   readonly unlessFenced?: boolean;
 }
 
-/** `action`: what was done; absent when a policy-engine of version 0.1.0 answers. */
+/** `action` is the action that was performed. Version 0.1.0 does not report it. */
 export interface FenceAnswer {
   readonly outcome: FenceOutcome;
   readonly detail: string;
   readonly action?: FenceAction;
 }
 
-/**
- * Whether one node can be fenced through one device, as far as that can be known without doing it.
- */
+/** The result of checking, without switching power, that a device can fence a node. */
 export interface FencingProof {
   readonly node: NodeName;
-  /** Null: no device can switch the node. */
+  /** Null if no device covers the node. */
   readonly device: string | null;
-  /** The node that asked the device; null: nobody could. */
+  /** The node that queried the device, or null if no node could. */
   readonly gateway: NodeName | null;
   readonly isProven: boolean;
   readonly detail: string;
@@ -113,14 +108,14 @@ export interface FencingProof {
 
 export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, OperateCalls {
   status(): Promise<ClusterStatus>;
-  /** Text for people, nearest cause first, and the same as JSON when the server gives it. */
+  /** Explains a resource's placement as text, nearest cause first, and as JSON if available. */
   why(request: {
     resource: ResourceId;
     node?: NodeName;
   }): Promise<{ lines: readonly string[]; json: string | null }>;
   /**
-   * What the node has now. With `latest` every change that was acknowledged before the call, on
-   * whichever node, is in it: without a majority that is an error.
+   * Reads the node's local copy of the CIB. With `latest`, the result includes every change that
+   * any node acknowledged before the call, and the call fails without quorum.
    */
   cibQuery(
     section?: CibSection,
@@ -133,57 +128,50 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
     /** Present if the caller's role hides some elements of the CIB. */
     partial?: true;
   }>;
-  /** `by` names who asks, for the log and the events. */
+  /** `by` names the requester in the log and in events. */
   cibApply(operation: CibOperation, by: string): Promise<{ version: CibVersion }>;
   cibVerify(xml: string): Promise<readonly Issue[]>;
-  /** Waits for the outcome; a failed attempt is an answer. */
+  /** Waits for the outcome. A failed attempt resolves; it does not reject. */
   fenceNode(request: FenceRequest): Promise<FenceAnswer>;
   confirmFence(request: { node: NodeName; by: string }): Promise<void>;
-  /** Resolves when the change is in the log; a new node votes later, when it has all data. */
+  /** Resolves when the change is committed. A new node votes only after it has caught up. */
   changeNode(request: {
     change: "add" | "remove" | "replace";
     node: NodeName;
     by: string;
   }): Promise<void>;
-  /**
-   * Ends an upgrade; gives the feature level of the cluster. No node can go back to the old
-   * version.
-   */
+  /** Finishes an upgrade and returns the new feature level. Nodes can no longer be downgraded. */
   finishUpgrade(request: { by: string }): Promise<number>;
-  /**
-   * What `recover` would do on the node that is asked, and why it cannot now. By its unix socket
-   * only.
-   */
+  /** Previews `recover` on this node, including any reason to refuse it. Unix socket only. */
   planRecovery(): Promise<RecoveryPlan>;
-  /** Makes a new cluster of that node's store. `cluster`: its name, typed by whoever wants this. */
+  /** Creates a new cluster from this node's store. `cluster` is its name, as a confirmation. */
   recover(request: { cluster: string; by: string }): Promise<void>;
   /**
-   * Brings all nodes nearer to the same new secrets; to be called until all are done. `begin`: make
-   * new ones, if no change is under way. By the unix socket of a node only.
+   * Advances a key rotation. Call it repeatedly until all nodes are done. With `begin`, starts a
+   * rotation unless one is in progress. Unix socket only.
    */
   rotateKeys(request: { begin: boolean; by: string }): Promise<readonly KeyProgress[]>;
-  /** Looks at the machines of all nodes, which takes up to a minute. */
+  /** Runs the preflight checks on all nodes, which takes up to a minute. */
   preflight(): Promise<PreflightReport>;
   /**
-   * Reads the power of every node through its fence devices, or through one of them. Switches
-   * nothing.
+   * Reads every node's power status through all fence devices, or the given one. Switches nothing.
    */
   rehearseFencing(request?: { device?: string | null }): Promise<readonly FencingProof[]>;
   /** Newest first. */
   fenceHistory(request?: { node?: NodeName }): Promise<readonly FenceRecord[]>;
-  /** Without `node`: everywhere. */
+  /** Without `node`, cleans up on all nodes. */
   cleanup(request: { resource: ResourceId; node?: NodeName; by: string }): Promise<void>;
-  /** `value` null removes the attribute. */
+  /** A null `value` removes the attribute. */
   setAttribute(request: { node: NodeName; name: string; value: string | null }): Promise<void>;
   raiseAlarm(alarm: Alarm): Promise<void>;
-  /** Decisions that the node kept while it was the DC, newest first. Without `limit`: all. */
+  /** Lists the decisions that this node made as DC, newest first. Without `limit`, lists all. */
   listDecisions(request?: {
     limit?: number;
   }): Promise<{ decisions: readonly KeptDecision[]; node: NodeName; dc: NodeName | null }>;
-  /** `document`: zlib of JSON, `{ cib, outline }`; the CIB holds its secrets. */
+  /** `document` is the zlib-compressed JSON `{ cib, outline }`. The CIB includes secrets. */
   getDecision(id: number): Promise<{ decision: KeptDecision; document: Uint8Array }>;
   followEvents(options: FollowOptions): EventStream;
-  /** Streams end, calls under way fail with QUORATE_DISCONNECTED. */
+  /** Ends all streams. Calls in progress fail with QUORATE_DISCONNECTED. */
   close(): void;
 }
 
@@ -191,11 +179,11 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
 export interface RecoveryPlan {
   readonly cluster: string;
   readonly node: NodeName;
-  /** Why it cannot be done now; null: it can. */
+  /** The reason why recovery is not possible now, or null if it is. */
   readonly refused: string | null;
   /** Nodes that lose their votes, and count as lost until they are known to be off. */
   readonly cutOff: readonly NodeName[];
-  /** The newest thing that the node knows of, in ms since the Unix epoch; 0: nothing. */
+  /** Time of the node's newest data, in ms since the Unix epoch, or 0 if it has none. */
   readonly newestMs: number;
 }
 

@@ -1,12 +1,12 @@
-/** Texts that the cluster keeps beside the CIB, each under a name. */
+/** Reads and writes the named text documents that the cluster replicates beside the CIB. */
 import { unaryCall } from "@quorate/runtime/rpc";
 import type { DocumentServiceClient } from "@quorate/wire";
 import type { CallLimits } from "./call-limits.ts";
 
 export interface DocumentCalls {
-  /** What the node has now; null: the cluster has none of this name. */
+  /** Returns the node's local copy, or null if there is no such document. */
   getDocument(name: string): Promise<ClusterDocument | null>;
-  /** `expected`: version that is replaced, 0 for a new one. Gives the new version. */
+  /** Replaces version `expected` (0 for a new document), and returns the new version. */
   putDocument(request: DocumentChange): Promise<number>;
 }
 
@@ -22,7 +22,7 @@ export interface DocumentChange {
   readonly by: string;
 }
 
-/** Of gRPC. */
+/** A gRPC status code. */
 const UNIMPLEMENTED = 12;
 
 export function documentCalls(client: DocumentServiceClient, limits: CallLimits): DocumentCalls {
@@ -42,7 +42,7 @@ export function documentCalls(client: DocumentServiceClient, limits: CallLimits)
   };
 }
 
-/** The policy-engine that was asked predates 0.3.0, and keeps no documents. */
+/** True if the policy-engine predates 0.3.0, and so has no document service. */
 function isUnknownCall(error: unknown): boolean {
   const { cause } = error as Error;
   return cause instanceof Error && "code" in cause && cause.code === UNIMPLEMENTED;

@@ -1,6 +1,6 @@
 /**
- * Following events over connections that break: nothing lost, nothing twice, in order, and an end
- * when there is nothing to hope for.
+ * Tests that events are delivered once and in order across reconnects, and that fatal errors end
+ * the stream.
  */
 import { EventEmitter } from "node:events";
 import type { ClientReadableStream } from "@grpc/grpc-js";
@@ -13,7 +13,7 @@ import {
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { followEvents, type EventStream } from "./follow-events.ts";
 
-/** The wire end of one stream: what the server would send. */
+/** A fake server stream. */
 class Wire extends EventEmitter {
   readonly request: FollowRequestProto;
   cancelled = false;
@@ -27,7 +27,7 @@ class Wire extends EventEmitter {
     this.cancelled = true;
   }
 
-  /** Ids as `<index>.<ordinal>`. */
+  /** Sends events, given their ids as `<index>.<ordinal>`. */
   send(...ids: string[]): void {
     for (const id of ids) this.emit("data", { event: clusterEventToProto(eventOf(id)) });
   }
@@ -65,7 +65,7 @@ function follow(options: {
 
 const wire = (place: number): Wire => wires[place]!;
 
-test("after a break it goes on from the last event, and what comes twice is dropped", () => {
+test("resumes from the last event after a disconnect, and drops duplicates", () => {
   follow({ live: true });
   expect(wire(0).request).toStrictEqual({ fromIndex: 0, fromOrdinal: 0, live: true });
   wire(0).send("3.0", "3.1", "7.0");
@@ -77,14 +77,14 @@ test("after a break it goes on from the last event, and what comes twice is drop
   expect(errors).toStrictEqual(["QUORATE_DISCONNECTED retry"]);
 });
 
-test("it begins after the position that the caller has", () => {
+test("starts after the caller's position", () => {
   follow({ live: true, from: { index: 7, ordinal: 1 } });
   expect(wire(0).request).toStrictEqual({ fromIndex: 7, fromOrdinal: 1, live: true });
   wire(0).send("7.1", "7.2");
   expect(seen).toStrictEqual(["7.2"]);
 });
 
-test("waits between attempts double up to 5 s, and begin again once an event came", () => {
+test("the retry delay doubles up to 5 s, and resets after an event", () => {
   follow({ live: true });
   const waits = [200, 400, 800, 1_600, 3_200, 5_000, 5_000];
   for (const [place, wait] of waits.entries()) {
@@ -106,7 +106,7 @@ test("a live stream that the server ends is a lost connection", () => {
   expect(errors).toStrictEqual(["QUORATE_DISCONNECTED retry"]);
 });
 
-test("not live: it is over after the newest", async () => {
+test("a non-live stream ends after the newest event", async () => {
   const stream = follow({ live: false });
   wire(0).send("1.0");
   wire(0).emit("end");
@@ -114,14 +114,14 @@ test("not live: it is over after the newest", async () => {
   expect([seen, errors, wires.length]).toStrictEqual([["1.0"], [], 1]);
 });
 
-test("not live: a break is not repaired, for the caller would not know", async () => {
+test("a non-live stream is not retried after a disconnect", async () => {
   const stream = follow({ live: false });
   wire(0).fail("QUORATE_DISCONNECTED");
   await stream.ended;
   expect(errors).toStrictEqual(["QUORATE_DISCONNECTED over"]);
 });
 
-test("an event that cannot be read ends the stream: it must not be passed over", async () => {
+test("an undecodable event ends the stream instead of being skipped", async () => {
   const stream = follow({ live: true });
   wire(0).emit("data", { event: null });
   wire(0).send("9.0");
@@ -143,7 +143,7 @@ test("an error and the end that follows it count once", () => {
   expect([errors.length, wires.length]).toStrictEqual([1, 2]);
 });
 
-test.each(["open", "waiting"])("after close nothing comes any more (%s)", async (when) => {
+test.each(["open", "waiting"])("nothing is delivered after close (%s)", async (when) => {
   const stream = follow({ live: true });
   if (when === "waiting") wire(0).fail("QUORATE_DISCONNECTED");
   stream.close();
@@ -169,7 +169,7 @@ function eventOf(id: string): ClusterEvent {
   };
 }
 
-test("a reader is told once that events before one may be gone", () => {
+test("reports a possible gap once", () => {
   const gaps: number[] = [];
   const open = (request: FollowRequestProto): ClientReadableStream<FollowResponseProto> => {
     wires.push(new Wire(request));

@@ -1,7 +1,6 @@
 /**
- * Follows the outbox through any number of lost connections: after each, from the last event that
- * was handed over. Events come in order; a repeat (the server may send one twice) is dropped, so
- * `onEvent` sees each once in the life of this object.
+ * Follows the cluster's events, resuming from the last delivered event after each reconnect. Events
+ * arrive in order and duplicates are dropped, so `onEvent` sees each event once per stream.
  */
 import type { ClientReadableStream } from "@grpc/grpc-js";
 import {
@@ -20,40 +19,37 @@ import {
   type FollowResponseProto,
 } from "@quorate/wire";
 
-/** The last event that somebody has; `{ index: 0, ordinal: 0 }`: none. */
+/** Position of the last event received. `{ index: 0, ordinal: 0 }` means none. */
 export interface EventPosition {
   readonly index: LogIndex;
   readonly ordinal: number;
 }
 
 export interface FollowOptions {
-  /** Events after this one; default: from the oldest that is kept. */
+  /** Start after this event. By default, start with the oldest retained event. */
   readonly from?: EventPosition;
-  /** Stay for later events; else the stream ends after the newest. */
+  /** If true, keep waiting for new events. Otherwise end after the newest. */
   readonly live: boolean;
   onEvent(event: ClusterEvent): void;
   /**
-   * Events before this one may be gone, as the cluster keeps only so many: look at the status
-   * again. Called before `onEvent`.
+   * Called before `onEvent` if earlier events may have expired. The caller should reload the
+   * status.
    */
   onGap?(next: ClusterEvent): void;
-  /** The stream broke. It is opened again when `willRetry`; else it is over. */
+  /** Called when the stream fails. It is reopened if `willRetry` is true. */
   onError(error: QuorateError, willRetry: boolean): void;
 }
 
 export interface EventStream {
   close(): void;
-  /**
-   * Resolves when nothing more will come: closed, ended after the newest, or given up after an
-   * error that was reported.
-   */
+  /** Resolves when the stream is closed, has reached its end, or has failed permanently. */
   readonly ended: Promise<void>;
 }
 
 const RETRY_FIRST_MS = 200;
 const RETRY_MAX_MS = 5_000;
 
-/** Begins a stream of the server, with the channel and credentials of the client. */
+/** Opens a server stream with the client's channel and credentials. */
 export type OpenStream = (request: FollowRequestProto) => ClientReadableStream<FollowResponseProto>;
 
 export function followEvents(open: OpenStream, options: FollowOptions): EventStream {
@@ -110,10 +106,7 @@ interface EventReader {
   broken(error: QuorateError): void;
 }
 
-/**
- * Calls `end` or `broken` once, whichever comes first, and nothing after the returned function was
- * called.
- */
+/** Calls either `end` or `broken`, once. Returns a function that cancels all further callbacks. */
 function readEvents(
   stream: ClientReadableStream<FollowResponseProto>,
   reader: EventReader,
@@ -143,7 +136,9 @@ function readEvents(
   };
 }
 
-/** An event that cannot be read must not pass unseen, nor end the program from inside a stream. */
+/**
+ * Returns decoding errors as values, because throwing in a stream handler would crash the process.
+ */
 function readEvent(message: FollowResponseProto): Result<ClusterEvent, unknown> {
   try {
     return ok(clusterEventFromProto(message.event));

@@ -1,6 +1,6 @@
 /**
- * What a machine that wants to join asks a node, before it has anything but a token. The server is
- * known by the authority that the token names: see `pinnedAuthority` of @quorate/runtime.
+ * The client that a joining machine uses while it has only a token. The server is authenticated by
+ * the CA that the token pins: see `pinnedAuthority` in @quorate/runtime.
  */
 import { type NodeName, QuorateError } from "@quorate/core";
 import { createRpcClient, unaryCall } from "@quorate/runtime/rpc";
@@ -8,9 +8,9 @@ import { JoinServiceClient, type PreflightReport, preflightReportFromProto } fro
 
 export interface JoinClient {
   describeCluster(request: { readonly token: string }): Promise<ClusterDescription>;
-  /** What is wrong with this machine, for this cluster. Takes up to half a minute. */
+  /** Runs the cluster's preflight checks on this machine's facts. Takes up to half a minute. */
   inspectMachine(request: MachineReport): Promise<PreflightReport>;
-  /** Gives this machine its place in the network of the cluster. */
+  /** Adds this machine to the cluster's network document, and returns the cluster key. */
   enterCluster(request: EntryRequest): Promise<Entry>;
   /** Makes the node a member, once its services run. */
   admitNode(request: { readonly token: string; readonly node: NodeName }): Promise<void>;
@@ -19,20 +19,20 @@ export interface JoinClient {
 
 export interface ClusterDescription {
   readonly cluster: string;
-  /** The document "network". */
+  /** The text of the `network` document. */
   readonly network: string;
-  /** Clock of the node that answers. */
+  /** The answering node's wall clock. */
   readonly wallMs: number;
   readonly featureLevel: number;
-  /** For `gatherFacts` of @quorate/machine, as JSON. */
+  /** The input for `gatherFacts` in @quorate/machine, as JSON. */
   readonly needs: string;
 }
 
 export interface MachineReport {
   readonly token: string;
-  /** What that has found, as JSON. */
+  /** The result of `gatherFacts`, as JSON. */
   readonly facts: string;
-  /** The clock of this machine, against that of the node. */
+  /** How far this machine's clock is ahead of the node's. */
   readonly aheadMs: number;
   readonly uncertaintyMs: number;
 }
@@ -41,7 +41,7 @@ export interface EntryRequest {
   readonly token: string;
   readonly node: NodeName;
   readonly address: string;
-  /** Addresses by the names of links. */
+  /** This machine's address on each link, by link name. */
   readonly links: Readonly<Record<string, string>>;
   readonly hasStore: boolean;
   readonly replaces: boolean;
@@ -54,10 +54,10 @@ export interface Entry {
 }
 
 const INSPECT_MS = 60_000;
-/** Also for reads: the node checks every token against the state of the majority. */
+/** Also used for reads, because the node needs a majority to validate each token. */
 const CHANGE_MS = 15_000;
 
-/** `authority`: PEM of the certificate that the node's own must be signed by. */
+/** `authority` is the CA certificate (PEM) that must have signed the node's certificate. */
 export function connectToJoin(address: string, authority: string): JoinClient {
   const tls = { ca: Buffer.from(authority), isAnyName: true };
   const client = createRpcClient(JoinServiceClient, address, tls);

@@ -1,11 +1,11 @@
-/** How users of a cluster become known to it. */
+/** Invites and registers remote users. */
 import { type RpcCertificates, createRpcClient, unaryCall } from "@quorate/runtime/rpc";
 import { LoginServiceClient } from "@quorate/wire";
 import type { CallLimits } from "./call-limits.ts";
 
 export interface LoginCalls {
   /**
-   * A token with which the user can register a key of his own; `addresses`: where, as `host:port`.
+   * Returns a token with which the user can register a key, and the `host:port` addresses to use.
    */
   invite(request: InviteRequest): Promise<Invitation>;
 }
@@ -16,7 +16,7 @@ export interface InviteRequest {
 }
 
 export interface Invitation {
-  /** A secret: whoever has it can become the user. */
+  /** A secret: anyone who has it can log in as the user. */
   readonly token: string;
   readonly addresses: readonly string[];
 }
@@ -27,10 +27,10 @@ export function loginCalls(client: LoginServiceClient, limits: CallLimits): Logi
 
 export interface LoginRequest {
   readonly address: string;
-  /** PEM. The key of this certificate is registered. */
+  /** PEM texts. The certificate's public key is registered for the user. */
   readonly tls: { readonly ca: string; readonly certificate: string; readonly key: string };
   readonly token: string;
-  /** Name of this machine, for people. */
+  /** This machine's name, for display. */
   readonly from: string;
 }
 
@@ -42,7 +42,7 @@ export interface LoggedIn {
 
 const LOGIN_MS = 15_000;
 
-/** From then on the cluster knows whoever shows the certificate. */
+/** Registers the certificate, which then authenticates the user to the cluster. */
 export async function logIn({ address, tls, token, from }: LoginRequest): Promise<LoggedIn> {
   const files: RpcCertificates = {
     ca: Buffer.from(tls.ca),

@@ -1,4 +1,4 @@
-/** Who is notified of events, what they did not take, and when they want to be left alone. */
+/** Manages event recipients, dead letters and silences. */
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type DeadLetterStatus,
@@ -12,25 +12,25 @@ import {
 import type { CallLimits } from "./call-limits.ts";
 
 export interface NotifyCalls {
-  /** Those that the notifier knows which delivers. */
+  /** Lists the recipients that the active notifier knows. */
   listRecipients(): Promise<readonly RecipientStatus[]>;
-  /** Sends one a test, once, and waits up to a minute for what comes of it. */
+  /** Sends one test notification, and waits up to a minute for the result. */
   testRecipient(request: { recipient: string; by: string }): Promise<TestOutcome>;
   /** Oldest first. */
   listDeadLetters(): Promise<readonly DeadLetterStatus[]>;
-  /** Has them delivered again, or forgets them. */
+  /** Redelivers the dead letters, or discards them if `forget` is true. */
   takeDeadLetters(request: { ids: readonly number[]; forget: boolean; by: string }): Promise<void>;
-  /** Gives the time at which it ends. */
+  /** Returns the time at which the silence ends. */
   silenceRecipients(request: SilenceRequest): Promise<number>;
-  /** No recipients: ends all silences. */
+  /** Ends all silences if `recipients` is empty. */
   endSilences(request: { recipients: readonly string[]; by: string }): Promise<void>;
 }
 
 export interface TestOutcome {
   readonly delivered: boolean;
-  /** Time that the recipient took; null: nothing was heard of the test. */
+  /** How long the delivery took, or null if no result was received. */
   readonly elapsedMs: number | null;
-  /** "" when it was delivered. */
+  /** Why delivery failed, or "" on success. */
   readonly reason: string;
 }
 

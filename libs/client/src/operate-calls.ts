@@ -1,21 +1,21 @@
-/** Everyday work on resources and nodes. Each call resolves when the wish is in the CIB. */
+/** Routine operations on resources and nodes. Each resolves when its CIB change is committed. */
 import type { NodeName, ResourceId } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import { type CibVersion, type OperateServiceClient, cibVersionFromProto } from "@quorate/wire";
 import type { CallLimits } from "./call-limits.ts";
 
-/** `by` names who asks, for the log and the events. */
+/** `by` names the requester in the log and in events. */
 export interface OperateCalls {
   /**
-   * Lets a resource go to `node`, or away from where it runs. It is kept there for `lifetimeMs`
-   * (default: an hour; null: until `clearMoves`); `endMs`: until when.
+   * Moves a resource to `node`, or away from its current node. The constraint lasts for
+   * `lifetimeMs` (an hour by default; until `clearMoves` if null). `endMs` is its expiry time.
    */
   moveResource(request: MoveRequest): Promise<{ version: CibVersion; endMs: number | null }>;
-  /** Takes away what moves of the resource have left. */
+  /** Removes the constraints that moves of the resource created. */
   clearMoves(request: { resource: ResourceId; by: string }): Promise<{ version: CibVersion }>;
-  /** Lets a resource run, or stops it until it is enabled again. */
+  /** Enables a resource, or stops it until it is enabled again. */
   enableResource(request: EnableRequest): Promise<{ version: CibVersion }>;
-  /** Moves all resources away from a node, which keeps its vote, or lets it run some again. */
+  /** Turns standby on or off. A standby node runs no resources, but keeps its vote. */
   standbyNode(request: StandbyRequest): Promise<{ version: CibVersion }>;
 }
 

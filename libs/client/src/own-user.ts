@@ -1,6 +1,6 @@
 /**
- * The way to the policy-engine of this machine: its main socket for those who may open it, else the
- * one for all users, where each proves who he is by a folder that he makes.
+ * Connects to the local policy-engine. Uses the main socket if the user may open it. Otherwise uses
+ * the socket for all users, where the caller proves its identity by creating a directory.
  */
 import { constants } from "node:fs";
 import { access, chmod, mkdir, rmdir, stat } from "node:fs/promises";
@@ -15,7 +15,7 @@ const ASK_MS = 5_000;
 const FOLDER = /^quorate-[0-9a-f]{32}$/;
 const FOLDER_MODE = 0o700;
 
-/** `address`: as for `connectClient`. What cannot be opened at all is told by the first call. */
+/** `address` is as for `connectClient`. If no socket can be opened, the first call fails. */
 export async function connectAsOwnUser(address: string): Promise<QuorateClient> {
   const socket = address.startsWith("unix:")
     ? await socketForAll(address.slice("unix:".length))
@@ -33,7 +33,7 @@ export async function connectAsOwnUser(address: string): Promise<QuorateClient> 
   return connectClient({ address: control, proof });
 }
 
-/** Null: the main socket is the one to use. */
+/** Returns the path of the socket for all users, or null if the main socket should be used. */
 async function socketForAll(main: string): Promise<string | null> {
   try {
     await access(main, constants.R_OK | constants.W_OK);
@@ -56,15 +56,15 @@ async function proveOwner(address: string, socket: string): Promise<string> {
     if (!isAbsolute(folder) || !FOLDER.test(basename(folder))) {
       throw new QuorateError(
         "QUORATE_WIRE_INVALID",
-        `${address} asks for a folder of another name`,
+        `${address} requested a directory with an unexpected name`,
       );
     }
     await mkdir(folder, { mode: FOLDER_MODE });
     try {
-      await chmod(folder, FOLDER_MODE); // whatever the mask of the process is
+      await chmod(folder, FOLDER_MODE); // regardless of the umask
       await unaryCall(client, "proveOwner", { proof }, 2 * ASK_MS);
     } finally {
-      await rmdir(folder).catch(() => undefined); // the server may have done it
+      await rmdir(folder).catch(() => undefined); // the server may have removed it
     }
     return proof;
   } finally {
@@ -72,10 +72,10 @@ async function proveOwner(address: string, socket: string): Promise<string> {
   }
 }
 
-/** Whoever serves the socket could pass the proof on, and speak with the rights of this user. */
+/** Checks the socket's owner, since a rogue server could relay the proof and act as this user. */
 async function demandTrust(socket: string): Promise<void> {
   const { uid } = await stat(socket);
   if (uid === 0 || uid === process.getuid?.()) return;
-  const message = `${socket} belongs to neither root nor you: nothing is sent there`;
+  const message = `${socket} is owned by neither root nor you, so nothing was sent to it`;
   throw new QuorateError("QUORATE_UNSAFE", message);
 }

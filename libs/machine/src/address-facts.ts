@@ -1,7 +1,7 @@
 /**
- * The interfaces of this machine, and which machine answers for an address. The kernel itself asks
- * for it (ARP, neighbour discovery) when something is sent there: an empty datagram to the discard
- * port (RFC 863), and only where no router is between.
+ * Lists this machine's interfaces, and finds out which machine uses an address. Sending an empty
+ * datagram to the discard port (RFC 863) makes the kernel resolve the address by ARP or neighbour
+ * discovery. Only addresses on directly connected networks are probed.
  */
 import { createSocket } from "node:dgram";
 import { readFile } from "node:fs/promises";
@@ -15,7 +15,7 @@ import {
 } from "@quorate/preflight";
 import type { Looker } from "./looker.ts";
 
-/** Also those without an address, which have no hardware address here. Source: proc_pid_net(5). */
+/** Includes interfaces without an IP address, whose `mac` is empty. Source: proc_pid_net(5). */
 export async function interfaceFacts(): Promise<readonly InterfaceFacts[]> {
   const known = networkInterfaces();
   const table = await readFile("/proc/net/dev", "utf8").catch(() => "");
@@ -33,10 +33,10 @@ export async function interfaceFacts(): Promise<readonly InterfaceFacts[]> {
 
 const DISCARD_PORT = 9;
 const ASK_MS = 500;
-/** The kernel asks three times, a second apart; what it knew already it first uses for 5 s. */
+/** The kernel uses a cached entry for 5 s, and then probes three times, a second apart. */
 const PATIENCE_MS = 9_000;
 
-/** Those that this machine has itself, or reaches only through a router, are left out. */
+/** Skips addresses that this machine has itself or reaches only through a router. */
 export async function addressFacts(
   looker: Looker,
   addresses: readonly string[],
@@ -56,7 +56,10 @@ export async function addressFacts(
     await sleep(ASK_MS);
     const { code, stdout } = await looker.call("ip", ["neigh", "show"]);
     if (code !== 0) {
-      looker.note("addresses", "nobody could see who uses the addresses: ip is not there");
+      looker.note(
+        "addresses",
+        "cannot check whether the addresses are in use: `ip neigh show` failed",
+      );
       return [];
     }
     for (const address of open) {
@@ -88,7 +91,9 @@ async function routersOf(looker: Looker): Promise<readonly string[]> {
   });
 }
 
-/** Undefined: the kernel is still asking. */
+/**
+ * Returns the MAC address, null if nothing answered, or undefined if the kernel is still probing.
+ */
 export function readNeighbour(table: string, address: string): string | null | undefined {
   const lines = table.split("\n").map((line) => line.trim().split(/\s+/));
   const own = lines.filter(([at = ""]) => isSameAddress(at, address));

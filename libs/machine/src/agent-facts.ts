@@ -1,6 +1,7 @@
 /**
- * Whether agents are here, with the programs that they call. Resource agents say it themselves, by
- * `validate-all`, which changes nothing; fence agents answer `metadata`, and reach no device.
+ * Checks that agents and the programs they need are installed. Resource agents are run with
+ * `validate-all`, which changes nothing, and fence agents with `metadata`, which contacts no
+ * device.
  */
 import { existsSync } from "node:fs";
 import {
@@ -30,23 +31,23 @@ import { enabledUnits } from "./enabled-units.ts";
 import { type Looker, failureOf } from "./looker.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
-/** Resources that are asked about; more of them have the same agents. */
+/** Maximum number of resources to check. Further resources usually use the same agents. */
 const RESOURCES_MAX = 64;
-/** Where cluster-glue has `external/`. */
+/** The directory in which cluster-glue installs `external/`. */
 const PLUGINS = "/usr/lib/stonith/plugins";
 
-/** Each agent once, with what it lacks for any of its resources. */
+/** Returns one entry per agent, with the programs that any of its resources is missing. */
 export async function agentFacts(
   looker: Looker,
   needs: readonly AgentNeed[],
   places: AgentPlaces,
 ): Promise<readonly AgentFacts[]> {
-  // Each agent once before any of them twice
+  // Check every agent once before checking any agent again.
   const first = new Map(needs.toReversed().map((need) => [need.name, need]));
   const once = needs.filter((need) => first.get(need.name) === need);
   const again = needs.filter((need) => first.get(need.name) !== need);
   if (once.length > RESOURCES_MAX) {
-    looker.note("programs", `only ${RESOURCES_MAX} of ${once.length} agents were asked`);
+    looker.note("programs", `only ${RESOURCES_MAX} of ${once.length} agents were checked`);
   }
   const asked = [...once, ...again].slice(0, RESOURCES_MAX);
   const answers = await looker.each(asked, async (need) => {
@@ -64,7 +65,7 @@ export async function agentFacts(
   return [...found.values()];
 }
 
-/** Null: the agent itself is not here. */
+/** Returns null if the agent itself is not installed. */
 async function missingFor(
   looker: Looker,
   need: AgentNeed,
@@ -88,7 +89,7 @@ async function isScript(standard: string, type: string): Promise<boolean> {
   return standard === "service" && AGENT_FILE.test(type) && isExecutable(`/etc/init.d/${type}`);
 }
 
-/** True also where systemd does not answer: then nobody knows. */
+/** Also true if systemd does not answer, since the result is then unknown. */
 async function hasUnit(looker: Looker, type: string): Promise<boolean> {
   const args = ["show", "--property=LoadState", "--value", "--", type];
   const { code, stdout } = await looker.call("systemctl", args);
@@ -109,12 +110,12 @@ async function missingOfOcf(
     const env = ocfEnvironment(call, places);
     const result = await looker.call(command, [task], { env });
     if (result.timedOut) {
-      looker.note("programs", `${need.name} (${resource}) did not end ${task} in time`);
+      looker.note("programs", `${need.name} (${resource}) did not finish ${task} in time`);
     }
     return result;
   };
   const metaData = parseMetaData((await ask("meta-data")).stdout);
-  // A script that does not know the action could do anything
+  // Do not run an action that the agent does not advertise: it could do anything.
   if (!metaData.ok || !metaData.value.actions.some(({ name }) => name === "validate-all"))
     return [];
   const { code, stderr } = await ask("validate-all");
@@ -163,7 +164,7 @@ export async function enabledUnitFacts(
   return facts;
 }
 
-/** They are not run: without an event an agent may do anything. */
+/** Alert agents are not run, because their behaviour without an event is undefined. */
 export async function alertAgentFacts(
   paths: readonly string[],
 ): Promise<readonly AlertAgentFacts[]> {
@@ -175,5 +176,5 @@ export async function alertAgentFacts(
   );
 }
 
-/** What an agent of that kind cannot do without; ssh, telnet and sudo are for some devices only. */
+/** Paths of programs that an agent always needs. ssh, telnet and sudo are only sometimes needed. */
 const ALWAYS = /^(?:ipmitool|snmpget|snmpset|snmpwalk|amttool|virsh|vmrun)_path$/;

@@ -1,6 +1,6 @@
 /**
- * `@quorate/machine/agents`: where the agents of this machine are, and with what they are run. The
- * command loads it for each key that completes a word, so it imports little.
+ * `@quorate/machine/agents`: locates this machine's agents and builds their environment. The CLI
+ * loads it on every tab completion, so it has few imports.
  */
 import { access, constants } from "node:fs/promises";
 import { join } from "node:path";
@@ -23,11 +23,11 @@ export interface AgentPlaces {
 }
 
 /**
- * No separators and no leading dot: a name of the CIB never leads out of the agents' directories.
+ * No slashes and no leading dot, so that a name from the CIB cannot escape the agent directories.
  */
 export const AGENT_FILE: RegExp = /^[A-Za-z0-9_][A-Za-z0-9_.+-]*$/;
 
-/** The path of an OCF agent; null: it is not here. */
+/** Returns the path of an OCF agent, or null if it is not installed. */
 export async function findOcfAgent(
   agent: Parameters<typeof agentCandidates>[0],
   directories: readonly string[],

@@ -42,7 +42,7 @@ test("without systemd-detect-virt the files decide", async () => {
   expect(await detect()).toEqual({ kind: "cloud", name: "AWS" });
 });
 
-test("a systemd-detect-virt that hangs is given up", async () => {
+test("falls back to the files if systemd-detect-virt hangs", async () => {
   write("systemd-detect-virt", "#!/bin/sh\nexec sleep 600\n");
   write("sys/class/dmi/id/sys_vendor", "VMware, Inc.\n");
   expect(await detect(0.05)).toEqual({ kind: "vm", name: "vmware" });

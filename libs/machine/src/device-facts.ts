@@ -1,7 +1,7 @@
 /**
- * What the names of devices lead to. Size and serial number come from the kernel, without reading
- * the disk. For the id of the data `blkid` reads some sectors: on a dead device it can hang, and is
- * given up. Nothing is mounted or written.
+ * Resolves device names and identifies the disks. Size and serial number come from the kernel,
+ * without disk I/O. `blkid` reads a few sectors to identify the content, with a timeout because it
+ * can hang on a dead device. Nothing is mounted or written.
  */
 import { readFile, realpath, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -10,7 +10,7 @@ import type { RunResult } from "@quorate/runtime";
 import { type Looker, failureOf } from "./looker.ts";
 
 const SECTOR_BYTES = 512;
-/** On a node that is secondary it cannot be read. */
+/** A DRBD device cannot be read on a secondary node. */
 const DRBD = /^\/dev\/drbd/;
 
 const BY: ReadonlyMap<string, string> = new Map([
@@ -42,30 +42,30 @@ export async function deviceFacts(
   return found.filter((one) => one !== null);
 }
 
-/** As mount(8) reads it: `UUID=...` and its like are links of udev. */
+/** Resolves `UUID=...` and similar tags to udev's symlinks, as mount(8) does. */
 function pathOf(name: string): string {
   const [, tag = "", value = ""] = /^([A-Z]+)="?([^"]*)"?$/.exec(name) ?? [];
   const folder = BY.get(tag);
   if (folder === undefined) return name;
-  // udev writes other characters as \x20
+  // udev escapes other characters, for example a space as \x20.
   const escaped = value.replaceAll(/[^\w#+.:=@-]/g, (one) =>
     [...Buffer.from(one)].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join(""),
   );
   return `/dev/disk/${folder}/${escaped}`;
 }
 
-/** `8:17`; null: this is no block device. */
+/** Returns `major:minor`, or null if the path is not a block device. */
 async function deviceNumber(path: string): Promise<string | null> {
   const state = await stat(path).catch(() => null);
   if (state === null || !state.isBlockDevice()) return null;
-  // As glibc's makedev takes them apart
+  // Reverses glibc's makedev.
   const { rdev } = state;
   const major = Math.floor(rdev / 256) % 4_096;
   const minor = (rdev % 256) + Math.floor(rdev / 1_048_576) * 256;
   return `${major}:${minor}`;
 }
 
-/** Where the kernel has the identity of SCSI, NVMe, device-mapper and virtual disks. */
+/** The sysfs files that identify SCSI, NVMe, device-mapper and virtual disks. */
 const IDENTITIES = ["device/wwid", "wwid", "dm/uuid", "device/serial", "serial"];
 
 async function diskOf(place: string): Promise<string | null> {
@@ -80,16 +80,16 @@ async function diskOf(place: string): Promise<string | null> {
   return null;
 }
 
-/** Null: there is no such file, or nothing in it. */
+/** Returns null if the file is missing or empty. */
 async function textOf(file: string): Promise<string | null> {
   const text = await readFile(file, "utf8").catch(() => "");
   return text.trim().replaceAll(/\s+/g, " ") || null;
 }
 
-/** blkid(8): nothing that it knows, or a device that it cannot open. */
+/** blkid(8) exit code: no known signature, or the device cannot be opened. */
 const NOTHING = 2;
 
-/** Null: it could not be read, which is noted. */
+/** Returns null, and records a problem, if the device cannot be read. */
 export async function contentOf(looker: Looker, path: string): Promise<ContentFacts | null> {
   let result = await looker.call("blkid", ["-p", "-o", "export", path]);
   if (result.code === NOTHING) {
@@ -111,7 +111,7 @@ export async function contentOf(looker: Looker, path: string): Promise<ContentFa
   return { type: type!, id: id!, label: label! };
 }
 
-/** Their metadata are read without locks, and also where another node uses the group. */
+/** Reads LVM metadata without locks, even if another node is using the volume group. */
 export function volumeGroupFacts(
   looker: Looker,
   names: readonly string[],
@@ -124,7 +124,7 @@ export function volumeGroupFacts(
 }
 
 /**
- * The definition is compared as a whole, by its digest, but for the secret: a short one could be
+ * Identifies each definition by its digest. The secret is excluded, as a short one could be
  * guessed.
  */
 export function drbdFacts(
@@ -134,7 +134,7 @@ export function drbdFacts(
   return definitions(looker, names, async (name) => {
     const result = await looker.call("drbdadm", ["dump", name]);
     const { createHash } = await import("node:crypto");
-    // Comments name the node and the file
+    // Strip comments, which name the node and the file.
     const plain = result.stdout
       .replaceAll(/^\s*#.*$/gm, "")
       .replaceAll(/\bshared-secret\s[^\n]*/g, "");
@@ -145,11 +145,11 @@ export function drbdFacts(
 
 interface Definition {
   readonly result: RunResult;
-  /** Counts if the program succeeded. */
+  /** Valid only if the command succeeded. */
   readonly id: string;
 }
 
-/** One that could not be asked for in time is noted, and left out: it may be there. */
+/** If a query times out, records a problem and omits the name, since it may well exist. */
 async function definitions(
   looker: Looker,
   names: readonly string[],
@@ -158,7 +158,7 @@ async function definitions(
   const found = await looker.each(names, async (name): Promise<readonly DefinitionFacts[]> => {
     const { result, id } = await ask(name);
     if (result.timedOut) {
-      looker.note("devices", `nobody could tell in time whether ${name} is there`);
+      looker.note("devices", `timed out checking whether ${name} exists`);
       return [];
     }
     return [{ name, id: result.code === 0 && id !== "" ? id : null }];

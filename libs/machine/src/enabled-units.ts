@@ -5,7 +5,9 @@
 import { readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
 
-/** The units in Debian and Red Hat of the daemons that OCF agents start themselves. */
+/**
+ * For each OCF agent that starts a daemon itself, the daemon's unit names in Debian and Red Hat.
+ */
 const UNITS_OF_AGENTS: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     apache: ["apache2", "httpd"],

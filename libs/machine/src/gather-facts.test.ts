@@ -1,4 +1,4 @@
-/** On the machine that runs the tests, with agents of their own. */
+/** These tests run on the real machine, with fake agents. */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { hostname, tmpdir } from "node:os";
@@ -56,7 +56,7 @@ const metaData = (parameters: string): string =>
   `<resource-agent name="x"><parameters>${parameters}</parameters><actions>
    <action name="validate-all" timeout="5s"/></actions></resource-agent>`;
 
-test("a machine without a cluster tells what it is", async () => {
+test("gathers facts on a machine without a cluster", async () => {
   const nodes = [{ name: "localhost", address: null, isWitness: false }];
   const device = { resource: "fs", name: "/dev/no-such-disk", isMade: false, ...everywhere };
   const facts = await gather({ nodes, devices: [device] });
@@ -73,7 +73,7 @@ test("a machine without a cluster tells what it is", async () => {
   ]);
 });
 
-test("agents say which programs they lack", async () => {
+test("reports the programs that agents are missing", async () => {
   const need = (type: string, resource: string): AgentNeed => {
     const name = `ocf:own:${type}`;
     const agent = { name, standard: "ocf", provider: "own", type, parameters: { tool: resource } };
@@ -87,7 +87,7 @@ test("agents say which programs they lack", async () => {
      [ "$OCF_RESKEY_tool" = fine ] && exit 0
      echo "ocf-exit-reason:Setup problem: couldn't find command: fuser" >&2; exit 5`,
   );
-  // It does not know the action, and must not be given it
+  // This agent does not advertise validate-all, so it must not be called with it.
   script("resource.d/own", "Simple", `[ "$1" = meta-data ] || touch ${dir}/called; exit 0`);
   const agents = [
     need("Needy", "fine"),
@@ -103,18 +103,18 @@ test("agents say which programs they lack", async () => {
   expect(spawnSync("ls", [dir]).stdout.toString()).not.toContain("called");
 });
 
-test("an agent that hangs is reported: nobody knows what it lacks", async () => {
+test("reports an agent that hangs as a problem", async () => {
   script("resource.d/own", "Stuck", "sleep 600");
   const agent = { name: "ocf:own:Stuck", standard: "ocf", provider: "own", type: "Stuck" };
   const need = { ...agent, parameters: {}, resource: "stuck", isCloned: false, ...everywhere };
   const { agents, problems } = await gather({ agents: [need] });
   expect(agents).toEqual([{ agent: "ocf:own:Stuck", isThere: true, missing: [] }]);
   expect(problems).toEqual([
-    { check: "programs", text: "ocf:own:Stuck (stuck) did not end meta-data in time" },
+    { check: "programs", text: "ocf:own:Stuck (stuck) did not finish meta-data in time" },
   ]);
 });
 
-test("a DRBD resource is known by its definition, without comments and the secret", async () => {
+test("identifies a DRBD resource by its definition, ignoring comments and the secret", async () => {
   const path = (name: string, secret: string): string =>
     `# resource r0 on ${name}\nresource r0 {\n  net { shared-secret ${secret};\n } }`;
   const ask = async (text: string, code = 0): Promise<string | null> => {
@@ -130,7 +130,7 @@ test("a DRBD resource is known by its definition, without comments and the secre
   expect(await ask("", 1)).toBeNull();
 });
 
-test("fence agents are asked for their meta-data only", async () => {
+test("fence agents are only asked for their metadata", async () => {
   const path = `<parameter name="ipmitool_path"><content type="string" default="/no/ipmitool"/></parameter>`;
   script("sbin", "fence_good", `[ "$*" = "-o metadata" ] && echo '${metaData(path)}'`);
   script("sbin", "fence_broken", "echo 'No module named pexpect' >&2; exit 1");
@@ -143,27 +143,30 @@ test("fence agents are asked for their meta-data only", async () => {
   ]);
 });
 
-test.runIf(spawnSync("mkfs.ext4", ["-V"]).status === 0)("what a disk holds", async () => {
-  const looker = createLooker(run, 10_000);
-  const image = join(dir, "disk");
-  writeFileSync(image, Buffer.alloc(4_194_304));
-  expect(await contentOf(looker, image)).toEqual({ type: "", id: "", label: "" });
-  const id = "0b5ea2a4-7e5e-4d8c-9d5e-1f2a3b4c5d6e";
-  spawnSync("mkfs.ext4", ["-q", "-U", id, "-L", "my data", image]);
-  expect(await contentOf(looker, image)).toEqual({ type: "ext4", id, label: "my data" });
-  expect(looker.problems).toEqual([]);
-  expect(await contentOf(looker, join(dir, "none"))).toBeNull();
-  expect(looker.problems).toMatchObject([
-    { check: "devices", text: expect.stringMatching(/none could not be read: .*No such file/) },
-  ]);
-});
+test.runIf(spawnSync("mkfs.ext4", ["-V"]).status === 0)(
+  "identifies the content of a disk",
+  async () => {
+    const looker = createLooker(run, 10_000);
+    const image = join(dir, "disk");
+    writeFileSync(image, Buffer.alloc(4_194_304));
+    expect(await contentOf(looker, image)).toEqual({ type: "", id: "", label: "" });
+    const id = "0b5ea2a4-7e5e-4d8c-9d5e-1f2a3b4c5d6e";
+    spawnSync("mkfs.ext4", ["-q", "-U", id, "-L", "my data", image]);
+    expect(await contentOf(looker, image)).toEqual({ type: "ext4", id, label: "my data" });
+    expect(looker.problems).toEqual([]);
+    expect(await contentOf(looker, join(dir, "none"))).toBeNull();
+    expect(looker.problems).toMatchObject([
+      { check: "devices", text: expect.stringMatching(/none could not be read: .*No such file/) },
+    ]);
+  },
+);
 
-test("a program that hangs is given up", async () => {
+test("a program that hangs times out", async () => {
   const looker = createLooker(runProcess, 10_000);
   expect(await looker.call("sleep", ["30"], { timeoutMs: 50 })).toMatchObject({ timedOut: true });
 });
 
-test("nothing more is begun when the time is over", async () => {
+test("starts no more work after the deadline", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const looker = createLooker(runProcess, 200);
@@ -181,11 +184,11 @@ test.each([
   ["10.0.0.5 dev eth0 INCOMPLETE", undefined],
   ["10.0.0.5 dev eth0 lladdr 02:aa:00:00:00:05 STALE", undefined],
   ["10.0.0.50 dev eth0 lladdr 02:aa:00:00:00:05 REACHABLE", undefined],
-])("the kernel's table: %s", (line, want) => {
+])("parses the neighbour table: %s", (line, want) => {
   expect(readNeighbour(`fe80::1 dev eth0 FAILED \n${line} \n`, "10.0.0.5")).toBe(want);
 });
 
-test("alert agents are looked at, and not run", async () => {
+test("checks alert agents without running them", async () => {
   script("alerts", "good", `touch ${join(dir, "ran")}`);
   writeFileSync(join(dir, "alerts", "plain"), "");
   const paths = ["good", "plain", "none"].map((name) => join(dir, "alerts", name));

@@ -1,7 +1,6 @@
 /**
- * What this machine finds when it looks at itself, for `evaluatePreflight` of @quorate/preflight.
- * Nothing is changed. It works without a running cluster, and ends within `GATHER_MS` and some
- * seconds.
+ * Gathers facts about this machine for `evaluatePreflight` in @quorate/preflight. It changes
+ * nothing, needs no running cluster, and finishes within `GATHER_MS` plus a few seconds.
  */
 import { hostname, uptime } from "node:os";
 import { join } from "node:path";
@@ -15,17 +14,17 @@ import { deviceFacts, drbdFacts, volumeGroupFacts } from "./device-facts.ts";
 import { type Run, createLooker } from "./looker.ts";
 import { nameFacts } from "./name-facts.ts";
 
-/** After that nothing more is begun. What is under way has a limit of its own. */
+/** No check starts after this time. Checks in progress have their own timeouts. */
 export const GATHER_MS = 15_000;
 
 export interface FactsOptions {
   readonly node: string;
-  /** Of Quorate; "": not known. */
+  /** The Quorate version, or "" if unknown. */
   readonly version: string;
   readonly needs: PreflightNeeds;
   readonly paths: QuorateConfig["paths"];
   readonly run: Run;
-  /** Whom this node hears; null: it is no member yet. */
+  /** The reachability of this node's peers. Null if it is not a member yet. */
   readonly peers: readonly PeerFacts[] | null;
   /** Where enabled units are looked up. Default: /etc. */
   readonly etcDirectory?: string;
@@ -52,7 +51,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     agentFacts(looker, needs.agents, places),
     fenceAgentFacts(looker, needs.fenceAgents, places),
   ]);
-  if (looker.isLate()) looker.note("answers", "it took so long that not all was looked at");
+  if (looker.isLate()) looker.note("answers", "timed out before all checks could run");
   return {
     node,
     version,

@@ -1,17 +1,17 @@
 /**
- * How this machine is looked at: by programs that change nothing, a few at a time, each with a time
- * limit. When the time for all of them is over, the rest is not begun.
+ * Runs read-only commands to inspect this machine, a few at a time and each with a timeout. No
+ * further work starts after the overall deadline.
  */
 import type { ProblemFacts } from "@quorate/preflight";
 import type { RunOptions, RunResult, RunningProcess } from "@quorate/runtime";
 
-/** `runProcess`, or the `run` of a ProcessStarter in a service that others wait for. */
+/** `runProcess`, or a ProcessStarter's `run` in a latency-sensitive service. */
 export type Run = (options: Omit<RunOptions, "stdin">) => RunningProcess;
 
 export interface Looker {
   /** Never rejects; see `RunResult`. */
   readonly call: (command: string, args: readonly string[], more?: Call) => Promise<RunResult>;
-  /** Works on some at a time. Null: there was no time left for this one. */
+  /** Maps the items with limited concurrency. Items not started before the deadline yield null. */
   readonly each: <T, R>(
     items: readonly T[],
     look: (item: T) => Promise<R>,
@@ -58,10 +58,10 @@ export function createLooker(run: Run, allMs: number): Looker {
   };
 }
 
-/** Why a program gave no answer that can be used. */
+/** Explains why a command produced no usable result. */
 export function failureOf({ code, signal, timedOut, spawnError, stderr }: RunResult): string {
-  if (timedOut) return "it did not end in time";
+  if (timedOut) return "it timed out";
   if (spawnError !== null) return "it could not be started";
   const [line = ""] = stderr.trim().split("\n").slice(-1);
-  return line.slice(0, 200) || `it ended with ${signal ?? `exit code ${code}`}`;
+  return line.slice(0, 200) || `it exited with ${signal ?? `code ${code}`}`;
 }

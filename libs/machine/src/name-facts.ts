@@ -1,10 +1,8 @@
-/**
- * Where names lead to, asked as other programs ask: /etc/hosts, DNS, whatever nsswitch.conf says.
- */
+/** Resolves host names as other programs do, through nsswitch.conf (/etc/hosts, DNS and so on). */
 import type { NameFacts } from "@quorate/preflight";
 import type { Looker } from "./looker.ts";
 
-/** getent(1): nothing has this name. */
+/** getent(1) exit code: name not found. */
 const NOT_FOUND = 2;
 
 export async function nameFacts(

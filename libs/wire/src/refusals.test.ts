@@ -1,5 +1,5 @@
 /**
- * What is missing or not known is refused by name; only what the proto documents as tolerated is.
+ * Missing and unknown values are rejected by field name, unless the proto says to tolerate them.
  */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { type QuorateError, type ClusterEvent, isQuorateError } from "@quorate/core";
@@ -228,13 +228,13 @@ const entryOf = (command: CommandEnvelopeProto["command"], featureLevel = 1): Ui
   bytes(CommandEnvelopeProto, { featureLevel, command });
 const inEntry = (kind: NonNullable<typeof ended.kind>, change: object): Uint8Array =>
   entryOf({ ...ended, kind: { ...kind, value: { ...kind.value, ...change } } as never });
-/** A oneof that only a newer program has: one unknown field. */
+/** A oneof case from a newer version, encoded as a single unknown field. */
 const newerKind = new BinaryWriter()
   .uint32((500 << 3) | 2)
   .string("new")
   .finish();
 
-describe("refused, naming message and field", () => {
+describe("rejects invalid input, naming the message and field", () => {
   test.each<{ name: string; read: () => unknown; field: string }>([
     {
       name: "entry without index",
@@ -266,7 +266,7 @@ describe("refused, naming message and field", () => {
       field: "Message.entries",
     },
     {
-      name: "packet of no cluster",
+      name: "packet without cluster id",
       read: () => decodeRaftPacket(bytes(RaftPacketProto, { ...packet, clusterId: "" })),
       field: "RaftPacket.cluster_id",
     },
@@ -276,7 +276,7 @@ describe("refused, naming message and field", () => {
       field: "RaftPacket.body",
     },
     {
-      name: "proposal of nothing",
+      name: "empty proposal",
       read: () =>
         decodeRaftPacket(
           bytes(RaftPacketProto, {
@@ -287,22 +287,22 @@ describe("refused, naming message and field", () => {
       field: "ForwardedProposal.data",
     },
     {
-      name: "beat without session",
+      name: "heartbeat without session",
       read: () => decodeBeat(bytes(BeatProto, { ...beatProto, session: "" })),
       field: "Beat.session",
     },
     {
-      name: "beat without progress",
+      name: "heartbeat without progress",
       read: () => decodeBeat(bytes(BeatProto, { ...beatProto, progress: null })),
       field: "Beat.progress",
     },
     {
-      name: "beat without state",
+      name: "heartbeat without state",
       read: () => decodeBeat(bytes(BeatProto, { ...beatProto, state: 0 })),
       field: "Beat.state",
     },
     {
-      name: "beat in an unknown state",
+      name: "heartbeat in an unknown state",
       read: () => decodeBeat(bytes(BeatProto, { ...beatProto, state: UNKNOWN })),
       field: "Beat.state",
     },
@@ -321,7 +321,7 @@ describe("refused, naming message and field", () => {
       field: "ReportProgressRequest.part",
     },
     {
-      name: "executor command of no kind",
+      name: "executor command without kind",
       read: () => decodeExecutorRequest(request(null)),
       field: "ExecutorRequest.kind",
     },
@@ -397,12 +397,12 @@ describe("refused, naming message and field", () => {
       field: "OperationResult.status",
     },
     {
-      name: "fencing by nobody",
+      name: "fencing without authority",
       read: () => decodeFenceRequest(bytes(FenceRequestProto, { ...fenceProto, authority: null })),
       field: "FenceRequest.authority",
     },
     {
-      name: "fencing of nobody",
+      name: "fencing without target",
       read: () => decodeFenceRequest(bytes(FenceRequestProto, { ...fenceProto, target: null })),
       field: "FenceRequest.target",
     },
@@ -412,12 +412,12 @@ describe("refused, naming message and field", () => {
       field: "FenceRequest.action",
     },
     {
-      name: "CIB change of no kind",
+      name: "CIB change without kind",
       read: () => cibOperationFromProto({ ...cibProto, kind: null }),
       field: "CibOperation.kind",
     },
     {
-      name: "CIB change of no section",
+      name: "CIB change without section",
       read: () => cibOperationFromProto({ ...cibProto, section: 0 }),
       field: "CibOperation.section",
     },
@@ -475,7 +475,7 @@ describe("refused, naming message and field", () => {
       field: "CommandEnvelope.feature_level",
     },
     {
-      name: "command of no kind",
+      name: "command without kind",
       read: () => decodeCommand(entryOf({ atMs: 1, kind: null })),
       field: "Command.kind",
     },
@@ -485,7 +485,7 @@ describe("refused, naming message and field", () => {
       field: "FenceEnded.outcome",
     },
     {
-      name: "in the log: refused is no outcome",
+      name: "in the log: refused is not a valid outcome",
       read: () => decodeCommand(inEntry(ended.kind!, { outcome: 4 })),
       field: "FenceEnded.outcome",
     },
@@ -508,37 +508,37 @@ describe("refused, naming message and field", () => {
       field: "Alarm.request_id",
     },
     {
-      name: "written: a session of nobody",
+      name: "encoding:an empty session",
       read: () => encodeBeat({ ...beat, session: "" }),
       field: "Beat.session",
     },
     {
-      name: "written: a count below 0",
+      name: "encoding:a count below 0",
       read: () => encodeBeat({ ...beat, sequence: -1 }),
       field: "Beat.sequence",
     },
     {
-      name: "written: a fraction of an index",
+      name: "encoding:a fraction of an index",
       read: () => encodeEntry({ index: 1.5, term: 1, data: new Uint8Array() }),
       field: "Entry.index",
     },
     {
-      name: "written: a time that is not a number",
+      name: "encoding:a time that is not a number",
       read: () => operationToProto({ ...operation, timeoutMs: Number.NaN }),
       field: "Operation.timeout_ms",
     },
     {
-      name: "written: an exit code beyond 32 bits",
+      name: "encoding:an exit code beyond 32 bits",
       read: () => operationToProto({ ...operation, targetRc: 2 ** 31 }),
       field: "Operation.target_rc",
     },
     {
-      name: "written: fencing of nobody",
+      name: "encoding:fencing without target",
       read: () => encodeFenceRequest({ ...fenceRequest, target: null }),
       field: "FenceRequest.target",
     },
     {
-      name: "written: an outcome that the type does not have",
+      name: "encoding:an outcome that the type does not have",
       read: () => fenceReplyToProto({ ...fenceReply, outcome: "maybe" as never }),
       field: "FenceResponse.outcome",
     },
@@ -552,8 +552,8 @@ describe("refused, naming message and field", () => {
   });
 });
 
-describe("tolerated, as the proto says", () => {
-  test("a refusal for an unknown reason is a refusal", () => {
+describe("tolerates the values that the proto documents", () => {
+  test("a refusal with an unknown reason is still a refusal", () => {
     const proto = executorReplyToProto(refused);
     const kind = proto.kind as Extract<typeof proto.kind, { $case: "refused" }>;
     const newer = bytes(ExecutorReplyProto, {
@@ -613,7 +613,7 @@ describe("tolerated, as the proto says", () => {
 });
 
 describe("limits", () => {
-  test("more than 8 MiB is refused unread, and not written either", () => {
+  test("a message over 8 MiB is neither decoded nor encoded", () => {
     const data = new Uint8Array(WIRE_BYTES_MAX);
     expect(errorOf(() => decodeEntry(new Uint8Array(WIRE_BYTES_MAX + 1))).message).toContain(
       "8388609 bytes",
@@ -641,12 +641,12 @@ describe("limits", () => {
     });
   });
 
-  test("values of fields never stand in an error", () => {
+  test("errors never contain field values", () => {
     const secret = { ...operation, parameters: { password: "hunter2" }, task: "" };
     expect(errorOf(() => operationToProto(secret)).message).not.toContain("hunter2");
   });
 
-  test("the data of an entry is a copy: it does not keep, or follow, the buffer it came in", () => {
+  test("an entry's data is copied from the input buffer", () => {
     const packet = encodeEntry({ index: 1, term: 1, data: new Uint8Array([1, 2, 3]) });
     const { data } = decodeEntry(packet);
     packet.fill(0);
@@ -655,10 +655,7 @@ describe("limits", () => {
   });
 });
 
-/**
- * Logs on disk and nodes that are not upgraded yet hold these bytes: they must be read for ever as
- * they are read today.
- */
+/** Existing logs and older nodes use these bytes, so their encoding must never change. */
 describe("old messages", () => {
   test("entry", () => {
     const entry = { index: 5, term: 3, data: new Uint8Array([1, 2, 3]) };

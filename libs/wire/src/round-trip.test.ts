@@ -1,7 +1,4 @@
-/**
- * What is written is read again as it was, whatever it is; and reading never fails in another way
- * than QUORATE_WIRE_INVALID.
- */
+/** Property tests: every value round-trips, and decoding fails only with QUORATE_WIRE_INVALID. */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import type { CibOperation, CibSection } from "@quorate/cib";
 import type { Command } from "@quorate/replica";
@@ -70,7 +67,7 @@ import { messageFromProto, messageToProto } from "./log/raft-message.ts";
 import { clusterStatusFromProto, clusterStatusToProto } from "./status/status-conversion.ts";
 import { type ProtoCodec, decodeWire, encodeWire } from "./wire-field.ts";
 
-/** Plain objects, as programs make them. */
+/** Generates objects with a normal prototype, as production code does. */
 function record<T>(fields: { [K in keyof T]: Arbitrary<T[K]> }): Arbitrary<T> {
   return fc.record(fields, { noNullPrototype: true }) as Arbitrary<T>;
 }
@@ -96,7 +93,7 @@ const authority: Arbitrary<Authority> = record({ term: fromOne, view: nat });
 const action = fc.constantFrom("off", "on", "reboot", "status", "list", "monitor");
 const severity = fc.constantFrom(...EVENT_SEVERITIES);
 
-/** Of a doubt. */
+/** The id of a stale-store episode (the `doubt` field). */
 const number = fc.integer({ min: 1, max: 2 ** 31 - 1 });
 const orInDoubt = (state: HardState): Arbitrary<HardState> =>
   fc.constantFrom(state, { ...state, doubt: 7 });
@@ -191,7 +188,7 @@ const message: Arbitrary<Message> = fc.oneof(
     doubt: number,
   }),
 );
-/** The program's version is absent where it is not known. */
+/** Adds an optional `version` field. */
 function maybeWithVersion<T extends object>(value: T): Arbitrary<T> {
   return name
     .map((version) => ({ ...value, version }))
@@ -696,7 +693,7 @@ function wireType<T>(
   return { name: type, arbitrary, encode: (value) => encode(value as T), decode };
 }
 
-/** Of what only stands within other messages. */
+/** For types that only occur inside other messages. */
 function part<T, P>(
   type: string,
   arbitrary: Arbitrary<T>,
@@ -773,7 +770,7 @@ const TYPES: readonly WireType[] = [
 describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
   const runs = { numRuns: 100 };
 
-  test("is read as it was written, and equal values give equal bytes", () => {
+  test("round-trips, and equal values give equal bytes", () => {
     fc.assert(
       fc.property(arbitrary, (value) => {
         const encoded = encode(value);
@@ -784,7 +781,7 @@ describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
     );
   });
 
-  test("of a newer program: fields that are not known are ignored", () => {
+  test("ignores unknown fields from a newer version", () => {
     fc.assert(
       fc.property(arbitrary, nat32, line, (value, number, words) => {
         const unknown = new BinaryWriter()
@@ -799,7 +796,7 @@ describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
     );
   });
 
-  test("cut off or changed anywhere: read as something else or refused, nothing worse", () => {
+  test("truncated or corrupted bytes are decoded or rejected, without other errors", () => {
     fc.assert(
       fc.property(arbitrary, nat32, fc.integer({ min: 1, max: 255 }), (value, place, change) => {
         const encoded = encode(value);
@@ -813,7 +810,7 @@ describe.each(TYPES)("$name", ({ arbitrary, encode, decode }) => {
     );
   });
 
-  test("any bytes: read or refused, nothing worse", () => {
+  test("random bytes are decoded or rejected, without other errors", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (noise) => readsOrRefuses(() => decode(noise))),
       runs,

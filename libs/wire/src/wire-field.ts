@@ -1,7 +1,7 @@
 /**
- * The checks that every conversion shares. Whatever is wrong with a message, on its way out or in,
- * is one error: QUORATE_WIRE_INVALID with `details.message` (the proto message) and
- * `details.field`; values never stand in it, they may be secret.
+ * Validation helpers shared by all conversions. Every encoding or decoding failure is a
+ * QUORATE_WIRE_INVALID with `details.message` (the proto message) and `details.field`. Errors never
+ * include field values, which may be secret.
  */
 import { QuorateError } from "@quorate/core";
 import type { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
@@ -9,7 +9,7 @@ import type { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 /** A message larger than this is refused before it is read. */
 export const WIRE_BYTES_MAX: number = 8 * 1024 * 1024;
 
-/** Where a value stands: proto message and field, for error texts. */
+/** Identifies a proto field in error messages. */
 export interface Field {
   readonly message: string;
   readonly field: string;
@@ -28,13 +28,13 @@ export function invalid(at: Field, problem: string, cause?: unknown): QuorateErr
   });
 }
 
-/** A message field, or a oneof, that must be there. */
+/** Requires a message field or oneof to be set. */
 export function present<T>(value: T | null | undefined, at: Field): T {
   if (value === null || value === undefined) throw invalid(at, "is missing");
   return value;
 }
 
-/** A text that must not be empty: proto3 cannot tell an empty one from a missing one. */
+/** Requires a non-empty string, since proto3 cannot distinguish empty from missing. */
 export function text(value: string, at: Field): string {
   if (value === "") throw invalid(at, "is missing or empty");
   return value;
@@ -47,13 +47,13 @@ export function count(value: number, at: Field): number {
   return value;
 }
 
-/** A number that begins at 1; 0 stands for a missing one. */
+/** Requires a number of at least 1, since 0 means that the field is missing. */
 export function countFromOne(value: number, at: Field): number {
   if (count(value, at) === 0) throw invalid(at, "is missing or 0");
   return value;
 }
 
-/** A 32-bit count, for what is small by nature. */
+/** Requires an unsigned 32-bit integer. */
 export function count32(value: number, at: Field): number {
   if (count(value, at) > 0xffff_ffff) throw invalid(at, "is not below 2^32");
   return value;
@@ -66,9 +66,7 @@ export function signed32(value: number, at: Field): number {
   return value;
 }
 
-/**
- * Milliseconds on their way out. Clocks give fractions, the wire has none: rounded to the nearest.
- */
+/** Rounds milliseconds for encoding, because clocks return fractions and the wire uses integers. */
 export function milliseconds(value: number, at: Field): number {
   return count(Math.round(value), at);
 }
@@ -77,13 +75,10 @@ export function optionalMilliseconds(value: number | null, at: Field): number | 
   return value === null ? null : milliseconds(value, at);
 }
 
-/** Both directions of one enumeration; the table must name every value of the domain type. */
+/** Maps an enum in both directions. The table must cover every value of the domain type. */
 export interface EnumTable<D extends string, P extends number> {
   toProto(value: D, at: Field): P;
-  /**
-   * A value that is not in the table, 0 included, is an error, or `fallback` where that is
-   * documented in the proto.
-   */
+  /** An unknown value, including 0, yields `fallback` if given and is an error otherwise. */
   fromProto(value: P, at: Field, fallback?: D): D;
 }
 
@@ -97,7 +92,7 @@ export function enumTable<D extends string, P extends number>(
   return {
     toProto(value, at) {
       const found = out.get(value);
-      if (found === undefined) throw invalid(at, "has no value on the wire");
+      if (found === undefined) throw invalid(at, "has a value that cannot be encoded");
       return found;
     },
     fromProto(value, at, fallback) {
@@ -122,7 +117,7 @@ function byKey(a: readonly [string, unknown], b: readonly [string, unknown]): nu
   return a[0] < b[0] ? -1 : Number(a[0] > b[0]);
 }
 
-/** What the generated code offers per message. */
+/** The codec that ts-proto generates for each message. */
 export interface ProtoCodec<P> {
   encode(message: P, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): P;
@@ -138,10 +133,7 @@ export function encodeWire<P>(name: string, codec: ProtoCodec<P>, message: P): U
   return bytes;
 }
 
-/**
- * Reads bytes that may come from anywhere: too many, cut off or not protobuf at all is
- * QUORATE_WIRE_INVALID like any other defect.
- */
+/** Decodes untrusted bytes. Oversized, truncated or malformed input is QUORATE_WIRE_INVALID. */
 export function decodeWire<P>(name: string, codec: ProtoCodec<P>, bytes: Uint8Array): P {
   const whole = { message: name, field: "" };
   if (bytes.length > WIRE_BYTES_MAX)
@@ -149,6 +141,6 @@ export function decodeWire<P>(name: string, codec: ProtoCodec<P>, bytes: Uint8Ar
   try {
     return codec.decode(bytes);
   } catch (cause) {
-    throw invalid(whole, "is not readable as protobuf", cause);
+    throw invalid(whole, "is not valid protobuf", cause);
   }
 }

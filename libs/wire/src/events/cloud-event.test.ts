@@ -14,7 +14,7 @@ const lost: ClusterEvent = {
   data: { view: "412" },
 };
 
-test("CloudEvents 1.0: required attributes, time in RFC 3339, and what the event says as data", () => {
+test("CloudEvents 1.0: has the required attributes, an RFC 3339 time, and the event as data", () => {
   expect(eventToCloudEvent(lost, "pvfs2-ha")).toStrictEqual({
     specversion: "1.0",
     id: "412.1",
@@ -43,11 +43,11 @@ test.each([
   expect("subject" in cloudEvent).toBe(subject !== undefined); // an attribute must be absent, not empty or null
 });
 
-test("source is a URI reference whatever the cluster is called", () => {
+test("source is a valid URI reference for any cluster name", () => {
   expect(eventToCloudEvent(lost, "my cluster/é").source).toBe("/quorate/my%20cluster%2F%C3%A9");
 });
 
-test("a time beyond what dates can say does not fail", () => {
+test("clamps a time beyond the range of Date", () => {
   expect(eventToCloudEvent({ ...lost, atMs: Number.MAX_SAFE_INTEGER }, "c").time).toBe(
     "+275760-09-13T00:00:00.000Z",
   );

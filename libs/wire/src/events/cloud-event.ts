@@ -1,5 +1,5 @@
 /**
- * Events as CloudEvents 1.0 in JSON (structured mode): what webhooks carry and what stands on
+ * Converts events to CloudEvents 1.0 JSON (structured mode), as sent to webhooks and on
  * `quorate.<cluster>.events.>`. Source: CloudEvents specification 1.0.2, "Required" and "Optional
  * attributes"; JSON event format 1.0.2.
  */
@@ -7,20 +7,17 @@ import { eventId, incidentId, type ClusterEvent, type EventSeverity } from "@quo
 
 export interface CloudEvent {
   readonly specversion: "1.0";
-  /** Unique for ever, so receivers can drop what came twice. */
+  /** Unique, so that receivers can drop duplicates. */
   readonly id: string;
-  /** `/quorate/<cluster>`, the name percent-encoded where a URI wants it. */
+  /** `/quorate/<cluster>`, with the name percent-encoded. */
   readonly source: string;
   /** `org.quorate.<family>.<what-happened>`. */
   readonly type: string;
   /** RFC 3339 in UTC with milliseconds. */
   readonly time: string;
-  /**
-   * `<node>/<resource>`, `<node>` or `<resource>`, as far as the event has them; absent for an
-   * event of the whole cluster.
-   */
+  /** `<node>/<resource>`, `<node>` or `<resource>`. Absent for a cluster-wide event. */
   readonly subject?: string;
-  /** The same in all events of a failover: the id of the first. */
+  /** Shared by all events of an incident, such as a failover: the id of its first event. */
   readonly correlationid?: string;
   readonly datacontenttype: "application/json";
   readonly data: {
@@ -34,7 +31,7 @@ export interface CloudEvent {
   };
 }
 
-/** The last moment that a JavaScript date, and so an RFC 3339 time of it, can say. */
+/** The latest time that a JavaScript Date can represent. */
 const LAST_MOMENT_MS = 8.64e15;
 
 /** `cluster` is the configured name of the cluster. */

@@ -1,4 +1,4 @@
-/** Events of the cluster on their way to whoever follows them. */
+/** Converts cluster events to and from protobuf. */
 import type { ClusterEvent, EventSeverity } from "@quorate/core";
 import { ClusterEventProto, EventSeverityProto } from "../gen/quorate/events/v1/event.ts";
 import {
@@ -23,7 +23,7 @@ const severities: EnumTable<EventSeverity, EventSeverityProto> = enumTable({
   critical: EventSeverityProto.CRITICAL,
 });
 
-/** `field` names the place for error texts. */
+/** `field` names the proto field in error messages. */
 export function eventSeverityToProto(
   severity: EventSeverity,
   field: Field = at("severity"),
@@ -31,7 +31,7 @@ export function eventSeverityToProto(
   return severities.toProto(severity, field);
 }
 
-/** Of a request or a command: an unknown severity is an error. */
+/** For requests and commands, where an unknown severity is an error. */
 export function eventSeverityFromProto(
   proto: EventSeverityProto,
   field: Field = at("severity"),
@@ -57,10 +57,7 @@ export function clusterEventToProto(event: ClusterEvent): ClusterEventProto {
   };
 }
 
-/**
- * An event of a newer program may be more than `critical` or less than `info`: it is kept, as a
- * `warning`.
- */
+/** An event with an unknown severity, from a newer version, is kept as a `warning`. */
 export function clusterEventFromProto(proto: ClusterEventProto | null | undefined): ClusterEvent {
   const given = present(proto, at(""));
   return {

@@ -1,4 +1,4 @@
-/** Changes of the CIB and what surrounds them. */
+/** Converts CIB operations, versions and validation issues to and from protobuf. */
 import type { Issue } from "@quorate/core";
 import type { CibOperation, CibSection, CibVersion } from "@quorate/cib";
 import {
@@ -40,7 +40,7 @@ export function cibSectionToProto(section: CibSection): CibSectionProto {
   return sections.toProto(section, at("section"));
 }
 
-/** Of a query: unspecified reads all; an unknown section is an error. */
+/** For queries: an unspecified section means "all", and an unknown section is an error. */
 export function cibSectionFromProto(proto: CibSectionProto): CibSection {
   return proto === CibSectionProto.UNSPECIFIED
     ? "all"
@@ -117,8 +117,7 @@ export function issueToProto(issue: Issue): IssueProto {
 }
 
 /**
- * An unknown severity counts as an error: a document is not taken for good because of what a newer
- * program says of it.
+ * An unknown severity counts as an error, so that an invalid document is never reported as valid.
  */
 export function issueFromProto(proto: IssueProto): Issue {
   return {

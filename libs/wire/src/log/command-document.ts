@@ -1,4 +1,4 @@
-/** A change of a document that the cluster keeps, as entries say it. */
+/** Converts the log command that changes a replicated document. */
 import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type { DocumentChangedProto } from "../gen/quorate/policy/v1/command.ts";

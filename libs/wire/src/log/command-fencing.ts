@@ -1,4 +1,4 @@
-/** Commands of the fencing ledger. */
+/** Converts the log commands of the fencing ledger. */
 import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import { FenceOutcomeProto } from "../gen/quorate/fencing/v1/fencing.ts";
@@ -19,10 +19,7 @@ const inStarted = fieldsOf("FenceStarted");
 const inEnded = fieldsOf("FenceEnded");
 const inConfirmed = fieldsOf("FenceConfirmed");
 
-/**
- * Stricter than in a gateway's answer: in the log an outcome that is not understood is an error of
- * the replica.
- */
+/** Stricter than for a gateway's reply: an unknown outcome in the log is an error. */
 const ended: EnumTable<FenceEnded["outcome"], FenceOutcomeProto> = enumTable({
   succeeded: FenceOutcomeProto.SUCCEEDED,
   failed: FenceOutcomeProto.FAILED,

@@ -1,4 +1,4 @@
-/** What becomes of dead letters, as entries say it. */
+/** Converts the log command that redelivers or discards dead letters. */
 import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type { LettersTakenProto } from "../gen/quorate/policy/v1/command.ts";

@@ -1,4 +1,4 @@
-/** Who belongs to the cluster, as entries say it. */
+/** Converts the log command that changes the member list. */
 import type { Command, MemberChange, MemberList } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {
@@ -26,7 +26,7 @@ export function memberChangeToProto(change: MemberChange): MemberChangeProto {
 export function memberChangeFromProto(proto: MemberChangeProto): MemberChange {
   const names = Object.keys(CHANGES) as MemberChange[];
   const change = names.find((name) => CHANGES[name] === proto);
-  if (change === undefined) throw invalid(at("change"), "is not known");
+  if (change === undefined) throw invalid(at("change"), "has an unknown value");
   return change;
 }
 

@@ -1,4 +1,4 @@
-/** Commands about nodes: views, joins, and what their executors report. */
+/** Converts the log commands for views, joins and operation results. */
 import type { Command, LostNode } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {

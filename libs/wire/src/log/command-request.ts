@@ -1,4 +1,4 @@
-/** Commands that somebody asked for: administrators, agents, notifiers. */
+/** Converts the log commands that administrators, agents and notifiers request. */
 import type { Command, FenceOrder } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type {

@@ -1,4 +1,4 @@
-/** Commands that frame the walk through a transition graph. */
+/** Converts the log commands that mark the start and end of a transition. */
 import type { Command, ResourceReason } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {

@@ -1,7 +1,7 @@
 /**
- * Commands: the data of log entries. Every replica must read the same from the same bytes, so
- * nothing is tolerated here: what is not known is an error, and the replica stops applying instead
- * of going on with a state that differs.
+ * Encodes and decodes commands, the payload of log entries. Every replica must decode the same
+ * bytes identically, so decoding is strict: an unknown value is an error, and the replica stops
+ * applying entries rather than diverge.
  */
 import type { Command } from "@quorate/replica";
 import { FEATURE_LEVEL, FIRST_LEVEL } from "@quorate/core";
@@ -56,7 +56,7 @@ import {
   present,
 } from "../wire-field.ts";
 
-/** Kinds that version 0.1.0 cannot apply, with the feature level that their cluster has. */
+/** The feature level required by each command kind that version 0.1.0 cannot apply. */
 const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
   ["featureLevel", 2],
   ["members", 2],
@@ -73,7 +73,7 @@ export interface CommandEnvelope {
 const at = fieldsOf("Command");
 const inEnvelope = fieldsOf("CommandEnvelope");
 
-/** Data of a log entry. `featureLevel`: the least with which it can be applied. */
+/** Encodes a log entry's payload. `featureLevel` is the lowest level that can apply it. */
 export function encodeCommand(
   command: Command,
   featureLevel: number = NEWER_KINDS.get(command.kind) ?? FIRST_LEVEL,
@@ -88,7 +88,7 @@ export function encodeCommand(
   });
 }
 
-/** The empty data of a new leader's first entry is not a command: the caller asks before. */
+/** The caller must skip a new leader's first entry, which is empty and not a command. */
 export function decodeCommand(bytes: Uint8Array): Command {
   return decodeCommandEnvelope(bytes).command;
 }
@@ -98,7 +98,7 @@ function decodeCommandEnvelope(bytes: Uint8Array): CommandEnvelope {
   if (countFromOne(featureLevel, inEnvelope("feature_level")) > FEATURE_LEVEL) {
     throw invalid(
       inEnvelope("feature_level"),
-      `is ${featureLevel}, this program knows up to ${FEATURE_LEVEL}: upgrade it`,
+      `is ${featureLevel}, but this version supports up to ${FEATURE_LEVEL}: upgrade Quorate`,
     );
   }
   return { featureLevel, command: commandFromProto(command) };

@@ -1,4 +1,4 @@
-/** What members of the consensus group say to each other, and what each keeps on disk. */
+/** Converts Raft messages and Raft's persistent state to and from protobuf. */
 import type { Entry, HardState, Message } from "@quorate/raft";
 import {
   EntryProto,
@@ -40,7 +40,7 @@ function entryToProto(entry: Entry): EntryProto {
   };
 }
 
-/** The data is a copy: an entry outlives the buffer it came in. */
+/** Copies the data, because an entry outlives the buffer it arrived in. */
 function entryFromProto(proto: EntryProto): Entry {
   return {
     index: countFromOne(proto.index, inEntry("index")),
@@ -189,7 +189,7 @@ export function messageFromProto(proto: MessageProto | null | undefined): Messag
   }
 }
 
-/** 0: the sender is in none. */
+/** A `doubt` of 0 means that the sender's store is not stale. */
 function doubtOf({ doubt }: { readonly doubt: number }): { readonly doubt?: number } {
   return doubt === 0 ? {} : { doubt };
 }
@@ -210,7 +210,7 @@ function snapshotPartToProto(part: Part): SnapshotPartProto {
   };
 }
 
-/** The data is a copy, as that of entries. */
+/** Copies the data, because it outlives the buffer it arrived in. */
 function snapshotPartFromProto(proto: SnapshotPartProto): Omit<Part, "from" | "to" | "term"> {
   const { checksum, offset, data, round } = proto;
   const size = countFromOne(proto.size, inPart("size"));
@@ -222,7 +222,7 @@ function snapshotPartFromProto(proto: SnapshotPartProto): Omit<Part, "from" | "t
   return { kind: "snapshot", ...part, ...(proto.anew ? { anew: true } : {}) };
 }
 
-/** A gap would be appended as it stands, and a log with a gap cannot be mended. */
+/** Rejects gaps, which would be appended unchecked and corrupt the log beyond repair. */
 function consecutive(prevIndex: number, entries: readonly Entry[]): readonly Entry[] {
   entries.forEach((entry, place) => {
     if (entry.index !== prevIndex + 1 + place)

@@ -1,6 +1,6 @@
 /**
- * What travels on `quorate.<cluster>.raft.<node>`: consensus, the greeting of nodes that start, and
- * proposals on their way to the leader.
+ * Converts the packets on `quorate.<cluster>.raft.<node>`: Raft messages, hellos, state digests and
+ * forwarded proposals.
  */
 import type { Hello, LeaseRequest, Packet } from "@quorate/policy-engine";
 import { RaftPacketProto, type HelloProto } from "../gen/quorate/raft/v1/packet.ts";
@@ -115,7 +115,7 @@ function checkedLeaseGrant({ from, id }: { from: string; id: string }): {
   return { from: text(from, inGrant("from")), id: text(id, inGrant("id")) };
 }
 
-/** Version 0.1.0 does not tell. */
+/** Version 0.1.0 does not send a feature level. */
 function levelOf({ featureLevel }: { featureLevel: number }): { readonly featureLevel?: number } {
   return featureLevel === 0 ? {} : { featureLevel };
 }
@@ -131,7 +131,7 @@ function promisesOf({
   };
 }
 
-/** If absent, the members are those with which the cluster was made. */
+/** Absent if the member list has not changed since bootstrap. */
 function changeOf({ changedAt }: { changedAt: number }): { readonly changedAt?: number } {
   return changedAt === 0 ? {} : { changedAt };
 }

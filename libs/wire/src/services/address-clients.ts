@@ -1,8 +1,8 @@
-/** Who is connected to a clustered address, as executors tell each other. */
+/** Converts the lists of TCP clients of a floating IP address, which executors exchange. */
 import { AddressClientsProto, type TcpClientProto } from "../gen/quorate/executor/v1/executor.ts";
 import { count32, decodeWire, encodeWire, fieldsOf, invalid } from "../wire-field.ts";
 
-/** Addresses are 4 or 16 bytes in hexadecimal digits. */
+/** Addresses are 4 or 16 bytes, hex-encoded. */
 export interface AddressClients {
   readonly address: string;
   readonly clients: readonly TcpClient[];

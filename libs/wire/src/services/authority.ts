@@ -1,4 +1,4 @@
-/** In whose name a command is given. */
+/** Converts a command's authority (Raft term and view) to and from protobuf. */
 import type { Authority } from "@quorate/core";
 import type { AuthorityProto } from "../gen/quorate/core/v1/authority.ts";
 import { count, countFromOne, fieldsOf, present, type Field } from "../wire-field.ts";
@@ -9,7 +9,7 @@ export function authorityToProto(authority: Authority): AuthorityProto {
   return { term: count(authority.term, at("term")), view: count(authority.view, at("view")) };
 }
 
-/** Of an answer: term 0 says that there is none yet. */
+/** For replies, where term 0 means that there is no authority yet. */
 export function authorityFromProto(
   proto: AuthorityProto | null | undefined,
   field: Field,
@@ -18,7 +18,7 @@ export function authorityFromProto(
   return { term, view };
 }
 
-/** Of a command: an absent authority, or one of term 0, gives no right to anything. */
+/** For commands, where a missing authority or term 0 is an error. */
 export function commandAuthorityFromProto(
   proto: AuthorityProto | null | undefined,
   field: Field,

@@ -26,7 +26,7 @@ const beats: fc.Arbitrary<Beat> = fc.record({
   state: fc.constantFrom("up", "leaving", "daemon-down"),
 });
 
-test("whatever senders said before, a beat is read as if it were the first", () => {
+test("the cache never changes the result of decoding a heartbeat", () => {
   fc.assert(
     fc.property(fc.array(beats, { maxLength: 12 }), (said) => {
       const reader = new BeatReader();
@@ -36,7 +36,7 @@ test("whatever senders said before, a beat is read as if it were the first", () 
   );
 });
 
-test("lists that have not changed are not read again", () => {
+test("unchanged lists are not decoded again", () => {
   const reader = new BeatReader();
   const [beat] = fc.sample(beats, 1);
   const lively = { ...beat!, hears: ["node1"], sequence: 1 };
@@ -46,7 +46,7 @@ test("lists that have not changed are not read again", () => {
   expect(second).toEqual({ ...lively, sequence: 2, link: "other" });
 });
 
-test("bytes that are no beat are refused, or read, as without a memory", () => {
+test("corrupted bytes give the same result as without the cache", () => {
   const outcome = (read: () => Beat): unknown => {
     try {
       return read();

@@ -1,7 +1,7 @@
 /**
- * Reads the beats of many senders. Most of a beat are lists of nodes, which seldom change: lists
- * that are equal, byte for byte, to what the sender said last are not read again. With many nodes
- * that is nearly all of the work.
+ * Decodes heartbeats with a per-sender cache. A heartbeat consists mostly of node lists that rarely
+ * change, so lists that are byte-identical to the sender's previous ones are reused. In a large
+ * cluster this saves nearly all of the work.
  */
 import type { NodeName } from "@quorate/core";
 import type { Beat } from "@quorate/membership";
@@ -14,21 +14,24 @@ interface Said {
   readonly lists: Lists;
 }
 
-/** Where the lists stand in the bytes of a beat. */
+/** The byte range of the lists within a heartbeat. */
 interface Span {
   readonly start: number;
   readonly end: number;
 }
 
-/** More than a cluster has. Above that all are forgotten, and read again. */
+/** Larger than any cluster. Beyond this the cache is cleared. */
 const SENDERS_MAX = 256;
-/** Numbers of the fields `echoes`, `hears` and `suspects`, which stand one after the other. */
+/** Field numbers of `echoes`, `hears` and `suspects`, which are consecutive. */
 const [FIRST_LIST, LAST_LIST] = [7, 9];
 
 export class BeatReader {
   readonly #said = new Map<NodeName, Said>();
 
-  /** As `decodeBeat`. @throws QuorateError QUORATE_WIRE_INVALID */
+  /**
+   * Same result as uncached decoding.
+   * @throws QuorateError QUORATE_WIRE_INVALID
+   */
   read(bytes: Uint8Array): Beat {
     const span = findLists(bytes);
     if (span === null) return decodeBeat(bytes);
@@ -47,14 +50,16 @@ export class BeatReader {
   }
 }
 
-/** Null when there are none, or when they do not stand together: then the beat is read as a whole. */
+/**
+ * Returns null if the lists are absent or not contiguous. The heartbeat is then decoded in full.
+ */
 function findLists(bytes: Uint8Array): Span | null {
   let start = -1;
   let end = -1;
   for (let at = 0; at < bytes.length;) {
     const next = fieldEnd(bytes, at);
     if (next === null) return null;
-    const number = bytes[at]! >>> 3; // one byte is enough for the numbers up to 15
+    const number = bytes[at]! >>> 3; // field numbers up to 15 fit in one byte
     if (bytes[at]! < 0x80 && number >= FIRST_LIST && number <= LAST_LIST) {
       if (start === -1) start = at;
       else if (end !== at) return null;
@@ -65,7 +70,7 @@ function findLists(bytes: Uint8Array): Span | null {
   return start === -1 ? null : { start, end };
 }
 
-/** Where the field that begins at `at` ends; null when the bytes are no protobuf. */
+/** Returns the end offset of the field that starts at `at`, or null if it is not valid protobuf. */
 function fieldEnd(bytes: Uint8Array, at: number): number | null {
   const value = varintEnd(bytes, at);
   let end: number;
@@ -93,7 +98,7 @@ function fieldEnd(bytes: Uint8Array, at: number): number | null {
   return end <= bytes.length ? end : null;
 }
 
-/** Beyond the end of the bytes when it is cut off. */
+/** Returns an offset past the end of `bytes` if the varint is truncated. */
 function varintEnd(bytes: Uint8Array, at: number): number {
   let end = at;
   while (end < bytes.length && bytes[end]! >= 0x80) end += 1;

@@ -1,7 +1,4 @@
-/**
- * Beats: what membership services say to each other. The bytes are signed by the sender's shell;
- * this is what is inside.
- */
+/** Encodes and decodes heartbeats. The sending service signs the bytes separately. */
 import type { Beat, Progress } from "@quorate/membership";
 import {
   BeatProto,

@@ -1,23 +1,23 @@
-/** Decisions that a policy-engine keeps, as they are listed. */
+/** Converts the summaries of the scheduler decisions that a policy-engine stores. */
 import type { DecisionRecordProto } from "../gen/quorate/policy/v1/policy_service.ts";
 import { count, fieldsOf, milliseconds, present, text } from "../wire-field.ts";
 
 const at = fieldsOf("DecisionRecord");
 
 export interface KeptDecision {
-  /** Rising, on one node. */
+  /** Increases monotonically on each node. */
   readonly id: number;
-  /** Wall time against which it was decided; milliseconds since the Unix epoch. */
+  /** The wall time that the scheduler used, in milliseconds since the Unix epoch. */
   readonly atMs: number;
   readonly trigger: string;
-  /** Null: there was nothing to do. */
+  /** Null if there was nothing to do. */
   readonly transition: number | null;
-  /** Actions of the graph that somebody performs. */
+  /** Number of actions in the graph, excluding pseudo actions. */
   readonly actions: number;
   readonly fencing: readonly string[];
   /** SHA-256 of the outline, in hexadecimal. */
   readonly digest: string;
-  /** Room that it takes on disk. */
+  /** Size on disk. */
   readonly bytes: number;
 }
 

@@ -1,4 +1,4 @@
-/** What an executor answers, and what it reports unasked. */
+/** Converts an executor's replies and result reports. */
 import type { ExecutorReply, ExecutorReport, RefusalReason } from "@quorate/executor";
 import {
   ExecutorReplyProto,
@@ -87,7 +87,7 @@ function kindToProto(reply: ExecutorReply): Kind {
   }
 }
 
-/** A refusal for a reason that this program does not know is still a refusal: `invalid`. */
+/** A refusal with an unknown reason is decoded as `invalid`. */
 export function executorReplyFromProto(
   proto: ExecutorReplyProto | null | undefined,
 ): ExecutorReply {

@@ -1,7 +1,4 @@
-/**
- * Commands to an executor. What is not understood in full is not a command: it never comes out of
- * here.
- */
+/** Converts commands to an executor. A command that is not fully understood is rejected. */
 import type { Authority, SessionId } from "@quorate/core";
 import type { ExecutorRequest } from "@quorate/executor";
 import {

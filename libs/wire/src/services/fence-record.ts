@@ -1,4 +1,4 @@
-/** Entries of the fencing ledger, in a status and in the answer to FenceHistory. */
+/** Converts fencing ledger entries, as used in the status and in FenceHistory. */
 import { FenceActionProto } from "../gen/quorate/fencing/v1/fencing.ts";
 import { FenceStateProto, type FenceRecordProto } from "../gen/quorate/policy/v1/status.ts";
 import type { FenceRecord, FenceState } from "../status/status.ts";
@@ -15,7 +15,7 @@ const states: EnumTable<FenceState, FenceStateProto> = enumTable({
   confirmed: FenceStateProto.CONFIRMED,
 });
 
-/** A status must be readable whatever a newer server says; nothing is done because of it. */
+/** Tolerates unknown actions from a newer server, since records are only displayed. */
 const actions: EnumTable<FenceRecord["action"], FenceActionProto> = enumTable({
   off: FenceActionProto.OFF,
   on: FenceActionProto.ON,

@@ -1,7 +1,4 @@
-/**
- * Requests to a fencing-gateway and what it answers. An outcome that is not understood is
- * `unknown`, never success.
- */
+/** Converts fence requests and replies. An unrecognized outcome is `unknown`, never success. */
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import {
   FenceActionProto,
@@ -46,7 +43,7 @@ const outcomes: EnumTable<FenceOutcome, FenceOutcomeProto> = enumTable({
   refused: FenceOutcomeProto.REFUSED,
 });
 
-/** `field` names the place for error texts. */
+/** `field` names the proto field in error messages. */
 export function fenceActionToProto(
   action: FenceAction,
   field: Field = at("action"),
@@ -117,7 +114,7 @@ export function fenceRequestFromProto(proto: FenceRequestProto): FenceRequest {
   };
 }
 
-/** Nothing is switched without a name of what is to be switched. */
+/** Every action except `list` and `monitor` requires a target. */
 function targetOf(action: FenceAction, target: string | null): string | null {
   if (action === "list" || action === "monitor") return target;
   return text(present(target, at("target")), at("target"));

@@ -1,4 +1,4 @@
-/** How far a change of secrets is, and what policy-engines say to each other about it. */
+/** Converts key rotation progress and the related messages between policy-engines. */
 import type { NodeName } from "@quorate/core";
 import {
   KeyAnswerProto,
@@ -11,20 +11,24 @@ import {
 import { decodeWire, encodeWire, enumTable, fieldsOf, text } from "../wire-field.ts";
 
 /**
- * `ready`: it uses the new one, and takes the former too. `done`: the former is not valid there any
- * more. `waiting`: it will use the new one in a moment. `away`: no answer. `failed`: see `detail`.
+ * A node's progress in a key rotation:
+ * - `ready`: uses the new key and still accepts the previous one
+ * - `done`: no longer accepts the previous key
+ * - `waiting`: will use the new key shortly
+ * - `away`: did not answer
+ * - `failed`: see `detail`
  */
 export type KeyStanding = "ready" | "done" | "waiting" | "away" | "failed";
 
 export interface KeyHolder {
   readonly node: NodeName;
   readonly standing: KeyStanding;
-  /** What somebody has to know or do; "" when nothing. */
+  /** An explanation or instruction for the administrator, or "". */
   readonly detail: string;
 }
 
 export interface KeyProgress {
-  /** Which secret: `cluster.key`. */
+  /** Name of the secret: `cluster.key`. */
   readonly name: string;
   readonly done: boolean;
   readonly nodes: readonly KeyHolder[];

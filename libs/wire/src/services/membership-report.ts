@@ -1,6 +1,4 @@
-/**
- * Reports: what a membership service says to the other services of its node, and what they tell it.
- */
+/** Converts the messages between a membership service and the other services of its node. */
 import type { KeyReport, MembershipReport, PeerReport } from "@quorate/membership";
 import {
   type KeyReportProto,
@@ -14,7 +12,7 @@ import { nearMissFromProto, nearMissToProto } from "./near-miss.ts";
 import { count, enumTable, fieldsOf, optionalMilliseconds, present, text } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
 
-/** A part of the node whose progress membership watches. */
+/** A service whose progress membership monitors. */
 export type Part = "policyEngine" | "executor";
 
 const at = fieldsOf("MembershipReport");
@@ -38,7 +36,7 @@ export function partToProto(part: Part): PartProto {
   return parts.toProto(part, { message: "ReportProgressRequest", field: "part" });
 }
 
-/** Null: a watcher that does not say what it is, as those of version 0.1.0. */
+/** Returns null for a watcher that does not identify itself, as in version 0.1.0. */
 export function watcherFromProto(part: PartProto): Part | null {
   return part === PartProto.UNSPECIFIED ? null : partFromProto(part);
 }

@@ -1,7 +1,4 @@
-/**
- * Operations of resource agents and their results: in executor commands, in reports, and in the
- * log.
- */
+/** Converts resource operations and their results, for executor commands, reports and the log. */
 import type { AgentName, Operation, OperationResult } from "@quorate/executor";
 import {
   OperationProto,

@@ -1,4 +1,4 @@
-/** What `quorate preflight` tells, and what policy-engines ask each other for it. */
+/** Converts the report of `quorate preflight`, and the related queries between policy-engines. */
 import type { PreflightLevel, PreflightRow } from "@quorate/preflight";
 import {
   PreflightAnswerProto,
@@ -11,13 +11,13 @@ import { decodeWire, encodeWire, enumTable, fieldsOf, text } from "../wire-field
 
 export interface PreflightReport {
   readonly cluster: string;
-  /** All that were asked, sorted. */
+  /** The nodes that were queried, sorted. */
   readonly nodes: readonly string[];
   /** Worst first. */
   readonly rows: readonly PreflightFinding[];
 }
 
-/** `check`: a newer server may have others. */
+/** `check` is a plain string, because a newer server may have more checks. */
 export type PreflightFinding = Omit<PreflightRow, "check"> & { readonly check: string };
 
 const at = fieldsOf("PreflightRow");

@@ -1,4 +1,4 @@
-/** Who is notified of events and how that goes, as a policy-engine answers it. */
+/** Converts the delivery status of event recipients, with their silences and dead letters. */
 import type { ClusterEvent, EventSeverity, LogIndex, WallMs } from "@quorate/core";
 import {
   type DeadLetterProto,
@@ -24,12 +24,12 @@ import {
   text,
 } from "../wire-field.ts";
 
-/** Lists that are empty leave nothing out. In all texts `*` stands for any text. */
+/** An empty list matches everything. `*` is a wildcard in all patterns. */
 export interface EventFilter {
   readonly match: readonly string[];
   readonly severityMin: EventSeverity;
   readonly nodes: readonly string[];
-  /** Groups and clones too. */
+  /** May also name groups and clones. */
   readonly resources: readonly string[];
 }
 
@@ -45,29 +45,29 @@ export interface SilenceStatus {
 
 export interface RecipientStatus {
   readonly name: string;
-  /** Its name in `notifier.sinks`. */
+  /** The sink's name in `notifier.sinks`. */
   readonly sink: string;
   readonly kind: string;
   readonly gets: EventFilter;
-  /** `failing`: it gets nothing now. `ended`: it has said that it wants no more events. */
+  /** `failing`: deliveries currently fail. `ended`: the recipient has unsubscribed. */
   readonly state: "ok" | "failing" | "ended";
-  /** Null while it is well. */
+  /** When the state stopped being `ok`. Null while it is `ok`. */
   readonly sinceMs: WallMs | null;
   readonly reason: string;
   readonly waiting: number;
   readonly deadLetters: number;
-  /** What of it comes later, in a summary: quiet hours, limits. For people. */
+  /** Human-readable rules that defer events to a summary, such as quiet hours and rate limits. */
   readonly later: readonly string[];
-  /** Those in force. */
+  /** The active silences. */
   readonly silences: readonly SilenceStatus[];
 }
 
-/** An event that a recipient did not take. */
+/** An event that could not be delivered to a recipient. */
 export interface DeadLetterStatus {
   readonly id: LogIndex;
   readonly recipient: string;
   readonly reason: string;
-  /** When it was given up. */
+  /** When delivery was abandoned. */
   readonly atMs: WallMs;
   readonly event: ClusterEvent;
 }
@@ -89,7 +89,7 @@ export function eventFilterToProto(filter: EventFilter): EventFilterProto {
   return { match: [...match], severityMin, nodes: [...nodes], resources: [...resources] };
 }
 
-/** If absent, all events. */
+/** An absent filter matches all events. */
 export function eventFilterFromProto(proto: EventFilterProto | null | undefined): EventFilter {
   const { match = [], nodes = [], resources = [], severityMin = 0 } = proto ?? {};
   const isGiven = severityMin !== 0;

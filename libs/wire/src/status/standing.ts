@@ -1,4 +1,4 @@
-/** How a node stands, as the process that keeps its watchdog is told. */
+/** Converts the node status that the policy-engine reports to the watchdog service. */
 import type { NodeStanding } from "@quorate/watchdog";
 import { NodeStandingProto } from "../gen/quorate/policy/v1/watchdog_service.ts";
 import { type EnumTable, enumTable, fieldsOf } from "../wire-field.ts";
@@ -15,7 +15,7 @@ export function standingToProto(standing: NodeStanding): NodeStandingProto {
   return standings.toProto(standing, at("standing"));
 }
 
-/** @throws QuorateError QUORATE_WIRE_INVALID for a value that is not known: it gives no lease. */
+/** @throws QuorateError QUORATE_WIRE_INVALID for an unknown value, which grants no lease. */
 export function standingFromProto(standing: NodeStandingProto): NodeStanding {
   return standings.fromProto(standing, at("standing"));
 }

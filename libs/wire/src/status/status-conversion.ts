@@ -1,6 +1,6 @@
 /**
- * ClusterStatus to and from the wire. What a newer server says in values unknown here is shown as
- * unknown: status must always be readable.
+ * Converts ClusterStatus to and from protobuf. Unknown values from a newer server become "unknown",
+ * because the status must always be readable.
  */
 import type { ClusterStatusProto } from "../gen/quorate/policy/v1/status.ts";
 import { cibVersionFromProto, cibVersionToProto } from "../log/cib-operation.ts";
@@ -113,7 +113,7 @@ function viewToProto(view: ViewStatus | null): ViewStatus | null {
   return view === null ? null : { id: count(view.id, inView("id")), members: view.members };
 }
 
-/** Seconds are rounded up: a node that is waited for never shows 0. */
+/** Rounds the seconds up, so that a pending node never shows 0. */
 function pendingNodeToProto({ node, secondsLeft }: PendingNode): PendingNode {
   return {
     node: text(node, inPending("node")),

@@ -1,4 +1,4 @@
-/** Nodes in a status. */
+/** Converts the nodes in a ClusterStatus. */
 import type { NodeStatusProto } from "../gen/quorate/policy/v1/status.ts";
 import type { NodeLinkStatus, NodeStatus } from "./status.ts";
 import {

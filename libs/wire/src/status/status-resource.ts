@@ -1,4 +1,4 @@
-/** Resources in a status, and what failed on them. */
+/** Converts the resources, failed operations and fail counts in a ClusterStatus. */
 import {
   ResourceKindProto,
   ResourceRoleProto,

@@ -1,7 +1,7 @@
 /**
- * The state of the cluster as one node knows it: what `quorate status` shows, and (as it stands, by
- * JSON.stringify) what `--output-as json` prints. Plain data; times are milliseconds since the Unix
- * epoch; null means "none" or "not known".
+ * The cluster state as one node sees it. `quorate status` displays it, and `--output-as json`
+ * prints it with JSON.stringify. Times are milliseconds since the Unix epoch; null means "none" or
+ * "unknown".
  */
 import type { BootId, LogIndex, NodeName, Problem, ResourceId, WallMs } from "@quorate/core";
 import type { CibVersion } from "@quorate/cib";
@@ -12,12 +12,12 @@ export interface ClusterStatus {
   readonly cluster: string;
   /** Transport between the nodes: "NATS". */
   readonly stack: string;
-  /** Node that answers. */
+  /** The node that answered. */
   readonly node: NodeName;
-  /** When it was put together. */
+  /** When the status was generated. */
   readonly atMs: WallMs;
   readonly dc: NodeName | null;
-  /** The answering node has a leader that holds its lease. */
+  /** True if the answering node has a leader with a valid lease. */
   readonly haveQuorum: boolean;
   readonly votes: VoteStatus;
   readonly featureLevel: number;
@@ -32,23 +32,23 @@ export interface ClusterStatus {
   readonly resources: readonly ResourceStatus[];
   readonly failedOperations: readonly FailedOperationStatus[];
   readonly failCounts: readonly FailCountStatus[];
-  /** Ended attempts, newest first; bounded by the server. */
+  /** Finished attempts, newest first. The server limits their number. */
   readonly fencingHistory: readonly FenceRecord[];
-  /** Attempts under way or waiting. */
+  /** Attempts that are in progress or queued. */
   readonly pendingFencing: readonly FenceRecord[];
-  /** Things the operator must know, worst first. */
+  /** Warnings for the operator, most severe first. */
   readonly warnings: readonly string[];
-  /** Cold start: nodes not seen yet. */
+  /** Nodes that have not been seen since a cold start. */
   readonly pendingNodes: readonly PendingNode[];
   /**
    * Problems that last until they are fixed, most severe first. Absent from nodes before 0.3.0.
    */
   readonly problems?: readonly Problem[];
-  /** What could be better and harms nothing now. If absent, nothing is known of that. */
+  /** Suggestions about things that do no harm at present. */
   readonly notes?: readonly string[];
   /**
-   * The highest feature level that the program of the answering node knows. Above `featureLevel`:
-   * an upgrade is not finished. Absent from nodes before 0.3.0.
+   * The highest feature level that the answering node's version supports. If it exceeds
+   * `featureLevel`, an upgrade is unfinished. Absent from nodes before 0.3.0.
    */
   readonly featureLevelKnown?: number;
   /** Absent from nodes before 0.4.0. */
@@ -64,7 +64,7 @@ export interface StatusTimers {
 }
 
 export interface VoteStatus {
-  /** Voters heard now, the answering node included. */
+  /** Number of reachable voters, including the answering node. */
   readonly present: number;
   readonly expected: number;
   /** More than half of `expected`. */
@@ -99,7 +99,7 @@ export interface NodeStatus {
   readonly standbyOnFail: boolean;
   readonly maintenance: boolean;
   readonly pending: boolean;
-  /** Must be fenced before anything of it may run elsewhere. */
+  /** True if the node must be fenced before its resources may start elsewhere. */
   readonly unclean: boolean;
   readonly shutdown: boolean;
   /**
@@ -108,13 +108,13 @@ export interface NodeStatus {
    */
   readonly state: string;
   readonly bootId: BootId | null;
-  /** As the answering node hears it; empty for itself. */
+  /** Link states as seen from the answering node. Empty for that node itself. */
   readonly links: readonly NodeLinkStatus[];
-  /** Resource instances that run there. */
+  /** Number of resource instances running on the node. */
   readonly resourceCount: number;
   /** Node attributes, permanent and transient. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** Why it is lost, to be fenced or not known; absent when there is nothing to say. */
+  /** Why the node is lost, due to be fenced, or in an unknown state. */
   readonly reason?: string;
   /**
    * The version of Quorate on the node. Absent if the node is unreachable or runs a release before
@@ -130,31 +130,31 @@ export interface NodeStatus {
 export interface NodeLinkStatus {
   readonly name: string;
   readonly up: boolean;
-  /** ms since the last beat; null when none came yet. */
+  /** Milliseconds since the last heartbeat, or null if none was received yet. */
   readonly silentMs: number | null;
 }
 
 export type ResourceKind = "primitive" | "group" | "clone" | "bundle" | "unknown";
 export type ResourceRole = "Unknown" | "Stopped" | "Started" | "Unpromoted" | "Promoted";
 
-/** A resource, or an instance of a clone (`<clone member>:<n>`), with what stands in it. */
+/** A resource or clone instance (`<clone member>:<n>`), with its children. */
 export interface ResourceStatus {
   readonly id: ResourceId;
   readonly kind: ResourceKind;
-  /** A clone only. */
+  /** Applies to clones only. */
   readonly promotable: boolean;
-  /** A primitive only. */
+  /** Set for primitives only. */
   readonly agent: AgentName | null;
-  /** Of a primitive; of others the highest role of what they hold. */
+  /** For a group, clone or bundle, the highest role among its children. */
   readonly role: ResourceRole;
-  /** Where it is active, sorted. */
+  /** The nodes on which the resource is active, sorted. */
   readonly nodes: readonly NodeName[];
   readonly failed: boolean;
   readonly blocked: boolean;
   readonly unmanaged: boolean;
   readonly disabled: boolean;
   readonly orphan: boolean;
-  /** An operation is in flight: its name, for example "Starting". */
+  /** The operation in progress, for example "Starting". */
   readonly pendingTask: string | null;
   readonly children: readonly ResourceStatus[];
 }
@@ -184,27 +184,27 @@ export interface FailCountStatus {
 
 export type FenceState = "pending" | "succeeded" | "failed" | "unknown" | "confirmed";
 
-/** One entry of the fencing ledger. `confirmed`: an administrator vouched for it. */
+/** One entry of the fencing ledger. The outcome `confirmed` means a manual confirmation. */
 export interface FenceRecord {
   readonly fenceId: string;
   readonly target: NodeName;
   readonly action: FenceAction | "unknown";
-  /** Node whose gateway does it; null for a manual confirmation. */
+  /** The node whose gateway performs the fencing. Null for a manual confirmation. */
   readonly gateway: NodeName | null;
   /** Device that gave the outcome. */
   readonly device: string | null;
   readonly outcome: FenceState;
   /** Why the node was to be fenced. */
   readonly reason: string;
-  /** What was tried and what each device said. */
+  /** The steps that were tried, with each device's response. */
   readonly detail: string;
   readonly startedAtMs: WallMs;
-  /** Null while it is under way. */
+  /** Null while the attempt is in progress. */
   readonly endedAtMs: WallMs | null;
 }
 
 export interface PendingNode {
   readonly node: NodeName;
-  /** After that it counts as lost and is fenced. */
+  /** Seconds until the node is declared lost and fenced. */
   readonly secondsLeft: number;
 }
