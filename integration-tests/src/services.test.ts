@@ -175,7 +175,7 @@ test("SIGHUP reloads the configuration without affecting any resource or node", 
   const log = join(machine.place.dir, "log", "membership.log");
   await cluster.until(
     "membership to take it",
-    async () => readFileSync(log, "utf8").includes("taken: membership.deadTimeMs"),
+    async () => readFileSync(log, "utf8").includes("applied: membership.deadTimeMs"),
     STEP_TIMEOUT_MS,
   );
   await sleep(DEAD_MS);

@@ -221,7 +221,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     await pass(30);
     const { validToDate } = new X509Certificate(readFileSync(tlsFilesOf(paths).certFile));
     expect(validToDate.getTime()).toBeGreaterThan(Date.now() + 500 * DAY_MS);
-    expect(keeper.problems()).toEqual([expect.stringContaining("another certificate")]);
+    expect(keeper.problems()).toEqual([expect.stringContaining("a different certificate")]);
   });
 
   test("rolls back settings that prevent the server from starting", async () => {

@@ -76,13 +76,13 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
       { command: `quorate join ${host}`, want: /required option '--token/ },
       {
         command: `quorate join ${host} --token ${token.slice(0, -3)}`,
-        want: /mistyped or not complete/,
+        want: /mistyped or incomplete/,
       },
       {
         command: `quorate join ${host} --token ${token.replace(/.$/, "0")}`,
-        want: /mistyped or not complete/,
+        want: /mistyped or incomplete/,
       },
-      { command: `sleep 2; ${brief}`, want: /expired at .* make a new one/ },
+      { command: `sleep 2; ${brief}`, want: /expired at .* create a new one/ },
       { command: join.replace(host, "nobody.invalid"), want: /nobody\.invalid.*does not resolve/ },
       { command: join.replace(host, "10.77.0.1:7422"), want: /nothing listens there/ },
       {

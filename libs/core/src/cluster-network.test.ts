@@ -45,7 +45,10 @@ test("the `former` list round-trips and may name only cluster nodes", () => {
   expect(parsed(networkText({ ...NETWORK, former }))).toMatchObject({ former });
   expect(parsed(networkText({ ...NETWORK, former: [] }))).not.toHaveProperty("former");
   const unknownNode = parseNetwork(networkText({ ...NETWORK, former: ["node9"] }));
-  expect(unknownNode).toEqual({ ok: false, error: ['former: expected names of nodes, got "node9"'] });
+  expect(unknownNode).toEqual({
+    ok: false,
+    error: ['former: expected names of nodes, got "node9"'],
+  });
   const left = withoutNode({ ...NETWORK, former }, "small");
   expect(left).toMatchObject({ ok: true, value: { former: ["node1"] } });
 });

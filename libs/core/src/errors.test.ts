@@ -54,6 +54,10 @@ test("an error carries its code and details, and keeps its cause", () => {
 
 test.each([
   { name: "an error's message", error: new Error("refused"), want: "refused" },
-  { name: "the name of an error without a message", error: new AggregateError([]), want: "AggregateError" },
+  {
+    name: "the name of an error without a message",
+    error: new AggregateError([]),
+    want: "AggregateError",
+  },
   { name: "a thrown value that is not an error", error: "refused", want: "refused" },
 ])("reasonOf returns $name", ({ error, want }) => expect(reasonOf(error)).toBe(want));

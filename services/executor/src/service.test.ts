@@ -520,7 +520,7 @@ describe("an executor process with real agents", () => {
     await until(() => node.calls().length > 0, "the slow agent");
     expect(await node.launchSecond()).toBe(108);
     expect(node.log.join("")).toContain(
-      '"code":"QUORATE_EXISTS","message":"cannot start: the executor of n1 runs already',
+      '"code":"QUORATE_EXISTS","message":"cannot start: the executor of n1 is already running',
     );
     node.release();
     expect(await node.result()).toMatchObject({

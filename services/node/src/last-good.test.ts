@@ -89,7 +89,10 @@ test.each(["membership", "node"] as const)(
   async (service) => {
     await (await startWell(service)).stop();
     const next = start(service, `${good()}membership: { deadtme: 900 }\n`);
-    await saysOf(next, "q.yaml CANNOT BE USED: this service goes on with the last good one");
+    await saysOf(
+      next,
+      "q.yaml CANNOT BE USED: this service continues with the last good configuration",
+    );
     expect(next.log()).toContain('membership.deadtme: unknown key; did you mean \\"deadTimeMs\\"?');
     const trouble = {
       service,
@@ -112,10 +115,10 @@ test.each(SERVICES)(
       started.hangUp();
       await saysOf(started, answer);
     };
-    await ask(`${good()}qourum: 2\n`, "q.yaml was not taken: the service goes on as it was");
+    await ask(`${good()}qourum: 2\n`, "q.yaml was not applied; keeping the current settings");
     const changed = `${good().replace("data,", "dota,")}log: { level: warn }\n`;
-    await ask(changed, "q.yaml was read again; taken: log.level");
-    await saysOf(started, `restart quorate-${service} to take paths.data`);
+    await ask(changed, "q.yaml was reloaded; applied: log.level");
+    await saysOf(started, `restart quorate-${service} to apply paths.data`);
     expect(await started.stop()).toBe(0);
   },
 );
@@ -126,7 +129,7 @@ test("restarts membership and the notifier in-process on a reload", async () => 
   const text = `${good()}membership: { deadTimeMs: 900 }\nnotifier: { sinks: [ ${sink} ] }\n`;
   writeFileSync(join(dir, "q.yaml"), text);
   node.hangUp();
-  await saysOf(node, "q.yaml was read again; taken: membership.deadTimeMs, notifier.sinks");
+  await saysOf(node, "q.yaml was reloaded; applied: membership.deadTimeMs, notifier.sinks");
   expect(node.log().match(/"message":"beating"/g)).toHaveLength(2);
   const kept = join(dir, "q.yaml.last-good", "node", "q.yaml");
   await vi.waitUntil(() => readFileSync(kept, "utf8") === text, PATIENCE);

@@ -59,7 +59,7 @@ test.each([
   lock.release();
   expect(code).toBe(108);
   expect(log).toContain(
-    `"code":"QUORATE_EXISTS","message":"cannot start: the ${taken} of n1 runs already: process`,
+    `"code":"QUORATE_EXISTS","message":"cannot start: the ${taken} of n1 is already running: process`,
   );
   expect(readdirSync(join(dir, "run"))).toEqual([]);
   expect(readdirSync(join(dir, "data")).filter((name) => !name.endsWith(".lock"))).toEqual([]);

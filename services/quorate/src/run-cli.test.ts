@@ -944,7 +944,7 @@ describe("events, alarm, why", () => {
   test("rejects an alarm with one of the cluster's own event types", async () => {
     const alarm = ["alarm", "--message", "node3 was fenced", "--type", "fencing.succeeded"];
     expect(await run(alarm)).toBe(64);
-    expect(errors).toMatch(/fencing\.succeeded is said by the cluster itself only/);
+    expect(errors).toMatch(/fencing\.succeeded is reserved for the cluster/);
     expect(changes()).toStrictEqual([]);
   });
 

@@ -167,7 +167,9 @@ test("an error in initialNetwork is reported once, with its line", () => {
   ]);
   write("{");
   expect(problems({ initialNetwork: { nodes: [one] } })).toEqual([
-    expect.stringMatching(/^DATA\/network.json: is not valid JSON: .*copy the file from another node/),
+    expect.stringMatching(
+      /^DATA\/network.json: is not valid JSON: .*copy the file from another node/,
+    ),
   ]);
 });
 

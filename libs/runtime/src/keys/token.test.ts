@@ -52,8 +52,7 @@ test("distinguishes mistyped or truncated, expired and foreign tokens", () => {
     "x",
     "x".repeat(100_000),
   ];
-  for (const one of wrong)
-    expect(problem(() => readToken(one))).toMatch(/mistyped or incomplete/);
+  for (const one of wrong) expect(problem(() => readToken(one))).toMatch(/mistyped or incomplete/);
   expect(problem(() => check(token, RING, JOIN.expiresAt))).toBe(
     "the token expired at 2026-12-21 13:00:00 UTC (it is 2026-12-21 13:00:00 UTC on this machine): create a new one",
   );

@@ -88,7 +88,9 @@ test("a process takes the locks of all its services, or none", async () => {
   const one = await lock("executor");
   await expect(lockServices({ services, ...rest })).rejects.toMatchObject({
     code: "QUORATE_EXISTS",
-    message: expect.stringContaining(`the executor of n1 is already running: process ${process.pid}`),
+    message: expect.stringContaining(
+      `the executor of n1 is already running: process ${process.pid}`,
+    ),
   });
   (await lock("membership")).release();
   one.release();

@@ -212,7 +212,7 @@ test("a custom form: values cannot change the JSON structure or expand placehold
 });
 
 test.each([
-  { name: "invalid JSON", text: "{", says: /own\.json: is no JSON: .*line 1/ },
+  { name: "invalid JSON", text: "{", says: /own\.json: is not valid JSON: .*line 1/ },
   {
     name: "an unknown placeholder",
     text: '{"body": "{{mesage}}"}',
@@ -220,7 +220,11 @@ test.each([
   },
   { name: "an unknown key", text: '{"body": 1, "marcup": 2}', says: /marcup/ },
   { name: "a token but no tokenFile", text: '{"body": "{{token}}"}', says: /tokenFile/ },
-  { name: "alert placeholders but no alert tracking", text: '{"body": "{{trouble.key}}"}', says: /only/ },
+  {
+    name: "alert placeholders but no alert tracking",
+    text: '{"body": "{{trouble.key}}"}',
+    says: /only/,
+  },
 ])("a form with $name sends nothing and reports the error", async ({ text, says }) => {
   const form = join(directory, "own.json");
   await writeFile(form, text);

@@ -41,12 +41,12 @@ test.each<{ name: string; given: Partial<RaiseAlarmRequestProto>; want: string |
   {
     name: "one that says that a node was fenced",
     given: { type: "fencing.succeeded", node: "node3", data: sink },
-    want: /^QUORATE_USAGE: no alarm was raised: fencing\.succeeded is said by the cluster itself/,
+    want: /^QUORATE_USAGE: no alarm was raised: fencing\.succeeded is reserved for the cluster/,
   },
   {
     name: "a type with a space",
     given: { type: "a b" },
-    want: /^QUORATE_USAGE: .*"a b" is no name/,
+    want: /^QUORATE_USAGE: .*invalid event type "a b"/,
   },
   {
     name: "one that no message of the bus holds",
@@ -66,7 +66,7 @@ test.each<{ name: string; given: Partial<RaiseAlarmRequestProto>; want: string |
   {
     name: "the same from somebody else",
     given: { type: "notifier.delivery-failing" },
-    want: /^QUORATE_USAGE: .* said by the cluster itself/,
+    want: /^QUORATE_USAGE: .* reserved for the cluster/,
   },
 ])("an alarm: $name", async ({ given, want }) => expect(await raised(given)).toMatch(want));
 

@@ -92,11 +92,11 @@ test("with a token a machine gets its place, then the key, then is made a member
 });
 
 test.each([
-  { token: tokenOf("b".repeat(64)), want: /made by another cluster/ },
+  { token: tokenOf("b".repeat(64)), want: /issued by another cluster/ },
   { token: tokenOf(KEY, -1), want: /expired/ },
   { token: tokenOf(KEY, 1, "login"), want: /is for `quorate login`/ },
-  { token: tokenOf(KEY).slice(0, -1), want: /mistyped or not complete/ },
-  { token: "", want: /mistyped or not complete/ },
+  { token: tokenOf(KEY).slice(0, -1), want: /mistyped or incomplete/ },
+  { token: "", want: /mistyped or incomplete/ },
 ])("nothing is told or changed without one that counts: $want", async ({ token, want }) => {
   const { call, written } = serve();
   await expect(call("describe", { token })).rejects.toThrow(want);

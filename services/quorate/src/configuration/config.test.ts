@@ -58,7 +58,9 @@ test("mentions unencrypted traffic in a note, not a warning", async () => {
   const text = good().replace("nats://127.0.0.1", "nats://10.77.0.1");
   const { exit, out, errors } = await verify(text, "--strict");
   expect([exit, errors]).toEqual([0, []]);
-  expect(out).toMatch(/^quorate.yaml: valid \(0 errors, 0 warnings\)\nThe bus is not encrypted: /);
+  expect(out).toMatch(
+    /^quorate.yaml: valid \(0 errors, 0 warnings\)\nCluster traffic is not encrypted: /,
+  );
   expect((await verify(text, "--quiet")).out).toBe("");
 });
 
@@ -85,7 +87,7 @@ notifier:
     ),
     "quorate.yaml:14: error: nats.passwordFile: none cannot be read: there is no such file",
     "quorate.yaml:17: error: rpc.tls.caFile: none cannot be read: there is no such file",
-    "quorate.yaml:17: error: rpc.tls.certFile: cert: is no PEM certificate",
+    "quorate.yaml:17: error: rpc.tls.certFile: cert: is not a PEM certificate",
     expect.stringMatching(
       /^quorate.yaml:17: error: rpc.tls.keyFile: .* cannot be read: it is a dir/,
     ),

@@ -537,7 +537,7 @@ test.each([
     name: "two nodes at one address",
     args: [...HEARTBEAT, "--address", "node1=10.77.0.2"],
     exit: 78,
-    says: /^nothing was written.*\n.*quorate\.yaml:\d+: initialNetwork: nodes\[1\]\.address: "10\.77\.0\.2" is there twice/,
+    says: /^nothing was written.*\n.*quorate\.yaml:\d+: initialNetwork: nodes\[1\]\.address: "10\.77\.0\.2" is listed twice/,
   },
 ])("rejects $name", async ({ args, exit, says, hostname }) => {
   writeFileSync(join(folder, "large"), "node a\n".repeat(20_000));
