@@ -4,6 +4,12 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { environment, npm, projectDir, run } from "./setup.mjs";
 
+export const RELEASES = [
+  { commit: "e6c18d8", version: "0.1.0" },
+  { commit: "b94f72d", version: "0.2.0" },
+  { commit: "134c066b", version: "0.3.0" },
+];
+
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];
 const ARCHIVE_BYTES_MAX = 256 * 1_048_576;
 

@@ -1,14 +1,9 @@
 // `npm run test:upgrade`: upgrades a running cluster of each earlier release, node by node
 // (integration-tests/src/upgrade.test.ts and upgrade-events.test.ts).
-import { hasCommit, makeOldRelease } from "./old-release.mjs";
+import { RELEASES, hasCommit, makeOldRelease } from "./old-release.mjs";
 import { build, environment, installDependencies, run } from "./setup.mjs";
 
 const EVENTS = "src/upgrade-events.test.ts";
-const RELEASES = [
-  { commit: "e6c18d8", version: "0.1.0", tests: ["src/upgrade.test.ts", EVENTS] },
-  { commit: "b94f72d", version: "0.2.0", tests: [EVENTS] },
-  { commit: "134c066b", version: "0.3.0", tests: [EVENTS] },
-];
 
 const found = RELEASES.filter(({ commit }) => hasCommit(commit));
 for (const { commit, version } of RELEASES.filter((release) => !found.includes(release))) {
@@ -20,7 +15,8 @@ if (found.length > 0) {
   installDependencies();
   build();
 }
-for (const { commit, version, tests } of found) {
+for (const { commit, version } of found) {
+  const tests = version === "0.1.0" ? ["src/upgrade.test.ts", EVENTS] : [EVENTS];
   process.stdout.write(`== from ${version} (commit ${commit})\n`);
   const env = {
     ...environment(),

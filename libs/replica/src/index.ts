@@ -42,7 +42,7 @@ export {
   isStartedOn,
 } from "./state/resource-activity.ts";
 export { configuredId, resourceIndex } from "./state/resource-index.ts";
-export { restoreReplica, stateOf } from "./state/snapshot-state.ts";
+export { comparableState, restoreReplica, stateOf } from "./state/snapshot-state.ts";
 export type { ReplicaState } from "./state/snapshot-state.ts";
 export {
   changeNodeState,

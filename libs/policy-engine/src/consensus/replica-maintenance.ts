@@ -18,7 +18,14 @@ import type { OwnStore } from "./local-store.ts";
 import type { Packet } from "../io/packet.ts";
 import type { Situation } from "../io/local-observations.ts";
 import type { StepOutput } from "../io/step-output.ts";
-import { type Command, type Replica, ownAlarm, restoreReplica, stateOf } from "@quorate/replica";
+import {
+  type Command,
+  type Replica,
+  comparableState,
+  ownAlarm,
+  restoreReplica,
+  stateOf,
+} from "@quorate/replica";
 import { COMPARED_EVERY, Comparison } from "./replica-comparison.ts";
 import { SNAPSHOT_LIMITS, SnapshotPlan } from "./snapshot-schedule.ts";
 
@@ -86,9 +93,11 @@ export class ReplicaKeeper {
   // Replicas that applied the same entries are equal: see replica-comparison.ts.
 
   compare(): void {
-    const { applied: index, featureLevel } = this.#options.replica;
+    const { replica, codec } = this.#options;
+    const { applied: index, featureLevel } = replica;
     if (featureLevel < SNAPSHOTS_LEVEL || !this.#comparison.isDue(index)) return;
-    this.#comparison.made({ index, digest: crc32(this.make().data) });
+    const digest = crc32(codec.encodeState(comparableState(stateOf(replica))));
+    this.#comparison.made({ index, digest });
     this.#tellDigest();
   }
 

@@ -127,3 +127,18 @@ function treeOf({ name, attributes, children }: XmlElement): Tree {
 function elementOf([name, attributes, children]: Tree): XmlElement {
   return { name, attributes, children: children.map(elementOf), place: null };
 }
+
+/**
+ * The state that replicas compare. Messages for people are left out: a new version may reword them,
+ * and a replica keeps the wording of the version that applied each entry.
+ */
+export function comparableState(state: ReplicaState): ReplicaState {
+  const blank = <T extends { readonly message: string }>(item: T): T => ({ ...item, message: "" });
+  const deadLetters = state.deadLetters?.map((one) => ({ ...one, event: blank(one.event) }));
+  return {
+    ...state,
+    outbox: state.outbox.map(blank),
+    requests: state.requests.map(([id, error]) => [id, error === null ? null : blank(error)]),
+    ...(deadLetters === undefined ? {} : { deadLetters }),
+  };
+}

@@ -1,0 +1,40 @@
+/**
+ * Logs that each release wrote must replay to the state that the release itself reached. If this
+ * fails, put the change behind a feature level. scripts/golden-logs/main.mjs recorded the files.
+ */
+import { readFileSync } from "node:fs";
+import { gunzipSync } from "node:zlib";
+import { parseCib } from "@quorate/cib";
+import { decodeCommand } from "@quorate/wire";
+import { expect, test } from "vitest";
+import { plainState } from "../../../scripts/golden-logs/plain-state.mjs";
+import { applyCommand } from "./apply/apply.ts";
+import { createReplica } from "./state/replica.ts";
+
+function logsOf(version: string) {
+  const file = new URL(`../testdata/golden-${version}.json.gz`, import.meta.url);
+  return JSON.parse(gunzipSync(readFileSync(file)).toString());
+}
+
+function replay({ nodes, emptyCib, entries }) {
+  const replica = createReplica(nodes, parseCib(emptyCib).value.cib);
+  for (const [index, hex] of entries)
+    applyCommand(replica, index, decodeCommand(Buffer.from(hex, "hex")));
+  return plainState(replica);
+}
+
+test.each(logsOf("0.3.0"))("a log of 0.3.0 replays to exactly its state: $profile", (log) => {
+  expect(replay(log)).toEqual(log.state);
+});
+
+// Releases up to 0.3.0 added fields to the state without a feature level
+test.each(logsOf("0.2.0"))("a log of 0.2.0 replays to all of its state: $profile", (log) => {
+  expect(replay(log)).toMatchObject(log.state);
+});
+
+test.each(logsOf("0.1.0"))("a log of 0.1.0 replays to all of its state: $profile", (log) => {
+  const state = replay(log);
+  // Since 0.2.0 the name of the node follows each boot id
+  const fencedBootIds = state.fencedBootIds.map((entry) => entry.split(" ")[0]);
+  expect({ ...state, fencedBootIds }).toMatchObject(log.state);
+});

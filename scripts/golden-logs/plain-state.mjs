@@ -1,0 +1,12 @@
+/**
+ * Returns a replica of any release as JSON data, without caches, source positions and messages for
+ * people.
+ */
+export function plainState({ index: _cache, cib, ...replica }) {
+  const text = JSON.stringify({ ...replica, cib: cib.root }, (key, value) => {
+    if (key === "place" || key === "message") return undefined;
+    if (value instanceof Map) return Object.fromEntries(value);
+    return value instanceof Set ? [...value] : value;
+  });
+  return JSON.parse(text);
+}

@@ -1,0 +1,47 @@
+// `record.mjs RELEASE_DIR OUTPUT`: one log for each fault profile of that release's simulator, in
+// its wire format, with the state in which the release's own applyCommand leaves a replica.
+import { globSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { plainState } from "./plain-state.mjs";
+
+const EMPTY_CIB =
+  '<cib admin_epoch="0" epoch="0" num_updates="0" validate-with="pacemaker-3.9"><configuration>' +
+  "<crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>";
+
+const [release, output] = process.argv.slice(2);
+/** The releases keep these files in different folders. */
+const load = (pattern) => import(join(release, globSync(pattern, { cwd: release })[0]));
+const { PROFILES, runScenario } = await load("libs/sim/src/index.ts");
+const { Checker } = await load("libs/sim/src/**/checker.ts");
+const { applyCommand, createReplica } = await load("libs/{controller,policy-engine}/src/index.ts");
+const { decodeCommand, encodeCommand } = await load("libs/wire/src/index.ts");
+const { parseCib } = await load("libs/cib/src/index.ts");
+
+/** Returns the founding nodes and the committed commands of one run. */
+function simulate(seed, profile) {
+  const commands = new Map();
+  let nodes = null;
+  const { applying } = Checker.prototype;
+  Checker.prototype.applying = function (node, entry) {
+    nodes ??= [...entry.replica.nodes.keys()];
+    commands.set(entry.index, entry.command);
+    applying.call(this, node, entry);
+  };
+  runScenario({ seed, profile });
+  Checker.prototype.applying = applying;
+  return { nodes, commands: [...commands].sort(([a], [b]) => a - b) };
+}
+
+const logs = [...new Set(PROFILES)].map((profile, position) => {
+  const { nodes, commands } = simulate(1 + position, profile);
+  const replica = createReplica(nodes, parseCib(EMPTY_CIB).value.cib);
+  const entries = commands.map(([index, command]) => {
+    const data = encodeCommand(command);
+    applyCommand(replica, index, decodeCommand(data));
+    return [index, Buffer.from(data).toString("hex")];
+  });
+  return { profile, nodes, emptyCib: EMPTY_CIB, entries, state: plainState(replica) };
+});
+writeFileSync(output, gzipSync(JSON.stringify(logs), { level: 9 }));
+process.stdout.write(`${output}: ${logs.length} logs\n`);
