@@ -1,7 +1,4 @@
-/**
- * The protocol between the DC and a fencing-gateway (NATS request/reply on `fencing.<node>`), and
- * what a device is.
- */
+/** The protocol between the DC and a fencing-gateway (NATS request/reply on `fencing.<node>`). */
 import type { Authority, BootId, NodeName } from "@quorate/core";
 
 /** A fence device as the CIB configures it: a `class="stonith"` primitive. */
@@ -17,43 +14,47 @@ export type FenceAction = "off" | "on" | "reboot" | "status" | "list" | "monitor
 
 export interface FenceRequest {
   readonly authority: Authority;
-  /** Unique per attempt; a repeat of a known id is answered with what is known of it. */
+  /** Unique per attempt. A request with a known id gets the result of the existing attempt. */
   readonly fenceId: string;
   readonly action: FenceAction;
   /** Null for list and monitor. */
   readonly target: NodeName | null;
-  /** The life of the target that is to end; null when it was never known. */
+  /** The boot of the target to fence; null if its boot id was never known. */
   readonly targetBootId: BootId | null;
-  /** In the order they are to be tried. */
+  /** The devices to try, in order. */
   readonly devices: readonly FenceDevice[];
-  /** Time budget from receipt. */
+  /** Total time budget, counted from when the gateway receives the request. */
   readonly timeoutMs: number;
   /**
-   * For one action of a device that has no `pcmk_*_timeout` for it: `stonith-timeout`. Absent, as
-   * from an older DC: all devices share `timeoutMs`.
+   * `stonith-timeout`: the default timeout for one action on one device. Older DCs omit it; all
+   * devices then share `timeoutMs`.
    */
   readonly deviceTimeoutMs?: number;
   /**
-   * A power check that only shortens a wait. It gives way to any power command for the same device
-   * or target, and is then `refused`. An advisory request without devices aborts all such checks.
+   * Marks a power check that only serves to shorten a wait. It is aborted and `refused` if a power
+   * command needs the same device or target. An advisory request without devices aborts all such
+   * checks.
    */
   readonly isAdvisory?: true;
 }
 
 /**
- * `succeeded`: the device confirmed it (off: its status said off afterwards). `failed`: it
- * certainly did not happen. `unknown`: anything else, time-outs included; never taken as success.
+ * Outcomes:
+ * - `succeeded`: the device confirmed the action (for off, its status said off afterwards).
+ * - `failed`: the action definitely did not happen.
+ * - `refused`: the gateway rejected the request.
+ * - `unknown`: anything else, including timeouts. Never treated as success.
  */
 export interface FenceReply {
   readonly fenceId: string;
   readonly outcome: "succeeded" | "failed" | "unknown" | "refused";
   /** Device that gave the outcome; null when none was tried. */
   readonly device: string | null;
-  /** For people: what was tried and what each device said. */
+  /** Human-readable account of the devices tried and their answers. */
   readonly detail: string;
   /** For `status`: whether the target has power; for others null. */
   readonly powered: boolean | null;
-  /** For `list`: what the device can switch. */
+  /** For `list`: the targets that the device controls. */
   readonly targets: readonly string[];
   readonly elapsedMs: number;
 }

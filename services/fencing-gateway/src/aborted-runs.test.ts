@@ -1,4 +1,4 @@
-/** Aborting a run, for each kind of device. Devices hang, so only the abort can end a run. */
+/** Aborts a run on each kind of device. The devices hang, so only the abort can end a run. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
@@ -42,7 +42,7 @@ function start(agent: string, action: FenceAction, parameters: Record<string, st
   return { result, abort };
 }
 
-/** Installs a program that hangs, with a child. Returns the file that gets its process id. */
+/** Installs a script that spawns a child and hangs. Returns the path of its pid file. */
 function installHanging(name: string): string {
   const file = join(directory, name);
   const script = `#!/bin/sh\nsleep 600 &\necho $$ > ${file}.new\nmv ${file}.new ${file}.pid\nwait\n`;
@@ -55,13 +55,16 @@ test.each([
   { program: "external/hanging", agent: "external/hanging" },
   { program: "ssh-password", agent: "apc-pdu-ssh" },
   { program: "snmp-password", agent: "apc-pdu-snmp" },
-])("$program: the whole process group is gone before the answer", async ({ program, agent }) => {
-  const pidFile = installHanging(program);
-  const run = start(agent, "monitor", { ...LOGIN, passwd_script: join(directory, program) });
-  const group = await vi.waitFor(() => Number(readFileSync(pidFile, "utf8")), WAIT);
-  expect(await run.abort()).toEqual(ABORTED);
-  expect(groupAlive(group)).toBe(false);
-});
+])(
+  "$program: the whole process group has exited before the result is returned",
+  async ({ program, agent }) => {
+    const pidFile = installHanging(program);
+    const run = start(agent, "monitor", { ...LOGIN, passwd_script: join(directory, program) });
+    const group = await vi.waitFor(() => Number(readFileSync(pidFile, "utf8")), WAIT);
+    expect(await run.abort()).toEqual(ABORTED);
+    expect(groupAlive(group)).toBe(false);
+  },
+);
 
 test("an agent is not started when the run is aborted first", async () => {
   const pidFile = installHanging("fence_late");
@@ -72,7 +75,7 @@ test("an agent is not started when the run is aborted first", async () => {
 test.each([
   { agent: "apc-pdu-ssh", kind: "apc" },
   { agent: "baytech-rpc", kind: "baytech" },
-] as const)("$agent: the device has released the login before the answer", async (device) => {
+] as const)("$agent: the login is released before the result is returned", async (device) => {
   let sessions = 0;
   const server = await startMenuServer({
     kind: device.kind,
@@ -95,7 +98,7 @@ test.each([
   expect(await next.result).toMatchObject({ kind: "done", powered: true });
 });
 
-test("SSH: a device that neither greets nor closes its end does not hold the run", async () => {
+test("SSH: a server that sends no banner and never closes does not block the abort", async () => {
   const server = createServer({ allowHalfOpen: true }).listen(0, "127.0.0.1");
   await once(server, "listening");
   const ipport = String((server.address() as AddressInfo).port);
@@ -109,15 +112,18 @@ test("SSH: a device that neither greets nor closes its end does not hold the run
   expect(await run.abort()).toEqual(ABORTED);
 });
 
-test.each(["apc-pdu-snmp", "apc-pdu-hybrid"])("%s: a silent device is given up", async (agent) => {
-  const silent = createSocket("udp4").bind(0, "127.0.0.1");
-  await once(silent, "listening");
-  onTestFinished(() => void silent.close());
-  const udpport = String(silent.address().port);
-  const run = start(agent, "status", { ip: "127.0.0.1", udpport, community: "private" });
-  await once(silent, "message");
-  expect(await run.abort()).toEqual(ABORTED);
-});
+test.each(["apc-pdu-snmp", "apc-pdu-hybrid"])(
+  "%s: aborts a run on a silent device",
+  async (agent) => {
+    const silent = createSocket("udp4").bind(0, "127.0.0.1");
+    await once(silent, "listening");
+    onTestFinished(() => void silent.close());
+    const udpport = String(silent.address().port);
+    const run = start(agent, "status", { ip: "127.0.0.1", udpport, community: "private" });
+    await once(silent, "message");
+    expect(await run.abort()).toEqual(ABORTED);
+  },
+);
 
 test("SNMP: an aborted command is not sent, and the next run works", async () => {
   const pdu = await startPduEmulator({ outlets: [{ number: 2, name: "node2" }] });

@@ -1,4 +1,4 @@
-/** What holds for all fence devices. */
+/** Behaviour that is common to all fence device adapters. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { createAdapters } from "./adapters.ts";
 
 test.each(["external/cloud", "fence_cloud"])(
-  "%s gets the administrator's variables",
+  "%s receives the configured environment variables",
   async (agent) => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-environment-"));
     mkdirSync(join(folder, "external"));
@@ -25,8 +25,8 @@ test.each(["external/cloud", "fence_cloud"])(
   },
 );
 
-/** A poison pill that "succeeds" is never asked for: the node would run on. */
-test.each(["external/sbd", "fence_sbd"])("%s fences nobody", async (agent) => {
+/** An sbd agent would report success while the node keeps running, so it must never be called. */
+test.each(["external/sbd", "fence_sbd"])("%s fails without being called", async (agent) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-sbd-"));
   mkdirSync(join(folder, "external"));
   const script = `#!/bin/sh\ntouch ${folder}/called\n`;

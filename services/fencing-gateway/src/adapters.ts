@@ -1,4 +1,4 @@
-/** All device adapters as one: the agent's name picks the adapter. */
+/** Combines all device adapters into one, which dispatches on the agent name. */
 import { QuorateError } from "@quorate/core";
 import { whyUseless } from "@quorate/fencing-gateway";
 import { runProcess } from "@quorate/runtime";
@@ -15,12 +15,12 @@ import { createSshDevice } from "./ssh/ssh-device.ts";
 
 const SECRET_SCRIPT_MS = 5_000;
 const SECRETS = "/etc/quorate/secrets";
-/** Where cluster-glue installs them, in `external/`. */
+/** cluster-glue installs its plug-ins in `external/` under this directory. */
 const PLUGIN_DIRECTORY = "/usr/lib/stonith/plugins";
 
 export function createAdapters(options: {
   readonly agentDirectories: readonly string[];
-  /** File with variables for all agents. Default: none. */
+  /** Path of a file with environment variables for all agents. Default: none. */
   readonly environment?: string;
 }): DeviceAdapter {
   const { environment = "" } = options;
@@ -54,7 +54,7 @@ export function createAdapters(options: {
   return withSecretFiles(all, [...(credentials === undefined ? [] : [credentials]), SECRETS]);
 }
 
-/** First line that the script prints. */
+/** Runs a password script and returns the first line of its output. */
 async function readSecretScript(script: string, signal?: AbortSignal): Promise<string> {
   const { code, stdout, timedOut, spawnError } = await runProcess({
     command: script,
@@ -64,7 +64,8 @@ async function readSecretScript(script: string, signal?: AbortSignal): Promise<s
     signal,
   }).result;
   if (code !== 0) {
-    const why = spawnError ?? (timedOut ? `no end within ${SECRET_SCRIPT_MS} ms` : `exit ${code}`);
+    const why =
+      spawnError ?? (timedOut ? `timed out after ${SECRET_SCRIPT_MS} ms` : `exit ${code}`);
     throw new QuorateError("QUORATE_SPAWN_FAILED", `password script ${script}: ${why}`);
   }
   return stdout.split("\n")[0] ?? "";

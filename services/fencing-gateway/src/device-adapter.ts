@@ -1,26 +1,32 @@
 /**
- * How one kind of fence device is driven. An adapter only translates: what to do, how often and
- * what it means is @quorate/fencing-gateway's.
+ * The interface for driving one kind of fence device. An adapter only translates protocols;
+ * @quorate/fencing-gateway decides what to run, how often, and what the results mean.
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 
 export interface DeviceAdapter {
   /**
-   * Answers within `run.timeoutMs`; never rejects. Details hold no secret. When `signal` is
-   * aborted, the run releases its login on the device and then answers `ABORTED`, so that the next
-   * run can log in at once.
+   * Resolves within `run.timeoutMs` and never rejects. Details contain no secrets. If `signal` is
+   * aborted, the run releases its login on the device and then resolves to `ABORTED`, so that the
+   * next run can log in at once.
    */
   run(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult>;
-  /** Ends what is under way; its runs answer `unknown`. */
+  /** Ends all runs in progress; they resolve as `unknown`. */
   close(): void;
 }
 
 export const ABORTED: DeviceResult = { kind: "unknown", detail: "aborted" };
 
-/** A function, because the compiler assumes that `signal.aborted` survives an `await`. */
+/**
+ * This is a function because TypeScript would otherwise keep its narrowing of `signal.aborted`
+ * across an `await`.
+ */
 export function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;
 }
 
-/** Reads a secret that a script prints (`passwd_script`). Rejects with a text for people. */
+/**
+ * Runs a `passwd_script` and returns the secret that it prints. Rejects with a human-readable
+ * error.
+ */
 export type SecretScript = (script: string, signal?: AbortSignal) => Promise<string>;

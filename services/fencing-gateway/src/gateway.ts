@@ -1,4 +1,4 @@
-/** The loop of the fencing-gateway (@quorate/fencing-gateway) on real devices and a real disk. */
+/** Connects the GatewayLoop of @quorate/fencing-gateway to real devices, timers and storage. */
 import { randomInt } from "node:crypto";
 import {
   type FenceReply,
@@ -22,9 +22,9 @@ export interface Gateway {
   /** Never rejects. */
   ask(request: FenceRequest): Promise<FenceReply>;
   refuseNew(): void;
-  /** Resolves when nobody waits and no device runs, at the latest after `withinMs`. */
+  /** Resolves when no request or device run is pending, or after `withinMs`. */
   settle(withinMs: number): Promise<void>;
-  /** The store may be closed then. */
+  /** Stops the loop. The store may be closed once this resolves. */
   stop(): Promise<void>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The gateway's durable memory: the newest authority it obeyed and the ledger. JSON records; they
- * hold no secrets.
+ * Stores the gateway's newest accepted authority and its ledger as JSON records. They contain no
+ * secrets.
  */
 import type { Authority } from "@quorate/core";
 import type { LedgerEntry, PersistEffect, StoredFencing } from "@quorate/fencing-gateway";
@@ -18,7 +18,7 @@ export function loadFencing(store: Store): StoredFencing {
   };
 }
 
-/** Resolves when it is on disk. */
+/** Resolves once the change is durable. */
 export async function persistFencing(
   store: Pick<Store, "write">,
   { authority, put, remove }: PersistEffect,

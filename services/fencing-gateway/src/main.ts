@@ -1,6 +1,6 @@
 /**
- * Fencing-gateway: switches nodes off for the DC and says only what the devices confirmed. Read
- * next: service.ts, then @quorate/fencing-gateway.
+ * Entry point of the fencing-gateway, which powers nodes off for the DC and reports success only if
+ * a device confirms it. Read next: service.ts, then @quorate/fencing-gateway.
  */
 import { runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createFencingGateway } from "./service.ts";
@@ -18,8 +18,10 @@ await runUntilSignal({
   start: () => gateway.start(),
   take: (plan) => gateway.useNetwork(plan.config),
   stop: [
-    ["stop intake", () => gateway.stopIntake()], // new requests are refused: another gateway is asked
-    ["settle attempts", () => gateway.settle()], // an off that was begun gets its outcome recorded and answered
+    // refuse new requests, so the DC uses another gateway
+    ["stop intake", () => gateway.stopIntake()],
+    // record and report the outcome of attempts in progress
+    ["settle attempts", () => gateway.settle()],
     ["close", () => gateway.close()],
   ],
 });

@@ -1,4 +1,7 @@
-/** What the services use of net-snmp, which ships no types. Source: README.md of net-snmp 3.29. */
+/**
+ * Types for the parts of net-snmp that we use; the package ships none. Source: README.md of
+ * net-snmp 3.29.
+ */
 declare module "net-snmp" {
   export interface Varbind {
     readonly oid: string;

@@ -14,7 +14,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(dir, { recursive: true }));
 
-/** An adapter that says what it was given. */
+/** Runs a fake adapter that echoes the `login` parameter and its length. */
 function run(login: string): Promise<DeviceResult> {
   const adapter = withSecretFiles(
     {
@@ -35,8 +35,8 @@ test.each([
   { login: "admin", want: "admin 5" },
   { login: "secret:apc", want: "*** 6" },
   { login: "secret:none", want: "login: there is no secret none in /nonexistent or " },
-  { login: "secret:../apc", want: "login: secret: is followed by no name of a file" },
-  { login: "secret:open", want: "login: others may read " },
+  { login: "secret:../apc", want: "login: secret: must be followed by a plain file name" },
+  { login: "secret:open", want: "/open is accessible to other users. Run: chmod 600 " },
 ])("$login: $want", async ({ login, want }) => {
   expect((await run(login)).detail).toContain(want);
 });

@@ -1,7 +1,7 @@
 /**
- * Secrets that are not in the CIB, where everybody who may read it sees them: `passwd=secret:apc`
- * stands for the first line of a file `apc`, from the credentials that systemd gave this service,
- * or from `/etc/quorate/secrets`, where nobody but its owner may read it.
+ * Keeps secrets out of the CIB, where every reader would see them. A parameter such as
+ * `passwd=secret:apc` is replaced by the first line of the file `apc`, from this service's systemd
+ * credentials or from `/etc/quorate/secrets`. The file must be readable only by its owner.
  */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -40,9 +40,12 @@ function filled(run: DeviceRun, secrets: ReadonlyMap<string, string>): DeviceRun
   return { ...run, device: { ...run.device, parameters } };
 }
 
-/** Whatever the parameter is called that had it. The longest first: one may hold another. */
+/**
+ * Masks the secrets in the result's detail, longest first, because one secret may contain another.
+ */
 function withoutSecrets(result: DeviceResult, secrets: readonly string[]): DeviceResult {
-  const said = secrets.map((one) => one.trim()); // as the detail is that may end with one
+  // the detail is trimmed too, and may end with a secret
+  const said = secrets.map((one) => one.trim());
   const ordered = said.filter((one) => one !== "").toSorted((a, b) => b.length - a.length);
   const detail = ordered.reduce((text, one) => text.replaceAll(one, "***"), result.detail);
   return { ...result, detail };
@@ -53,13 +56,13 @@ type Read =
   | { readonly ok: false; readonly why: string };
 
 async function readSecret(name: string, directories: readonly string[]): Promise<Read> {
-  if (!NAME.test(name)) return { ok: false, why: "secret: is followed by no name of a file" };
+  if (!NAME.test(name)) return { ok: false, why: "secret: must be followed by a plain file name" };
   for (const directory of directories) {
     const file = join(directory, name);
     try {
       const { mode } = await stat(file);
       if ((mode & FOR_OTHERS) !== 0) {
-        return { ok: false, why: `others may read ${file}: chmod 600 ${file}` };
+        return { ok: false, why: `${file} is accessible to other users. Run: chmod 600 ${file}` };
       }
       const [line = ""] = (await readFile(file, "utf8")).split(/\r?\n/);
       return { ok: true, value: line };

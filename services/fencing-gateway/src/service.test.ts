@@ -1,4 +1,4 @@
-/** The whole gateway: real SNMP, store, gRPC socket and nats-server. */
+/** Tests the whole gateway with real SNMP, store, gRPC socket and nats-server. */
 import { chmod, mkdtemp, readFile, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -156,7 +156,7 @@ test.each(["port", "plug"])("one PDU device per node: its %s is switched", async
   expect(pdu.state()).toEqual({ 2: true, 3: false });
 });
 
-test("one fence agent per node: it is told its port, to switch and to verify", async () => {
+test("one fence agent per node: its port is passed for both off and status", async () => {
   const agent = join(directory, "fence_single");
   await writeFile(
     agent,
@@ -177,8 +177,11 @@ grep -q "^off $port\\$" "$state" && { echo "Status: OFF"; exit 2; }
   expect(await readFile(parameters.state, "utf8")).toBe("off 7\nstatus 7\n");
 });
 
-/** Needs a second to switch off; a `stonith-timeout` of 300 ms stands for the usual minute. */
-test("a slow device is not ended before its own pcmk_reboot_timeout", async () => {
+/**
+ * The agent needs a second to power off. A `stonith-timeout` of 300 ms stands in for the usual
+ * minute.
+ */
+test("does not kill a slow agent before its pcmk_reboot_timeout", async () => {
   const agent = join(directory, "fence_slow");
   await writeFile(
     agent,
@@ -205,7 +208,8 @@ esac
 });
 
 /**
- * Their own status is all that these agents have; `state` holds a line for each plug that is off.
+ * An agent that supports `status` but not `list`. The `state` file has a line for each plug that is
+ * off.
  */
 const withoutList = (parameters: string): string => `#!/bin/sh
 while IFS='=' read -r key value; do
@@ -222,24 +226,24 @@ esac
 
 test.each([
   {
-    name: "by its status",
+    name: "fences a node that its status knows",
     parameters: `<parameter name="port"/>`,
     target: "node2",
     want: "succeeded",
   },
   {
-    name: "not a node that it does not know",
+    name: "does not fence an unknown node",
     parameters: `<parameter name="port"/>`,
     target: "node3",
     want: "failed",
   },
   {
-    name: "not where it has no plugs",
+    name: "does not fence if it takes no plug",
     parameters: `<parameter name="ip"/>`,
     target: "node2",
     want: "failed",
   },
-])("an agent without a list, and no host list, fences a node $name", async (given) => {
+])("with neither list support nor a host list, an agent $name", async (given) => {
   const agent = join(directory, "fence_unlisted");
   await writeFile(agent, withoutList(given.parameters));
   await chmod(agent, 0o755);
@@ -253,10 +257,6 @@ test.each([
   );
 });
 
-/**
- * The agent of the field, here without its ipmitool: what the DC makes of the configuration reaches
- * it.
- */
 test("reboot over gRPC: answered when off is verified, power comes back", async () => {
   expect(await byRpc(request({ action: "reboot" }))).toMatchObject({ outcome: "succeeded" });
   await gateway.stopIntake();
@@ -264,14 +264,14 @@ test("reboot over gRPC: answered when off is verified, power comes back", async 
   expect(pdu.state()[2]).toBe(true);
 });
 
-test("a device that lies is believed, one that is stuck or silent is not", async () => {
+test("does not report success for a stuck or silent device", async () => {
   pdu.setFault(2, "stuck");
   expect(await byRpc(request({ timeoutMs: 3_000 }))).toMatchObject({ outcome: "failed" });
   pdu.setFault(2, "hang");
   expect(await byRpc(request({ timeoutMs: 800 }))).toMatchObject({ outcome: "unknown" });
 });
 
-test("a restart keeps the gate and the ledger", async () => {
+test("keeps the authority and the ledger across a restart", async () => {
   const done = request();
   expect((await byRpc(done)).outcome).toBe("succeeded");
   await gateway.stopIntake();
@@ -326,14 +326,14 @@ test("no parameter of a device reaches the log or the store", async () => {
     );
 });
 
-test("what is no request is an error to the caller and changes nothing", async () => {
+test("rejects an invalid request and switches nothing", async () => {
   await expect(byRpc({ ...request(), fenceId: "" })).rejects.toMatchObject({
     code: "QUORATE_WIRE_INVALID",
   });
   expect(pdu.state()[2]).toBe(true);
 });
 
-test("a gateway that stops refuses what is new and answers what was begun", async () => {
+test("a stopping gateway refuses new requests and completes those in progress", async () => {
   pdu.setFault(2, "none", 50);
   const begun = byRpc(request());
   await until(() => pdu.state()[2] === false);

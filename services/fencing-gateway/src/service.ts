@@ -37,13 +37,13 @@ import { loadFencing } from "./ledger-store.ts";
 
 export interface FencingGateway {
   start(): Promise<void>;
-  /** Other servers of the bus. */
+  /** Switches to the NATS servers of the new configuration. */
   useNetwork(config: QuorateConfig): Promise<void>;
-  /** No new requests are taken. */
+  /** Starts refusing new requests. */
   stopIntake(): Promise<void>;
   /**
-   * Waits, within a bound, until what was begun has its outcome; what has none by then is `unknown`
-   * to the next life.
+   * Waits a bounded time for attempts in progress. Unfinished ones are reported as `unknown` after
+   * the next start.
    */
   settle(): Promise<void>;
   close(): Promise<void>;
@@ -51,7 +51,7 @@ export interface FencingGateway {
 }
 
 const SETTLE_MS = 10_000;
-/** For the ledger of power commands on a full disk. */
+/** Disk space reserved so that the ledger can still be written when the disk is full. */
 const RESERVE_BYTES = 1_048_576;
 const CLOSE_DEADLINE_MS = 2_000;
 
@@ -68,7 +68,7 @@ export function createFencingGateway({
   let parts: { store: Store; gateway: Gateway; bus: Bus; rpc: RpcServer } | null = null;
   return {
     async start() {
-      // First: a second gateway must find out before it takes commands to the power
+      // Lock first, so that a second gateway exits before it accepts any power command.
       if (locked !== true) lock = await lockService({ service: "fencing-gateway", config, log });
       const store = openStore(join(config.paths.data, "fencing"), {
         reserveBytes: RESERVE_BYTES,

@@ -1,6 +1,7 @@
 /**
- * What version 0.1.0 stored opens whole. testdata/stored-0.1.0.tar.gz holds the store of a gateway
- * that switched node3 off, and failed to do so again when the device refused.
+ * Checks that a store written by version 0.1.0 still loads. testdata/stored-0.1.0.tar.gz holds the
+ * store of a gateway that powered node3 off once, and failed a second time because the device
+ * refused.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -28,7 +29,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test("the authority and the ledger are as they were", () => {
+test("loads the stored authority and ledger", () => {
   const stored = loadFencing(store);
   expect(stored.authority).toEqual({ term: 1, view: 161 });
   expect(stored.ledger).toMatchObject([
@@ -53,7 +54,7 @@ test("the authority and the ledger are as they were", () => {
   ]);
 });
 
-test("nothing is repeated, no older authority is obeyed, new entries are added", async () => {
+test("answers repeats from the ledger, refuses an older authority and appends new entries", async () => {
   const core = createFencingCore({ node: "node2", stored: loadFencing(store) });
   core.step({ kind: "start" }, 0);
   const ask = (request: Partial<FenceRequest>, token: number): ReturnType<typeof core.step> =>

@@ -1,13 +1,16 @@
-/** What is known of fence agents before any device is asked. */
+/** Warnings that follow from a fence agent's capabilities, without contacting any device. */
 import { canConfirm, deviceCommand, whyUseless } from "../gateway/power-command.ts";
 import type { FenceDevice } from "../types.ts";
 
-/** What each agent says in its meta-data that it can do: names of actions by the agent's name. */
+/** The actions that each agent lists in its meta-data, keyed by agent name. */
 export type AgentActions = ReadonlyMap<string, ReadonlySet<string>>;
 
 export const NOTHING_TOLD: AgentActions = new Map();
 
-/** Agents of the field that have no `status`. Source: the meta-data in ClusterLabs/fence-agents. */
+/**
+ * Well-known agents that have no `status` action. Source: the meta-data in
+ * ClusterLabs/fence-agents.
+ */
 const WITHOUT_STATUS: ReadonlySet<string> = new Set([
   "fence_heuristics_ping",
   "fence_heuristics_resource",
@@ -16,25 +19,28 @@ const WITHOUT_STATUS: ReadonlySet<string> = new Set([
 ]);
 
 const UNCONFIRMED =
-  "cannot say whether a machine has power: that its command went well is taken for proof. " +
-  "A fence_* agent reads the power afterwards";
+  "cannot read the power state, so a successful command is trusted without verification. " +
+  "Prefer a fence_* agent, which verifies the result";
 
-/** `told`: what the agent itself says, where it could be asked. */
+/**
+ * Returns the warnings for the device's agent. `declared` covers the agents whose meta-data could
+ * be read.
+ */
 export function agentProblems(device: FenceDevice, told: AgentActions): readonly string[] {
   const { agent } = device;
   const useless = whyUseless(device);
-  if (useless !== null) return [`never counts as having switched a node off: ${useless}`];
+  if (useless !== null) return [`can never fence a node: ${useless}`];
   if (!canConfirm(device)) return [UNCONFIRMED];
   const { name, verified } = deviceCommand("reboot", device);
   const believed =
-    `is believed without a look at the power: pcmk_reboot_action=${name} is a command of its ` +
-    "own. Without it the node is switched off, which is confirmed, and on again";
+    `is trusted without verifying the power state, because pcmk_reboot_action=${name} is a custom ` +
+    "action. Remove that parameter to reboot with a verified off followed by on";
   const unwatched =
-    `cannot be started: ${agent} has no action "monitor", by which its node sees ` +
-    "that the device answers. Use another agent";
+    `cannot be started: ${agent} has no action "monitor", which is needed to check ` +
+    "that the device responds. Use another agent";
   const unproven =
-    `never counts as having switched a node off: ${agent} has no action "status" to confirm it. ` +
-    "Use an agent that reads the power, and take this device out of fencing-topology";
+    `can never fence a node: ${agent} has no action "status" to confirm the result. ` +
+    "Use an agent that reads the power state, and remove this device from fencing-topology";
   const hasStatus = hasAction(agent, "status", told);
   return [
     ...(verified ? [] : [believed]),

@@ -1,7 +1,7 @@
 import { type XmlElement, attribute, child, children } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 
-/** Full nodes; empty where the document lists none. */
+/** Returns the CIB's node elements, except remote and ping nodes. */
 export function clusterNodes(root: XmlElement): readonly XmlElement[] {
   const configuration = child(root, "configuration");
   const nodes = configuration === null ? null : child(configuration, "nodes");

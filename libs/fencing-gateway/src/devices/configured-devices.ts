@@ -1,4 +1,7 @@
-/** The fence devices of a CIB: primitives of class stonith, alone, in groups and in clones. */
+/**
+ * Finds the fence devices in a CIB: primitives of class stonith, including those inside groups and
+ * clones.
+ */
 import {
   type XmlElement,
   attribute,
@@ -13,21 +16,21 @@ import { unfencingDevices } from "./unfencing-devices.ts";
 
 export interface ConfiguredDevice {
   readonly device: FenceDevice;
-  /** Where it stands in the document. */
+  /** The device's primitive element in the CIB. */
   readonly element: XmlElement;
 }
 
-/** The devices that may be used: all but the disabled ones. */
+/** Returns the enabled fence devices. */
 export function fenceDevices(root: XmlElement): readonly FenceDevice[] {
   return allFenceDevices(root).filter(({ id }) => !isDisabled(root, id));
 }
 
-/** Including the disabled ones. */
+/** Returns all fence devices, including disabled ones. */
 export function allFenceDevices(root: XmlElement): readonly FenceDevice[] {
   return configuredDevices(root).map(({ device }) => device);
 }
 
-/** In CIB order. */
+/** Returns all fence devices with their XML elements, in CIB order. */
 export function configuredDevices(root: XmlElement): readonly ConfiguredDevice[] {
   const configuration = child(root, "configuration");
   const resources = configuration === null ? null : child(configuration, "resources");
@@ -37,7 +40,10 @@ export function configuredDevices(root: XmlElement): readonly ConfiguredDevice[]
   return found.map((one) => (kept.has(one.element) ? withoutRevival(one) : one));
 }
 
-/** After an off the machine may go on running: it must not be let in again by the same order. */
+/**
+ * Makes reboot a plain off for an unfencing device. The fenced machine may still be running, so the
+ * same fencing must not restore its access.
+ */
 function withoutRevival({ device, element }: ConfiguredDevice): ConfiguredDevice {
   const parameters = { ...device.parameters, pcmk_reboot_action: "off" };
   return { device: { ...device, parameters }, element };
@@ -56,7 +62,10 @@ function readDevice(root: XmlElement, primitive: XmlElement): ConfiguredDevice |
   return { device, element: primitive };
 }
 
-/** Where class and type stand: in the template if it has one. */
+/**
+ * Returns the element that holds class and type: the primitive's template if it has one, else the
+ * primitive.
+ */
 function templateOf(root: XmlElement, primitive: XmlElement): XmlElement {
   const name = attribute(primitive, "template");
   return (name === null ? null : findById(root, name)) ?? primitive;

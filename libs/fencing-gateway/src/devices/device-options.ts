@@ -1,6 +1,6 @@
 /**
- * The `pcmk_*` parameters of a fence device: what the manager itself obeys; everything else goes to
- * the device. A value that cannot be read counts as not given. Source: Pacemaker Explained,
+ * Parses the `pcmk_*` parameters of a fence device. The cluster manager interprets these; all other
+ * parameters go to the agent. An invalid value is treated as unset. Source: Pacemaker Explained,
  * "Special Meta-Attributes for Fencing Resources".
  */
 import type { NodeName } from "@quorate/core";
@@ -10,26 +10,28 @@ import { type Plug, parseHostList, parseHostMap } from "./host-map.ts";
 import { switchesOneMachine } from "./one-machine.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
 
-/** How to find out whether a device can switch a node. */
+/** How to find out whether a device can fence a node. */
 export type HostCheck = "static-list" | "dynamic-list" | "status" | "none";
 
 export interface DeviceOptions {
   readonly hostMap: ReadonlyMap<NodeName, Plug>;
   readonly hostList: readonly NodeName[];
   readonly hostCheck: HostCheck;
-  /** By `pcmk_host_check`; else it follows from the other parameters. */
+  /**
+   * True if `pcmk_host_check` is set. Otherwise `hostCheck` is derived from the other parameters.
+   */
   readonly isCheckGiven: boolean;
   readonly hostArgument: HostArgument;
-  /** Most actions at once on this device; 0 for no limit. */
+  /** Maximum number of concurrent actions on this device; 0 means no limit. */
   readonly actionLimit: number;
 }
 
 export interface ActionOptions {
-  /** What the agent calls the action. */
+  /** The action name to pass to the agent. */
   readonly name: string;
-  /** Null when the configuration leaves it to the attempt. */
+  /** Null if no timeout is configured for this action. */
   readonly timeoutMs: number | null;
-  /** Times the action is tried on this device, at least 1. */
+  /** Maximum number of tries on this device, at least 1. */
   readonly tries: number;
 }
 
@@ -64,18 +66,18 @@ export function readActionOptions(device: FenceDevice, action: FenceAction): Act
 }
 
 /**
- * `action=off` of the agent itself, as many how-tos have it: a node that would be rebooted stays
- * off. Pacemaker puts any other action in place of a reboot too: `action=status` would then count
- * as fencing.
+ * Supports the agent parameter `action=off`, common in how-tos: a node that would be rebooted stays
+ * off. Unlike Pacemaker we ignore all other values, because `action=status` would then count as
+ * fencing.
  */
 function commonAction({ parameters }: FenceDevice, action: FenceAction): string {
   return action === "reboot" && parameters["action"] === "off" ? "off" : "";
 }
 
 /**
- * How long to hold an off or reboot back, so that of two nodes that shoot at each other one is
- * first. `pcmk_delay_base` (a time, or `node1:0;node2:10s`), and up to `pcmk_delay_max` in all by
- * `chance`, in [0, 1).
+ * Returns the delay before an off or reboot, which lets one node win when two try to fence each
+ * other. The delay is `pcmk_delay_base` (a duration, or `node1:0;node2:10s`) plus a random part, up
+ * to `pcmk_delay_max` in total. `chance` is a random number in [0, 1).
  */
 export function fencingDelayMs(device: FenceDevice, target: NodeName, chance: number): number {
   const baseText = device.parameters["pcmk_delay_base"] ?? "";
@@ -87,10 +89,12 @@ export function fencingDelayMs(device: FenceDevice, target: NodeName, chance: nu
   return base + Math.floor(chance * Math.max(0, most - base));
 }
 
-/** Pacemaker asks a device without names for its list, and for the status where it has none. */
+/**
+ * As in Pacemaker, a device without configured hosts defaults to `list`, falling back to `status`.
+ */
 function hostCheckOf(agent: string, given: HostCheck | null, isListed: boolean): HostCheck {
   if (given === "none") return given;
-  // It would claim every node: device-warnings.ts names one without hosts
+  // A BMC would answer for any node. device-warnings.ts warns if it has no configured hosts.
   if (switchesOneMachine(agent)) return "static-list";
   return given ?? (isListed ? "static-list" : "dynamic-list");
 }

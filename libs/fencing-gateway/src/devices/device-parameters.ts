@@ -1,7 +1,7 @@
 /**
- * Names of the parameters that fence devices may have, to tell a misspelt one. Source: Pacemaker
- * Explained, "Special Meta-Attributes for Fencing Resources"; the meta-data of `fence_apc` and
- * `fence_apc_snmp`, whose parameters the built-in devices take.
+ * The valid parameter names of fence devices, used to detect typos. Source: Pacemaker Explained,
+ * "Special Meta-Attributes for Fencing Resources"; the meta-data of `fence_apc` and
+ * `fence_apc_snmp`, whose parameters the built-in devices accept.
  */
 export interface DeviceParameter {
   readonly name: string;
@@ -13,7 +13,10 @@ export interface DeviceParameter {
 
 const ACTIONS = ["off", "on", "reboot", "list", "monitor", "status"] as const;
 
-/** Of the manager; the last ones it tells the agent itself, unless they are given. */
+/**
+ * Parameters that the cluster manager interprets. It also fills in the last four when it calls an
+ * agent.
+ */
 const OF_MANAGER: readonly string[] = [
   "pcmk_host_argument",
   "pcmk_host_map",
@@ -34,7 +37,7 @@ const OF_MANAGER: readonly string[] = [
   "port",
 ];
 
-/** Each device may have them, whatever its agent says. */
+/** Returns the parameters that are valid for every device, regardless of its agent's meta-data. */
 export function managerParameters(): readonly DeviceParameter[] {
   return OF_MANAGER.map(optional);
 }
@@ -57,10 +60,10 @@ const OWN: ReadonlyMap<string, readonly string[]> = new Map([
   ["baytech-rpc", [...COMMON, ...SSH, ...HYBRID]],
 ]);
 
-/** Devices that the fencing-gateway drives itself. */
+/** Device types that the fencing-gateway drives directly, without an external agent. */
 export const OWN_DEVICES: readonly string[] = [...OWN.keys()];
 
-/** Null: the device is not built into the fencing-gateway. */
+/** Returns null if the device type is not built into the fencing-gateway. */
 export function ownDeviceParameters(agent: string): readonly DeviceParameter[] | null {
   const names = OWN.get(agent);
   if (names === undefined) return null;

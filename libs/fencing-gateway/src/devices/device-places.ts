@@ -1,7 +1,8 @@
 /**
- * On which nodes the location constraints let a fence device run: those that are meant to reach it.
- * Only what names nodes is read; what depends on attributes or on the time may change any minute.
- * Source: Pacemaker Explained, "Deciding Which Nodes a Resource Can Run On".
+ * Works out on which nodes the location constraints allow a fence device to run. Those nodes are
+ * expected to be able to reach the device. Only constraints on node names are evaluated, because
+ * rules on attributes or time can change at any moment. Source: Pacemaker Explained, "Deciding
+ * Which Nodes a Resource Can Run On".
  */
 import {
   type XmlElement,
@@ -20,7 +21,7 @@ import type { NodeName } from "@quorate/core";
 import type { ConfiguredDevice } from "./configured-devices.ts";
 import { plugFor } from "./targets.ts";
 
-/** The nodes that are left when one is lost are to reach its device. */
+/** Warns if the device may run on no node, or only on a node that it is supposed to fence. */
 export function placeProblems(
   root: XmlElement,
   { device, element }: ConfiguredDevice,
@@ -32,18 +33,21 @@ export function placeProblems(
   const by = places.constraints.length === 0 ? "" : ` (${places.constraints.join(", ")})`;
   if (only === undefined) {
     return [
-      `may run on no node${by}: nobody sees whether it answers before it is needed. ` +
-        "Allow the nodes that reach it",
+      `may run on no node${by}, so it is not monitored. ` +
+        "Allow it on the nodes that can reach it",
     ];
   }
   if (others.length > 0 || plugFor(only, device) === null) return [];
   return [
-    `may run nowhere but on ${only}${by}, which it switches: when ${only} is lost, ` +
-      "no other node is known to reach it. Allow another node that does",
+    `may run only on ${only}${by}, which it is supposed to fence. If ${only} is lost, ` +
+      "no other node is known to reach the device. Allow it on another node that can",
   ];
 }
 
-/** The given nodes that no location constraint bans from this device. In doubt, all of them. */
+/**
+ * Filters `nodes` to those where location constraints allow the device. Returns all of them if the
+ * constraints cannot be evaluated.
+ */
 export function nodesAllowedFor(
   root: XmlElement,
   deviceId: string,
@@ -56,13 +60,13 @@ export function nodesAllowedFor(
 
 interface DevicePlaces {
   readonly nodes: readonly NodeName[];
-  /** Ids of the constraints that speak of the device. */
+  /** Ids of the location constraints that apply to the device. */
   readonly constraints: readonly string[];
 }
 
 type Scores = ReadonlyMap<NodeName, number>;
 
-/** Null when the constraints do not say it by name. */
+/** Returns null if a constraint depends on more than node names. */
 function placesOf(
   root: XmlElement,
   device: XmlElement,
@@ -88,9 +92,14 @@ function placesOf(
 }
 
 interface Names {
-  /** The resource that stands alone, in which the device may be: patterns are held against it. */
+  /**
+   * Id of the top-level resource (the device, or its group or clone). `rsc-pattern` is matched
+   * against this id.
+   */
   readonly top: string;
-  /** By any of them a constraint may mean the device: its own, of what holds it, of their tags. */
+  /**
+   * All ids by which a constraint can refer to the device: its own, its parents', and their tags.
+   */
   readonly all: ReadonlySet<string>;
 }
 
@@ -104,7 +113,10 @@ function namesOf(configuration: XmlElement, device: XmlElement): Names {
   return { top: ids[0] ?? "", all: new Set([...ids, ...tagged]) };
 }
 
-/** From `holder` to `wanted`, with both; null when it is not below. */
+/**
+ * Returns the elements from `holder` down to `wanted`, inclusive, or null if `wanted` is not a
+ * descendant.
+ */
 function wayTo(holder: XmlElement, wanted: XmlElement): readonly XmlElement[] | null {
   if (holder === wanted) return [holder];
   for (const element of holder.children) {
@@ -114,7 +126,10 @@ function wayTo(holder: XmlElement, wanted: XmlElement): readonly XmlElement[] | 
   return null;
 }
 
-/** Null when the constraint means others. `score` null: its rules have it. */
+/**
+ * Returns null if the constraint does not apply to the device. `score` is null if the constraint's
+ * rules carry the scores.
+ */
 function meaningOf(
   constraint: XmlElement,
   { top, all }: Names,
@@ -141,7 +156,7 @@ function readScores(
   { score, nodes }: { readonly score: string | null; readonly nodes: readonly NodeName[] },
 ): Scores | null {
   if (child(constraint, "lifetime") !== null) return null;
-  // A fence device has no other role
+  // A fence device only has the Started role, so constraints on other roles do not apply.
   if (!["started", ""].includes(attribute(constraint, "role")?.toLowerCase() ?? ""))
     return new Map();
   const node = attribute(constraint, "node");
@@ -160,7 +175,7 @@ function readScores(
   return scores;
 }
 
-/** Null when it depends on more than the node's name. */
+/** Evaluates the rule for the node. Returns null if the rule depends on more than the node name. */
 function passes(rule: XmlElement, node: NodeName): boolean | null {
   const parts = rule.children.map((part) =>
     part.name === "rule" ? passes(part, node) : isNamed(part, node),

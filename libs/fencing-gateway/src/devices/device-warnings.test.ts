@@ -12,7 +12,7 @@ interface Given {
   readonly tags?: string;
 }
 
-/** `parameters`: words `name=value`. */
+/** Builds an instance_attributes element from space-separated `name=value` pairs. */
 function sets(id: string, parameters: string): string {
   const pairs = parameters.split(" ").map((pair, at) => {
     const [name = "", ...value] = pair.split("=");
@@ -52,22 +52,20 @@ test.each([
     name: "a device for each node",
     resources: pdu("port=1 pcmk_host_list=node1", "a") + pdu("port=2 pcmk_host_list=node2", "b"),
   },
-  { name: "a device that feeds every node", resources: pdu("pcmk_host_check=none") },
-  { name: "a device that says itself what it feeds", resources: pdu("ip=x") },
+  { name: "a device that covers every node", resources: pdu("pcmk_host_check=none") },
+  { name: "a device with a dynamic host list", resources: pdu("ip=x") },
   {
-    name: "a device that says so beside names",
+    name: "a dynamic host list together with pcmk_host_list",
     resources: pdu("pcmk_host_check=dynamic-list pcmk_host_list=node1"),
   },
-  { name: "no device at all: that is no question of devices", resources: "" },
+  { name: "no devices at all", resources: "" },
   {
     name: "fencing is disabled",
     resources: pdu("ip=x"),
     given: { options: "stonith-enabled=false" },
   },
   { name: "no node is known yet", resources: pdu("pcmk_host_list=node9"), given: { nodes: [] } },
-])("nothing to say: $name", ({ resources, given }) =>
-  expect(messages(resources, given)).toEqual([]),
-);
+])("no warning: $name", ({ resources, given }) => expect(messages(resources, given)).toEqual([]));
 
 test.each([
   {
@@ -76,9 +74,9 @@ test.each([
     want: /^fence device pdu is never used: pcmk_host_check=static-list, and neither/,
   },
   {
-    name: "hosts that are none",
+    name: "hosts that are not cluster nodes",
     parameters: "pcmk_host_list=node7,node8",
-    want: /is never used: it names node7, node8/,
+    want: /is never used: it lists node7, node8/,
   },
   {
     name: "one plug for two nodes",
@@ -100,29 +98,32 @@ test.each([
   expect(ofDevice).toEqual([expect.stringMatching(want)]);
 });
 
-test("a plug-in that cannot say whether a machine has power is named", () => {
+test("warns about a plug-in that cannot read the power state", () => {
   const plugin = pdu("pcmk_host_list=node1,node2").replace("fence_x", "external/ssh");
   expect(messages(plugin)).toEqual([
-    expect.stringMatching(/^fence device pdu cannot say whether a machine has power/),
+    expect.stringMatching(/^fence device pdu cannot read the power state/),
   ]);
 });
 
-test.each(["external/sbd", "fence_sbd"])("%s writes a message that nobody reads", (agent) => {
-  const device = pdu("pcmk_host_list=node1,node2").replace("fence_x", agent);
-  expect(messages(device)).toEqual([
-    `fence device pdu never counts as having switched a node off: ${agent} switches nothing: only ` +
-      "the sbd daemon obeys it, which does not run with this cluster",
-  ]);
-});
+test.each(["external/sbd", "fence_sbd"])(
+  "warns that %s cannot fence without the sbd daemon",
+  (agent) => {
+    const device = pdu("pcmk_host_list=node1,node2").replace("fence_x", agent);
+    expect(messages(device)).toEqual([
+      `fence device pdu can never fence a node: ${agent} needs ` +
+        "the sbd daemon, which does not run with this cluster",
+    ]);
+  },
+);
 
-test("a fixed plug wins over the map of its only node, and that is said", () => {
+test("warns that a fixed plug overrides the host map", () => {
   const warnings = messages(pdu("port=7 pcmk_host_map=node1:1"), { nodes: ["node1"] });
   expect(warnings).toEqual([
-    "fence device pdu switches plug 7, which is fixed, and not plug 1 of pcmk_host_map",
+    "fence device pdu switches the fixed plug 7 and ignores plug 1 in pcmk_host_map",
   ]);
 });
 
-test("a node that no device feeds is named with its place", () => {
+test("warns about a node that no device covers, with its line number", () => {
   const [issue, ...rest] = fencingWarnings(rootOf(pdu("pcmk_host_list=node1")));
   expect(rest).toEqual([]);
   expect(issue).toMatchObject({
@@ -130,45 +131,45 @@ test("a node that no device feeds is named with its place", () => {
     path: `/cib/configuration/nodes/node[@id="node2"]`,
     place: { line: 6 },
   });
-  expect(issue?.message).toMatch(/^no fence device can switch node2/);
+  expect(issue?.message).toMatch(/^no fence device can fence node2/);
 });
 
 const board = (id: string, parameters: string): string => pduOf(parameters, id, "fence_ipmilan");
-const UNFED = (node: string): RegExp => new RegExp(`^no fence device can switch ${node}: `);
+const UNFED = (node: string): RegExp => new RegExp(`^no fence device can fence ${node}\\. `);
 const NEVER = (id: string): RegExp =>
-  new RegExp(`^fence device ${id} is never used: it switches one machine, .* pcmk_host_list$`);
+  new RegExp(`^fence device ${id} is never used: it controls a single machine, .* pcmk_host_list$`);
 
-/** Its status would say "on" for every node. */
+/** A BMC's status would report "on" for any node, so it needs an explicit host. */
 test.each([
   {
-    name: "the other node has another device, but it may be a second one for that node",
+    name: "it could be a second device for the other node",
     resources: board("a", "ip=1") + board("b", "ip=2 pcmk_host_list=node2"),
     want: [UNFED("node1"), NEVER("a")],
     hosts: " node2",
   },
   {
-    name: "two of them: nobody knows which is whose",
+    name: "two such devices",
     resources: board("a", "ip=1") + board("b", "ip=2"),
     want: [UNFED("node1"), UNFED("node2"), NEVER("a"), NEVER("b")],
   },
   {
-    name: "two nodes are left",
+    name: "pcmk_host_check=status does not help",
     resources: board("a", "ip=1 pcmk_host_check=status"),
     want: [UNFED("node1"), UNFED("node2"), NEVER("a")],
   },
   {
-    name: "it drives the board of the other node",
+    name: "it has the address of the other node's BMC",
     resources: board("a", "ip=2") + board("b", "ip=2 pcmk_host_list=node2"),
     want: [UNFED("node1"), NEVER("a")],
     hosts: " node2",
   },
-])("a device for one machine that names none: $name", ({ resources, want, hosts = "" }) => {
+])("warns about a BMC device without hosts: $name", ({ resources, want, hosts = "" }) => {
   expect(messages(resources)).toEqual(want.map((text) => expect.stringMatching(text)));
   const lists = fenceDevices(rootOf(resources)).map((one) => one.parameters["pcmk_host_list"]);
   expect(lists.join(" ").trimEnd()).toBe(hosts);
 });
 
-test("devices are found in groups, clones and by templates; of equal sets the last wins", () => {
+test("finds devices in groups, clones and templates; the last attribute set wins", () => {
   const resources = `
     <template id="t" class="stonith" type="fence_t">${sets("t", "ip=t port=1")}</template>
     <clone id="c">${pdu("ip=c", "one")}</clone>
@@ -209,7 +210,7 @@ test.each([
   {
     name: "the management board of one machine for both",
     resources: pduOf("ip=10.0.0.9 pcmk_host_list=node1,node2", "bmc", "fence_ipmilan"),
-    want: /^fence device bmc switches one machine, whichever of node1, node2 is to be fenced/,
+    want: /^fence device bmc controls a single machine but is configured for both node1 and node2/,
   },
   {
     name: "two devices with the address of one management board",
@@ -218,7 +219,7 @@ test.each([
       pduOf("ip=10.0.0.9 pcmk_host_list=node2", "b", "fence_ipmilan"),
     want: /^fence device b switches the same machine for node2 as a does for node1: /,
   },
-])("two nodes on one outlet: $name", ({ resources, want }) => {
+])("warns about two nodes on one outlet: $name", ({ resources, want }) => {
   expect(messages(resources)).toEqual([expect.stringMatching(want)]);
 });
 
@@ -233,7 +234,7 @@ test.each([
       pdu("ip=a pcmk_host_map=node1:1;node2:2", "a") + pdu("ip=a port=1 pcmk_host_list=node1", "b"),
   },
   {
-    name: "the same plug of other boxes",
+    name: "the same plug number on different PDUs",
     resources:
       pdu("ip=a port=1 pcmk_host_list=node1", "a") + pdu("ip=b port=1 pcmk_host_list=node2", "b"),
   },
@@ -245,7 +246,7 @@ test.each([
       "fence_ipmilan",
     ),
   },
-])("not on one outlet: $name", ({ resources }) => expect(messages(resources)).toEqual([]));
+])("no shared-outlet warning: $name", ({ resources }) => expect(messages(resources)).toEqual([]));
 
 const location = (text: string, inner = ""): string =>
   `<rsc_location id="l" ${text}>${inner}</rsc_location>`;
@@ -253,12 +254,12 @@ const rule = (score: string, operation: string): string =>
   `<rule id="r" score="${score}"><expression id="e" attribute="#uname" operation="${operation}" value="node2"/></rule>`;
 const BOTH = pdu("port=1 pcmk_host_list=node1", "a") + pdu("port=2 pcmk_host_list=node2", "b");
 const ONLY_NODE2 =
-  /^fence device b may run nowhere but on node2 \(l\), which it switches: .* Allow/;
-const NOWHERE = /^fence device b may run on no node.*: nobody sees whether it answers/;
+  /^fence device b may run only on node2 \(l\), which it is supposed to fence\. .* Allow/;
+const NOWHERE = /^fence device b may run on no node.*, so it is not monitored/;
 
 test.each([
   {
-    name: "the other is banned",
+    name: "banned from the other node",
     constraints: location(`rsc="b" node="node1" score="-INFINITY"`),
     want: ONLY_NODE2,
   },
@@ -293,11 +294,11 @@ test.each([
       location(`rsc="b"`, rule("-INFINITY", "eq")).replaceAll(/id="(.)"/g, `id="$12"`),
     want: NOWHERE,
   },
-])("a device that its own target alone may run: $name", ({ want, ...given }) => {
+])("warns about a device that no surviving node may run: $name", ({ want, ...given }) => {
   expect(messages(BOTH, given)).toEqual([expect.stringMatching(want)]);
 });
 
-test("where everything must be allowed, a device without a constraint runs nowhere", () => {
+test("warns about a device without a constraint in an opt-in cluster", () => {
   const constraints = location(`rsc="a" node="node2" score="0"`);
   const given = { options: "symmetric-cluster=false", constraints };
   expect(messages(BOTH, given)).toEqual([expect.stringMatching(NOWHERE)]);
@@ -313,16 +314,16 @@ test.each([
     constraints: location(`rsc="b" node="node2" score="INFINITY"`),
   },
   {
-    name: "an attribute says it, which may change",
+    name: "the rule depends on a node attribute, which may change",
     constraints: location(`rsc="b"`, rule("-INFINITY", "ne").replace("#uname", "site")),
   },
-])("a device that others may run: $name", ({ constraints }) => {
+])("no placement warning: $name", ({ constraints }) => {
   expect(messages(BOTH, { constraints })).toEqual([]);
 });
 
-test("an agent that cannot confirm is named: by what is known of it, or by what it says itself", () => {
+test("warns about an agent that lacks status or monitor, by name or by meta-data", () => {
   const kdump = pduOf("pcmk_host_list=node1,node2", "k", "fence_kdump");
-  const unproven = /^fence device k never counts as having switched a node off: fence_kdump/;
+  const unproven = /^fence device k can never fence a node: fence_kdump/;
   expect(messages(kdump)).toEqual([expect.stringMatching(unproven)]);
   const told = (...actions: readonly string[]) =>
     fencingWarnings(
@@ -331,16 +332,16 @@ test("an agent that cannot confirm is named: by what is known of it, or by what 
     );
   expect(told("off", "status", "monitor")).toEqual([]);
   expect(told("off", "monitor")).toMatchObject([
-    { place: { line: 7 }, message: expect.stringMatching(/no action "status" to confirm it. Use/) },
+    { place: { line: 7 }, message: expect.stringMatching(/no action "status" to confirm the result. Use/) },
   ]);
   expect(told("off", "status")).toMatchObject([
     { place: { line: 7 }, message: expect.stringMatching(/cannot be started: .* "monitor"/) },
   ]);
 });
 
-test("a reboot in one go is believed, and that is said", () => {
+test("warns that a custom reboot action is not verified", () => {
   expect(messages(pdu("pcmk_host_list=node1,node2 pcmk_reboot_action=cycle"))).toEqual([
-    expect.stringMatching(/is believed without a look at the power: pcmk_reboot_action=cycle/),
+    expect.stringMatching(/is trusted without verifying the power state, because pcmk_reboot_action=cycle/),
   ]);
 });
 
@@ -379,24 +380,24 @@ test.each([
   expect(fenceDevices(rootOf(resources, { tags }))).toEqual([]);
 });
 
-test("a device that is enabled in a disabled group is used", () => {
+test("uses an enabled device inside a disabled group", () => {
   const group = `<group id="g">${roleSet("g", "Stopped")}${withRole(SHARED_PDU, "Started")}</group>`;
   expect(fenceDevices(rootOf(group)).map(({ id }) => id)).toEqual(["pdu"]);
 });
 
 test("a warning names each node that a disabled device leaves without fencing", () => {
   expect(messages(withRole(SHARED_PDU) + pdu("pcmk_host_list=node1", "ipmi"))).toEqual([
-    "no fence device can switch node2: pdu is disabled. If node2 is lost, its resources do not " +
+    "no fence device can fence node2: pdu is disabled. If node2 is lost, its resources do not " +
       "start elsewhere. Run `quorate resource enable pdu`",
   ]);
   expect(messages(withRole(SHARED_PDU) + pdu("pcmk_host_list=node1,node2", "ipmi"))).toEqual([]);
 });
 
-test("a disabled device takes its whole topology level with it", () => {
+test("a disabled device makes its whole topology level unusable", () => {
   const tags = `<fencing-topology>
     <fencing-level id="l" target="node1" index="1" devices="pdu,second"/></fencing-topology>`;
   const resources = withRole(SHARED_PDU) + pdu("pcmk_host_list=node1,node2", "second");
   expect(messages(resources, { tags })).toEqual([
-    expect.stringMatching(/^no fence device can switch node1: pdu is disabled/),
+    expect.stringMatching(/^no fence device can fence node1: pdu is disabled/),
   ]);
 });

@@ -1,7 +1,7 @@
 /**
- * What is wrong with the fence devices of a valid CIB: devices that are never used, and those that
- * may switch another machine than the one that is meant. Said early: when a node must be fenced, it
- * is too late.
+ * Warnings about the fence devices of a valid CIB: devices that can never be used, and devices that
+ * may fence the wrong machine. They are reported at configuration time, because it is too late once
+ * a node must be fenced.
  */
 import { type XmlElement, attribute, clusterValue, isSelfFencing, makeCib } from "@quorate/cib";
 import type { Issue, NodeName } from "@quorate/core";
@@ -17,8 +17,8 @@ import { devicesFor, isAsked, sameName } from "./targets.ts";
 import type { FenceDevice } from "../types.ts";
 
 /**
- * Warnings about nodes, then about devices, each in CIB order; none when fencing is disabled.
- * `told`: what the agents themselves say that they can do, where they could be asked.
+ * Returns warnings about nodes, then about devices, each in CIB order. Returns none if fencing is
+ * disabled. `declared` holds the actions of the agents whose meta-data could be read.
  */
 export function fencingWarnings(root: XmlElement, told: AgentActions = NOTHING_TOLD): Issue[] {
   if (!isFencingEnabled(root)) return [];
@@ -44,13 +44,13 @@ export function fencingWarnings(root: XmlElement, told: AgentActions = NOTHING_T
       issueAt(one.element, "resources//primitive", `fence device ${one.device.id} ${problem}`),
     ),
   );
-  // Which nodes a device feeds that is asked, nobody knows before
+  // A device with a dynamic host list may cover any node, so we cannot warn.
   const isUnfed = (element: XmlElement): boolean =>
     !devices.some((device) => isAsked(device)) &&
     devicesFor(nameOfNode(element), devices).length === 0 &&
     !isSelfFencing(root, nameOfNode(element));
   const unfed = nodes.filter(isUnfed);
-  // Without any device there is nothing to say of single nodes
+  // If there are no devices at all, skip the per-node warnings.
   if (configured.length === 0) return ofDevices;
   return [
     ...unfed.map(unfedNode),
@@ -65,11 +65,11 @@ function disabledGap(root: XmlElement, node: XmlElement): Issue[] {
 }
 
 const WHICH_MACHINE =
-  "it switches one machine, and does not say which node that is. Name it in pcmk_host_list";
+  "it controls a single machine, but no node is named. Add the node to pcmk_host_list";
 
 /**
- * Its board answers for any node. By elimination it might be taken for that of a node that it does
- * not feed: a healthy machine would be switched off, and the lost one count as fenced.
+ * True for a BMC device that names no node. We do not guess its node by elimination: a wrong guess
+ * would power off a healthy machine and count the lost one as fenced.
  */
 function isHomeless({ agent }: FenceDevice, options: DeviceOptions): boolean {
   const { hostCheck, hostMap, hostList } = options;
@@ -78,9 +78,9 @@ function isHomeless({ agent }: FenceDevice, options: DeviceOptions): boolean {
 
 function unfedNode(element: XmlElement): Issue {
   const message =
-    `no fence device can switch ${nameOfNode(element)}: ` +
-    "when it is lost, nothing of it is started elsewhere. " +
-    "Name it in pcmk_host_map or pcmk_host_list of the device that feeds it";
+    `no fence device can fence ${nameOfNode(element)}. ` +
+    "If it is lost, its resources do not start elsewhere. " +
+    "Add it to pcmk_host_map or pcmk_host_list of the device that controls its power";
   return issueAt(element, "nodes/node", message);
 }
 
@@ -96,24 +96,24 @@ function whyNeverUsed(options: DeviceOptions, nodes: readonly NodeName[]): strin
     return "pcmk_host_check=static-list, and neither pcmk_host_list nor pcmk_host_map names a node";
   }
   if (nodes.length === 0 || named.some((name) => sameName(nodes, name) !== null)) return null;
-  return `it names ${named.join(", ")}, and no node of the cluster is called so`;
+  return `it lists ${named.join(", ")}, but the cluster has no such node`;
 }
 
-/** Whichever node is meant, the fixed plug is switched. */
+/** Warns about a fixed plug that is used for several nodes or contradicts the host map. */
 function plugProblems(options: DeviceOptions, nodes: readonly NodeName[]): readonly string[] {
   const { fixedPlug } = options.hostArgument;
   if (fixedPlug === null) return [];
   const fed = options.hostCheck === "none" ? nodes : namedNodes(options);
   if (fed.length > 1) {
     return [
-      `always switches plug ${fixedPlug}, whichever of ${fed.join(", ")} is to be fenced: ` +
-        "a node would count as off while another one is. " +
-        "Name the plug of each node in pcmk_host_map, and remove the fixed one",
+      `always switches plug ${fixedPlug}, whichever of ${fed.join(", ")} is the target, ` +
+        "so it may power off the wrong node. " +
+        "List each node's plug in pcmk_host_map and remove the fixed plug",
     ];
   }
   const mapped = [...options.hostMap.values()].find((plug) => plug !== fixedPlug);
   if (mapped === undefined) return [];
-  return [`switches plug ${fixedPlug}, which is fixed, and not plug ${mapped} of pcmk_host_map`];
+  return [`switches the fixed plug ${fixedPlug} and ignores plug ${mapped} in pcmk_host_map`];
 }
 
 function namedNodes({ hostMap, hostList }: DeviceOptions): readonly NodeName[] {

@@ -4,7 +4,10 @@ import type { NodeName } from "@quorate/core";
 import { allFenceDevices, fenceDevices } from "./configured-devices.ts";
 import { fencePlan } from "./fence-plan.ts";
 
-/** The cause and its remedy. Null if the node can be fenced, or if enabling would not help. */
+/**
+ * Returns a warning with the cause and the fix. Returns null if the node can be fenced, or if
+ * enabling devices would not help.
+ */
 export function disabledDevicesGap(cib: Cib, target: NodeName): string | null {
   const all = allFenceDevices(cib.root);
   const enabled = fenceDevices(cib.root);
@@ -16,7 +19,7 @@ export function disabledDevicesGap(cib: Cib, target: NodeName): string | null {
   );
   if (ids.length === 0) return null;
   return (
-    `no fence device can switch ${target}: ${ids.join(", ")} ${ids.length === 1 ? "is" : "are"} ` +
+    `no fence device can fence ${target}: ${ids.join(", ")} ${ids.length === 1 ? "is" : "are"} ` +
     `disabled. If ${target} is lost, its resources do not start elsewhere. ` +
     `Run ${ids.map((id) => `\`quorate resource enable ${id}\``).join(", ")}`
   );

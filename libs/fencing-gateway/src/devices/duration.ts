@@ -1,6 +1,6 @@
 /**
- * Reads a time as administrators write it in device parameters: `60`, `60s`, `500ms`, `2min`, `1h`;
- * a bare number is seconds. Null when it is none. Source: Pacemaker Explained, "Configuration Value
+ * Parses a duration in a device parameter: `60`, `60s`, `500ms`, `2min`, `1h`. A bare number means
+ * seconds. Returns null if the text is invalid. Source: Pacemaker Explained, "Configuration Value
  * Types" (duration, timeout).
  */
 export function parseDurationMs(text: string): number | null {

@@ -1,7 +1,7 @@
 /**
- * Which devices switch a node, in which order, and which of them only together: `fencing-topology`
- * of the CIB. A node with two supplies is off when both are. Source: Pacemaker Explained, "Fencing
- * Topology".
+ * Builds the plan for fencing a node from the CIB's `fencing-topology`: which devices to use, in
+ * which order, and which must succeed together (as for a node with two power supplies). Source:
+ * Pacemaker Explained, "Fencing Topology".
  */
 import {
   type Cib,
@@ -16,12 +16,15 @@ import type { NodeName } from "@quorate/core";
 import type { FenceDevice } from "../types.ts";
 import { devicesFor, isAsked } from "./targets.ts";
 
-/** Lists of devices that must all do it, each list one request: in it any one device is enough. */
+/**
+ * One topology level. Each inner list is one request, in which any one device is enough. All
+ * requests of the level must succeed.
+ */
 export type FenceLevel = readonly (readonly FenceDevice[])[];
 
 /**
- * Ways to switch the target, to be tried in this order; empty when there is none. `devices`: those
- * that may be used, in CIB order.
+ * Returns the levels to try, in order; empty if the target cannot be fenced. `devices` are the
+ * usable devices in CIB order.
  */
 export function fencePlan({
   cib,
@@ -39,12 +42,15 @@ export function fencePlan({
   }
   return levels.flatMap((ids) => {
     const level = ids.map((id) => devices.filter((device) => device.id === id));
-    // With a device missing the rest would leave the target running on what that one feeds.
+    // Skip a level with a missing device: the target could keep running on that power supply.
     return level.length > 0 && level.every((part) => part.length > 0) ? [level] : [];
   });
 }
 
-/** Devices known to switch the target; else those that can be asked for what they switch. */
+/**
+ * Returns the devices configured for the target or, if there are none, the devices with a dynamic
+ * host check.
+ */
 function candidateDevices(
   devices: readonly FenceDevice[],
   target: NodeName,
@@ -54,8 +60,9 @@ function candidateDevices(
 }
 
 /**
- * Device ids of each level for the target, by index; null when the topology does not speak of it. A
- * name counts before a pattern, that before an attribute.
+ * Returns the device ids of each level for the target, sorted by index, or null if the topology has
+ * no entry for it. A match by name takes precedence over a pattern, and a pattern over an
+ * attribute.
  */
 function configuredLevels(cib: Cib, target: NodeName): readonly (readonly string[])[] | null {
   const configuration = child(cib.root, "configuration");
@@ -88,7 +95,7 @@ function speaksOf(level: XmlElement): string {
 
 function matchesPattern(level: XmlElement, target: NodeName): boolean {
   const pattern = attribute(level, "target-pattern");
-  // What is no pattern names nobody
+  // An invalid pattern matches no node.
   return pattern !== null && compilePattern(pattern, { ignoreCase: true })?.match(target) != null;
 }
 

@@ -1,24 +1,30 @@
 /**
- * When the way to fence a node was last proven: a transient attribute of that node, so that every
- * node can tell. The DC writes it, and version 0.1.0 keeps it like any other attribute.
+ * The result of the last check of a node's fence devices. The DC stores it as a transient attribute
+ * of that node, so that every node can report it. Version 0.1.0 keeps it like any other attribute.
  */
 import type { WallMs } from "@quorate/core";
 
 export const PROOF_ATTRIBUTE = "fencing-proof";
 
 export interface FenceProof {
-  /** Whole seconds. Null: it never was. */
+  /** Time of the last successful check, rounded down to seconds. Null if no check has succeeded. */
   readonly provenAtMs: WallMs | null;
-  /** Whole seconds. Null: it works. */
+  /**
+   * Time since which checks have been failing, rounded down to seconds. Null if the last check
+   * succeeded.
+   */
   readonly failedSinceMs: WallMs | null;
-  /** What went wrong. */
+  /** The reason for the failure. */
   readonly detail: string;
 }
 
 const DETAIL_MAX = 300;
 const WRITTEN = /^(?:proven=(\d{1,12}))? ?(?:failed=(\d{1,12})(?: (.*))?)?$/s;
 
-/** `proven=1766205000`, and `failed=1766208600 pdu: no answer` behind it since it does not work. */
+/**
+ * Formats the attribute value: `proven=1766205000`, followed by `failed=1766208600 pdu: no answer`
+ * while checks fail.
+ */
 export function proofText({ provenAtMs, failedSinceMs, detail }: FenceProof): string {
   const proven = provenAtMs === null ? [] : [`proven=${Math.floor(provenAtMs / 1_000)}`];
   if (failedSinceMs === null) return proven.join("");
@@ -26,7 +32,7 @@ export function proofText({ provenAtMs, failedSinceMs, detail }: FenceProof): st
   return [...proven, `failed=${Math.floor(failedSinceMs / 1_000)}`, said].join(" ").trimEnd();
 }
 
-/** Null: nothing is known. */
+/** Parses the attribute value. Returns null if it is missing or invalid. */
 export function readProof(text: string | null | undefined): FenceProof | null {
   const match = WRITTEN.exec(text ?? "");
   const [, proven, failed, detail = ""] = match ?? [];

@@ -11,23 +11,23 @@ const device = (parameters: Record<string, string>): FenceDevice => ({
 
 test.each([
   {
-    name: "a fixed port is what the device switches",
+    name: "a fixed port is used",
     parameters: { port: "7", pcmk_host_list: "node2" },
     want: "7",
   },
-  { name: "a fixed plug, too", parameters: { plug: "7", pcmk_host_list: "node2" }, want: "7" },
+  { name: "a fixed plug is used", parameters: { plug: "7", pcmk_host_list: "node2" }, want: "7" },
   {
-    name: "it wins over the map, as in Pacemaker",
+    name: "a fixed port overrides the map, as in Pacemaker",
     parameters: { port: "7", pcmk_host_map: "node2:2" },
     want: "7",
   },
   {
-    name: "it feeds only whom the list names",
+    name: "a fixed port applies only to listed nodes",
     parameters: { port: "7", pcmk_host_list: "node1" },
     want: null,
   },
   {
-    name: "port=dynamic leaves it to the manager",
+    name: "port=dynamic uses the map",
     parameters: { port: "dynamic", pcmk_host_map: "node2:2" },
     want: "2",
   },
@@ -36,12 +36,12 @@ test.each([
     parameters: { outlet: "7", port: "1", pcmk_host_argument: "outlet", pcmk_host_list: "node2" },
     want: "7",
   },
-])("the plug of node2: $name", ({ parameters, want }) => {
+])("resolves the plug of node2: $name", ({ parameters, want }) => {
   const found = devicesFor("node2", [device(parameters as unknown as Record<string, string>)]);
   expect(found.map(({ plug }) => plug)).toEqual(want === null ? [] : [want]);
 });
 
-test("a device that is asked for its nodes lists them by name, whatever port is fixed", () => {
+test("matches a dynamic list by node name, even with a fixed port", () => {
   const pdu = device({ port: "7", pcmk_host_check: "dynamic-list" });
   const plug = (...targets: string[]): string | null =>
     plugByAnswer("node2", pdu, {
@@ -53,7 +53,7 @@ test("a device that is asked for its nodes lists them by name, whatever port is 
 
 test.each([
   { name: "unset: the manager fills in port", parameters: {}, want: { port: "9" } },
-  { name: "port=dynamic: the same", parameters: { port: "dynamic" }, want: { port: "9" } },
+  { name: "port=dynamic: the manager fills in port", parameters: { port: "dynamic" }, want: { port: "9" } },
   {
     name: "plug=Dynamic is filled under its own name",
     parameters: { plug: "Dynamic" },
@@ -66,18 +66,18 @@ test.each([
     want: { plug: "7" },
   },
   {
-    name: "pcmk_host_argument names another one",
+    name: "pcmk_host_argument selects another parameter",
     parameters: { pcmk_host_argument: "uuid" },
     want: { uuid: "9" },
   },
   {
-    name: "that one is fixed",
+    name: "the selected parameter is fixed",
     parameters: { pcmk_host_argument: "uuid", uuid: "7" },
     want: { uuid: "7" },
   },
   { name: "none: nothing is filled in", parameters: { pcmk_host_argument: "None" }, want: {} },
   {
-    name: "none: what is fixed stays",
+    name: "none: a fixed port stays",
     parameters: { pcmk_host_argument: "none", port: "7" },
     want: { port: "7" },
   },
@@ -86,7 +86,7 @@ test.each([
     parameters: { pcmk_host_argument: "none", port: "dynamic" },
     want: {},
   },
-])("what an agent is told: $name", ({ parameters, want }) => {
+])("builds the agent's arguments: $name", ({ parameters, want }) => {
   const run = {
     device: device(parameters as Record<string, string>),
     actionName: "off",
@@ -96,7 +96,7 @@ test.each([
   expect(agentArguments(run)).toEqual({ nodename: "node2", action: "off", ...want });
 });
 
-test("a question about no node: a fixed plug goes along, and nothing is filled in", () => {
+test("passes only a fixed plug for an action without a target", () => {
   const ask = { actionName: "monitor", target: null, plug: null };
   expect(agentArguments({ device: device({ port: "7" }), ...ask })).toEqual({
     port: "7",

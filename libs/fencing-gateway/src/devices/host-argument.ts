@@ -1,8 +1,8 @@
 /**
- * How a fence device learns which of its plugs is meant. One parameter says it: the manager
- * fills in the plug of the node, unless the configuration has fixed it (one device for each node:
- * `port=7 pcmk_host_list=node2`). A fixed value wins over `pcmk_host_map` too, as in Pacemaker.
- * Source: ClusterLabs FenceAgentAPI; Pacemaker Explained, "Special Meta-Attributes for Fencing".
+ * Passes the target's plug to a fence agent. The cluster manager fills in one parameter with the
+ * node's plug, unless the configuration sets a fixed value (one device per node: `port=7
+ * pcmk_host_list=node2`). As in Pacemaker, a fixed value also overrides `pcmk_host_map`. Source:
+ * ClusterLabs FenceAgentAPI; Pacemaker Explained, "Special Meta-Attributes for Fencing".
  */
 import type { DeviceRun } from "../gateway/device-run.ts";
 import type { Plug } from "./host-map.ts";
@@ -11,16 +11,21 @@ import type { FenceDevice } from "../types.ts";
 type Parameters = FenceDevice["parameters"];
 
 export interface HostArgument {
-  /** The parameter that the manager fills; null: it fills none. */
+  /** The parameter that receives the plug. Null with `pcmk_host_argument=none`. */
   readonly name: string | null;
-  /** What the device switches whichever node is meant; null: the manager names the plug. */
+  /**
+   * A configured plug that is switched regardless of the target. Null if the plug depends on the
+   * target.
+   */
   readonly fixedPlug: Plug | null;
 }
 
-/** Agents take the plug by both names; `plug` is the newer one. */
+/** Agents accept the plug under either name; `plug` is the newer one. */
 const PLUG_NAMES: readonly string[] = ["port", "plug"];
 
-/** `pcmk_host_argument` names another parameter; `none` tells the manager to fill none. */
+/**
+ * `pcmk_host_argument` selects another parameter for the plug; `none` means that no plug is passed.
+ */
 export function readHostArgument(parameters: Parameters): HostArgument {
   const names = argumentNames(parameters);
   const valueOf = (name: string): string => parameters[name] ?? "";
@@ -30,8 +35,8 @@ export function readHostArgument(parameters: Parameters): HostArgument {
 }
 
 /**
- * What an agent is told: its own parameters, what it is to do, and the node. The parameters of the
- * manager do not reach it.
+ * Returns the arguments for an agent: the device's parameters except `pcmk_*`, plus the action,
+ * node name and plug.
  */
 export function agentArguments(
   run: Pick<DeviceRun, "device" | "actionName" | "target" | "plug">,
@@ -50,7 +55,7 @@ export function agentArguments(
   };
 }
 
-/** The parameters by which the plug may be given. */
+/** Returns the names of the parameters that may hold the plug. */
 function argumentNames(parameters: Parameters): readonly string[] {
   const chosen = parameters["pcmk_host_argument"] ?? "";
   return chosen === "" || chosen === "port" || isNone(parameters) ? PLUG_NAMES : [chosen];
@@ -60,7 +65,7 @@ function isNone(parameters: Parameters): boolean {
   return parameters["pcmk_host_argument"]?.toLowerCase() === "none";
 }
 
-/** `port=dynamic` asks the manager to fill it in, as does an empty one. */
+/** True for an empty value or `dynamic`; both ask the cluster manager to fill in the plug. */
 function isLeftToManager(value: string): boolean {
   return value === "" || value.toLowerCase() === "dynamic";
 }

@@ -1,6 +1,6 @@
 /**
- * Which plug of a device feeds which node, from `pcmk_host_map` and `pcmk_host_list`.
- * Source: Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
+ * Parses `pcmk_host_map` and `pcmk_host_list`, which map nodes to a device's plugs. Source:
+ * Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
  */
 import type { NodeName } from "@quorate/core";
 
@@ -8,9 +8,9 @@ import type { NodeName } from "@quorate/core";
 export type Plug = string;
 
 /**
- * Reads `node1:1;node2:2,3`, or with `=` for the colon. Entries are separated by semicolons or
- * white space; a backslash takes the next character as it is, so that names may hold them. An entry
- * of one word maps the node to its own name. The first entry of a node counts.
+ * Parses `node1:1;node2:2,3`; `=` may replace the colon. Entries are separated by semicolons or
+ * white space, and a backslash escapes the next character. An entry without a plug maps the node to
+ * its own name. If a node appears twice, the first entry wins.
  */
 export function parseHostMap(text: string): ReadonlyMap<NodeName, Plug> {
   const plugs = new Map<NodeName, Plug>();

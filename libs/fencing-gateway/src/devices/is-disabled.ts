@@ -11,8 +11,8 @@ import {
 } from "@quorate/cib";
 
 /**
- * The first `target-role` counts: that of the device or its template, of its group or clone, then
- * that of `rsc_defaults`. Sets with rules are ignored, so a rule never takes fencing away.
+ * Uses the first `target-role` found on the device or its template, then its group or clone, then
+ * `rsc_defaults`. Attribute sets with rules are ignored, so a rule can never disable fencing.
  */
 export function isDisabled(root: XmlElement, deviceId: string): boolean {
   const configuration = child(root, "configuration") ?? root;
@@ -26,7 +26,10 @@ export function isDisabled(root: XmlElement, deviceId: string): boolean {
   return false;
 }
 
-/** The element with only its meta attribute sets, after those of its template. */
+/**
+ * Returns a copy of the element whose children are its template's meta attribute sets followed by
+ * its own, with id-refs resolved.
+ */
 function withResolvedSets(root: XmlElement, owner: XmlElement): XmlElement {
   const referenced = (element: XmlElement, by: string): XmlElement | null => {
     const id = attribute(element, by);

@@ -1,7 +1,7 @@
 /**
- * Agents that drive the management board of one machine. They have no plugs and no list, and their
- * status speaks of that machine, whichever node is asked for. Source: the meta-data of
- * ClusterLabs/fence-agents, which offers `port_as_ip` for them.
+ * Agents that drive the BMC (management board) of a single machine. They have no plugs and no
+ * `list` action, and `status` reports that machine regardless of the target. Source: the meta-data
+ * of ClusterLabs/fence-agents, which offers `port_as_ip` for these agents.
  */
 const BOARDS: readonly string[] = [
   "alom",

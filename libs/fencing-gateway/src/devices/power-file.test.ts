@@ -10,7 +10,7 @@ node node2 pdu1 2,3\r
 node node3 pdu1 "outlet: 7"\r
 `;
 
-test("devices, and the outlet of each node", () => {
+test("parses devices and each node's outlet", () => {
   const read = parsePowerFile(FILE);
   if (!read.ok) throw new Error(read.error.map(({ message }) => message).join("\n"));
   const { devices, deviceOf } = read.value;
@@ -24,7 +24,7 @@ test("devices, and the outlet of each node", () => {
   ]);
 });
 
-test("all problems are told, with their lines and without secrets", () => {
+test("reports all errors with line numbers and without secrets", () => {
   const text = `device pdu1 apc-pdu-snmp geheim
 pdu node1
 node node1 pdu2 1
@@ -42,9 +42,9 @@ node node2 pdu5 2`;
     '2: begins with "pdu"; expected: device NAME AGENT PARAMETER=VALUE ..., or node NAME DEVICE OUTLET',
     "4: expected: device NAME AGENT PARAMETER=VALUE ...",
     "5: a quote is not closed",
-    "7: device pdu5 is there twice",
+    "7: device pdu5 is defined twice",
     "3: there is no device pdu2",
     "8: expected: node NAME DEVICE OUTLET",
-    "10: node node2 is there twice",
+    "10: node node2 is defined twice",
   ]);
 });

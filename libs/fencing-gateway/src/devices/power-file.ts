@@ -1,15 +1,15 @@
 /**
- * Which outlet feeds which node, for the power commands of 2007, which know no CIB. A line each,
- * words separated by spaces, `#` begins a comment, quotes keep spaces in a value:
- *
- *     device pdu1 apc-pdu-hybrid ip=10.0.0.5 snmp_user=apc snmp_pass="a b" ssh_user=apc ssh_pass=x
- *     node node2 pdu1 2,3
+ * Parses the file that maps nodes to outlets for the standalone power commands of the 2007
+ * document, which do not use the CIB. Each line is one entry of space-separated words. `#` starts a
+ * comment, and quotes allow spaces in a value. Example entries:
+ * - `device pdu1 apc-pdu-hybrid ip=10.0.0.5 snmp_user=apc snmp_pass="a b" ssh_user=apc ssh_pass=x`
+ * - `node node2 pdu1 2,3`
  */
 import { type Issue, type NodeName, type Result, err, ok } from "@quorate/core";
 import type { FenceDevice } from "../types.ts";
 
 export interface PowerFile {
-  /** With the plug of the node in `pcmk_host_map`. */
+  /** Each node's device, with the node's plug in `pcmk_host_map`. */
   readonly deviceOf: ReadonlyMap<NodeName, FenceDevice>;
   readonly devices: readonly FenceDevice[];
 }
@@ -18,7 +18,7 @@ const DEVICE = "device NAME AGENT PARAMETER=VALUE ...";
 const NODE = "node NAME DEVICE OUTLET";
 const LINES_MAX = 10_000;
 
-/** All problems at once, with their lines. */
+/** Parses the file, or returns all errors with their line numbers. */
 export function parsePowerFile(text: string): Result<PowerFile, readonly Issue[]> {
   const devices = new Map<string, FenceDevice>();
   const deviceOf = new Map<NodeName, FenceDevice>();
@@ -35,7 +35,7 @@ export function parsePowerFile(text: string): Result<PowerFile, readonly Issue[]
       const device = readDevice(words);
       if (typeof device === "string") issues.push(issue(line, device));
       else if (devices.has(device.id))
-        issues.push(issue(line, `device ${device.id} is there twice`));
+        issues.push(issue(line, `device ${device.id} is defined twice`));
       else devices.set(device.id, device);
     } else if (words.length > 0) {
       issues.push(issue(line, `begins with "${words[0]}"; expected: ${DEVICE}, or ${NODE}`));
@@ -46,7 +46,7 @@ export function parsePowerFile(text: string): Result<PowerFile, readonly Issue[]
     const device = devices.get(id);
     if (plug === "" || rest.length > 0) issues.push(issue(line, `expected: ${NODE}`));
     else if (device === undefined) issues.push(issue(line, `there is no device ${id}`));
-    else if (deviceOf.has(name)) issues.push(issue(line, `node ${name} is there twice`));
+    else if (deviceOf.has(name)) issues.push(issue(line, `node ${name} is defined twice`));
     else deviceOf.set(name, withPlug(device, name, plug));
   }
   return issues.length > 0 ? err(issues) : ok({ deviceOf, devices: [...devices.values()] });
@@ -55,7 +55,7 @@ export function parsePowerFile(text: string): Result<PowerFile, readonly Issue[]
 function readDevice([, id = "", agent = "", ...rest]: readonly string[]): FenceDevice | string {
   if (agent === "" || agent.includes("=")) return `expected: ${DEVICE}`;
   const wrong = rest.find((word) => !/^[A-Za-z_][\w.-]*=/.test(word));
-  // It may be a part of a password
+  // Do not quote the invalid word: it may be part of a password.
   if (wrong !== undefined) return `a parameter is not written as NAME=VALUE; expected: ${DEVICE}`;
   const pairs = rest.map((word) => [
     word.slice(0, word.indexOf("=")),
@@ -70,7 +70,7 @@ export function withPlug(device: FenceDevice, node: NodeName, plug: string): Fen
   return { ...device, parameters: { ...device.parameters, pcmk_host_map: map } };
 }
 
-/** Null: a quote is not closed. */
+/** Splits a line into words. Returns null if a quote is not closed. */
 function wordsOf(line: string): readonly string[] | null {
   const words: string[] = [];
   let word: string | null = null;

@@ -1,6 +1,6 @@
 /**
- * Nodes that hang on one outlet by what the configuration says: whoever fences one of them
- * switches the other off as well, or only the other.
+ * Detects nodes that are configured on the same outlet. Fencing one of them would also, or only,
+ * power off the other.
  */
 import { type XmlElement, isTrue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -11,7 +11,7 @@ import { plugFor } from "./targets.ts";
 import type { FenceDevice } from "../types.ts";
 
 export interface DeviceProblem {
-  /** The device that it is said of. */
+  /** The XML element of the device that the warning is about. */
   readonly element: XmlElement;
   readonly device: FenceDevice;
   readonly text: string;
@@ -21,11 +21,11 @@ export interface DeviceProblem {
 interface Feed {
   readonly configured: ConfiguredDevice;
   readonly node: NodeName;
-  /** Null: the device has none, and switches its one machine. */
+  /** Null for a BMC, which has no outlets. */
   readonly outlet: string | null;
 }
 
-/** One problem for each outlet, told of the device that comes later in the CIB. */
+/** Returns one warning per shared outlet, attached to the device that comes later in the CIB. */
 export function sharedOutlets(
   devices: readonly ConfiguredDevice[],
   nodes: readonly NodeName[],
@@ -61,7 +61,9 @@ function addressOf(device: FenceDevice, plug: string): string {
   return isTrue(device.parameters["port_as_ip"] ?? null) ? plug : boxOf(device);
 }
 
-/** Which box is switched; without an address every device is one of its own. */
+/**
+ * Returns a key for the physical device. Devices without an address are all treated as distinct.
+ */
 function boxOf({ id, parameters }: FenceDevice): string {
   const { ip, ipaddr, ipport, udpport, ssh_port: sshPort } = parameters;
   const address = ip ?? ipaddr ?? "";
@@ -79,15 +81,15 @@ function problemOf(feeds: readonly Feed[]): DeviceProblem | null {
     const what = other.outlet === null ? "the same machine" : `the same plug ${other.outlet}`;
     return about(
       `switches ${what} for ${other.node} as ${before.id} does for ${first.node}: ` +
-        "fencing one of them would switch off the other. Correct the address or the plug of one",
+        "fencing one node would power off the other. Correct the address or plug of one device",
     );
   }
-  // A fixed plug has a warning of its own
+  // device-warnings.ts has a separate warning for a fixed plug.
   if (readDeviceOptions(device).hostArgument.fixedPlug !== null) return null;
   if (other.outlet === null) {
     return about(
-      `switches one machine, whichever of ${first.node}, ${other.node} is to be fenced: a node ` +
-        "would count as off while another one is. Configure a device for each node",
+      `controls a single machine but is configured for both ${first.node} and ${other.node}, ` +
+        "so it may power off the wrong node. Configure one device per node",
     );
   }
   return about(

@@ -73,13 +73,13 @@ test.each([
     want: "7",
   },
   {
-    name: "nor in a list",
+    name: "letter case does not matter in a list",
     parameters: { pcmk_host_list: "NODE1" },
     target: "node1",
     want: "node1",
   },
   {
-    name: "none: feeds everything",
+    name: "none: covers every node",
     parameters: { pcmk_host_check: "none" },
     target: "node2",
     want: "node2",
@@ -90,9 +90,9 @@ test.each([
     target: "node2",
     want: "4",
   },
-  { name: "nothing said: the device must be asked", parameters: {}, target: "node2", want: null },
+  { name: "no hosts configured: the device must be queried", parameters: {}, target: "node2", want: null },
   {
-    name: "static-list without any names feeds nothing",
+    name: "static-list without any names covers no node",
     parameters: { pcmk_host_check: "static-list" },
     target: "node2",
     want: null,
@@ -138,7 +138,7 @@ test.each([
   ).toBe(want);
 });
 
-test("options of one action; pcmk parameters do not reach the agent", () => {
+test("reads per-action options and hides pcmk_* parameters from the agent", () => {
   const pdu = device("d", {
     ip: "10.0.0.1",
     pcmk_off_timeout: "20s",

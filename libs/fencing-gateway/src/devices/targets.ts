@@ -1,6 +1,6 @@
 /**
- * Which devices can switch a node, and by which plug. Used by the DC to choose and by the gateway
- * to act: one rule for both.
+ * Determines which devices can fence a node, and with which plug. The DC (to choose devices) and
+ * the gateway (to drive them) share this logic.
  */
 import type { NodeName } from "@quorate/core";
 import { readDeviceOptions } from "./device-options.ts";
@@ -14,8 +14,8 @@ export interface DeviceTarget {
 }
 
 /**
- * The devices that certainly switch `target`, in the order given: those that must be asked first
- * are not among them (`isAsked`).
+ * Returns the devices that are statically configured for `target`, in the given order. Devices with
+ * a dynamic host check are excluded (see `hasDynamicHosts`).
  */
 export function devicesFor(
   target: NodeName,
@@ -28,8 +28,9 @@ export function devicesFor(
 }
 
 /**
- * Whether the device itself says which nodes it feeds. One that feeds a single machine and takes no
- * plug would else switch off that machine whichever was meant, and confirm it.
+ * True if the device must be queried to learn which nodes it covers. Without that query, a
+ * single-machine device that takes no plug would power off its machine for any target and report
+ * success.
  */
 export function isAsked(device: FenceDevice): boolean {
   const { hostCheck } = readDeviceOptions(device);
@@ -37,8 +38,9 @@ export function isAsked(device: FenceDevice): boolean {
 }
 
 /**
- * The plug of `target` at one device; null when the device does not feed it, or must be asked.
- * Map and list say which nodes it feeds; a plug that the configuration fixes is what it switches.
+ * Returns the plug of `target` on this device. Returns null if the device does not cover the target
+ * or has a dynamic host check. The host map and list decide coverage; a fixed plug overrides the
+ * mapped one.
  */
 export function plugFor(target: NodeName, device: FenceDevice): Plug | null {
   const { hostMap, hostList, hostCheck, hostArgument } = readDeviceOptions(device);
@@ -49,15 +51,15 @@ export function plugFor(target: NodeName, device: FenceDevice): Plug | null {
 }
 
 /**
- * Whether a device that has no list may be asked for the status of the node, as Pacemaker does. Not
- * one that is told no plug: it answers the same for every node.
+ * True if `status` may be used as the host check when `list` fails, as in Pacemaker. False for a
+ * device that is not passed the target's plug, because it would answer the same for every node.
  */
 export function hasStatusForList(device: FenceDevice): boolean {
   const { isCheckGiven, hostArgument } = readDeviceOptions(device);
   return !isCheckGiven && hostArgument.name !== null && hostArgument.fixedPlug === null;
 }
 
-/** What the device calls the node, if it knows it. */
+/** Returns the device's name for the node: its `pcmk_host_map` entry, or else the node name. */
 export function nameAt(device: FenceDevice, target: NodeName): string {
   const { hostMap } = readDeviceOptions(device);
   const mapped = sameName(hostMap.keys(), target);
@@ -65,8 +67,8 @@ export function nameAt(device: FenceDevice, target: NodeName): string {
 }
 
 /**
- * The plug of `target` by what the device answered to that question; null when it does not know the
- * node.
+ * Derives the plug of `target` from the device's answer to `list` or `status`. Returns null if the
+ * device does not know the node.
  */
 export function plugByAnswer(
   target: NodeName,
@@ -85,8 +87,8 @@ export function plugByAnswer(
 }
 
 /**
- * The name as it is written there; letter case does not matter, as in Pacemaker. Null: it is not
- * among them.
+ * Finds `wanted` in `names`, ignoring case as Pacemaker does. Returns the spelling used in `names`,
+ * or null.
  */
 export function sameName(names: Iterable<string>, wanted: string): string | null {
   const all = [...names];

@@ -10,7 +10,7 @@ const device = (id: string, inner = "", kind = `class="stonith" type="fence_x"`)
 const option = (name: string): string =>
   `<instance_attributes id="${name}"><nvpair id="${name}-n" name="pcmk_reboot_action" value="${name}"/></instance_attributes>`;
 
-/** Devices that switch a machine on again after they have switched it off. */
+/** Returns the ids of the devices that follow the off of a reboot with an on. */
 function reviving(resources: string): string {
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
@@ -21,21 +21,21 @@ function reviving(resources: string): string {
 }
 
 test.each([
-  { name: "a power switch does", resources: device("pdu"), want: "pdu" },
-  { name: "what must let a node in does not", resources: device("scsi", provides("s")), want: "" },
+  { name: "a power switch powers the node on after a reboot", resources: device("pdu"), want: "pdu" },
+  { name: "an unfencing device does not restore access after a reboot", resources: device("scsi", provides("s")), want: "" },
   {
-    name: "whatever is configured for a reboot",
+    name: "an unfencing device ignores pcmk_reboot_action",
     resources: device("scsi", provides("s") + option("reboot")),
     want: "",
   },
   {
-    name: "the word of a clone counts for what is in it, unless that has its own",
+    name: "provides is inherited from a clone unless the device overrides it",
     resources: `<clone id="c">${provides("c")}${device("scsi")}</clone>
       <clone id="d">${provides("d")}${device("pdu", provides("p", "power"))}</clone>`,
     want: "pdu",
   },
   {
-    name: "and so does that of a template",
+    name: "provides is inherited from a template",
     resources: `<template id="t" class="stonith" type="fence_x">${provides("t")}</template>
       ${device("scsi", "", `template="t"`)}`,
     want: "",

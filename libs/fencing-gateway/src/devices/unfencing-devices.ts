@@ -1,13 +1,16 @@
 /**
- * Fence devices that cut a node off from something else than its power (`provides=unfencing`). What
- * they cut off is a machine that may go on running: they let it in again only when the cluster says
- * so.
+ * Finds fence devices with `provides=unfencing`. They cut a node off from storage or a network
+ * instead of power. The machine may keep running, so its access is restored only by explicit
+ * unfencing.
  */
 import { type XmlElement, attribute, child, children, findById, readNvpairs } from "@quorate/cib";
 
 const HOLDERS: ReadonlySet<string> = new Set(["group", "clone", "master"]);
 
-/** The primitives for which the meta attribute holds: their own, or that of what they are in. */
+/**
+ * Returns the primitives that have `provides=unfencing`, directly or inherited from a template,
+ * group or clone.
+ */
 export function unfencingDevices(root: XmlElement): ReadonlySet<XmlElement> {
   const found = new Set<XmlElement>();
   const look = (element: XmlElement, inherited: boolean): void => {
@@ -28,7 +31,10 @@ function findTemplate(root: XmlElement, element: XmlElement): XmlElement | null 
   return name === null ? null : findById(root, name);
 }
 
-/** Null when it says nothing of it. Of several sets one is enough: a node too many is kept out. */
+/**
+ * Returns null if the element does not set `provides`. If its attribute sets disagree, unfencing
+ * wins, because keeping a node out is the safe error.
+ */
 function wordOf(root: XmlElement, element: XmlElement): boolean | null {
   const values = children(element, "meta_attributes").flatMap((set) => {
     const reference = attribute(set, "id-ref");

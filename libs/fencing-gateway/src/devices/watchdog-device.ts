@@ -1,7 +1,7 @@
 /** The watchdog as a pseudo fence device. */
 import type { FenceDevice } from "../types.ts";
 
-/** Stands in plans, ledger and events where devices of the CIB do. */
+/** Represents the watchdog in fence plans, the ledger and events, like a device from the CIB. */
 export const WATCHDOG_DEVICE: FenceDevice = {
   id: "watchdog",
   agent: "watchdog",

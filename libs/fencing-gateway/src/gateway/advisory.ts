@@ -1,4 +1,7 @@
-/** When a power check must give way to a fencing. Some devices allow only one login at a time. */
+/**
+ * Decides when an advisory power check must yield to a fencing. Some devices allow only one login
+ * at a time.
+ */
 import type { FenceReply, FenceRequest } from "../types.ts";
 import { wantedPower } from "./power-command.ts";
 
@@ -16,7 +19,9 @@ export function isAdvisoryCheck({ isAdvisory, action }: FenceRequest): boolean {
   return isAdvisory === true && wantedPower(action) === null;
 }
 
-/** Whether the request asks only for an answer, and for advisory checks to be aborted. */
+/**
+ * True for a liveness probe of the gateway: it touches no device and aborts all advisory checks.
+ */
 export function isProbe(request: FenceRequest): boolean {
   return isAdvisoryCheck(request) && request.devices.length === 0;
 }

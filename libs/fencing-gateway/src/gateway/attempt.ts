@@ -1,12 +1,14 @@
 /**
- * One attempt to do what a request asks: device after device, each with a bounded number of tries,
- * until one confirms it or the time budget is over. Pure: the core asks for the next run, hands in
- * its result, and moves the attempt on with time.
+ * State machine for one attempt at a fence request. It tries the devices in order, each a bounded
+ * number of times, until one confirms the result or the time budget runs out. It is pure: the core
+ * starts each run, passes in the result, and advances the time.
  *
- * Off (and reboot, whose power-on comes later and is another attempt) and on: give the command,
- * then read the status until it says so. Whatever the command answered, only the status confirms.
- * Other actions: the answer itself is the result. Invariant: `succeeded` only rests on a device
- * that answered; what timed out or could not be read is `unknown`.
+ * For off and on, it sends the command and then polls the status. Only the status confirms success,
+ * whatever the command returned. A reboot is an off; the power-on is a separate attempt. For other
+ * actions, the device's answer is the result.
+ *
+ * Invariant: `succeeded` always rests on an answer from a device. A timeout or an unreadable answer
+ * gives `unknown`.
  */
 import type { MonotonicMs } from "@quorate/core";
 import {
@@ -30,7 +32,10 @@ import { hasStatusForList, isAsked, nameAt, plugByAnswer, plugFor } from "../dev
 import { type Trial, beginTrial, describeTrial, unconfirmedOutcome } from "./trial.ts";
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "../types.ts";
 
-/** `identify`: does the device feed the target? */
+/**
+ * The steps on one device. `identify` is the host check: it queries whether the device covers the
+ * target.
+ */
 type Question = "identify" | "command" | "verify";
 
 export type Phase =
@@ -44,22 +49,25 @@ export interface Attempt {
   readonly chance: number;
   readonly startedMs: MonotonicMs;
   readonly deadlineMs: MonotonicMs;
-  /** Devices that are through, oldest first. */
+  /** The devices already tried, oldest first. */
   readonly past: readonly Trial[];
-  /** The device that is tried now; null when there is none left. */
+  /** The device being tried; null if none is left. */
   readonly trial: Trial | null;
   readonly rest: readonly FenceDevice[];
   readonly phase: Phase;
 }
 
 const POLL_PAUSES_MS: readonly number[] = [50, 100, 250, 500, 1_000];
-/** An adapter that has not answered so long after its time is taken as not answering at all. */
+/**
+ * Grace period after a run's timeout. If the adapter has not answered by then, the result is
+ * `unknown`.
+ */
 const OVERDUE_MS = 2_000;
 const DETAIL_MAX = 1_000;
 
 /**
- * `receivedMs`: when the request came, from which its budget counts. `chance` in [0, 1) is for
- * `pcmk_delay_max`.
+ * The time budget counts from `receivedMs`, when the request arrived. `chance` is a random number
+ * in [0, 1) for `pcmk_delay_max`.
  */
 export function beginAttempt(
   request: FenceRequest,
@@ -82,7 +90,7 @@ export function beginAttempt(
   return nextDevice(attempt, options.nowMs);
 }
 
-/** Moves on what only waited for time. */
+/** Advances the attempt if a pause, run timeout or deadline has expired. */
 export function resumeAttempt(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   const { phase } = attempt;
   switch (phase.kind) {
@@ -105,7 +113,7 @@ export function resumeAttempt(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   }
 }
 
-/** When `resumeAttempt` is next of use; null when it is not. */
+/** Returns when `resumeAttempt` must next be called, or null if the attempt has ended. */
 export function attemptWakeMs(attempt: Attempt): MonotonicMs | null {
   switch (attempt.phase.kind) {
     case "pausing":
@@ -119,7 +127,7 @@ export function attemptWakeMs(attempt: Attempt): MonotonicMs | null {
   }
 }
 
-/** Starts the run that a ready attempt wants. */
+/** Starts the next device run. Returns null unless the attempt is in the `ready` phase. */
 export function startRun(
   attempt: Attempt,
   nowMs: MonotonicMs,
@@ -162,8 +170,8 @@ export function startRun(
 }
 
 /**
- * The time of the command begins with its first try. Where time was lost before, something is left
- * for the status.
+ * Starts the command's timeout on its first try. If the attempt is running late, shortens the
+ * timeout to leave time for verification.
  */
 function withCommandTime({ deadlineMs }: Attempt, trial: Trial, nowMs: MonotonicMs): Trial {
   if (trial.commandTime !== null) return trial;
@@ -175,7 +183,7 @@ function withCommandTime({ deadlineMs }: Attempt, trial: Trial, nowMs: Monotonic
   return { ...trial, commandTime: { startMs: nowMs, lengthMs } };
 }
 
-/** When the agent is ended. */
+/** Returns the deadline of a run, at which the agent is killed. */
 function runEndMs(
   { deadlineMs }: Attempt,
   { identifyEndMs, endMs, commandTime, times }: Trial,
@@ -214,7 +222,7 @@ function hostQuestion({ device, hasNoList }: Trial): "list" | "status" {
   return readDeviceOptions(device).hostCheck === "dynamic-list" && !hasNoList ? "list" : "status";
 }
 
-/** Takes the result of the run in flight. */
+/** Applies the result of the run in progress. */
 export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: MonotonicMs): Attempt {
   const { phase, trial } = attempt;
   if (phase.kind !== "running" || trial === null) return attempt;
@@ -229,8 +237,8 @@ export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: Monoton
 }
 
 /**
- * Nothing was switched yet: a device that does not know the target, or does not say so, is passed
- * over.
+ * Handles the result of the host check. No command has been sent yet, so a device that does not
+ * know the target, or does not answer, is skipped.
  */
 function finishIdentify(
   attempt: Attempt,
@@ -263,7 +271,10 @@ function finishIdentify(
   return goOn(attempt, trial, { next: "identify", pauseMs: RETRY_PAUSE_MS, nowMs });
 }
 
-/** A try that had no time left says nothing of the cause: the one before does. */
+/**
+ * If the last try ended as `unknown` (typically a timeout), keeps the first try's message too,
+ * because that usually has the real cause.
+ */
 function withFirst(first: string | null, last: string, { kind }: DeviceResult): string {
   if (kind !== "unknown" || first === null) return last;
   return `${first.split(THEN)[0]}${THEN}${last}`;
@@ -271,7 +282,10 @@ function withFirst(first: string | null, last: string, { kind }: DeviceResult): 
 
 const THEN = "; then ";
 
-/** Of two nodes that shoot at each other one is first. */
+/**
+ * Returns the `pcmk_delay_*` delay, which breaks ties when two nodes fence each other. It applies
+ * only before the attempt's first off or reboot.
+ */
 function delayOf({ request, past, chance }: Attempt, { device }: Trial): number {
   const isFirst = past.every(({ tries }) => tries === 0);
   const delays = request.target !== null && isFirst && wantedPower(request.action) === false;
@@ -312,7 +326,8 @@ function finishVerify(
   const trial: Trial = { ...before, powered, polls: before.polls + 1, statusNote: result.detail };
   if (powered !== null && powered === wantedPower(attempt.request.action)) {
     if (!mayBeOld(attempt, trial, nowMs)) return confirmed(attempt, trial, nowMs);
-    // Also when the time of the command is over: it gets a share of what is left for the status
+    // Retry even if the command's timeout has expired: the retry gets part of the time left for
+    // verification.
     const again = { ...trial, commandTime: null };
     return goOn(attempt, again, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
   }
@@ -323,9 +338,10 @@ function finishVerify(
 }
 
 /**
- * Some devices, and cloud services, show a status that is some seconds old. After a command that
- * was lost, an "off" may date from an earlier fencing while the machine runs again. So the command
- * is repeated, if there are tries and time left.
+ * True if an "off" status may be stale, so the command should be repeated. Some devices and cloud
+ * services report a status that is several seconds old. After a lost command, "off" may date from
+ * an earlier fencing while the machine is running again. Returns false if no tries or time are
+ * left.
  */
 function mayBeOld(attempt: Attempt, trial: Trial, nowMs: MonotonicMs): boolean {
   const isDue = nowMs + RETRY_PAUSE_MS < Math.min(trial.endMs, attempt.deadlineMs);
@@ -344,7 +360,10 @@ function tryAgain(attempt: Attempt, trial: Trial, nowMs: MonotonicMs): Attempt {
   return nextDevice(setAside(attempt, trial), nowMs);
 }
 
-/** Asks the same device again after a pause, or gives it up when its time would be over by then. */
+/**
+ * Schedules the next step on the same device after a pause, or moves to the next device if its time
+ * would run out.
+ */
 function goOn(
   attempt: Attempt,
   trial: Trial,
@@ -393,7 +412,7 @@ function confirmed(attempt: Attempt, trial: Trial, nowMs: MonotonicMs): Attempt 
   return finish(setAside(attempt, trial), "succeeded", nowMs);
 }
 
-/** No device confirmed it. */
+/** Ends an attempt that no device confirmed. */
 function end(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   const now = attempt.trial === null ? attempt : setAside(attempt, attempt.trial);
   const wanted = wantedPower(attempt.request.action);
@@ -408,17 +427,17 @@ function finish(
 ): Attempt {
   const { request, past } = attempt;
   const last = past.at(-1);
-  const late = nowMs >= attempt.deadlineMs ? "; the time budget is over" : "";
+  const late = nowMs >= attempt.deadlineMs ? "; timed out" : "";
   const tried =
     past.length === 0
-      ? `no device was tried for ${request.target ?? "the request"}: none of ${request.devices.length} is known to feed it`
+      ? `no device was tried for ${request.target ?? "the request"}: none of the ${request.devices.length} given is configured for it`
       : past.map(describeTrial).join(" | ");
   const reply: FenceReply = {
     fenceId: request.fenceId,
     outcome,
     device: last?.device.id ?? null,
     detail: (past.length === 0 && late !== ""
-      ? "the time budget was over before a device was tried"
+      ? "timed out before any device was tried"
       : tried + late
     ).slice(0, DETAIL_MAX),
     powered:

@@ -39,8 +39,12 @@ function request(
 }
 
 /**
- * `ok` taken, `=on` `=off` status, `=?` no status, `list:1=node1,x` plugs with and without a name,
- * `no` refused, `bad` unverified, `time` no answer; `@700` takes so many ms (1 unless given).
+ * Parses a scripted device answer:
+ * - `ok`: command accepted
+ * - `=on`, `=off`: power status; `=?`: no status
+ * - `list:1=node1,x`: plugs, with or without a name
+ * - `no`: refused; `bad`: unverified; `time`: no answer
+ * - suffix `@700`: takes 700 ms (default 1)
  */
 function answer(text: string): { result: DeviceResult; tookMs: number } {
   const [what = "", took = "1"] = text.split("@");
@@ -81,15 +85,15 @@ function listed(text: string): DeviceResult {
 interface World {
   nowMs: number;
   trace: string[];
-  /** Details of replies. */
+  /** The `detail` of each reply. */
   told: string[];
-  /** How long an aborted run takes to end; null: it ignores the abort. */
+  /** How long an aborted run takes to end. Null means that runs ignore the abort. */
   abortMs: number | null;
-  /** Runs in flight and when they end. */
+  /** Pending inputs and their delivery times. */
   due: { atMs: number; input: FencingInput }[];
 }
 
-/** Lets a core work against scripted devices on a virtual clock until nothing is left to happen. */
+/** Runs a core against scripted devices on a virtual clock until it is idle. */
 function play(
   core: FencingCore,
   script: {
@@ -114,7 +118,7 @@ function play(
         : { kind: "tick" };
     for (const effect of core.step(input, world.nowMs)) perform(world, effect, script.answers);
   }
-  throw new Error("the core does not come to rest");
+  throw new Error("the core never becomes idle");
 }
 
 function perform(world: World, effect: FencingEffect, answers: (run: DeviceRun) => string): void {
@@ -197,7 +201,7 @@ test.each([
     want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) pdu.status(2) pdu.status(2) save[a:succeeded] reply1:succeeded",
   },
   {
-    name: "off: a command that was refused is tried twice, then it failed for certain",
+    name: "off: fails after the command is refused twice",
     action: "off",
     answers: "no =on no =on",
     want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) pdu.off(2) pdu.status(2) save[a:failed] reply1:failed",
@@ -209,25 +213,25 @@ test.each([
     want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) pdu.off(2) pdu.status(2) save[a:succeeded] reply1:succeeded",
   },
   {
-    name: "off: a command without an answer is repeated, for the status may be old; then that counts",
+    name: "off: repeats an unanswered command before trusting the status",
     action: "off",
     answers: "time =off time =off",
     want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) pdu.off(2) pdu.status(2) save[a:succeeded] reply1:succeeded",
   },
   {
-    name: "off: the first command got lost, and the status was old",
+    name: "off: the first command was lost and the status was stale",
     action: "off",
     answers: "time =off ok =on =off",
     want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) pdu.off(2) pdu.status(2) pdu.status(2) save[a:succeeded] reply1:succeeded",
   },
   {
-    name: "off: the status counts when there is no time to repeat the command",
+    name: "off: trusts the status if there is no time to repeat the command",
     action: "off",
     answers: "time@99999 =off@3900",
     want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) save[a:succeeded] reply1:succeeded",
   },
   {
-    name: "off: without an answer and still on, it may yet happen: unknown",
+    name: "off: unknown if unanswered and still on, as it may yet take effect",
     action: "off",
     answers: "time =on time =on",
     want: "save[1.5 a:begun] pdu.off(2) pdu.status(2) pdu.off(2) pdu.status(2) save[a:unknown] reply1:unknown",
@@ -263,13 +267,13 @@ test.each([
     want: "save[1.5 a:begun] pdu.on(2) pdu.status(2) pdu.status(2) save[a:succeeded] reply1:succeeded",
   },
   {
-    name: "status: one question, no ledger entry",
+    name: "status: one query, no ledger entry",
     action: "status",
     answers: "=on",
     want: "pdu.status(2) reply1:succeeded",
   },
   {
-    name: "status: an answer that says nothing is asked again, and stays unknown",
+    name: "status: retries an answer without a power state, then reports unknown",
     action: "status",
     answers: "=? =?",
     want: "pdu.status(2) pdu.status(2) reply1:unknown",
@@ -296,7 +300,7 @@ test.each([
     want: "reply1:refused",
   },
   {
-    name: "a node that no device feeds",
+    name: "fails for a node that no device covers",
     action: "off",
     target: "node9",
     answers: "",
@@ -319,13 +323,13 @@ test.each([
     outcome: "succeeded",
   },
   {
-    name: "next device when the first does not answer; half of the budget is its own",
+    name: "next device when the first does not answer; each gets half of the budget",
     answers: "time@99999 time@99999 ok =off",
     want: "pdu.off pdu.status ipmi.off ipmi.status",
     outcome: "succeeded",
   },
   {
-    name: "one device in doubt makes the whole unknown",
+    name: "one unknown device result makes the outcome unknown",
     answers: "time =on time =on no =on no =on",
     want: "pdu.off pdu.status pdu.off pdu.status ipmi.off ipmi.status ipmi.off ipmi.status",
     outcome: "unknown",
@@ -371,7 +375,7 @@ test.each([
     want: "save[a:begun] pdu.off(2) pdu.status(2) save[a:succeeded] reply1:succeeded",
   },
   {
-    name: "newer is made durable before anything is done",
+    name: "a newer authority is stored before anything runs",
     stored: { term: 2, view: 8 },
     given: { term: 3, view: 1 },
     want: "save[3.1 a:begun] pdu.off(2) pdu.status(2) save[a:succeeded] reply1:succeeded",
@@ -384,7 +388,7 @@ test.each([
   expect(world.trace.join(" ")).toBe(want);
 });
 
-test("gate: a request that waited while a newer DC spoke is refused when its turn comes", () => {
+test("gate: refuses a queued request if a newer authority arrived while it waited", () => {
   const inputs = [
     asked(1, request("a", "off")),
     asked(2, request("b", "off")),
@@ -408,7 +412,7 @@ test("gate: a request that waited while a newer DC spoke is refused when its tur
 
 test.each([
   {
-    name: "while it is under way: it is done once",
+    name: "while it is in progress: it runs once",
     action: "off",
     atMs: 20,
     again: "boot1",
@@ -429,13 +433,13 @@ test.each([
     want: "pdu.off(2) pdu.status(2) reply1:succeeded pdu.off(2) pdu.status(2) reply2:succeeded",
   },
   {
-    name: "for the next life: it is another node",
+    name: "for a later boot: it runs again",
     action: "off",
     atMs: 20,
     again: "boot2",
     want: "pdu.off(2) pdu.status(2) reply1:succeeded pdu.off(2) pdu.status(2) reply2:succeeded",
   },
-])("the next DC orders the same again $name", ({ action, atMs, again, want }) => {
+])("the next DC repeats the request $name", ({ action, atMs, again, want }) => {
   let powered = "=on";
   const answers = ({ action: what }: DeviceRun): string => {
     if (what === "status") return powered;
@@ -452,7 +456,7 @@ test.each([
   expect(world.trace.filter((one) => !one.startsWith("save")).join(" ")).toBe(want);
 });
 
-test("an order that was joined with an older one is answered once more from the ledger", () => {
+test("answers a repeat of a merged request from the ledger", () => {
   const core = fresh();
   const newer = { authority: { term: 2, view: 9 }, targetBootId: "boot1" };
   const inputs = [
@@ -474,7 +478,7 @@ test("an order that was joined with an older one is answered once more from the 
   ]);
 });
 
-test("gate: a question of an older authority is answered, and one of a newer does not move the gate", () => {
+test("gate: answers queries from any authority without changing the stored authority", () => {
   const ask = (token: number, term: number): { atMs: number; input: FencingInput } =>
     asked(token, request(`q${token}`, "status", { authority: { term, view: 1 } }), token);
   const world = play(fresh({ term: 5, view: 1 }), {
@@ -492,7 +496,7 @@ test("gate: a question of an older authority is answered, and one of a newer doe
   ]);
 });
 
-test("one attempt per target at a time, in the order of arrival; other targets go on beside it", () => {
+test("runs one attempt per target in arrival order, and different targets in parallel", () => {
   const inputs = [
     asked(1, request("a", "off")),
     asked(2, request("b", "off")),
@@ -507,7 +511,7 @@ test("one attempt per target at a time, in the order of arrival; other targets g
   );
 });
 
-test("a repeat while it runs is answered with it; a repeat afterwards, also by the next life, from the ledger; no device is touched twice", () => {
+test("answers a duplicate request without touching the device again, even after a restart", () => {
   const core = fresh();
   const world = play(core, {
     inputs: [
@@ -527,7 +531,7 @@ test("a repeat while it runs is answered with it; a repeat afterwards, also by t
   expect(next.trace).toEqual(["reply4:succeeded"]);
 });
 
-test("an attempt that the gateway did not outlive is unknown in its next life", () => {
+test("reports an attempt that a gateway restart interrupted as unknown", () => {
   const begun: LedgerEntry = {
     fenceId: "a",
     sequence: 7,
@@ -546,7 +550,7 @@ test("an attempt that the gateway did not outlive is unknown in its next life", 
   expect(world.trace.join(" ")).toBe("save[a:unknown] reply1:unknown");
 });
 
-test("a hanging monitor does not hold up a fencing on the same device; the limit holds among power commands", () => {
+test("a hanging monitor does not block a fencing, but the action limit applies between power commands", () => {
   const inputs = [
     asked(1, request("m", "monitor", { target: null })),
     asked(2, request("a", "off"), 5),
@@ -577,7 +581,7 @@ test("pcmk_action_limit -1: two nodes are switched off by one device at once", (
   );
 });
 
-test("pcmk_delay_base and pcmk_delay_max hold an off back, not a status", () => {
+test("pcmk_delay_base and pcmk_delay_max delay off but not status", () => {
   const slow = device("pdu", { pcmk_delay_base: "1s", pcmk_delay_max: "3s" });
   const off = play(fresh(), {
     inputs: [asked(1, request("a", "off", { devices: [slow] }), 0, 0.5)],
@@ -607,7 +611,7 @@ test.each([
     want: "pdu.off(2) pdu.status(2)",
   },
   {
-    name: "action=off of the agent itself says the same",
+    name: "action=off leaves the node off",
     parameters: { action: "off" },
     action: "reboot",
     answers: "ok =off",
@@ -623,7 +627,7 @@ test.each([
   ...["status", "on", "monitor"].map(
     (name) =>
       ({
-        name: `action=${name} never takes the place of switching off`,
+        name: `action=${name} never replaces the off`,
         parameters: { action: name },
         action: "reboot",
         answers: "ok =off ok",
@@ -631,7 +635,7 @@ test.each([
       }) as const,
   ),
   {
-    name: "a reboot of the device's own is believed",
+    name: "a custom reboot action is trusted",
     parameters: { pcmk_reboot_action: "cycle" },
     action: "reboot",
     answers: "ok",
@@ -659,7 +663,7 @@ test.each([
   expect(world.trace.filter((one) => one.startsWith("pdu")).join(" ")).toBe(want);
 });
 
-/** How long the agent may take for each thing that it is asked. `stonith-timeout` is 60 s. */
+/** Each case lists the timeout passed to the agent for each action. `stonith-timeout` is 60 s. */
 test.each([
   {
     name: "stonith-timeout is for each device",
@@ -667,22 +671,22 @@ test.each([
     want: "pdu.off 60000 | pdu.status 20000 | ipmi.off 60000 | ipmi.status 20000",
   },
   {
-    name: "pcmk_reboot_timeout replaces it",
+    name: "pcmk_reboot_timeout overrides stonith-timeout",
     devices: [device("d", { pcmk_reboot_timeout: "120" })],
     want: "d.off 120000 | d.status 20000",
   },
   {
-    name: "so does pcmk_off_timeout: a reboot begins with an off",
+    name: "pcmk_off_timeout applies to the off of a reboot",
     devices: [device("d", { pcmk_off_timeout: "90s" })],
     want: "d.off 90000 | d.status 20000",
   },
   {
-    name: "of the two the longer one",
+    name: "the longer of the off and reboot timeouts wins",
     devices: [device("d", { pcmk_off_timeout: "90s", pcmk_reboot_timeout: "30" })],
     want: "d.off 90000 | d.status 20000",
   },
   {
-    name: "a shorter one leaves time for the next device",
+    name: "a shorter timeout leaves time for the next device",
     devices: [device("d", { pcmk_reboot_timeout: "5" }), PDU],
     want: "d.off 5000 | d.status 20000 | pdu.off 60000 | pdu.status 20000",
   },
@@ -702,11 +706,11 @@ test.each([
     want: "d.list 40000",
   },
   {
-    name: "a delay comes before it",
+    name: "a delay does not reduce the timeout",
     devices: [device("d", { pcmk_delay_base: "30" })],
     want: "d.off 60000 | d.status 20000",
   },
-])("nothing answers: $name", ({ devices, want }) => {
+])("timeouts when no device answers: $name", ({ devices, want }) => {
   const told: string[] = [];
   const times = requestTimes(devices, {
     action: "reboot",
@@ -726,7 +730,7 @@ test.each([
   expect(world.nowMs).toBeLessThanOrEqual(times.timeoutMs);
 });
 
-test("a command that fails late is not repeated: it would be ended midway", () => {
+test("does not retry a command that fails late in its timeout", () => {
   const times = requestTimes([PDU], { action: "off", target: "node2", deviceTimeoutMs: 60_000 });
   const trace = (tookMs: number): string => {
     const world = play(fresh(), {
@@ -739,7 +743,7 @@ test("a command that fails late is not repeated: it would be ended midway", () =
   expect(trace(43_000)).toBe("pdu.off(2) pdu.status(2)");
 });
 
-test("an off that ended without an answer is repeated before an old status may confirm it", () => {
+test("repeats an unanswered off before trusting a possibly stale status", () => {
   const slow = device("d", { pcmk_off_timeout: "120" });
   const times = requestTimes([slow], { action: "off", target: "node2", deviceTimeoutMs: 60_000 });
   const trace = (answers: string): string => {
@@ -754,7 +758,7 @@ test("an off that ended without an answer is repeated before an old status may c
   expect(trace("time@999999 =off ok =off")).toBe(`${twice} reply1:succeeded`);
 });
 
-test("the power comes back in the time of the device's own on", () => {
+test("the power-on after a reboot uses pcmk_on_timeout", () => {
   const slow = device("d", { pcmk_on_timeout: "100" });
   const times = requestTimes([slow], {
     action: "reboot",
@@ -768,7 +772,7 @@ test("the power comes back in the time of the device's own on", () => {
   expect(world.trace.at(-1)).toBe("on:succeeded");
 });
 
-test("a node that fences itself and still lives was not switched off", () => {
+test("reports unknown if the gateway fenced its own node and is still running", () => {
   const world = play(fresh(null, [], "node2"), {
     inputs: [asked(1, request("a", "reboot"))],
     answers: scripted("ok =off"),
@@ -777,7 +781,7 @@ test("a node that fences itself and still lives was not switched off", () => {
   expect(world.trace).not.toContain("pdu.on(2)");
 });
 
-test("a reboot is finished although a newer view wants another node fenced meanwhile", () => {
+test("completes a reboot even if a newer view requests another fencing meanwhile", () => {
   const powered = new Map<string | null, string>();
   const answers = ({ actionName, plug }: DeviceRun): string => {
     if (actionName === "status") return powered.get(plug) ?? "=on";
@@ -800,7 +804,7 @@ test("the ledger keeps a bounded number of ended attempts and forgets the oldest
   expect(core.ledger()[0]?.fenceId).toBe("f3");
 });
 
-test("an adapter that never answers is given up, and its late answer changes nothing", () => {
+test("times out an adapter that never answers and ignores its late answer", () => {
   const core = fresh();
   expect(
     core
@@ -829,8 +833,8 @@ test("an adapter that never answers is given up, and its late answer changes not
   ).toEqual([]);
 });
 
-// Goal: whatever devices do, every request is answered exactly once per token, in time, `succeeded`
-// only when the node is off, and a power command only for what is durable.
+// Whatever the devices do, every request gets exactly one reply per token, `succeeded` implies that
+// the node is off, and power commands are sent only after the ledger entry is durable.
 test.each(Array.from({ length: 200 }, (_, seed) => seed))(
   "random devices, requests and authorities, seed %i",
   (seed) => {
@@ -910,67 +914,67 @@ test.each(Array.from({ length: 200 }, (_, seed) => seed))(
 
 test.each([
   {
-    name: "it names the node",
+    name: "the list contains the node",
     parameters: {},
     answers: "list:node1,node2 ok =off",
     want: "d.list d.off(node2) d.status(node2) reply1:succeeded",
   },
   {
-    name: "it has a plug of that name",
+    name: "the list has the node as a plug alias",
     parameters: {},
     answers: "list:1=node1,2=node2 ok =off",
     want: "d.list d.off(2) d.status(2) reply1:succeeded",
   },
   {
-    name: "the map says what it calls the node",
+    name: "the host map gives the device's name for the node",
     parameters: { pcmk_host_check: "dynamic-list", pcmk_host_map: "node2:web" },
     answers: "list:web ok =off",
     want: "d.list d.off(web) d.status(web) reply1:succeeded",
   },
   {
-    name: "a plug that the configuration fixes stays",
+    name: "a fixed plug is kept",
     parameters: { port: "7" },
     answers: "list:node2 ok =off",
     want: "d.list d.off(7) d.status(7) reply1:succeeded",
   },
   {
-    name: "it does not know the node, and is not touched",
+    name: "a device that does not know the node gets no command",
     parameters: {},
     answers: "list:node1,node3",
     want: "d.list reply1:failed",
   },
   {
-    name: "it has no list: by the status of the node",
+    name: "falls back to status if list fails",
     parameters: {},
     answers: "no =on ok =off",
     want: "d.list d.status(node2) d.off(node2) d.status(node2) reply1:succeeded",
   },
   {
-    name: "it has no list, and does not know the node",
+    name: "skips the device if list and status both fail",
     parameters: {},
     answers: "bad bad bad",
     want: "d.list d.status(node2) d.status(node2) reply1:failed",
   },
   {
-    name: "its list does not come: it is asked again, and then passed over",
+    name: "retries a list that times out, then skips the device",
     parameters: {},
     answers: "time time",
     want: "d.list d.list reply1:failed",
   },
   {
-    name: "the list is wanted, and nothing else",
+    name: "no fallback to status with an explicit dynamic-list",
     parameters: { pcmk_host_check: "Dynamic-List" },
     answers: "bad bad",
     want: "d.list d.list reply1:failed",
   },
   {
-    name: "the status of a fixed plug speaks for no node",
+    name: "no fallback to status with a fixed plug",
     parameters: { port: "7" },
     answers: "bad bad",
     want: "d.list d.list reply1:failed",
   },
   {
-    name: "by the status of the node",
+    name: "pcmk_host_check=status",
     parameters: { pcmk_host_check: "status" },
     answers: "=on ok =off",
     want: "d.status(node2) d.off(node2) d.status(node2) reply1:succeeded",
@@ -981,7 +985,7 @@ test.each([
     answers: "bad bad",
     want: "d.status(node2) d.status(node2) reply1:failed",
   },
-])("a device that says itself what it feeds: $name", ({ parameters, answers, want }) => {
+])("dynamic host check: $name", ({ parameters, answers, want }) => {
   const asking: FenceDevice = {
     id: "d",
     agent: "fence_test",
@@ -994,7 +998,7 @@ test.each([
   expect(world.trace.filter((one) => !one.startsWith("save")).join(" ")).toBe(want);
 });
 
-test("a try that had no time left does not hide why the one before failed", () => {
+test("a try that times out does not hide why the previous try failed", () => {
   const plugin: FenceDevice = { id: "d", agent: "external/test", parameters: {} };
   const world = play(fresh(), {
     inputs: [asked(1, request("a", "off", { devices: [plugin] }))],
@@ -1003,7 +1007,7 @@ test("a try that had no time left does not hide why the one before failed", () =
   expect(world.told).toEqual([expect.stringContaining("d: list: bad; then status: time")]);
 });
 
-test("the next device has its turn when the first does not know the node; the delay is kept before the first command", () => {
+test("moves to the next device if the first does not know the node, and still applies the delay", () => {
   const asking: FenceDevice = { id: "d", agent: "fence_test", parameters: {} };
   const slow = device("pdu", { pcmk_delay_base: "1s" });
   const world = play(fresh(), {
@@ -1019,7 +1023,7 @@ test("the next device has its turn when the first does not know the node; the de
 test.each([
   { action: "off", answers: "ok =off", want: "d.off(node2) d.status(node2) reply1:succeeded" },
   { action: "reboot", answers: "ok =off", want: "d.off(node2) d.status(node2) reply1:succeeded" },
-])("external/ipmi is not believed: $action", ({ action, answers, want }) => {
+])("verifies the result of external/ipmi: $action", ({ action, answers, want }) => {
   const plugin: FenceDevice = {
     id: "d",
     agent: "external/ipmi",
@@ -1037,7 +1041,7 @@ test.each([
   { action: "reboot", answers: "ok", want: "d.reboot(node2) reply1:succeeded" },
   { action: "reboot", answers: "bad bad", want: "d.reboot(node2) d.reboot(node2) reply1:unknown" },
 ])(
-  "a plug-in that cannot read the power is believed, and only when it says that it went well: $action, $answers",
+  "trusts a plug-in without power status only if it reports success: $action, $answers",
   ({ action, answers, want }) => {
     const plugin: FenceDevice = {
       id: "d",
@@ -1059,7 +1063,7 @@ test.each([
   { name: "of the same node", target: "node2", abortMs: 20, offAtMs: 120 },
   { name: "of another node", target: "node3", abortMs: 20, offAtMs: 120 },
   { name: "that ignores the abort", target: "node3", abortMs: null, offAtMs: 600 },
-])("a power check $name gives way to a fencing", ({ target, abortMs, offAtMs }) => {
+])("a power check $name yields to a fencing", ({ target, abortMs, offAtMs }) => {
   const inputs = [asked(1, powerCheck(target)), asked(2, request("f", "off"), 100)];
   const until = (untilMs: number): string[] =>
     play(fresh(), { inputs, answers: scripted("=on@9000 ok =off"), abortMs, untilMs }).trace;
@@ -1084,7 +1088,7 @@ test("a probe is answered at once, and aborts the power checks", () => {
   expect(trace.join(" ")).toBe("pdu.status(3) reply1:refused abort reply2:succeeded");
 });
 
-test("a power check whose adapter never answers is aborted when it is given up", () => {
+test("aborts a power check whose adapter never answers", () => {
   const core = fresh();
   const [run] = core.step(asked(1, powerCheck("node3")).input, 0).filter((one) => "run" in one);
   expect(core.step({ kind: "tick" }, core.nextWakeMs()!)).toContainEqual({

@@ -1,12 +1,15 @@
 /**
- * The fencing-gateway's decisions: who may order (the gate of decision D4), what was ordered before
- * (the ledger), and how attempts go on side by side. The shell hands in one input at a time and
- * performs the effects in order; a `persist` is durable before the next effect is performed.
+ * The fencing-gateway's core. It checks the authority of requests (the gate of decision D4),
+ * deduplicates them with the ledger, and schedules concurrent attempts. The caller passes in one
+ * input at a time and performs the effects in order; a `persist` must be durable before the next
+ * effect.
  *
- * Invariants: no power is switched for an authority older than the durable one; one attempt per
- * target at a time, in the order of arrival; a device is touched for a power command only after its
- * ledger entry is durable; every request is answered once per token; `succeeded` is only said of
- * what a device confirmed.
+ * Invariants:
+ * - No power is switched for an authority older than the stored one.
+ * - Each target has one attempt at a time, in arrival order.
+ * - A power command reaches a device only after its ledger entry is durable.
+ * - Every request is answered once per token.
+ * - `succeeded` is reported only if a device confirmed it.
  */
 import { type Authority, type MonotonicMs, type NodeName, compareAuthority } from "@quorate/core";
 import { ABORT_WAIT_MS, isAdvisoryCheck, isInTheWay, isProbe, probeReply } from "./advisory.ts";
@@ -25,13 +28,13 @@ import { type LedgerEntry, type StoredFencing, expiredEntries, interrupted } fro
 import { needsPowerOn, wantedPower } from "./power-command.ts";
 import type { FenceReply, FenceRequest } from "../types.ts";
 
-/** Names one waiting requester; the shell's own. */
+/** Identifies a requester that is waiting for a reply. Chosen by the caller of the core. */
 export type ReplyToken = number;
 
 export type FencingInput =
-  /** Once, first: what the former life left open is closed. */
+  /** The first input. Marks attempts that the previous process left unfinished as `unknown`. */
   | { readonly kind: "start" }
-  /** `chance` in [0, 1), fresh for each request. */
+  /** `chance` is a random number in [0, 1), drawn for each request. */
   | {
       readonly kind: "request";
       readonly token: ReplyToken;
@@ -42,7 +45,7 @@ export type FencingInput =
   /** Time has passed; see `nextWakeMs`. */
   | { readonly kind: "tick" };
 
-/** In one transaction. `authority` null: unchanged. */
+/** Changes to write in one transaction. A null `authority` leaves the stored one unchanged. */
 export interface PersistEffect {
   readonly kind: "persist";
   readonly authority: Authority | null;
@@ -58,24 +61,26 @@ export type FencingEffect =
   /** Ends a run early; its `deviceResult` follows as usual. */
   | { readonly kind: "abortDevice"; readonly runId: number }
   | { readonly kind: "reply"; readonly token: ReplyToken; readonly reply: FenceReply }
-  /** For the log: how the power-on after a reboot went. */
+  /** Reports the result of the power-on after a reboot, for logging. */
   | { readonly kind: "poweredOn"; readonly reply: FenceReply; readonly target: NodeName };
 
 export interface FencingCore {
   step(input: FencingInput, nowMs: MonotonicMs): readonly FencingEffect[];
-  /** When a `tick` is next of use; null when only inputs can change anything. */
+  /** Returns when the next `tick` is due, or null if no timer is pending. */
   nextWakeMs(): MonotonicMs | null;
-  /** Ledger in order of beginning, oldest first. */
+  /** Returns the ledger entries, oldest first. */
   ledger(): readonly LedgerEntry[];
 }
 
-/** Requests that may wait or run at once; more are refused. */
+/** Maximum number of queued and running requests. Further requests are refused. */
 const JOBS_MAX = 64;
-/** Requesters that may wait for one answer; of more the oldest is no longer answered. */
+/** Maximum number of requesters waiting for one reply. Beyond that, the oldest gets no reply. */
 const TOKENS_MAX = 16;
-/** DCs in a row that may order the same; a further one has it done again. */
+/**
+ * Maximum number of requests from later DCs merged into one job. A further request runs separately.
+ */
 const HEIRS_MAX = 16;
-/** For the power-on after a reboot, where neither the device nor the request says it. */
+/** Timeout of the power-on after a reboot, if neither the device nor the request sets one. */
 const POWER_ON_MS = 30_000;
 
 interface Heir {
@@ -88,12 +93,12 @@ interface Job {
   readonly receivedMs: MonotonicMs;
   readonly chance: number;
   tokens: readonly ReplyToken[];
-  /** Newer orders for the same: what comes of this one is their answer too. */
+  /** Identical requests from later DCs, which get this job's result too. */
   heirs: readonly Heir[];
-  /** Null while an earlier job has the target. */
+  /** Null while the job is queued behind an earlier job for the same target. */
   attempt: Attempt | null;
   runId: number | null;
-  /** Set for the power-on that follows a reboot: the fence id of that. */
+  /** If this job is the power-on after a reboot, the fence id of that reboot. Otherwise null. */
   readonly follows: string | null;
 }
 
@@ -208,7 +213,10 @@ class Core {
     });
   }
 
-  /** A repeat of a newer order that was joined with an older one. */
+  /**
+   * If the request repeats one that was merged into a running job, adds its token there and returns
+   * true.
+   */
   #joinHeirs({ fenceId }: FenceRequest, token: ReplyToken): boolean {
     const job = this.#jobs.find(({ heirs }) => heirs.some((heir) => heir.fenceId === fenceId));
     if (job === undefined) return false;
@@ -221,8 +229,9 @@ class Core {
   }
 
   /**
-   * The DC that ordered it is gone, and the next one orders the same: it is done once. A second off
-   * might hit the node when it is back already.
+   * Deduplicates a request that a new DC repeats for the previous DC, because a second off could
+   * hit the node after it has rebooted. Returns true if the request was merged into a running job
+   * or answered from the ledger.
    */
   #inherit(request: FenceRequest, token: ReplyToken): boolean {
     const { fenceId } = request;
@@ -255,13 +264,13 @@ class Core {
       return `authority ${name(request.authority)} is older than ${name(this.#authority)}`;
     if (request.target === null && request.action !== "list" && request.action !== "monitor")
       return `${request.action} needs a target`;
-    if (this.#jobs.length >= JOBS_MAX) return `${JOBS_MAX} requests are being worked on`;
+    if (this.#jobs.length >= JOBS_MAX) return `too many requests in progress (limit ${JOBS_MAX})`;
     return null;
   }
 
   /**
-   * Questions change nothing: a recurring monitor must not fail because a new DC has spoken since
-   * it was ordered.
+   * True for a power command from an outdated authority. Queries are never stale: a recurring
+   * monitor must not fail just because the DC has changed.
    */
   #isStale(request: FenceRequest): boolean {
     return (
@@ -274,7 +283,7 @@ class Core {
   #finishRun(runId: number, result: DeviceResult, nowMs: MonotonicMs): void {
     if (this.#aborted.delete(runId)) return this.#slots.release(runId);
     const job = this.#jobs.find((one) => one.runId === runId);
-    // A run that was given up has no job any more; its slot is free already.
+    // A run that timed out no longer belongs to a job, and its slot is already free.
     if (job === undefined || job.attempt === null) return;
     this.#slots.release(runId);
     job.runId = null;
@@ -282,8 +291,8 @@ class Core {
   }
 
   /**
-   * Does all that can be done now: begins what has its turn, ends what is over, starts runs for
-   * which a device is free.
+   * Starts queued jobs whose target is free, completes finished jobs, and starts runs on free
+   * devices.
    */
   #advance(nowMs: MonotonicMs): void {
     for (const [runId, freeAtMs] of this.#aborted) {
@@ -295,7 +304,10 @@ class Core {
     for (const job of this.#jobs) this.#startRun(job, nowMs);
   }
 
-  /** A check of another node that has not reached its device yet just waits: see `#startRun`. */
+  /**
+   * Aborts advisory checks that block a power command. A check of another node that has not started
+   * yet just waits; see `#startRun`.
+   */
   #makeWayForPower(nowMs: MonotonicMs): void {
     const running = new Set(this.#jobs.flatMap((job) => (job.runId === null ? [] : job.request)));
     const mustEnd = (request: FenceRequest): boolean =>
@@ -311,7 +323,7 @@ class Core {
     if (ending.length === 0) return;
     this.#jobs = this.#jobs.filter((job) => !ending.includes(job));
     for (const { request, runId, tokens } of ending) {
-      this.#reply(tokens, refuse(request, "the power check gave way to a fencing"));
+      this.#reply(tokens, refuse(request, "the power check was aborted for a fencing"));
       if (runId !== null) this.#abortRun(runId, nowMs);
     }
   }
@@ -322,7 +334,7 @@ class Core {
     this.#effects.push({ kind: "abortDevice", runId });
   }
 
-  /** Moves jobs on with time, in order, until one of them has ended. */
+  /** Advances the jobs in order and returns the first one that has ended, or null. */
   #nextEnded(nowMs: MonotonicMs): Job | null {
     const busy = new Set<NodeName>();
     for (const job of this.#jobs) {
@@ -331,14 +343,15 @@ class Core {
       if (target !== null) busy.add(target);
       const over = job.attempt === null && nowMs >= job.receivedMs + job.request.timeoutMs;
       if (job.attempt === null && (!taken || over)) {
-        // The second half of a reboot is no new order: a node must not stay off for a newer view
+        // The power-on of a reboot skips the authority check, so a view change cannot leave a node
+        // off.
         if (!over && job.follows === null && this.#isStale(job.request)) return job;
         this.#begin(job, nowMs);
       }
       if (job.attempt === null) continue;
       job.attempt = resumeAttempt(job.attempt, nowMs);
       if (job.runId !== null && job.attempt.phase.kind !== "running") {
-        // An overdue check may still hold the device's only login, and nothing would end it later
+        // An overdue check may still hold the device's only login, and nothing else would abort it.
         if (isAdvisoryCheck(job.request)) this.#abortRun(job.runId, nowMs);
         else this.#slots.release(job.runId);
         job.runId = null;
@@ -357,7 +370,7 @@ class Core {
 
   #end(job: Job, nowMs: MonotonicMs): void {
     this.#jobs = this.#jobs.filter((one) => one !== job);
-    // It waited for its turn, and a newer DC has spoken meanwhile.
+    // A newer authority arrived while the job was queued.
     if (job.attempt === null)
       return this.#reply(
         job.tokens,
@@ -379,8 +392,8 @@ class Core {
   }
 
   /**
-   * A node that still runs was not switched off, whatever its device says: some other machine may
-   * have been.
+   * Downgrades success to `unknown` if this gateway's own node was the target. The node is
+   * evidently still running, so the device may have powered off another machine.
    */
   #judge(request: FenceRequest, reply: FenceReply): FenceReply {
     if (
@@ -392,11 +405,11 @@ class Core {
     return {
       ...reply,
       outcome: "unknown",
-      detail: `this node is the target and still runs | ${reply.detail}`,
+      detail: `this node is the target and is still running | ${reply.detail}`,
     };
   }
 
-  /** The power-on takes the target's turn before anything that waits for the same target. */
+  /** Queues the power-on after a reboot, ahead of all other jobs for the same target. */
   #followWithPowerOn(request: FenceRequest, reply: FenceReply, nowMs: MonotonicMs): void {
     const device = request.devices.find((one) => one.id === reply.device);
     if (device === undefined || !needsPowerOn(device)) return;
@@ -454,7 +467,10 @@ class Core {
     this.#persist({ authority: null, put: entries, remove: expired.map((entry) => entry.fenceId) });
   }
 
-  /** Joins what is persisted with nothing between: one transaction costs one fsync. */
+  /**
+   * Emits a persist effect, merged into the previous effect if that is also a persist, to save an
+   * fsync.
+   */
   #persist(change: Omit<PersistEffect, "kind">): void {
     const last = this.#effects.at(-1);
     if (last?.kind !== "persist") return void this.#effects.push({ kind: "persist", ...change });
@@ -476,7 +492,10 @@ class Core {
   }
 }
 
-/** A new DC wants the same devices to end the same life in the same way. */
+/**
+ * True if `other` comes from a later DC and has the same power action, target, boot id and devices
+ * as `one`.
+ */
 function isReordered(one: FenceRequest, other: FenceRequest): boolean {
   const devices = ({ devices: all }: FenceRequest): string => all.map(({ id }) => id).join(" ");
   return (
@@ -491,8 +510,9 @@ function isReordered(one: FenceRequest, other: FenceRequest): boolean {
 }
 
 /**
- * That life is over, and the node may be starting. Of an off this is not said: it may have been one
- * of two supplies, and that one may have power again.
+ * True if the ledger entry shows that this boot of the target was already rebooted, so the node may
+ * be starting up. An off never qualifies: it may have covered only one of two power supplies, which
+ * may be on again.
  */
 function isRebooted(
   entry: LedgerEntry,

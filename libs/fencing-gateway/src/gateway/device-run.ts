@@ -1,45 +1,49 @@
-/** One call of a device, as the core orders it and an adapter answers it. */
+/** The interface between the core and the device adapters: one call to a device, and its result. */
 import type { NodeName } from "@quorate/core";
 import type { Plug } from "../devices/host-map.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
 
 export interface DeviceRun {
   readonly device: FenceDevice;
-  /** What is meant. */
+  /** The logical action. */
   readonly action: FenceAction;
-  /** What the agent calls it (`pcmk_<action>_action`); equal to `action` unless configured. */
+  /** The action name to pass to the agent: `pcmk_<action>_action` if set, else `action`. */
   readonly actionName: string;
   /** Null for list and monitor. */
   readonly target: NodeName | null;
   /** Null for list and monitor. */
   readonly plug: Plug | null;
   /**
-   * The status is to tell whether the device knows the plug: it must not answer for its only
-   * machine, whatever it is asked for.
+   * Set if this `status` call is a host check. The adapter must then confirm that the device knows
+   * the plug, and not just report its only machine.
    */
   readonly identifies?: true;
-  /** For `list`: the name that is looked for in it. */
+  /** For `list`: the name to look for. */
   readonly sought?: string;
-  /** The adapter answers within it, with `unknown` when the device has not. */
+  /** The adapter must answer within this time, with `unknown` if the device has not responded. */
   readonly timeoutMs: number;
 }
 
-/** What came of a run. `detail` is for people and holds no secret. */
+/** The result of a run. `detail` is human-readable and contains no secrets. */
 export type DeviceResult =
-  /** The device took the command, or answered the question. `powered` null: it did not say. */
+  /**
+   * The device accepted the command or answered the query. `powered` is null if it reported no
+   * power state.
+   */
   | {
       readonly kind: "done";
       readonly powered: boolean | null;
       readonly targets: readonly string[];
-      /**
-       * For `list`: the plug behind each name that the device has for one. If absent, it has none.
-       */
+      /** For `list`: maps plug aliases to plugs. Absent if the device has no aliases. */
       readonly plugs?: Readonly<Record<string, Plug>>;
       readonly detail: string;
     }
-  /** Certainly not done: refused, unsupported, or it could not even be asked. */
+  /** The action definitely did not happen: it was refused, is unsupported, or was never sent. */
   | { readonly kind: "failed"; readonly detail: string }
-  /** The agent ended and reports a failure, which may mean that it could not verify. */
+  /**
+   * The agent exited with a failure. The action may have happened without the agent being able to
+   * verify it.
+   */
   | { readonly kind: "unverified"; readonly detail: string }
-  /** No answer in time, or one that cannot be read: it may still happen. */
+  /** The answer timed out or was unreadable. The action may still take effect. */
   | { readonly kind: "unknown"; readonly detail: string };

@@ -1,10 +1,10 @@
-/** How many actions run on each device at once (`pcmk_action_limit`). */
+/** Limits the number of concurrent actions on each device (`pcmk_action_limit`). */
 import { readDeviceOptions } from "../devices/device-options.ts";
 import type { FenceDevice } from "../types.ts";
 
 /**
- * `power`: commands that switch, and the status questions that verify them. `question`: requests
- * that only ask.
+ * `power` covers power commands and the status queries that verify them. `question` covers
+ * read-only requests.
  */
 export type Urgency = "power" | "question";
 
@@ -12,9 +12,9 @@ export class DeviceSlots {
   readonly #runs = new Map<number, { readonly device: string; readonly urgency: Urgency }>();
 
   /**
-   * Takes a slot for a run; false when the device has none free. What switches power only waits for
-   * what switches power, so that no hanging monitor or list ever delays a fencing; questions wait
-   * for all.
+   * Reserves a slot for a run, or returns false if the device has none free. Power runs compete
+   * only with other power runs, so a hanging monitor or list never delays a fencing. Queries
+   * compete with all runs.
    */
   take({
     runId,
@@ -35,7 +35,10 @@ export class DeviceSlots {
     return true;
   }
 
-  /** The run is being aborted: a power command now waits for it, so that its login is free. */
+  /**
+   * Makes power commands wait for a run that is being aborted, until it has released the device's
+   * login.
+   */
   markAborted(runId: number): void {
     const run = this.#runs.get(runId);
     if (run !== undefined) this.#runs.set(runId, { ...run, urgency: "power" });

@@ -1,9 +1,8 @@
 /**
- * How long one device may take for one action. `pcmk_off_timeout` and its like replace
- * `stonith-timeout`, as in Pacemaker: they hold for all tries of the command together. What is done
- * besides has time of its own: the questions before and after the command, and a delay.
- * The gateway works by these times (attempt.ts), the DC waits by them, and `quorate budget` adds
- * them up. Source: Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
+ * Computes how long one device may take for one action. As in Pacemaker, `pcmk_<action>_timeout`
+ * overrides `stonith-timeout` and covers all tries of the command. The host check, the delay and
+ * the verification get additional time. The gateway (attempt.ts), the DC and `quorate budget` all
+ * use these times. Source: Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
  */
 import type { NodeName } from "@quorate/core";
 import { QUESTION_MS, VERIFY_WINDOW_MS } from "./attempt-times.ts";
@@ -14,20 +13,20 @@ import { isAsked } from "../devices/targets.ts";
 import type { FenceAction, FenceDevice, FenceRequest } from "../types.ts";
 
 export interface DeviceTimes {
-  /** Until the device has said whether it feeds the node; 0: it is not asked. */
+  /** Time for the host check; 0 if the device's hosts are static. */
   readonly identifyMs: number;
-  /** Longest delay of the command, by `pcmk_delay_*`. */
+  /** Maximum delay before the command, from `pcmk_delay_*`. */
   readonly delayMs: number;
-  /** For the command, with its repetitions. */
+  /** Time for the command, including retries. */
   readonly commandMs: number;
-  /** After that, until the status confirms the command; 0: it is believed. */
+  /** Time for the status to confirm the command; 0 if the command is not verified. */
   readonly verifyMs: number;
 }
 
 export interface ActionAsked {
   readonly action: FenceAction;
   readonly target: NodeName | null;
-  /** `stonith-timeout`: for an action of a device that has no time of its own. */
+  /** `stonith-timeout`: the default for actions without a `pcmk_<action>_timeout`. */
   readonly deviceTimeoutMs: number;
 }
 
@@ -46,20 +45,25 @@ export function deviceTimes(device: FenceDevice, asked: ActionAsked): DeviceTime
   };
 }
 
-/** It is asked for some seconds until it says so; the last question has its own time. */
+/**
+ * Time for verification. With `pcmk_status_timeout` set, this is the polling window plus that
+ * timeout for the last poll.
+ */
 function confirmMs(device: FenceDevice, deviceTimeoutMs: number): number {
   const { timeoutMs } = readActionOptions(device, "status");
   return timeoutMs === null ? Math.min(deviceTimeoutMs, QUESTION_MS) : VERIFY_WINDOW_MS + timeoutMs;
 }
 
-/** A device that has no list may be asked for the status of the node after that. */
+/** Time for the host check, including the fallback to `status` if `list` fails. */
 function identifyMs(device: FenceDevice, ask: (question: "list" | "status") => number): number {
   const { hostCheck, isCheckGiven } = readDeviceOptions(device);
   if (hostCheck === "status") return ask("status");
   return ask("list") + (isCheckGiven ? 0 : ask("status"));
 }
 
-/** A reboot is an off and an on: whoever allows two minutes for it allows them for its halves. */
+/**
+ * A reboot consists of an off and an on, so `pcmk_reboot_timeout` also applies to each of those.
+ */
 function rebootMs(device: FenceDevice, action: FenceAction): number {
   const isHalf = action === "off" || action === "on";
   return isHalf ? (readActionOptions(device, "reboot").timeoutMs ?? 0) : 0;
@@ -69,9 +73,7 @@ export function totalMs({ identifyMs: ask, delayMs, commandMs, verifyMs }: Devic
   return ask + delayMs + commandMs + verifyMs;
 }
 
-/**
- * The time limits of a request: its devices are tried one after the other, each with its own time.
- */
+/** Returns the timeouts of a request. Its devices are tried in sequence, so their times add up. */
 export function requestTimes(
   devices: readonly FenceDevice[],
   asked: ActionAsked,
@@ -80,7 +82,7 @@ export function requestTimes(
   return { timeoutMs, deviceTimeoutMs: asked.deviceTimeoutMs };
 }
 
-/** Time-outs of the agent itself that do not fit into the time that its command gets. */
+/** Warns if the agent's own timeouts add up to more than the timeout of its command. */
 export function timeProblems(device: FenceDevice, asked: ActionAsked): readonly string[] {
   const { commandMs } = deviceTimes(device, asked);
   const { name, innerMs } = ownTimes(device);
@@ -88,16 +90,19 @@ export function timeProblems(device: FenceDevice, asked: ActionAsked): readonly 
   const { timeoutMs } = deviceCommand(asked.action, device);
   const parameter = `pcmk_${asked.action}_timeout`;
   return [
-    `may take ${seconds(innerMs)} by its own ${name}, and is ended after ${seconds(commandMs)}: ` +
-      "whether it switched is unknown then. Shorten its own, or " +
+    `may take ${seconds(innerMs)} because of its ${name}, but is killed after ${seconds(commandMs)}, ` +
+      `which leaves the result unknown. Reduce ${name}, or ` +
       `${timeoutMs === null ? "set" : "raise"} ${parameter} to more than ${seconds(innerMs)}`,
   ];
 }
 
-/** Parameters of fence agents by which one command waits, one after the other. */
+/** Fence agent parameters whose waits add up within one command. */
 const OWN_WAITS = ["delay", "login_timeout", "power_wait", "power_timeout"] as const;
 
-/** What is written; the defaults of agents are shorter than any command's time. */
+/**
+ * Sums the explicitly configured waits. Agents' defaults are ignored, as they are shorter than any
+ * command timeout.
+ */
 function ownTimes({ parameters }: FenceDevice): {
   readonly name: string;
   readonly innerMs: number;

@@ -1,6 +1,6 @@
 /**
- * The loop of the fencing-gateway: orders and what devices say go into the core, and its effects to
- * the ledger, the devices and whoever asked. It decides nothing. Read next: core.ts.
+ * The fencing-gateway's event loop. It feeds requests and device results into the core (core.ts),
+ * and performs the core's effects: ledger writes, device runs and replies. It makes no decisions.
  */
 import { CoreLoop, type Log, type Timers, WakeTimer, type Written } from "@quorate/core";
 import type { FencingCore, FencingEffect, FencingInput, PersistEffect } from "./core.ts";
@@ -12,11 +12,11 @@ export interface GatewayPorts {
   readonly log: Log;
   readonly store: { write(change: PersistEffect, written: Written): void };
   /**
-   * Answers once, within the time limit of the run, and never before it has returned. Returns a
-   * function that aborts the run.
+   * Calls `onResult` exactly once, asynchronously and within the run's timeout. Returns a function
+   * that aborts the run.
    */
   readonly devices: { run(run: DeviceRun, onResult: (result: DeviceResult) => void): () => void };
-  /** In [0, 1), another one each time. */
+  /** Returns a random number in [0, 1). */
   readonly chance: () => number;
   readonly onCrash: (error: unknown) => void;
 }
@@ -27,10 +27,10 @@ export class GatewayLoop {
   readonly #ports: GatewayPorts;
   readonly #loop: CoreLoop<FencingInput, FencingEffect>;
   readonly #timer: WakeTimer;
-  /** Who asked, by token. */
+  /** Reply callbacks of pending requests, by token. */
   readonly #answers = new Map<number, (reply: FenceReply) => void>();
   #lastToken = 0;
-  /** Aborts each device run under way, by its id. */
+  /** Abort functions of the device runs in progress, by run id. */
   readonly #runs = new Map<number, () => void>();
   #isAccepting = true;
   #isStopped = false;
@@ -51,7 +51,7 @@ export class GatewayLoop {
     });
   }
 
-  /** What the former life left open is closed. */
+  /** Marks attempts that the previous process left unfinished as `unknown`. */
   start(): void {
     this.#post({ kind: "start" });
   }
@@ -70,12 +70,12 @@ export class GatewayLoop {
     this.#isAccepting = false;
   }
 
-  /** Somebody waits for an answer, or a device runs. */
+  /** True while an input, a request or a device run is pending. */
   get isBusy(): boolean {
     return !this.#loop.isIdle || this.#answers.size > 0 || this.#runs.size > 0;
   }
 
-  /** Nothing more is done; what devices say later is dropped. */
+  /** Stops the loop. Device results that arrive later are dropped. */
   stop(onStopped: () => void): void {
     this.#isAccepting = false;
     this.#isStopped = true;
@@ -84,7 +84,7 @@ export class GatewayLoop {
     this.#loop.onceIdle(onStopped);
   }
 
-  /** The process is gone. */
+  /** Stops immediately, as if the process had been killed. */
   abandon(): void {
     this.#isStopped = true;
     this.#loop.abandon();
@@ -114,7 +114,7 @@ export class GatewayLoop {
     }
   }
 
-  /** Parameters of the device are never logged. */
+  /** Runs a device action. Device parameters are never logged, because they may contain secrets. */
   #run(runId: number, run: DeviceRun): void {
     const { devices, log } = this.#ports;
     const { device, actionName: action, target, plug, timeoutMs } = run;

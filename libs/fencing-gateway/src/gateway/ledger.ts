@@ -1,43 +1,40 @@
 /**
- * What a gateway remembers of the power commands it was asked for. An entry is durable before a
- * device is touched and again after the outcome, so that a repeat is answered from it, also by the
- * next life of the process. It holds no parameters of devices, therefore no secrets.
+ * The gateway's ledger of power commands. An entry is written durably before a device is touched
+ * and again with the outcome, so a repeated request can be answered from the ledger, even after a
+ * restart. Entries hold no device parameters and therefore no secrets.
  */
 import type { Authority, BootId, NodeName } from "@quorate/core";
 import type { FenceAction, FenceReply } from "../types.ts";
 
 export interface LedgerEntry {
   readonly fenceId: string;
-  /** Order of beginning on this gateway, from 1. */
+  /** Position in the order in which this gateway started its attempts, from 1. */
   readonly sequence: number;
   readonly authority: Authority;
   readonly action: FenceAction;
   readonly target: NodeName;
   readonly targetBootId: BootId | null;
-  /** Ids, in the order they were to be tried. */
+  /** Device ids, in the order in which to try them. */
   readonly devices: readonly string[];
   /** Null while the attempt runs. */
   readonly reply: FenceReply | null;
-  /**
-   * For a reboot that succeeded: whether the power came back; null until that is known, and for
-   * other actions.
-   */
+  /** Result of the power-on after a successful reboot. Null until known, and for other actions. */
   readonly powerOn: "succeeded" | "failed" | "unknown" | null;
 }
 
-/** What survives a restart of the gateway. */
+/** The gateway's persistent state. */
 export interface StoredFencing {
-  /** Newest authority that was ever obeyed; null before the first. */
+  /** The newest authority accepted so far; null before the first power command. */
   readonly authority: Authority | null;
   readonly ledger: readonly LedgerEntry[];
 }
 
-/** Ended entries kept; the oldest go first. */
+/** Number of finished entries to keep. The oldest are dropped first. */
 export const LEDGER_LIMIT = 128;
 
 /**
- * Entries to forget so that at most LEDGER_LIMIT ended ones remain; entries of running attempts
- * always stay.
+ * Returns the entries to drop so that at most LEDGER_LIMIT finished ones remain. Running attempts
+ * are always kept.
  */
 export function expiredEntries(entries: Iterable<LedgerEntry>): readonly LedgerEntry[] {
   const ended = [...entries]
@@ -47,7 +44,7 @@ export function expiredEntries(entries: Iterable<LedgerEntry>): readonly LedgerE
 }
 
 /**
- * What a new life of the gateway makes of an entry that has no outcome: it may or may not have
+ * Closes an entry that a gateway restart left without an outcome. The command may or may not have
  * happened.
  */
 export function interrupted(entry: LedgerEntry): LedgerEntry {
@@ -55,7 +52,7 @@ export function interrupted(entry: LedgerEntry): LedgerEntry {
     fenceId: entry.fenceId,
     outcome: "unknown",
     device: entry.devices[0] ?? null,
-    detail: "the fencing-gateway ended during the attempt",
+    detail: "the fencing-gateway exited during the attempt",
     powered: null,
     targets: [],
     elapsedMs: 0,

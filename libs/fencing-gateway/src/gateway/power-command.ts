@@ -4,34 +4,39 @@ import type { FenceAction, FenceDevice } from "../types.ts";
 
 export interface DeviceCommand extends ActionOptions {
   readonly action: FenceAction;
-  /** The status must say so afterwards; else the command's own answer is the result. */
+  /**
+   * True if the status must confirm the command. Otherwise the command's own answer is the result.
+   */
   readonly verified: boolean;
 }
 
-/** The gateway asks the BMC itself, as the plug-in does. */
+/** For this plug-in the gateway reads the power state from the BMC directly. */
 const IPMI_PLUGIN = "external/ipmi";
 
 /**
- * The plug-ins of cluster-glue: their `status` speaks of the device, and never of the machine. What
- * they say of a command is all that there is.
+ * False for cluster-glue plug-ins (except external/ipmi). Their `status` reports the health of the
+ * device, not the machine's power, so only the command's own result is available.
  */
 export function canConfirm({ agent }: FenceDevice): boolean {
   return !agent.startsWith("external/") || agent === IPMI_PLUGIN;
 }
 
-/** They write a message on a shared disk, and call that done: whoever does not read it runs on. */
+/**
+ * These agents write a poison pill to a shared disk and report success. A node that does not read
+ * the disk keeps running.
+ */
 const POISON_PILLS: ReadonlySet<string> = new Set(["external/sbd", "fence_sbd"]);
 
-/** Why a device is never asked to switch a node; null: it is. */
+/** Returns the reason why the device must never be used for fencing, or null if it is usable. */
 export function whyUseless({ agent }: FenceDevice): string | null {
   if (!POISON_PILLS.has(agent)) return null;
-  return `${agent} switches nothing: only the sbd daemon obeys it, which does not run with this cluster`;
+  return `${agent} needs the sbd daemon, which does not run with this cluster`;
 }
 
 /**
- * A reboot is an off that is verified (the power comes back by a second attempt), because a reboot
- * in one go leaves nothing to verify. A device whose `pcmk_reboot_action` names something of its
- * own gets that, and is believed.
+ * Returns the command to send for an action. A reboot becomes a verified off (a second attempt
+ * restores the power), because a one-step reboot cannot be verified. A custom `pcmk_reboot_action`
+ * is sent as is and trusted.
  */
 export function deviceCommand(action: FenceAction, device: FenceDevice): DeviceCommand {
   const options = readActionOptions(device, action);
@@ -50,7 +55,10 @@ export function deviceCommand(action: FenceAction, device: FenceDevice): DeviceC
   };
 }
 
-/** Either may be meant for what is done here: the device must not be ended too early. */
+/**
+ * Both the reboot and the off timeout could apply. Use the longer one, so that the agent is not
+ * killed too early.
+ */
 function longest(a: number | null, b: number | null): number | null {
   return a === null || b === null ? (a ?? b) : Math.max(a, b);
 }
@@ -62,7 +70,7 @@ export function needsPowerOn(device: FenceDevice): boolean {
   return canConfirm(device) && readActionOptions(device, "reboot").name === "reboot";
 }
 
-/** What the status must say; null for an action that changes nothing. */
+/** Returns the power state that the action should produce, or null for a read-only action. */
 export function wantedPower(action: FenceAction): boolean | null {
   switch (action) {
     case "off":

@@ -1,4 +1,4 @@
-/** What one device did in one attempt. */
+/** The progress of one device within one attempt. */
 import type { MonotonicMs } from "@quorate/core";
 import type { DeviceTimes } from "./device-times.ts";
 import type { Plug } from "../devices/host-map.ts";
@@ -9,36 +9,36 @@ export interface Trial {
   readonly device: FenceDevice;
   readonly plug: Plug | null;
   readonly command: DeviceCommand;
-  /** What it may take; null: it has a share of the request's time. */
+  /** The device's timeouts. Null if it gets a share of the request's time budget instead. */
   readonly times: DeviceTimes | null;
-  /** When it must have said whether it feeds the target. */
+  /** Deadline for the host check. */
   readonly identifyEndMs: MonotonicMs;
-  /** When its time is over. */
+  /** Deadline for all steps on this device. */
   readonly endMs: MonotonicMs;
-  /** Of the first command and its repetitions; null before that. */
+  /** The time window for the command and its retries; null before the first try. */
   readonly commandTime: { readonly startMs: MonotonicMs; readonly lengthMs: number } | null;
-  /** Questions whether the device feeds the target; null: its configuration says so. */
+  /** Number of host check queries so far; null if the device's hosts are static. */
   readonly asks: number | null;
-  /** It has no list: the status is asked for instead. */
+  /** True if `list` failed, so the host check uses `status` instead. */
   readonly hasNoList: boolean;
-  /** Commands given. */
+  /** Number of commands sent. */
   readonly tries: number;
-  /** Status questions since the last command. */
+  /** Number of status polls since the last command. */
   readonly polls: number;
-  /** Until when the status is read again rather than the command repeated. */
+  /** The status is polled until this time; after that the command is repeated. */
   readonly windowEndMs: MonotonicMs;
-  /** The device says that it carried out the last command. */
+  /** True if the device accepted the last command. */
   readonly isTaken: boolean;
-  /** A command got no answer: it may still be carried out. */
+  /** True if a command got no answer, so it may still take effect. */
   readonly inDoubt: boolean;
-  /** Every command so far was certainly not carried out. */
+  /** True if every command so far definitely had no effect. */
   readonly refused: boolean;
-  /** What the last status said; null when it could not be read. */
+  /** The power state from the last status query; null if it could not be read. */
   readonly powered: boolean | null;
   readonly targets: readonly string[];
-  /** Answer to the last question whether it feeds the target. */
+  /** Human-readable result of the last host check. */
   readonly hostNote: string | null;
-  /** Answer to the last command and to the last status question, for people. */
+  /** Human-readable result of the last command. */
   readonly commandNote: string | null;
   readonly statusNote: string | null;
 }
@@ -65,9 +65,9 @@ export function beginTrial(start: Pick<Trial, Start>): Trial {
 }
 
 /**
- * The outcome of a device that did not confirm. `failed` is a statement of fact: no command is in
- * doubt, and either the status says the opposite of what was wanted or no command was carried out.
- * Everything else is `unknown`.
+ * Returns the outcome for a device that did not confirm the action. `failed` requires certainty: no
+ * command went unanswered, and either the status shows the opposite state or every command was
+ * refused. Everything else is `unknown`.
  */
 export function unconfirmedOutcome(trial: Trial, wanted: boolean | null): "failed" | "unknown" {
   if (trial.inDoubt) return "unknown";
@@ -81,7 +81,7 @@ export function describeTrial(trial: Trial): string {
     return `${trial.device.id}: ${trial.hostNote}`;
   const notes = [
     trial.commandNote === null
-      ? "no time left to ask"
+      ? "no time left to send the command"
       : `${trial.command.action}${times}: ${trial.commandNote}`,
     ...(trial.statusNote === null ? [] : [`status: ${trial.statusNote}`]),
   ];

@@ -79,7 +79,7 @@ test("the log says once what is wrong with the fence devices, and again when it 
     return found;
   };
   expect(logged(null, 200)).toEqual([
-    expect.stringMatching(/^no fence device can switch n1/),
+    expect.stringMatching(/^no fence device can fence n1/),
     expect.stringMatching(/^fence device pdu is never used/),
   ]);
   const operation = {

@@ -110,11 +110,11 @@ test("each device has its own time, and the total follows from them", () => {
 test.each([
   {
     parameters: "power_timeout=40 power_wait=30",
-    want: /may take 70 s by its own power_wait and power_timeout, and is ended after 60 s: .* set pcmk_reboot_timeout to more than 70 s$/,
+    want: /may take 70 s because of its power_wait and power_timeout, but is killed after 60 s, .* set pcmk_reboot_timeout to more than 70 s$/,
   },
   {
     parameters: "power_timeout=40 pcmk_reboot_timeout=30s",
-    want: /may take 40 s by its own power_timeout, and is ended after 30 s: .* raise pcmk_reboot_timeout to/,
+    want: /may take 40 s because of its power_timeout, but is killed after 30 s, .* raise pcmk_reboot_timeout to/,
   },
 ])("it warns of an agent that may need more than its command gets: $parameters", (given) => {
   const { warnings } = budget({ resources: device("d", given.parameters) });

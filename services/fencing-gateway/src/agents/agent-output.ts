@@ -1,23 +1,26 @@
-/** What an agent or plug-in printed, as far as it may be passed on. */
+/** Extracts an error detail from the output of an agent or plug-in, with secrets removed. */
 import { parameterSecrets } from "@quorate/core";
 import type { DeviceRun } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
 
-/** Of the output so much is kept, from its end. */
+/** Amount of output to keep, counted from the end. */
 export const OUTPUT_MAX = 16_384;
 const DETAIL_MAX = 200;
 
-/** What every fence_* agent prints behind its reason. */
+/** Boilerplate that every fence_* agent prints after its error message. */
 const ADVICE = /Please use '-h' for usage$/;
-/** The whole command follows, with a password that may come from a script. */
+/** This error quotes the whole command line, which may contain a password from a script. */
 const COMMAND = /(Cannot run command \S+).*/;
 
-/** The last line the agent printed that says something, without secrets, to go into a detail. */
+/**
+ * Returns the agent's last meaningful output line, with secrets masked and prefixed by ": ".
+ * Returns "" if there is none.
+ */
 export function lastWords(run: DeviceRun, { stdout, stderr }: RunResult): string {
   const secrets = parameterSecrets(run.device.parameters)
     .map((value) => value.trim()) // the line is trimmed too, and may end with a secret
     .filter((value) => value !== "");
-  // Output that has lost its start may begin within a secret
+  // Truncated output may start in the middle of a secret, so drop its beginning.
   const [said, complained] = [stdout, stderr].map((text) =>
     text.length < OUTPUT_MAX ? text : text.slice(secrets[0]?.length ?? 0),
   );

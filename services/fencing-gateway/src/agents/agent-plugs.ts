@@ -1,16 +1,16 @@
 /**
- * Whether a fence agent can tell one machine from another: by its meta-data, which it gives without
- * touching a device. Source: ClusterLabs FenceAgentAPI.
+ * Uses a fence agent's meta-data to decide whether it takes a plug, that is, whether it can tell
+ * machines apart. Reading meta-data touches no device. Source: ClusterLabs FenceAgentAPI.
  */
 import { parseMetaData } from "@quorate/ocf";
 
 const PLUGS: readonly string[] = ["plug", "port"];
-/** Agents with this parameter have no plugs: it makes the plug another word for their address. */
+/** Agents with this parameter have no real plugs: it makes `plug` an alias for the address. */
 const ADDRESS_AS_PLUG = "port_as_ip";
 
 /**
- * False also when it does not say: a machine that is not certain is not switched off.
- * `hostArgument`: `pcmk_host_argument`, another name for the plug; "" for none.
+ * Also returns false if the meta-data is unreadable, so that an unidentified machine is never
+ * powered off. `hostArgument` is the value of `pcmk_host_argument`, or "".
  */
 export function takesPlug(metaData: string, hostArgument: string): boolean {
   const read = parseMetaData(metaData);

@@ -1,4 +1,4 @@
-/** A fence agent that goes for a moment, as when its package is replaced, and comes back. */
+/** A fence agent that disappears briefly, as during a package upgrade. */
 import { chmodSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -38,7 +38,7 @@ test.each([
   { name: "has no interpreter", text: "#!/nowhere/python3" },
   { name: "is empty", text: "" },
   { name: "misses a library", text: "#!/bin/sh\necho ModuleNotFoundError: fencing >&2; exit 1" },
-])("while an agent that worked $name, the device is not failed", async ({ text }) => {
+])("waits instead of failing while an agent that worked before $name", async ({ text }) => {
   expect(await run("monitor")).toMatchObject({ kind: "done" });
   if (text === null) rmSync(join(dir, "fence_test"));
   else writeFileSync(join(dir, "fence_test"), text);
@@ -48,7 +48,7 @@ test.each([
   for (const result of results) expect(await result).toMatchObject({ kind: "done" });
 });
 
-test("one that never worked here fails at once, and one that stays away after half of the time", async () => {
+test("fails at once for an agent that never worked, and after half the timeout for one that stays missing", async () => {
   rmSync(join(dir, "fence_test"));
   const missing = { kind: "failed", detail: `no fence agent fence_test in ${dir}` };
   expect(

@@ -1,7 +1,7 @@
 /**
- * The programs of fence agents and plug-ins. One that worked here and is missing for a moment, as
- * while its package is replaced, is waited for: a device must not fail for that. The wait takes
- * half of the run's time at most, so that the agent can still do its work in the rest.
+ * Finds and runs the executables of fence agents and plug-ins. If one that has worked on this node
+ * is briefly missing, as during a package upgrade, we wait for it instead of failing the device.
+ * The wait uses at most half of the run's timeout, leaving the rest for the agent.
  */
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -18,12 +18,12 @@ import {
 import { isAborted } from "../device-adapter.ts";
 
 const LOOK_AGAIN_MS = 100;
-/** It, its interpreter or one of its libraries was not there or was being written. */
+/** Errors that mean the agent, its interpreter or a library is missing or being written. */
 const CANNOT_RUN = /\b(?:ENOENT|ENOTDIR|EACCES|ETXTBSY|ESTALE)\b/;
 const LACKS_LIBRARY = /error while loading shared libraries|ModuleNotFoundError|can't open file /;
 
 export interface AgentCall extends Omit<RunOptions, "command"> {
-  /** What is run on behalf of the agent. Default: the agent itself. */
+  /** An executable to run instead of the agent. Default: the agent itself. */
   readonly command?: string;
 }
 
@@ -35,13 +35,19 @@ export class AgentPrograms {
 
   readonly #environment: string;
 
-  /** `directories` are searched in order. `environment`: file with variables for all agents. */
+  /**
+   * `directories` are searched in order. `environment` is the path of a file with variables for all
+   * agents.
+   */
   constructor(directories: readonly string[], environment: string = "") {
     this.#directories = directories;
     this.#environment = environment;
   }
 
-  /** Null: it is not here, or `options.signal` was aborted before it started. */
+  /**
+   * Returns null if the agent is not installed, or if `options.signal` was aborted before it
+   * started.
+   */
   async run(name: string, options: AgentCall): Promise<RunResult | null> {
     const startedMs = performance.now();
     for (;;) {
@@ -85,7 +91,7 @@ export class AgentPrograms {
   }
 }
 
-/** A shell takes an empty file, which a power cut can leave, for a program that succeeds. */
+/** A power cut can leave an empty file, which a shell would run as a successful script. */
 async function hasContent(file: string): Promise<boolean> {
   try {
     return (await stat(file)).size > 0;

@@ -1,6 +1,6 @@
 /**
- * Against a plug-in of our own that keeps the interface of cluster-glue, and those of Debian where
- * they are installed.
+ * Tests with a fake plug-in that follows the cluster-glue interface, and with Debian's plug-ins if
+ * installed.
  */
 import { existsSync } from "node:fs";
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -54,7 +54,7 @@ function run(action: FenceAction, given: Given = {}): Promise<DeviceResult> {
   return adapter.run({ device, action, actionName: action, target, plug: target, timeoutMs });
 }
 
-test("a plug-in is called by its own words, with its parameters and without the manager's", async () => {
+test("calls a plug-in with cluster-glue action names and without pcmk_* parameters", async () => {
   for (const action of ["off", "on", "reboot", "monitor"] as const) {
     expect(await run(action)).toMatchObject({ kind: "done", powered: null });
   }
@@ -64,7 +64,7 @@ test("a plug-in is called by its own words, with its parameters and without the 
   expect(calls).toEqual(words.map((word) => `${word} hostname=node2 pcmk=`));
 });
 
-test("what it said before it was ended is kept", async () => {
+test("keeps the output of a plug-in that is killed on timeout", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const result = run("list", { parameters: { behave: "lost" }, timeoutMs: 2_000 });
@@ -78,7 +78,7 @@ test("what it said before it was ended is kept", async () => {
 
 test.each<{ name: string; action: FenceAction; given: Given; want: object }>([
   {
-    name: "exit 1, and no password",
+    name: "reports exit 1 with the password masked",
     action: "off",
     given: { parameters: { behave: "fail" } },
     want: { kind: "unverified", detail: "exit 1: login as admin with *** failed" },
@@ -99,13 +99,13 @@ test.each<{ name: string; action: FenceAction; given: Given; want: object }>([
     name: "no host",
     action: "list",
     given: { parameters: { hostname: "" } },
-    want: { kind: "unverified", detail: "external/test names no host" },
+    want: { kind: "unverified", detail: "external/test lists no hosts" },
   },
   {
     name: "the power cannot be read",
     action: "status",
     given: {},
-    want: { kind: "failed", detail: "external/test cannot say whether a machine has power" },
+    want: { kind: "failed", detail: "external/test cannot read the power state" },
   },
   {
     name: "not installed",
@@ -114,13 +114,13 @@ test.each<{ name: string; action: FenceAction; given: Given; want: object }>([
     want: { kind: "failed", detail: expect.stringMatching(/^no external\/none in /) },
   },
   {
-    name: "a path is no name",
+    name: "rejects a path as the plug-in name",
     action: "off",
     given: { agent: "external/../../bin/sh" },
     want: { kind: "failed" },
   },
   {
-    name: "what the loader obeys is no parameter",
+    name: "rejects a loader variable as a parameter",
     action: "off",
     given: { parameters: { LD_PRELOAD: "x" } },
     want: { kind: "failed", detail: "parameter LD_PRELOAD cannot be an environment variable" },
@@ -137,7 +137,7 @@ test.each([
     args: "-U admin -f /etc/bmc -L OPERATOR",
     env: "",
   },
-])("the BMC behind external/ipmi is asked: $name", async ({ given, args, env }) => {
+])("queries the BMC for the status of external/ipmi: $name", async ({ given, args, env }) => {
   const tool = join(directory, "ipmitool");
   const script = `#!/bin/sh\necho "$* $IPMI_PASSWORD" > "$state/asked"\necho "Chassis Power is $power"\n`;
   await writeFile(tool, script, { mode: 0o755 });
@@ -154,7 +154,7 @@ test.each([
 });
 
 test.runIf(existsSync(join(GLUE, "external", "ssh")))(
-  "Debian's external/ssh, unmodified, names its hosts",
+  "lists the hosts of Debian's unmodified external/ssh",
   async () => {
     const glue = createExternalPlugins({ directories: [GLUE] });
     const device = { id: "d", agent: "external/ssh", parameters: { hostlist: "node1 node2" } };

@@ -1,8 +1,8 @@
 /**
- * STONITH plug-ins of cluster-glue (`external/ipmi`), and those that were written for Heartbeat:
- * the action and the host are arguments, parameters are environment variables, 0 is success. They
- * do not say whether a machine has power; of `external/ipmi` the BMC does. Source: cluster-glue,
- * README.external.
+ * Adapter for the STONITH plug-ins of cluster-glue and Heartbeat 2, such as `external/ipmi`. Action
+ * and host are passed as arguments and parameters as environment variables; exit code 0 is success.
+ * Plug-ins cannot report a machine's power state, but for `external/ipmi` we query the BMC
+ * directly. Source: cluster-glue, README.external.
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
@@ -12,13 +12,13 @@ import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 import { ipmiStatus, withPower } from "./ipmi-power.ts";
 
 const PLUGIN_NAME = /^external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63}$/;
-/** The last one has `ha_log.sh`, by which the plug-ins log. */
+/** The last directory contains `ha_log.sh`, which the plug-ins use for logging. */
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/usr/share/cluster-glue";
 const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]*$/;
-/** What the shell and the loader obey is no parameter. */
+/** Variables that control the shell or the dynamic loader cannot be set through parameters. */
 const RESERVED = /^(?:PATH|IFS|ENV|BASH_ENV|SHELLOPTS|BASHOPTS|PS4|LD_.*|HA_LOGTAG)$/;
 
-/** What the plug-in calls what the manager means. */
+/** Maps our action names to the plug-ins' action names. */
 const ACTIONS: Readonly<Record<string, string>> = {
   off: "off",
   on: "on",
@@ -40,7 +40,7 @@ export function createExternalPlugins(options: {
       if (typeof env === "string") return { kind: "failed", detail: env };
       const isQuestion = run.action === "status";
       if (isQuestion && agent !== "external/ipmi") {
-        return { kind: "failed", detail: `${agent} cannot say whether a machine has power` };
+        return { kind: "failed", detail: `${agent} cannot read the power state` };
       }
       const call = isQuestion ? ipmiStatus(run.device, env) : { args: words(run), env };
       const bounds = { timeoutMs: run.timeoutMs, outputLimit: OUTPUT_MAX, signal };
@@ -63,12 +63,12 @@ function words({ actionName, plug }: DeviceRun): readonly string[] {
   return plug === null ? [action] : [action, plug];
 }
 
-/** A text says what is wrong. */
+/** Returns the plug-in's environment, or an error message. */
 function environment({ device }: DeviceRun): Record<string, string> | string {
   const own = Object.entries(device.parameters).filter(([name]) => !name.startsWith("pcmk_"));
   const wrong = own.find(([name]) => !VARIABLE.test(name) || RESERVED.test(name));
   if (wrong !== undefined) return `parameter ${wrong[0]} cannot be an environment variable`;
-  if (own.some(([, value]) => value.includes("\0"))) return "a parameter holds a zero byte";
+  if (own.some(([, value]) => value.includes("\0"))) return "a parameter contains a NUL byte";
   return { ...Object.fromEntries(own), PATH, LC_ALL: "C", HA_LOGTAG: `stonith ${device.id}` };
 }
 
@@ -83,12 +83,12 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
     return { kind: "unknown", detail };
   }
   if (code === null)
-    return { kind: "unknown", detail: `${agent} ended by ${signal ?? "a signal"}` };
+    return { kind: "unknown", detail: `${agent} killed by ${signal ?? "a signal"}` };
   if (code !== 0) return { kind: "unverified", detail: `exit ${code}${lastWords(run, result)}` };
   const targets =
     run.action === "list" ? result.stdout.split(/\s+/).filter((name) => name !== "") : [];
   if (run.action === "list" && targets.length === 0) {
-    return { kind: "unverified", detail: `${agent} names no host` };
+    return { kind: "unverified", detail: `${agent} lists no hosts` };
   }
   return { kind: "done", powered: null, targets, detail: "exit 0" };
 }

@@ -1,4 +1,7 @@
-/** Against an agent of our own that keeps the FenceAgentAPI and the power of its plugs in files. */
+/**
+ * Tests with a fake agent that follows the FenceAgentAPI and stores each plug's power state in a
+ * file.
+ */
 import { existsSync } from "node:fs";
 import { chmod, copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -12,7 +15,7 @@ const AGENT = `#!/bin/sh
 # Test fence agent: key=value on stdin; plug state in $state/<plug>.
 while IFS='=' read -r key value; do case "$key" in action|port|outlet|state|nodename|behave|passwd) eval "$key=\\$value";; esac; done
 port="\${port:-$outlet}"
-case "$0" in *_snmp) port="\${port%%,*}";; esac # as Debian's: the first outlet is all that they look up
+case "$0" in *_snmp) port="\${port%%,*}";; esac # like Debian's agents, use only the first outlet
 echo "$action $port $nodename" >> "$state/calls"
 case "$behave" in
   hang) sleep 60;;
@@ -73,7 +76,7 @@ function run(
   });
 }
 
-test("off, status, on, status, list and monitor; parameters, plug and node name arrive", async () => {
+test("runs each action and passes parameters, plug and node name", async () => {
   expect(await run("off")).toMatchObject({ kind: "done", powered: null });
   expect(await run("status")).toMatchObject({ kind: "done", powered: false });
   expect(await run("on")).toMatchObject({ kind: "done" });
@@ -88,12 +91,12 @@ test("off, status, on, status, list and monitor; parameters, plug and node name 
 
 test.each([
   {
-    name: "exit 1 is not verified; what it printed is passed on without the password",
+    name: "exit 1 is unverified, and the output is reported with the password masked",
     behave: "fail",
     want: { kind: "unverified", detail: "exit 1: Unable to connect with ***" },
   },
   {
-    name: "the reason is passed on, not the advice behind it",
+    name: "reports the error, not the usage hint after it",
     behave: "silentpdu",
     want: {
       kind: "unverified",
@@ -107,7 +110,7 @@ test.each([
   },
   { name: "killed by a signal: unknown", behave: "crash", want: { kind: "unknown" } },
   {
-    name: "over its time: unknown",
+    name: "timeout: unknown",
     behave: "hang",
     timeoutMs: 150,
     want: { kind: "unknown", detail: "fence_test killed after 150 ms" },
@@ -118,13 +121,13 @@ test.each([
   ).toMatchObject(want);
 });
 
-test("of output that was too long no part of a password is passed on", async () => {
+test("leaks no part of a password from truncated output", async () => {
   expect(await run("off", { parameters: { behave: "endless" } })).toMatchObject({
     detail: expect.stringMatching(/^exit 1: 0+$/),
   });
 });
 
-test("status: exit 2 of an agent that says nothing is off; of one that says something else it is no answer", async () => {
+test('status: exit 2 means off only if the agent prints "off" or nothing', async () => {
   await run("off");
   expect(await run("status", { parameters: { behave: "silent" } })).toMatchObject({
     kind: "done",
@@ -140,7 +143,7 @@ test("status: exit 2 of an agent that says nothing is off; of one that says some
   expect(blank.detail).toBe("exit 1: Unable to connect with ***");
 });
 
-test("a list of a thousand machines is read from its first line on", async () => {
+test("reads a list of a thousand machines without truncating it", async () => {
   const result = await run("list", { parameters: { behave: "many" } });
   expect(result.kind === "done" && [result.targets.length, result.targets[0]]).toEqual([
     1_000,
@@ -148,10 +151,10 @@ test("a list of a thousand machines is read from its first line on", async () =>
   ]);
 });
 
-test("an agent that cannot list names no outlets", async () => {
+test("fails list for an agent that does not support it", async () => {
   expect(await run("list", { parameters: { behave: "nolist" } })).toMatchObject({
     kind: "failed",
-    detail: "fence_test has no list",
+    detail: "fence_test does not support list",
   });
 });
 
@@ -159,7 +162,7 @@ test.each([
   { agent: "fence_apc_snmp", missing: "9" },
   { agent: "fence_emerson", missing: "1.1.9" },
   { agent: "fence_cisco_mds", missing: "fc1/9" },
-])("$agent: off is not believed of an outlet that is not there", async ({ agent, missing }) => {
+])("$agent: does not trust off for an outlet that does not exist", async ({ agent, missing }) => {
   await copyFile(join(directory, "fence_test"), join(directory, agent));
   await mkdir(join(directory, "fc1"), { recursive: true }); // where the state of fc1/9 is kept
   const ask = (action: FenceAction, plug: string, behave = ""): Promise<DeviceResult> =>
@@ -176,27 +179,24 @@ test.each([
 test.each([
   { name: "pcmk_host_map", parameters: { pcmk_host_map: "node2:2,3" } },
   { name: "port", parameters: { port: "2,3" } },
-])(
-  "fence_apc_snmp: both outlets of a node are switched and read, by $name",
-  async ({ parameters }) => {
-    await copyFile(join(directory, "fence_test"), join(directory, "fence_apc_snmp"));
-    const given = { ...(parameters as Record<string, string>), behave: "v1" };
-    const ask = (action: FenceAction): Promise<DeviceResult> =>
-      run(action, { agent: "fence_apc_snmp", plug: "2,3", parameters: given });
-    const power = (plug: string): Promise<string> => readFile(join(directory, plug), "utf8");
-    expect(await ask("on")).toMatchObject({ kind: "done" });
-    expect([await power("2"), await power("3")]).toEqual(["on\n", "on\n"]);
-    await writeFile(join(directory, "2"), "off\n");
-    expect(await ask("status")).toMatchObject({ kind: "done", powered: true });
-    expect(await ask("off")).toMatchObject({ kind: "done" });
-    expect([await power("2"), await power("3")]).toEqual(["off\n", "off\n"]);
-    expect(await ask("status")).toMatchObject({ kind: "done", powered: false });
-  },
-);
+])("fence_apc_snmp: switches and reads both outlets given in $name", async ({ parameters }) => {
+  await copyFile(join(directory, "fence_test"), join(directory, "fence_apc_snmp"));
+  const given = { ...(parameters as Record<string, string>), behave: "v1" };
+  const ask = (action: FenceAction): Promise<DeviceResult> =>
+    run(action, { agent: "fence_apc_snmp", plug: "2,3", parameters: given });
+  const power = (plug: string): Promise<string> => readFile(join(directory, plug), "utf8");
+  expect(await ask("on")).toMatchObject({ kind: "done" });
+  expect([await power("2"), await power("3")]).toEqual(["on\n", "on\n"]);
+  await writeFile(join(directory, "2"), "off\n");
+  expect(await ask("status")).toMatchObject({ kind: "done", powered: true });
+  expect(await ask("off")).toMatchObject({ kind: "done" });
+  expect([await power("2"), await power("3")]).toEqual(["off\n", "off\n"]);
+  expect(await ask("status")).toMatchObject({ kind: "done", powered: false });
+});
 
-test("fence_xvm: its machines are listed by name, and one that its host does not know is not off", async () => {
+test("fence_xvm: lists machines by name and does not report an unknown machine as off", async () => {
   const uuid = "4dea22b3-1d52-d8f3-2516-782e98ab3fa0";
-  // As fence_virtd answers: of an unknown machine it says off, and fails to switch it
+  // Like fence_virtd, this agent reports an unknown machine as off and fails to switch it.
   const agent = `#!/bin/sh
 while IFS='=' read -r key value; do case "$key" in action|port) eval "$key=\\$value";; esac; done
 case "$action $port" in
@@ -227,7 +227,7 @@ esac
 test.each([
   { name: "no such agent", given: { agent: "fence_none" }, detail: /no fence agent fence_none/ },
   {
-    name: "a path is no agent name",
+    name: "a path as the agent name",
     given: { agent: "fence_../../bin/sh" },
     detail: /no fence agent/,
   },
@@ -247,7 +247,7 @@ test.each([
   expect(result.detail).toMatch(detail);
 });
 
-test("pcmk_host_argument names the parameter of the plug", async () => {
+test("pcmk_host_argument selects the parameter that carries the plug", async () => {
   expect(
     await run("off", { parameters: { pcmk_host_argument: "outlet" }, plug: "7" }),
   ).toMatchObject({ kind: "done" });
@@ -257,7 +257,7 @@ test("pcmk_host_argument names the parameter of the plug", async () => {
 });
 
 test.runIf(existsSync("/usr/sbin/fence_apc_snmp"))(
-  "Debian's fence_apc_snmp, unmodified, against a PDU that speaks SNMPv3",
+  "Debian's unmodified fence_apc_snmp switches an SNMPv3 PDU",
   async () => {
     const pdu = await startPduEmulator({
       outlets: [{ number: 2, name: "node2" }],

@@ -1,6 +1,6 @@
 /**
- * Fence agents of the field (`fence_*`): parameters as `key=value` lines on stdin, the result in
- * the exit code. Source: ClusterLabs FenceAgentAPI.
+ * Adapter for standard fence agents (`fence_*`). Parameters are passed as `key=value` lines on
+ * stdin, and the exit code is the result. Source: ClusterLabs FenceAgentAPI.
  */
 import { type DeviceResult, type DeviceRun, agentArguments } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
@@ -23,14 +23,17 @@ const AGENT_NAME = /^fence_[A-Za-z0-9_-]{1,64}$/;
  */
 const VIRTUAL_MACHINE = /^(.+?)\s+([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})\s+(?:on|off)$/i;
 
-/** Characters of a list, which has a line for each virtual machine of a whole data centre. */
+/**
+ * Output limit for `list`, in characters. A list may have a line for every virtual machine in a
+ * data centre.
+ */
 const LIST_MAX = 4 * 1024 * 1024;
 
-/** What agents print, with exit code 0, whose device has no list. */
+/** Agents print this, with exit code 0, if their device does not support `list`. */
 const NO_LIST = /^(?:N\/A$|NOTICE: List option is not working)/m;
 
 const ONE_MACHINE =
-  "has no list, and no plugs: which node it switches must stand in pcmk_host_list";
+  "supports neither list nor plugs. Set pcmk_host_list to the node that it controls";
 
 /** `directories` are searched in order for the agent. */
 export function createFenceAgents(options: {
@@ -41,7 +44,7 @@ export function createFenceAgents(options: {
   async function call(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {
     const { agent } = run.device;
     const stdin = agentInput(run);
-    if (stdin === null) return { kind: "failed", detail: "a parameter holds a line break" };
+    if (stdin === null) return { kind: "failed", detail: "a parameter contains a line break" };
     const { timeoutMs } = run;
     const bounds = { timeoutMs, outputLimit: run.action === "list" ? LIST_MAX : OUTPUT_MAX };
     const words = { args: [], env: ENVIRONMENT, stdin, signal };
@@ -52,7 +55,10 @@ export function createFenceAgents(options: {
     const detail = `no fence agent ${agent} in ${options.directories.join(", ")}`;
     return { kind: "failed", detail };
   }
-  /** An agent that is not there is told by the call that follows. */
+  /**
+   * Checks the agent's meta-data for a plug parameter. Returns true for a missing agent, so that
+   * the next call reports that error.
+   */
   async function knowsPlugs(
     { device, timeoutMs }: DeviceRun,
     signal?: AbortSignal,
@@ -77,12 +83,12 @@ export function createFenceAgents(options: {
   return {
     async run(run, signal) {
       const endMs = performance.now() + run.timeoutMs;
-      let result: DeviceResult = { kind: "failed", detail: "the plug names no outlet" };
+      let result: DeviceResult = { kind: "failed", detail: "missing or invalid plug" };
       for (const one of plugByPlug(run)) {
         const timeoutMs = Math.max(1, Math.ceil(endMs - performance.now()));
         result = await ask({ ...one, timeoutMs }, signal);
         if (isAborted(signal)) return ABORTED;
-        // A node has power while one of its outlets has
+        // A node has power as long as any of its outlets is on.
         if (result.kind !== "done" || result.powered === true) break;
       }
       return result;
@@ -91,7 +97,10 @@ export function createFenceAgents(options: {
   };
 }
 
-/** Null when a value would end its line early and so inject another parameter. */
+/**
+ * Builds the agent's stdin. Returns null if a value contains a line break, which could inject
+ * another parameter.
+ */
 function agentInput(run: DeviceRun): string | null {
   const entries = Object.entries(agentArguments(run));
   if (entries.some((entry) => entry.some((text) => /[\r\n\0]/.test(text)))) return null;
@@ -112,11 +121,11 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
   if (result.code === null)
     return {
       kind: "unknown",
-      detail: `${run.device.agent} ended by ${result.signal ?? "a signal"}`,
+      detail: `${run.device.agent} killed by ${result.signal ?? "a signal"}`,
     };
   const said = lastWords(run, result);
   if (run.action === "list" && result.code === 0 && NO_LIST.test(result.stdout)) {
-    return { kind: "failed", detail: `${run.device.agent} has no list` };
+    return { kind: "failed", detail: `${run.device.agent} does not support list` };
   }
   if (run.action === "status") return readStatus(run, result.code, result, said);
   if (result.code !== 0) return { kind: "unverified", detail: `exit ${result.code}${said}` };
@@ -125,9 +134,9 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
 }
 
 /**
- * 0 is on, 2 is off, anything else no answer. Exit code 2 is also what an interpreter gives when it
- * cannot read the agent or its arguments, so an agent that talks must say "off" for it to be
- * believed.
+ * Exit code 0 means on, 2 means off, and anything else is no answer. An interpreter also exits with
+ * 2 if it cannot read the script or its arguments, so an agent that prints anything must print
+ * "off" to be trusted.
  */
 function readStatus(
   run: DeviceRun,
@@ -139,11 +148,17 @@ function readStatus(
   if (code !== 2) return { kind: "unverified", detail: `exit ${code}${said}` };
   const talks = `${stdout}${stderr}`.trim() !== "";
   if (talks && !/\boff\b/i.test(stdout))
-    return { kind: "unverified", detail: `${run.device.agent} exit 2 without saying off${said}` };
+    return {
+      kind: "unverified",
+      detail: `${run.device.agent} exited with 2 but did not print "off"${said}`,
+    };
   return { kind: "done", powered: false, targets: [], detail: "off" };
 }
 
-/** Lines `plug,alias` (or `plug` alone), or virtual machines with their UUID for an alias. */
+/**
+ * Parses `list` output: `plug,alias` or `plug` lines, or virtual machines, whose UUID becomes the
+ * alias.
+ */
 function readList(
   stdout: string,
 ): Pick<Extract<DeviceResult, { kind: "done" }>, "targets" | "plugs"> {

@@ -10,7 +10,7 @@ test.each<[Kind, Kind, Kind]>([
   ["failed", "unverified", "unverified"],
   ["unknown", "failed", "unknown"],
   ["unverified", "unknown", "unknown"],
-])("%s by the first way and %s by the second is %s", async (first, second, want) => {
+])("%s over SNMP and %s over SSH gives %s", async (first, second, want) => {
   const by = (kind: Kind) => ({
     run: () => Promise.resolve({ kind, detail: kind }),
     close: () => {},

@@ -1,20 +1,17 @@
 /**
- * One device by two ways: what the first does not get done, the second tries in the time that is
- * left. What the first left in doubt stays in doubt unless the second gets through.
+ * Drives one device over two protocols. If the first fails, the second is tried in the remaining
+ * time. If both fail, the less certain result is reported.
  */
 import type { DeviceRun } from "@quorate/fencing-gateway";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 
 const FIRST_SHARE = 0.4;
-/** With less time nobody logs in. */
+/** The minimum time needed for an SSH login. */
 const SECOND_MS_MIN = 500;
-/** First what says least about whether the device was switched. */
+/** Failure kinds, from least to most certain about whether the device was switched. */
 const LEAST_CERTAIN = ["unknown", "unverified", "failed"] as const;
 
-/**
- * Of the parameters, `snmp_user` and `snmp_pass` are for the first, `ssh_user` and `ssh_pass` for
- * the second.
- */
+/** `first` logs in with `snmp_user` and `snmp_pass`, `second` with `ssh_user` and `ssh_pass`. */
 export function createHybrid(first: DeviceAdapter, second: DeviceAdapter): DeviceAdapter {
   return {
     async run(run, signal) {
@@ -30,7 +27,7 @@ export function createHybrid(first: DeviceAdapter, second: DeviceAdapter): Devic
       const kind = LEAST_CERTAIN.find((one) => one === result.kind || one === other.kind)!;
       return { kind, detail: `by SNMP: ${result.detail}; by SSH: ${other.detail}` };
     },
-    close: () => {}, // both are closed by whoever made them
+    close: () => {}, // the caller owns and closes both adapters
   };
 }
 

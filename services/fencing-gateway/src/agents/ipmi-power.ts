@@ -1,6 +1,6 @@
 /**
- * Whether a machine behind `external/ipmi` has power: the plug-in only writes that into its log, so
- * the BMC is asked with the tool and the parameters that the plug-in uses.
+ * Reads the power state of a machine behind `external/ipmi`. The plug-in only logs that state, so
+ * we query the BMC with the same ipmitool and parameters that the plug-in uses.
  */
 import type { DeviceResult, FenceDevice } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
@@ -11,7 +11,10 @@ export interface IpmiCall {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** `env`: what the plug-in is given. The password does not go where every process can read it. */
+/**
+ * `env` is the plug-in's environment. The password is kept off the command line, where any process
+ * could read it.
+ */
 export function ipmiStatus(
   { parameters }: FenceDevice,
   env: Readonly<Record<string, string>>,
@@ -27,10 +30,13 @@ export function ipmiStatus(
   };
 }
 
-/** Source: ipmitool, ipmi_chassis.c: "Chassis Power is on". */
+/**
+ * Adds the power state from ipmitool's output ("Chassis Power is on") to the result. Source:
+ * ipmitool, ipmi_chassis.c.
+ */
 export function withPower(read: DeviceResult, { stdout }: RunResult): DeviceResult {
   if (read.kind !== "done") return read;
   const [, state] = /\bis (on|off)\s*$/.exec(stdout) ?? [];
-  if (state === undefined) return { kind: "unknown", detail: "the BMC does not say on or off" };
-  return { ...read, powered: state === "on", detail: `the BMC says ${state}` };
+  if (state === undefined) return { kind: "unknown", detail: "the BMC reports neither on nor off" };
+  return { ...read, powered: state === "on", detail: `the BMC reports ${state}` };
 }

@@ -1,8 +1,8 @@
 /**
- * Some agents take every answer of their device but "on" for off. By SNMP v2c and v3 that includes
- * "there is no such outlet", so a wrong number in `pcmk_host_map` would count as a node that is
- * off. So would a node whose virtual machine has another name: fence_virtd says off of one it does
- * not know. Their off is believed only of an outlet that they list. Source: fence-agents 4.12.
+ * Guards against agents that report any answer other than "on" as off. With SNMP v2c and v3 that
+ * includes "no such outlet", so a wrong number in `pcmk_host_map` would count as a fenced node.
+ * Likewise, fence_virtd reports an unknown virtual machine as off. For these agents, off is trusted
+ * only if the plug appears in their `list` output. Source: fence-agents 4.12.
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 
@@ -15,13 +15,13 @@ const AGENTS = new Set([
   "fence_ipdu",
   "fence_tripplite_snmp",
 ]);
-/** Their plugs are virtual machines, by name or UUID. */
+/** Agents whose plugs are virtual machines, identified by name or UUID. */
 const VIRTUAL = new Set(["fence_virt", "fence_xvm"]);
-/** `2`, `1:2`, `1.1.2` or `fc1/2`. Names are looked up by the agents themselves. */
+/** A numeric plug: `2`, `1:2`, `1.1.2` or `fc1/2`. The agents validate named plugs themselves. */
 const NUMBER = /^(?:(?:\d+[:.])*\d+|fc\d+\/\d+)$/i;
 /**
- * What stands for a name in the list of a device that has no outlets where the agent looks for
- * them.
+ * The SNMP error that appears as an outlet name if the device lacks the outlet table that the agent
+ * reads.
  */
 const NO_OUTLETS = /^no (?:such|more)/i;
 
@@ -32,12 +32,12 @@ export function needsList({ device, action, plug }: DeviceRun, result: DeviceRes
 }
 
 /**
- * `off`: what the agent said of the plug. `list`: what it said when it was asked for its outlets.
+ * Returns the `off` status result if `list` shows that the plug exists, and a failure otherwise.
  */
 export function judgeOff(off: DeviceResult, run: DeviceRun, list: DeviceResult): DeviceResult {
   const plug = run.plug!;
   if (list.kind !== "done") {
-    const detail = `says off, but does not list its outlets: ${list.detail}`;
+    const detail = `reports off, but listing its outlets failed: ${list.detail}`;
     return { kind: "unverified", detail };
   }
   if (VIRTUAL.has(run.device.agent)) {
@@ -48,7 +48,7 @@ export function judgeOff(off: DeviceResult, run: DeviceRun, list: DeviceResult):
   const hasOutlets = !Object.keys(list.plugs ?? {}).some((name) => NO_OUTLETS.test(name));
   const wanted = plug.toLowerCase();
   const isListed = list.targets.some((one) => one === wanted || one.endsWith(`:${wanted}`));
-  // An empty list is one by SNMP v1, where an outlet that is not there is an error
+  // An empty list means SNMP v1, where a missing outlet is already an error.
   if (hasOutlets && (list.targets.length === 0 || isListed)) return off;
   return { kind: "failed", detail: `no outlet ${plug}` };
 }

@@ -1,7 +1,7 @@
 /**
- * Agents that speak SNMP look their outlet up once: of `2,3`, a node with two supplies, most of
- * them switch and read the first alone, and say that all is off. They are called for each outlet by
- * itself. Source: fence-agents 4.12.
+ * Splits a run with several outlets (`2,3`, a node with two power supplies) into one run per
+ * outlet. Most SNMP agents would switch and read only the first outlet and report that all are off.
+ * Source: fence-agents 4.12.
  */
 import type { DeviceRun } from "@quorate/fencing-gateway";
 
@@ -25,7 +25,7 @@ export function plugByPlug(run: DeviceRun): readonly DeviceRun[] {
   if (plugs.length === 1) return [run];
   return plugs.map((part) => {
     const one = part.trim();
-    // A plug that the configuration fixes goes before the one that the manager names
+    // A fixed plug parameter overrides the run's plug, so it must be split too.
     const parameters = Object.entries(device.parameters).map(([name, value]) => {
       const isFixed = value === plug && ["port", "plug"].includes(name);
       return [name, isFixed ? one : value] as const;

@@ -1,7 +1,7 @@
 /**
- * What the power commands of the 2007 set-up do to devices. It is done as a fencing is: an outlet
- * counts as off when its status says so. Anything but success is an error, with what the device
- * said.
+ * Device access for the standalone power commands of the 2007 document. It uses the same core as
+ * fencing, so an outlet counts as off only when its status confirms it. Any other outcome throws an
+ * error with the device's answer.
  */
 import { randomUUID } from "node:crypto";
 import {
@@ -16,9 +16,9 @@ import { createGateway } from "../gateway.ts";
 
 export interface PowerSwitch {
   turn(device: FenceDevice, target: string, action: "on" | "off" | "reboot"): Promise<void>;
-  /** Null: the device does not say. */
+  /** Returns true if the power is on, or null if the device does not report it. */
   status(device: FenceDevice, target: string): Promise<boolean | null>;
-  /** Whether all of them answer. */
+  /** Rejects unless all devices respond. */
   monitor(devices: readonly FenceDevice[]): Promise<void>;
   close(): Promise<void>;
 }

@@ -1,7 +1,8 @@
 /**
- * PDUs of APC over SSH: the menu of older firmware, and the command line (`apc>`) of newer one. A
- * PDU takes one visitor at a time, so whoever comes in also logs out. Facts: APC's user's guides
- * for the AP79xx and AP89xx; options are found by their names, as their numbers differ.
+ * Drives APC PDUs over SSH, through the menu of older firmware or the command line (`apc>`) of
+ * newer firmware. A PDU allows one session at a time, so we always log out. Menu options are
+ * matched by name, because their numbers vary. Source: APC's user's guides for the AP79xx and
+ * AP89xx.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
@@ -10,7 +11,7 @@ import type { Terminal } from "../ssh/ssh-terminal.ts";
 const ENTER = "\r";
 const TO_MAIN_MENU = "\u0003";
 const LEAVE_MS_MAX = 2_000;
-/** Steps down to the outlets, or up from them. */
+/** Maximum number of menu levels or pages to step through. */
 const STEPS_MAX = 8;
 const WAY_TO_OUTLETS = [
   /^Device Manager/i,
@@ -25,7 +26,7 @@ interface OutletRow {
   readonly powered: boolean;
 }
 
-/** `plugs`: as the configuration names them. */
+/** `plugs` are outlet numbers or names, as configured. */
 export async function driveApcMenu(
   terminal: Terminal,
   { actionName }: DeviceRun,
@@ -36,12 +37,12 @@ export async function driveApcMenu(
   try {
     if (actionName === "monitor") {
       if (way instanceof CommandLine || leadsToOutlets(first)) return done({ detail: "answers" });
-      return { kind: "unverified", detail: "shows no menu of outlets" };
+      return { kind: "unverified", detail: "the menu has no outlet control" };
     }
     const rows = await way.outlets();
     if (actionName === "list") {
       if (rows.length > 0) return listed(rows);
-      return { kind: "unverified", detail: "no outlets in what it shows" };
+      return { kind: "unverified", detail: "the device lists no outlets" };
     }
     const found: OutletRow[] = [];
     for (const plug of plugs) {
@@ -58,7 +59,7 @@ export async function driveApcMenu(
       return done({ powered, detail: powered ? "on" : "off" });
     }
     if (actionName !== "on" && actionName !== "off") {
-      const detail = `action ${actionName} is none of on, off, status, list, monitor`;
+      const detail = `action ${actionName} must be one of on, off, status, list, monitor`;
       return { kind: "failed", detail };
     }
     for (const row of found) {
@@ -67,7 +68,7 @@ export async function driveApcMenu(
     }
     return done({ detail: "accepted" });
   } finally {
-    // The answer is known, and nobody waits for long
+    // The result is already known, so wait only briefly for the logout.
     await Promise.race([way.leave().catch(() => undefined), sleep(LEAVE_MS_MAX)]);
   }
 }
@@ -77,7 +78,10 @@ function leadsToOutlets(screen: string): boolean {
   return hasOption || menuRows(screen).length > 0;
 }
 
-/** A number goes before a name. More than one: the rest of them would keep its power. */
+/**
+ * Returns the outlets that match a plug; a number takes precedence over a name. The caller rejects
+ * an ambiguous name, because the other outlets would stay on.
+ */
 function rowsOf(rows: readonly OutletRow[], plug: string): readonly OutletRow[] {
   const numbered = rows.find(({ number }) => number === plug);
   return numbered === undefined ? rows.filter(({ name }) => name === plug) : [numbered];
@@ -97,7 +101,7 @@ function listed(rows: readonly OutletRow[]): DeviceResult {
   } as DeviceResult;
 }
 
-/** It has said what it had to say, and waits for the user. */
+/** True if the device has finished printing and is waiting for input. */
 function isWaiting(screen: string): boolean {
   return /(?:^|[\r\n])\s*(?:apc)?>\s*$/i.test(screen) || isPaused(screen);
 }
@@ -109,7 +113,7 @@ function isPaused(screen: string): boolean {
 class Menu {
   readonly #terminal: Terminal;
   #screen: string;
-  /** The screen has the outlets, and a number chooses one. */
+  /** True if the current screen is the outlet list, where a number selects an outlet. */
   #isAtOutlets = false;
 
   constructor(terminal: Terminal, screen: string) {
@@ -117,7 +121,7 @@ class Menu {
     this.#screen = screen;
   }
 
-  /** From the main menu. */
+  /** Navigates from the main menu to the outlet list and parses it. */
   async outlets(): Promise<readonly OutletRow[]> {
     for (let step = 0; step < STEPS_MAX; step += 1) {
       const rows = menuRows(this.#screen);
@@ -168,7 +172,7 @@ class Menu {
 
   async #choose(option: string): Promise<void> {
     await this.#say(`${option}${ENTER}`);
-    // A long list comes in pages
+    // Long lists are paginated.
     for (let page = 0; page < STEPS_MAX && isPaused(this.#screen); page += 1) {
       const before = this.#screen;
       await this.#say(ENTER);
@@ -182,7 +186,10 @@ class Menu {
   }
 }
 
-/** Rows `2- node2      ON`. The state is in capitals: `1- Immediate On` is an order. */
+/**
+ * Parses rows like `2- node2 ON`. The state must be in capitals, because `1- Immediate On` is a
+ * command.
+ */
 function menuRows(screen: string): readonly OutletRow[] {
   const rows = screen.matchAll(/^\s*(\d+)-\s+(.+?)\s+(ON|OFF)\*?\s*$/gm);
   return [...rows].map(([, number = "", name = "", state = ""]) => ({
@@ -192,7 +199,7 @@ function menuRows(screen: string): readonly OutletRow[] {
   }));
 }
 
-/** The number of an option, by its name. */
+/** Returns the number of the menu option whose name matches `label`. */
 function optionOf(screen: string, label: RegExp): string | null {
   const options = screen.matchAll(/^\s*(\d+)-\s+(.+?)\s*$/gm);
   const found = [...options].find(([, , name = ""]) => label.test(name));

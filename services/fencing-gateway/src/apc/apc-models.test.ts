@@ -1,4 +1,4 @@
-/** The outlet tables of APC's models, served by net-snmp's own agent. */
+/** Tests the outlet tables of each APC model against net-snmp's snmpd. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ const MODELS = "1.3.6.1.4.1.318.1.3.4";
 interface Model {
   readonly name: string;
   readonly id: string;
-  /** Columns of control, state and name, and the rows of two outlets. */
+  /** OIDs of the control, status and name columns. */
   readonly columns: readonly [control: string, status: string, names: string];
   readonly places: readonly [string, string];
   readonly on: number;

@@ -1,10 +1,10 @@
 /**
- * Where the PDUs of APC keep their outlets. They answer to several tables, and which one tells the
- * truth depends on the model, which sysObjectID names. Source: PowerNet-MIB.
+ * The SNMP outlet tables of APC PDUs. A PDU may answer for several tables; which one is accurate
+ * depends on the model, given by sysObjectID. Source: PowerNet-MIB.
  */
 import type { DeviceRun } from "@quorate/fencing-gateway";
 
-/** Column OIDs; the outlet follows. */
+/** Column OIDs of one table. Append an outlet's row index to address that outlet. */
 export interface OutletTable {
   readonly name: string;
   readonly control: string;
@@ -14,7 +14,7 @@ export interface OutletTable {
   readonly commands: { readonly on: number; readonly off: number };
   /** Values of the status column. */
   readonly states: { readonly on: number; readonly off: number };
-  /** An outlet has a switch before it: MasterSwitch Plus. */
+  /** True if outlets are addressed by switch and outlet number (MasterSwitch Plus). */
   readonly hasSwitches: boolean;
 }
 
@@ -31,7 +31,7 @@ const RACK_PDU: OutletTable = {
   hasSwitches: false,
 };
 
-/** Firmware without the status table: the control column says the state. */
+/** For firmware without the status table, where the control column also holds the state. */
 const OLD_RACK_PDU: OutletTable = { ...RACK_PDU, status: RACK_PDU.control };
 
 const RACK_PDU_2: OutletTable = {
@@ -66,7 +66,7 @@ const MASTER_SWITCH_PLUS: OutletTable = {
 
 const MODELS = "1.3.6.1.4.1.318.1.3.4";
 
-/** Tables of a model in the order in which they are tried: the first that has the outlet counts. */
+/** Returns the tables to try for a model, in order. The first table that has the outlet is used. */
 export function outletTables(sysObjectId: string): readonly OutletTable[] {
   const racks = [RACK_PDU, OLD_RACK_PDU, RACK_PDU_2, MASTER_SWITCH];
   switch (sysObjectId) {
@@ -79,9 +79,9 @@ export function outletTables(sysObjectId: string): readonly OutletTable[] {
   }
 }
 
-/** One outlet as a plug names it. */
+/** An outlet reference parsed from a plug. */
 export type Outlet =
-  /** Its place in the columns, for a table with switches and for one without. */
+  /** `switch` is used only by tables with `hasSwitches`. */
   | { readonly kind: "number"; readonly switch: number; readonly outlet: number }
   | { readonly kind: "name"; readonly name: string };
 
@@ -89,8 +89,8 @@ const OUTLETS_MAX = 8;
 const NUMBER = /^(?:([1-9]\d{0,2}):)?([1-9]\d{0,2})$/;
 
 /**
- * `2`, `2,3` for a machine with two supplies, `1:2` (switch and outlet), or names; null: none of
- * these.
+ * Parses `2`, `2,3` (two power supplies), `1:2` (switch and outlet), or outlet names. Returns null
+ * if the plug is invalid.
  */
 function readOutlets(plug: string): readonly Outlet[] | null {
   const parts = plug.split(",").map((part) => part.trim());
@@ -102,13 +102,13 @@ function readOutlets(plug: string): readonly Outlet[] | null {
   });
 }
 
-/** Null: the run is about an outlet, and its plug names none. */
+/** Returns null if the action needs an outlet and the plug is missing or invalid. */
 export function outletsOf({ plug, actionName }: DeviceRun): readonly Outlet[] | null {
   if (plug !== null) return readOutlets(plug);
   return ["on", "off", "status"].includes(actionName) ? null : [];
 }
 
-/** The end of the OID of a numbered outlet. */
+/** Returns the row index (OID suffix) of a numbered outlet. */
 export function placeOf(
   table: OutletTable,
   outlet: Extract<Outlet, { readonly kind: "number" }>,
@@ -116,7 +116,7 @@ export function placeOf(
   return table.hasSwitches ? `${outlet.switch}.1.${outlet.outlet}` : String(outlet.outlet);
 }
 
-/** The other way round, as an administrator writes it. */
+/** Converts a row index (OID suffix) back to plug syntax. */
 export function plugAt(table: OutletTable, place: string): string {
   const [before = "", , outlet = ""] = place.split(".");
   return table.hasSwitches ? `${before}:${outlet}` : place;

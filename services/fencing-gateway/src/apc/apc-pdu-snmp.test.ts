@@ -1,4 +1,4 @@
-/** Against a PDU that really speaks SNMP over UDP. */
+/** Tests against a PDU emulator over real SNMP and UDP. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DeviceResult, FenceAction } from "@quorate/fencing-gateway";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
@@ -102,14 +102,14 @@ test.each([
   expect(switched).toEqual(["node2 off", "node2 on"]);
 });
 
-test("a node with two supplies has power while one of them has", async () => {
+test("a node with two supplies has power while either outlet is on", async () => {
   await run("off", { plug: "2" });
   expect(await run("status", { plug: "2,3" })).toMatchObject({ powered: true });
   await run("off", { plug: "2,3" });
   expect(await run("status", { plug: "2,3" })).toMatchObject({ powered: false });
 });
 
-test("an outlet of a switch that the PDU does not have is not taken for one that it has", async () => {
+test("rejects a switch number that the PDU does not have", async () => {
   expect(await run("off", { plug: "1:2" })).toMatchObject({ kind: "done" });
   expect(await run("off", { plug: "2:3" })).toMatchObject({
     kind: "failed",
@@ -119,20 +119,20 @@ test("an outlet of a switch that the PDU does not have is not taken for one that
   expect(pdu.state()).toEqual({ 1: true, 2: false, 3: true });
 });
 
-test("an outlet may be called by the name that the PDU has for it", async () => {
+test("accepts outlet names", async () => {
   expect(await run("off", { plug: "node2,node2b" })).toMatchObject({ kind: "done" });
   expect(pdu.state()).toEqual({ 1: true, 2: false, 3: false });
   expect(await run("list", { plug: null })).toMatchObject({ plugs: { node1: "1", node2: "2" } });
 });
 
-test("a PDU that is switched off while it prepares an answer sends none", async () => {
+test("a PDU that is closed while preparing an answer sends none", async () => {
   const gone = await startPduEmulator({ outlets: [{ number: 2, name: "node2" }] });
   gone.setFault(2, "none", 150);
   const asked = run("status", { parameters: { udpport: String(gone.port), ...IMPATIENT } });
   await sleep(50);
   await gone.close();
   expect(await asked).toMatchObject({ kind: "unknown" });
-  await sleep(150); // by now the answers were ready; one that fails to go out would end the emulator's process
+  await sleep(150); // the delayed answers are due by now; a failed send would crash the emulator
 });
 
 test("list and monitor", async () => {
@@ -170,7 +170,7 @@ test.each([
     want: { kind: "unknown" },
   },
   {
-    name: "outlet is stuck: taken, and the status says on",
+    name: "stuck outlet: the command is accepted but has no effect",
     fault: "stuck",
     action: "off",
     parameters: {},
@@ -184,7 +184,7 @@ test.each([
     want: { kind: "failed", detail: "refused: NoAccess" },
   },
   {
-    name: "community that is not known: nobody answers",
+    name: "unknown community: no answer",
     fault: "none",
     action: "off",
     parameters: { community: "wrongwrong", ...IMPATIENT },
@@ -205,7 +205,7 @@ test.each([
     want: { kind: "unknown" },
   },
   {
-    name: "nobody at the address",
+    name: "closed port",
     fault: "none",
     action: "off",
     parameters: { udpport: "9", ...IMPATIENT },
@@ -219,11 +219,11 @@ test.each([
     want: { kind: "failed", detail: "password script: exit 1" },
   },
   {
-    name: "parameters that cannot be",
+    name: "invalid parameters",
     fault: "none",
     action: "off",
     parameters: { snmp_version: "9" },
-    want: { kind: "failed", detail: "snmp_version is none of 1, 2c, 3" },
+    want: { kind: "failed", detail: "snmp_version must be one of 1, 2c, 3" },
   },
 ] as const)("$name", async ({ fault, action, parameters, want }) => {
   pdu.setFault(2, fault);
@@ -244,14 +244,14 @@ test.each([
   else expect(result).toMatchObject(want);
 });
 
-test("an outlet that lies says off", async () => {
+test("reports the status of an outlet that falsely claims to be off", async () => {
   pdu.setFault(2, "lie");
   await run("off");
   expect(await run("status")).toMatchObject({ powered: false });
   expect(pdu.state()[2]).toBe(true);
 });
 
-test("a slow device is asked again by packet and switched once", async () => {
+test("retransmits to a slow device and switches it only once", async () => {
   pdu.setFault(2, "none", 150);
   expect(
     await run("off", { parameters: { snmp_timeout: "60ms", snmp_retries: "20" } }),
@@ -259,7 +259,7 @@ test("a slow device is asked again by packet and switched once", async () => {
   expect(switched).toEqual(["node2 off"]);
 });
 
-test("the time of the run bounds everything", async () => {
+test("the run's timeout overrides longer SNMP timeouts", async () => {
   pdu.setFault(2, "hang");
   const patient = { snmp_timeout: "3600s", snmp_retries: "0" }; // longer than the test may take
   expect(await run("off", { timeoutMs: 120, parameters: patient })).toMatchObject({
@@ -268,7 +268,7 @@ test("the time of the run bounds everything", async () => {
   });
 });
 
-test("closing gives up what is under way", async () => {
+test("close ends runs in progress", async () => {
   pdu.setFault(2, "hang");
   const own = createApcPduSnmp({ secretScript: () => Promise.resolve("") });
   const running = own.run({

@@ -1,6 +1,7 @@
 /**
- * Switched PDUs of APC by SNMP. A plug `2,3` is a node with two supplies: it has power while any of
- * them has. Which table the model keeps its outlets in is found out once for each device.
+ * Adapter for APC switched PDUs over SNMP. A plug such as `2,3` is a node with two power supplies,
+ * which has power while either outlet is on. The outlet table of each device is detected once and
+ * cached.
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import {
@@ -25,7 +26,7 @@ interface Call {
 
 export function createApcPduSnmp(options: { readonly secretScript: SecretScript }): DeviceAdapter {
   const under = new Set<() => void>();
-  /** By the device's address. */
+  /** The detected outlet table, by device address. */
   const known = new Map<string, OutletTable>();
   return {
     async run(run, signal) {
@@ -37,7 +38,7 @@ export function createApcPduSnmp(options: { readonly secretScript: SecretScript 
       const target = readSnmpTarget(parameters);
       if (!target.ok) return { kind: "failed", detail: target.error };
       const outlets = outletsOf(run);
-      if (outlets === null) return { kind: "failed", detail: "the plug names no outlet" };
+      if (outlets === null) return { kind: "failed", detail: "missing or invalid plug" };
       return bounded(target.value, { run, outlets, known, under, signal });
     },
     close: () => {
@@ -52,7 +53,7 @@ interface Bounds extends Omit<Call, "session"> {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Runs within the time of the run, whatever the device and the library do. */
+/** Performs the run and enforces its timeout, regardless of what the device or the library does. */
 function bounded(
   target: SnmpTarget,
   { run, outlets, known, under, signal }: Bounds,
@@ -66,7 +67,8 @@ function bounded(
       if (under.delete(stop)) session.close();
       resolve(result);
     };
-    const stop = (): void => end({ kind: "unknown", detail: "given up: the gateway stops" });
+    const stop = (): void =>
+      end({ kind: "unknown", detail: "aborted: the fencing-gateway is stopping" });
     const abort = (): void => end(ABORTED);
     signal?.addEventListener("abort", abort);
     const late = { kind: "unknown", detail: `no answer within ${run.timeoutMs} ms` } as const;
@@ -80,7 +82,7 @@ function bounded(
       })
       .catch((error: unknown) => {
         if (isAborted(signal)) return; // closing the session fails its open requests
-        known.delete(address); // another model may have taken its place
+        known.delete(address); // the device may have been replaced by another model
         end(resultOf(error, target));
       });
   });
@@ -99,7 +101,7 @@ async function perform(call: Call, known: OutletTable | null): Promise<Performed
     return { table: known, result: done("answers") };
   }
   if (!["on", "off", "status", "list"].includes(actionName)) {
-    const detail = `action ${actionName} is none of on, off, status, list, monitor`;
+    const detail = `action ${actionName} must be one of on, off, status, list, monitor`;
     return { table: known, result: { kind: "failed", detail } };
   }
   const table = known ?? (await findTable(call));
@@ -115,7 +117,10 @@ function done(detail: string): DeviceResult {
   return { kind: "done", powered: null, targets: [], detail };
 }
 
-/** The first table of the model that has an outlet: the one that is meant, if that is a number. */
+/**
+ * Returns the model's first table that contains the first numbered outlet of the plug, or outlet 1
+ * if there is none.
+ */
 async function findTable({ session, outlets }: Call): Promise<OutletTable> {
   const model = String(await session.get(SYS_OBJECT_ID));
   const numbered = outlets.find((outlet) => outlet.kind === "number");
@@ -153,7 +158,7 @@ async function findPlace(
 async function list(session: SnmpSession, table: OutletTable): Promise<DeviceResult> {
   const rows = await session.column(table.names);
   const plugs = rows.map(({ place, value }) => [String(value), plugAt(table, place)] as const);
-  // A name that several outlets have names none of them
+  // Drop ambiguous names that several outlets share.
   const unique = plugs.filter(([name]) => plugs.filter(([other]) => other === name).length === 1);
   return {
     kind: "done",
@@ -173,12 +178,12 @@ async function readPower(
   for (const place of places) values.push(await session.get(`${table.status}.${place}`));
   const isOff = values.every((value) => value === table.states.off);
   const powered = values.includes(table.states.on) ? true : isOff ? false : null;
-  const said = `says ${values.map(String).join(", ")}`;
+  const said = `unexpected status ${values.map(String).join(", ")}`;
   const detail = powered === null ? said : powered ? "on" : "off";
   return { kind: "done", powered, targets: [], detail };
 }
 
-/** Secrets that scripts print take the place of the ones given. */
+/** Runs the configured password scripts; their output overrides the password parameters. */
 async function withSecrets(
   parameters: Readonly<Record<string, string>>,
   read: SecretScript,

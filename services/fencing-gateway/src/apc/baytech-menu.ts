@@ -1,6 +1,6 @@
 /**
- * Baytech RPC over SSH: the strip is chosen at `Enter Request`, and takes words at its own prompt
- * (`RPC-28A>`). A plug is an outlet, or `strip:outlet`.
+ * Drives Baytech RPC power strips over SSH. A strip is selected at the `Enter Request` prompt and
+ * then takes commands at its own prompt (`RPC-28A>`). A plug is an outlet number or `strip:outlet`.
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { Terminal } from "../ssh/ssh-terminal.ts";
@@ -18,10 +18,13 @@ export async function driveBaytech(
     terminal.send(`T${ENTER}`);
     return done("answers", null);
   }
-  // Without a number an order is for every outlet
+  // A command without an outlet number would apply to every outlet.
   const unnumbered = plugs.find((plug) => !NUMBERED.test(plug));
   if (unnumbered !== undefined) {
-    return { kind: "failed", detail: `no outlet ${unnumbered}: they have numbers here` };
+    return {
+      kind: "failed",
+      detail: `no outlet ${unnumbered}: this device takes only outlet numbers`,
+    };
   }
   const places = plugs.map(placeOf);
   const strip = places[0]?.strip ?? "1";
@@ -46,11 +49,11 @@ export async function driveBaytech(
       return readPower(await order("Status"), outlets);
     case "list": {
       const rows = [...outletRows(await order("Status")).keys()];
-      if (rows.length === 0) return { kind: "unverified", detail: "no outlets in what it shows" };
+      if (rows.length === 0) return { kind: "unverified", detail: "the device lists no outlets" };
       return { kind: "done", powered: null, targets: rows, detail: `${rows.length} outlets` };
     }
     default: {
-      const detail = `action ${actionName} is none of on, off, status, list, monitor`;
+      const detail = `action ${actionName} must be one of on, off, status, list, monitor`;
       return { kind: "failed", detail };
     }
   }
@@ -73,7 +76,7 @@ function readPower(screen: string, outlets: readonly string[]): DeviceResult {
   return done(powered ? "on" : "off", powered);
 }
 
-/** Rows `2)...node2   : On`, or a table that ends with the state. */
+/** Parses rows like `2)...node2 : On`, or table rows that end with the state. */
 function outletRows(screen: string): ReadonlyMap<string, boolean> {
   const rows = screen.matchAll(/^\s*(\d+)\)?[.\s].*?[:\s]\s*(On|Off)\s*$/gim);
   return new Map([...rows].map(([, number = "", state = ""]) => [number, /on/i.test(state)]));

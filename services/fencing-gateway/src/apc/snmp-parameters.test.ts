@@ -61,7 +61,7 @@ test.each([
   expect(target.ok && target.value.credentials).toEqual(want);
 });
 
-test("address, port and packet times", () => {
+test("reads address, port, packet timeout and retries", () => {
   const target = readSnmpTarget({
     ip: "10.0.0.9",
     udpport: "1161",
@@ -82,19 +82,19 @@ test.each([
   { parameters: {}, want: "ip is missing" },
   {
     parameters: { udpport: "70000", snmp_version: "4", snmp_timeout: "soon", snmp_retries: "99" },
-    want: "ip is missing; udpport is not a port; snmp_retries is not a number up to 20; snmp_timeout is not a time; snmp_version is none of 1, 2c, 3",
+    want: "ip is missing; udpport is not a valid port; snmp_retries must be a number from 0 to 20; snmp_timeout is not a valid duration; snmp_version must be one of 1, 2c, 3",
   },
   { parameters: { ip: "pdu", snmp_version: "3" }, want: "username is missing" },
   { parameters: { ...V3, password: "s3cret" }, want: "password is shorter than 8 characters" },
   {
     parameters: { ...V3, snmp_sec_level: "high", snmp_auth_prot: "ROT13" },
-    want: "snmp_sec_level is none of noAuthNoPriv, authNoPriv, authPriv; snmp_auth_prot is none of MD5, SHA, SHA224, SHA256, SHA384, SHA512",
+    want: "snmp_sec_level must be one of noAuthNoPriv, authNoPriv, authPriv; snmp_auth_prot must be one of MD5, SHA, SHA224, SHA256, SHA384, SHA512",
   },
   {
     parameters: { ...V3, snmp_priv_passwd: "privprivpriv", snmp_priv_prot: "DES" },
-    want: "snmp_priv_prot is none of AES, AES256, AES256C (DES is no longer offered by OpenSSL; fence_apc_snmp has it)",
+    want: "snmp_priv_prot must be one of AES, AES256, AES256C (OpenSSL no longer offers DES; use fence_apc_snmp for that)",
   },
-])("problems: $want", ({ parameters, want }) => {
+])("rejects with: $want", ({ parameters, want }) => {
   const target = readSnmpTarget(parameters as Record<string, string>);
   expect(!target.ok && target.error).toBe(want);
 });

@@ -1,7 +1,7 @@
 /**
- * Parameters of an SNMP fence device, named and defaulted as `fence_apc_snmp` has them, so that a
- * configuration written for that agent works unchanged (`ipport`, formerly `udpport`). Source: its
- * metadata; beyond it `snmp_timeout` and `snmp_retries` bound each packet.
+ * Parses the parameters of an SNMP fence device. Names and defaults follow the meta-data of
+ * `fence_apc_snmp` (including `ipport`, formerly `udpport`), so that its configurations work
+ * unchanged. Our additions `snmp_timeout` and `snmp_retries` apply per packet.
  */
 import { type Result, err, ok } from "@quorate/core";
 import { parseDurationMs } from "@quorate/fencing-gateway";
@@ -24,9 +24,9 @@ export interface SnmpTarget {
   readonly host: string;
   readonly port: number;
   readonly credentials: SnmpCredentials;
-  /** Wait for the answer to one packet. */
+  /** How long to wait for the answer to one packet. */
   readonly packetTimeoutMs: number;
-  /** Repetitions of a packet without an answer. */
+  /** How often to resend an unanswered packet. */
   readonly retries: number;
 }
 
@@ -36,24 +36,25 @@ const PORT = 161;
 const PACKET_TIMEOUT_MS = 500;
 const RETRIES = 3;
 const RETRIES_MAX = 20;
-/** RFC 3414: shorter pass phrases cannot be made into keys. */
+/** The minimum pass phrase length required by RFC 3414. */
 const PASSPHRASE_MIN = 8;
 
-/** Says what is wrong with the parameters, all at once and without their values. */
+/** On failure, the error lists all invalid parameters but none of their values. */
 export function readSnmpTarget(parameters: Parameters): Result<SnmpTarget, string> {
   const problems: string[] = [];
   const host = first(parameters, "ip", "ipaddr") ?? "";
   if (host === "") problems.push("ip is missing");
   const port = wholeNumber(parameters, "udpport", first(parameters, "ipport") ?? String(PORT));
-  if (port === null || port < 1 || port > 65_535) problems.push("udpport is not a port");
+  if (port === null || port < 1 || port > 65_535) problems.push("udpport is not a valid port");
   const retries = wholeNumber(parameters, "snmp_retries", String(RETRIES));
   if (retries === null || retries > RETRIES_MAX)
-    problems.push(`snmp_retries is not a number up to ${RETRIES_MAX}`);
+    problems.push(`snmp_retries must be a number from 0 to ${RETRIES_MAX}`);
   const packetTimeoutMs =
     parameters["snmp_timeout"] === undefined
       ? PACKET_TIMEOUT_MS
       : parseDurationMs(parameters["snmp_timeout"]);
-  if (packetTimeoutMs === null || packetTimeoutMs < 1) problems.push("snmp_timeout is not a time");
+  if (packetTimeoutMs === null || packetTimeoutMs < 1)
+    problems.push("snmp_timeout is not a valid duration");
   const credentials = readCredentials(parameters, problems);
   if (
     problems.length > 0 ||
@@ -78,7 +79,7 @@ function readCredentials(parameters: Parameters, problems: string[]): SnmpCreden
   if (version === "2c" || version === "2")
     return { version: 2, community: parameters["community"] ?? "private" };
   if (version !== "3") {
-    problems.push("snmp_version is none of 1, 2c, 3");
+    problems.push("snmp_version must be one of 1, 2c, 3");
     return null;
   }
   if (user === undefined) {
@@ -101,18 +102,19 @@ function readUser(given: {
     given.level ??
     (privPassword === "" ? (password === "" ? "noauthnopriv" : "authnopriv") : "authpriv");
   if (!["noauthnopriv", "authnopriv", "authpriv"].includes(level))
-    problems.push("snmp_sec_level is none of noAuthNoPriv, authNoPriv, authPriv");
+    problems.push("snmp_sec_level must be one of noAuthNoPriv, authNoPriv, authPriv");
   const authProtocol = readAuthProtocol(parameters["snmp_auth_prot"] ?? "MD5");
   const privProtocol = readPrivProtocol(parameters["snmp_priv_prot"] ?? "AES");
   const hasAuth = level !== "noauthnopriv";
   const hasPriv = level === "authpriv";
   if (hasAuth && authProtocol === null)
-    problems.push("snmp_auth_prot is none of MD5, SHA, SHA224, SHA256, SHA384, SHA512");
+    problems.push("snmp_auth_prot must be one of MD5, SHA, SHA224, SHA256, SHA384, SHA512");
   if (hasAuth && password.length < PASSPHRASE_MIN)
     problems.push(`password is shorter than ${PASSPHRASE_MIN} characters`);
   if (hasPriv && privProtocol === null)
     problems.push(
-      "snmp_priv_prot is none of AES, AES256, AES256C (DES is no longer offered by OpenSSL; fence_apc_snmp has it)",
+      "snmp_priv_prot must be one of AES, AES256, AES256C " +
+        "(OpenSSL no longer offers DES; use fence_apc_snmp for that)",
     );
   if (hasPriv && privPassword.length < PASSPHRASE_MIN)
     problems.push(`snmp_priv_passwd is shorter than ${PASSPHRASE_MIN} characters`);
@@ -124,7 +126,7 @@ function readUser(given: {
   };
 }
 
-/** `SHA-256`, `sha256` and `SHA2-256` are written in the field. */
+/** Accepts the common spellings `SHA-256`, `sha256` and `SHA2-256`. */
 function readAuthProtocol(text: string): AuthProtocol | null {
   const name = text
     .toLowerCase()

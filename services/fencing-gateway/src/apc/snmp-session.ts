@@ -1,6 +1,9 @@
-// oxlint-disable-next-line typescript/triple-slash-reference -- types of an untyped library, for whoever compiles this file from source
+// oxlint-disable-next-line typescript/triple-slash-reference -- the library ships no types, and packages that compile this file from source need ours
 /// <reference path="../net-snmp.d.ts" />
-/** What is asked of a device by SNMP, and what its answers mean. The only importer of net-snmp. */
+/**
+ * A promise-based wrapper around net-snmp, which also maps its errors to device results. No other
+ * file of this service imports net-snmp.
+ */
 import type { DeviceResult } from "@quorate/fencing-gateway";
 import snmp, { type Session, type User, type Varbind } from "net-snmp";
 import type { SnmpCredentials, SnmpTarget } from "./snmp-parameters.ts";
@@ -11,28 +14,29 @@ export class NoSuchObject extends Error {
 }
 
 export interface Row {
-  /** What follows the column in the OID. */
+  /** The row index: the part of the OID after the column. */
   readonly place: string;
   readonly value: unknown;
 }
 
 /**
- * Each run has its own, so that a device that restarted, and with it its SNMPv3 engine, is met
- * afresh.
+ * Each run opens a new session, so a restart of the device and its SNMPv3 engine leaves no stale
+ * state.
  */
 export class SnmpSession {
   readonly #session: Session;
 
   constructor(target: SnmpTarget, runTimeoutMs: number) {
     this.#session = openSession(target, runTimeoutMs);
-    this.#session.on("error", () => {}); // a packet that cannot be read: the answer may still come
+    // ignore malformed packets; the real answer may still arrive
+    this.#session.on("error", () => {});
   }
 
   close(): void {
     this.#session.close();
   }
 
-  /** @throws NoSuchObject, or an error that `resultOf` reads. */
+  /** @throws NoSuchObject, or an error for `resultOf` to classify. */
   get(oid: string): Promise<unknown> {
     return new Promise((resolve, reject) => {
       this.#session.get([oid], (error, varbinds) => settle(error, varbinds, { resolve, reject }));
@@ -79,12 +83,15 @@ function settle(
   resolve(varbind.value);
 }
 
-/** Whether the device said no, which an older table may not. */
+/** True if the device rejected the request, in which case another outlet table may work. */
 export function isRefusal(error: unknown): boolean {
   return error instanceof snmp.RequestFailedError || error instanceof NoSuchObject;
 }
 
-/** Texts of net-snmp's errors can hold a community or a digest, so none of them is passed on. */
+/**
+ * Maps an error to a device result. net-snmp's error texts can contain a community or a digest, so
+ * they are never passed on.
+ */
 export function resultOf(error: unknown, target: SnmpTarget): DeviceResult {
   if (error instanceof snmp.RequestTimedOutError) {
     const packets = target.retries + 1;
@@ -97,7 +104,7 @@ export function resultOf(error: unknown, target: SnmpTarget): DeviceResult {
   if (error instanceof NoSuchObject) return { kind: "failed", detail: error.message };
   if (error instanceof snmp.ResponseInvalidError) {
     const why = snmp.ResponseInvalidCode[error.code] ?? "invalid";
-    return { kind: "unverified", detail: `answer not accepted: ${why}` };
+    return { kind: "unverified", detail: `invalid SNMP response: ${why}` };
   }
   const code = error instanceof Error && "code" in error ? String(error.code) : "error";
   return { kind: "unverified", detail: `cannot be reached: ${code}` };

@@ -1,6 +1,6 @@
 /**
- * The commands of 2007 as an administrator has them, and as a plug-in calls them, on a PDU that
- * speaks SNMP.
+ * Runs the installed power commands of the 2007 document against an SNMP PDU emulator, directly and
+ * through the plug-in.
  */
 import { execFile } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -62,7 +62,7 @@ test("a node is switched off and on by its name", async () => {
   expect(pdu.state()).toEqual({ 1: true, 2: true });
 });
 
-test("the plug-in of 2007 names its hosts and resets one", async () => {
+test("the 2007 plug-in lists, powers off and resets hosts", async () => {
   const env = { fs_name: "f", fs_conf_dir: dir };
   const plugin = "external/pvfs2-stonith-plugin";
   expect(await run(`${plugin} gethosts`, env)).toMatchObject({ stdout: "node1\nnode2\n" });
@@ -72,13 +72,13 @@ test("the plug-in of 2007 names its hosts and resets one", async () => {
   expect(pdu.state()).toEqual({ 1: true, 2: true });
 });
 
-test("what was not done is no success, and says why", async () => {
+test("exits with an error and the reason if a command fails", async () => {
   pdu.setFault(2, "refuse");
   const place = `--fs-name f --conf-dir ${dir}`;
   const refused = await run(`fs-power-control.pl ${place} --host node2 --command off`);
   expect(refused).toMatchObject({ code: 1, stderr: expect.stringMatching(/^off: failed: pdu/) });
   const unknown = await run(`fs-power-control.pl ${place} --host node9 --command off`);
-  expect(unknown).toMatchObject({ code: 1, stderr: "no outlet is known for node9\n" });
+  expect(unknown).toMatchObject({ code: 1, stderr: "no outlet is configured for node9\n" });
   const missing = await run("fs-power-gethosts.pl --fs-name f --conf-dir /nowhere");
   expect(missing).toMatchObject({
     code: 78,

@@ -1,6 +1,7 @@
 /**
- * The power commands of the 2007 set-up: `quorate-power NAME ARGUMENTS…`. Exit code 0: it was done.
- * Plug-ins ask for the hosts before each fencing, so what drives devices is loaded only to use one.
+ * Entry point of the power commands of the 2007 document: `quorate-power NAME ARGUMENTS…`. Exit
+ * code 0 means success. Plug-ins list the hosts before each fencing, so the device drivers are
+ * loaded lazily to keep that fast.
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -41,7 +42,7 @@ async function perform(order: PowerOrder): Promise<number> {
     case "switchNode": {
       const device = (await readPower(order.dir)).deviceOf.get(order.node);
       if (device === undefined) {
-        throw new Refused(`no outlet is known for ${order.node}`, EXIT.failed);
+        throw new Refused(`no outlet is configured for ${order.node}`, EXIT.failed);
       }
       return useDevices((power) => power.turn(device, order.node, order.action));
     }
@@ -76,14 +77,14 @@ async function useDevices(task: (power: PowerSwitch) => Promise<void>): Promise<
 }
 
 /**
- * `--conf-dir` is where those scripts had their configuration; ours lies beside it or in its own
- * place.
+ * Reads the power file from $QUORATE_POWER_FILE, else from `--conf-dir` (the original scripts'
+ * configuration directory), else from the default path.
  */
 async function readPower(dir: string | null): Promise<PowerFile> {
   const file = process.env["QUORATE_POWER_FILE"] ?? (dir === null ? DEFAULT_FILE : join(dir, FILE));
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     const why = `${file}: cannot be read (${error.code ?? "error"})`;
-    throw new Refused(`${why}; it says which outlet feeds which node`, EXIT.configuration);
+    throw new Refused(`${why}; this file maps nodes to outlets`, EXIT.configuration);
   });
   const read = parsePowerFile(text);
   if (read.ok) return read.value;

@@ -29,7 +29,7 @@ test.each([
   },
   { command: "fs-power-gethosts.pl --fs-name f", want: "hosts" },
   { command: "fs-power-monitor.pl --fs-name f", want: "monitorAll" },
-])("$command", ({ command, want }) => {
+])("parses $command", ({ command, want }) => {
   const [name = "", ...args] = command.split(" ");
   const read = readPowerOrder(name, args);
   if (!read.ok) throw new Error(read.error);
@@ -50,15 +50,15 @@ test.each([
   { command: "fs-power-control.pl --fs-name f", want: "missing: --host, --command" },
   {
     command: "fs-power-control.pl --fs-name f --host n --command halt",
-    want: "halt is none of on, off, reboot",
+    want: "halt is not one of on, off, reboot",
   },
-  { command: "fs-power-control.pl --fs-name f --colour red", want: "there is no option --colour" },
+  { command: "fs-power-control.pl --fs-name f --colour red", want: "unknown option --colour" },
   {
     command: "apc-switched-pdu-ssh-control.exp pdu u geheim",
-    want: "5 arguments are needed, and 3 are given",
+    want: "expected 5 arguments, got 3",
   },
-  { command: "rm -rf", want: "no power command rm" },
-])("$command is refused", ({ command, want }) => {
+  { command: "rm -rf", want: "unknown power command rm" },
+])("rejects $command", ({ command, want }) => {
   const [name = "", ...args] = command.split(" ");
   const read = readPowerOrder(name, args);
   expect(read.ok ? "" : read.error).toContain(want);

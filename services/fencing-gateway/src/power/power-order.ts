@@ -1,6 +1,7 @@
 /**
- * What the power commands of the 2007 set-up ask for, by their names and arguments. Pure. Those
- * that name a device work on it; the `fs-power` ones look the node up in a file (power-file.ts).
+ * Parses the command lines of the power commands of the 2007 document. Device commands take the
+ * device's address as an argument; the `fs-power` commands look the node up in a file
+ * (power-file.ts).
  */
 import { type Result, err, ok } from "@quorate/core";
 import { type FenceDevice, withPlug } from "@quorate/fencing-gateway";
@@ -18,7 +19,7 @@ export type PowerOrder =
     }
   | { readonly kind: "hosts" | "monitorAll"; readonly dir: string | null };
 
-/** What an outlet feeds when only the outlet is named. */
+/** Placeholder node name for commands that address an outlet directly. */
 export const OUTLET = "outlet";
 
 type Options = Readonly<Record<string, string>>;
@@ -87,7 +88,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     read: (args) =>
       withOptions(args, ["fs-name", "host", "command"], (options) => {
         const action = options["command"]!;
-        if (!isSwitching(action)) return err(`${action} is none of on, off, reboot`);
+        if (!isSwitching(action)) return err(`${action} is not one of on, off, reboot`);
         return ok({ kind: "switchNode", action, node: options["host"]!, dir: dirOf(options) });
       }),
   },
@@ -107,13 +108,13 @@ const HYBRID_OPTIONS = ["host", "ssh-user", "ssh-pass", "snmp-user", "snmp-pass"
 
 const POWER_COMMANDS: readonly string[] = Object.keys(COMMANDS);
 
-/** The error is a text for people, and holds no argument that may be secret. */
+/** The error is human-readable and never quotes an argument that may be a secret. */
 export function readPowerOrder(name: string, args: readonly string[]): Result<PowerOrder, string> {
-  // Some wrote `.pl` or `.exp` behind the Baytech commands
+  // Some installations call the Baytech commands with a `.pl` or `.exp` suffix.
   const bare = name.replace(/^(baytech-mgmt-\w+)\.(?:pl|exp)$/, "$1");
   const command = Object.hasOwn(COMMANDS, bare) ? COMMANDS[bare]! : null;
   if (command === null)
-    return err(`no power command ${name}; there are ${POWER_COMMANDS.join(", ")}`);
+    return err(`unknown power command ${name}; available: ${POWER_COMMANDS.join(", ")}`);
   const read = command.read(args);
   return read.ok ? read : err(`${read.error}\nusage: ${name} ${command.usage}`);
 }
@@ -127,7 +128,7 @@ function withOptions(
   for (let at = 0; at < args.length; at += 1) {
     const [, name = "", joined] = /^--([a-z-]+)(?:=(.*))?$/s.exec(args[at]!) ?? [];
     if (![...needed, "conf-dir", "fs-name"].includes(name)) {
-      return err(name === "" ? `argument ${at + 1} is no option` : `there is no option --${name}`);
+      return err(name === "" ? `argument ${at + 1} is not an option` : `unknown option --${name}`);
     }
     const value = joined ?? args[(at += 1)];
     if (value === undefined) return err(`--${name} needs a value`);
@@ -145,13 +146,12 @@ function withWords(
   count: number,
   read: (words: Words) => Result<PowerOrder, string>,
 ): Result<PowerOrder, string> {
-  if (args.length !== count)
-    return err(`${count} arguments are needed, and ${args.length} are given`);
+  if (args.length !== count) return err(`expected ${count} arguments, got ${args.length}`);
   return read(args as unknown as Words);
 }
 
 function switching(device: FenceDevice, action: string): Result<PowerOrder, string> {
-  if (!isSwitching(action)) return err(`${action} is none of on, off, reboot`);
+  if (!isSwitching(action)) return err(`${action} is not one of on, off, reboot`);
   return ok({ kind: "switch", action, device });
 }
 
@@ -163,7 +163,10 @@ function dirOf(options: Options): string | null {
   return options["conf-dir"] ?? null;
 }
 
-/** SNMPv3 with MD5, authNoPriv, as those scripts had it; then SSH. */
+/**
+ * Builds a device that uses SNMPv3 (MD5, authNoPriv) like the original scripts, with SSH as the
+ * fallback.
+ */
 function hybrid(options: Options): FenceDevice {
   const parameters = {
     ip: options["host"]!,

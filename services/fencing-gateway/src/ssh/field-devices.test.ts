@@ -1,6 +1,6 @@
 /**
- * The agents and plug-ins of the field, as Debian has them, on devices that are not ours. Each is
- * driven as the DC orders it, and the power that counts is the device's own.
+ * Tests Debian's fence agents and plug-ins against third-party device simulators. Each is driven
+ * with the requests that the DC sends, and the power state is checked on the device itself.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,11 +24,14 @@ import { createGateway } from "../gateway.ts";
 
 const DEPLOY = join(import.meta.dirname, "../../../../deploy");
 const PEERS = join(import.meta.dirname, "../../../../integration-tests/peers");
-/** Agents start a Python for every question. */
+/** Generous, because agents start a Python interpreter for every action. */
 const ORDER_MS = 120_000;
 const LOGIN = { user: "admin", password: "topsecret" };
 
-/** Unpacked, whatever this machine has installed: that way must work where nothing is. */
+/**
+ * Always uses an unpacked package, ignoring installed ones, so that the tests also work where
+ * nothing is installed.
+ */
 const find = (name: string, from: string): Promise<string | null> =>
   findDebianProgram({ package: from, name }, []);
 const agents = await find("fence_apc", "fence-agents");
@@ -60,8 +63,8 @@ afterAll(async () => {
 });
 
 /**
- * A device that feeds node2, with where it is and who may switch it; the page's example says the
- * rest.
+ * A device that powers node2. `parameters` has its address and login; the others come from the
+ * example in the docs.
  */
 interface Device {
   readonly parameters: Readonly<Record<string, string>>;
@@ -69,7 +72,10 @@ interface Device {
   close(): Promise<void>;
 }
 
-/** What docs/fence-devices.md has for a type, as administrators copy it. */
+/**
+ * Returns the example parameters for the agent from docs/fence-devices.md, which administrators
+ * will copy.
+ */
 function exampleOf(agent: string): Readonly<Record<string, string>> {
   const page = readFileSync(join(DEPLOY, "..", "docs", "fence-devices.md"), "utf8");
   const row = page.split("\n").find((line) => line.startsWith(`| \`${agent}\` |`)) ?? "";
@@ -118,7 +124,7 @@ async function menu(kind: string, { dir, port }: Place): Promise<Device> {
   const command = `${program} ${join(PEERS, "power-menu.ts")} ${kind} ${table}`;
   const server = await startSshd({ program: sshd!, dir, port, command, ownUsers: true });
   const login = { username: server.user, identity_file: server.keyFile };
-  // Each session starts a Node.js, which takes longer than a PDU when the machine is busy
+  // Each session starts Node.js, which is slower than a real PDU on a busy machine.
   const patience = { login_timeout: "60", shell_timeout: "60", power_timeout: "60" };
   return {
     parameters: {
@@ -243,7 +249,7 @@ for (const { agent, name, needs, start } of CASES) {
         expect(await ask("on")).toMatchObject({ outcome: "succeeded" });
         expect(device.hasPower()).toBe(true);
         expect(await ask("reboot")).toMatchObject({ outcome: "succeeded" });
-        // Recovery begins now, and the power comes back by itself
+        // The reply comes after the off; the gateway restores power in the background.
         if (saysPower) expect(device.hasPower()).toBe(false);
         await expect.poll(() => device.hasPower(), { timeout: ORDER_MS }).toBe(true);
         await gateway.settle(ORDER_MS);

@@ -24,7 +24,7 @@ beforeEach(() => {
   });
 });
 
-/** As for a fencing of the host: which it knows, then off. */
+/** Simulates a fencing: lists the hosts, then powers the host off. */
 async function fence(
   host: string,
   parameters: Record<string, string> = { fs_name: "pvfs2" },
@@ -38,7 +38,7 @@ async function fence(
     .kind;
 }
 
-test("the plug-in of 2007 is asked once for its hosts", async () => {
+test("lists the hosts of the 2007 plug-in only once", async () => {
   expect([await fence("node1"), await fence("node2"), await fence("node1")]).toEqual([
     "done",
     "done",
@@ -47,13 +47,13 @@ test("the plug-in of 2007 is asked once for its hosts", async () => {
   expect(asked).toEqual(["list", "off", "off", "off"]);
 });
 
-test("a host that is new in its file is found", async () => {
+test("finds a host that was added after the list was cached", async () => {
   expect([await fence("node1"), await fence("node3")]).toEqual(["done", "not known"]);
   hosts = ["node1", "node3"];
   expect(await fence("node3")).toBe("done");
 });
 
-test("after a failure it is asked again", async () => {
+test("drops the cached list after a failure", async () => {
   await fence("node1");
   off = "unverified";
   await fence("node1");
@@ -61,7 +61,7 @@ test("after a failure it is asked again", async () => {
   expect(await fence("node1")).toBe("not known");
 });
 
-test("what feeds virtual machines is asked each time: they move", async () => {
+test("never caches the list of other plug-ins, as virtual machines can move", async () => {
   await fence("node1", { hostlist: "node1" });
   hosts = [];
   expect(await fence("node1", { hostlist: "node1" })).toBe("not known");

@@ -1,14 +1,14 @@
 /**
- * A plug-in is asked which hosts it switches before each fencing, which takes long on a busy
- * machine. That of the 2007 set-up reads them from a file, and looks the host up there again to
- * switch it: so its list is kept. Not those of others: a virtual machine may have moved, and its
- * old host would report it as off.
+ * Caches the host list of the 2007 plug-in. Plug-ins are asked for their hosts before each fencing,
+ * which is slow on a busy machine. Caching is safe for this plug-in, because it looks the host up
+ * in its file again when it switches. It is unsafe for others: a virtual machine may have moved,
+ * and its old host would report it as off.
  */
 import { type DeviceResult, type DeviceRun, sameName } from "@quorate/fencing-gateway";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 
 const LISTS_MAX = 64;
-/** A parameter that only that plug-in has. */
+/** A parameter that identifies the 2007 plug-in. */
 const OWN_PARAMETER = "fs_name";
 
 export function keepHosts(plugins: DeviceAdapter): DeviceAdapter {

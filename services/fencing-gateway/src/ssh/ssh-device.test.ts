@@ -1,4 +1,4 @@
-/** Menus of PDUs behind a real sshd. */
+/** Tests against simulated PDU menus behind a real sshd. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -24,7 +24,7 @@ const MENU = join(import.meta.dirname, "../../../../integration-tests/peers/powe
 
 const program = await findDebianProgram({ package: "openssh-server", name: "sshd" });
 
-describe.runIf(program)("by SSH", () => {
+describe.runIf(program)("over SSH", () => {
   const adapters = createAdapters({ agentDirectories: [] });
   let dir: string;
   let table: string;
@@ -35,7 +35,7 @@ describe.runIf(program)("by SSH", () => {
     dir = mkdtempSync(join(tmpdir(), "quorate-ssh-"));
     table = join(dir, "outlets");
     [port = 0] = await freePorts(1);
-    // The kind of menu stands in a file, so that one server has them all
+    // The menu type is read from a file, so that one sshd can serve all types.
     const cache = `NODE_COMPILE_CACHE=${process.env["NODE_COMPILE_CACHE"]}`;
     const node = `${cache} ${process.execPath} --disable-warning=ExperimentalWarning`;
     const command = `touch ${dir}/session; ${node} ${MENU} "$(cat ${dir}/kind)" ${table}`;
@@ -82,12 +82,12 @@ describe.runIf(program)("by SSH", () => {
     },
   );
 
-  test("both outlets of a node are switched, by their names", async () => {
+  test("switches both outlets of a node by name", async () => {
     expect(await run("apc", "off", { plug: "node2,node2b" })).toMatchObject({ kind: "done" });
     expect(readFileSync(table, "utf8")).toBe("1 node1 ON\n2 node2 OFF\n3 node2b OFF\n");
   });
 
-  test("a menu that falls silent", async () => {
+  test("times out if the menu stops responding", async () => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
     onTestFinished(() => void vi.useRealTimers());
     const session = join(dir, "session");
@@ -112,16 +112,16 @@ describe.runIf(program)("by SSH", () => {
       name: "another machine at the address",
       menu: "apc",
       given: { parameters: { hostkey: "SHA256:x" } },
-      want: { kind: "failed", detail: "the host key is another one than hostkey says" },
+      want: { kind: "failed", detail: "the host key does not match the hostkey parameter" },
     },
     {
       name: "a login that is refused",
       menu: "apc",
       given: { parameters: { identity_file: "", password: "topsecret" } },
-      want: { kind: "failed", detail: "the login is refused" },
+      want: { kind: "failed", detail: "the login was refused" },
     },
     {
-      name: "nobody at the address",
+      name: "closed port",
       menu: "apc",
       given: { parameters: { ipport: "9" } },
       want: { kind: "failed", detail: "cannot be reached: ECONNREFUSED" },
@@ -137,7 +137,7 @@ describe.runIf(program)("by SSH", () => {
     expect(readFileSync(table, "utf8")).toBe(OUTLETS);
   });
 
-  test.each(["apc", "apc-cli"])("%s: a name that two outlets have names none", async (menu) => {
+  test.each(["apc", "apc-cli"])("%s: rejects a name that two outlets share", async (menu) => {
     const twins = "1 node2 ON\n2 node2 ON\n3 1 ON\n";
     writeFileSync(table, twins);
     const refused = { kind: "failed", detail: "2 outlets have the name node2" };
@@ -150,29 +150,26 @@ describe.runIf(program)("by SSH", () => {
     expect(readFileSync(table, "utf8")).toBe(twins.replace("1 node2 ON", "1 node2 OFF"));
   });
 
-  test.each(["apc", "baytech"])(
-    "%s: without an outlet nothing is switched or off",
-    async (menu) => {
-      const refused = { kind: "failed", detail: "the plug names no outlet" };
-      for (const plug of [null, "", "2,", "0"]) {
-        expect(await run(menu, "status", { plug })).toMatchObject(refused);
-        expect(await run(menu, "off", { plug })).toMatchObject(refused);
-      }
-      expect(readFileSync(table, "utf8")).toBe(OUTLETS);
-    },
-  );
+  test.each(["apc", "baytech"])("%s: rejects a missing or invalid plug", async (menu) => {
+    const refused = { kind: "failed", detail: "missing or invalid plug" };
+    for (const plug of [null, "", "2,", "0"]) {
+      expect(await run(menu, "status", { plug })).toMatchObject(refused);
+      expect(await run(menu, "off", { plug })).toMatchObject(refused);
+    }
+    expect(readFileSync(table, "utf8")).toBe(OUTLETS);
+  });
 
-  test("baytech: outlets have numbers only", async () => {
-    const refused = { kind: "failed", detail: "no outlet node2: they have numbers here" };
+  test("baytech: rejects outlet names", async () => {
+    const refused = { kind: "failed", detail: "no outlet node2: this device takes only outlet numbers" };
     expect(await run("baytech", "off", { plug: "node2" })).toMatchObject(refused);
   });
 
-  test("a PDU whose outlet is stuck says off to the command, and on to the status", async () => {
+  test("a stuck outlet accepts off but still reports on", async () => {
     expect(await run("apc-stuck", "off")).toMatchObject({ kind: "done" });
     expect(await run("apc-stuck", "status")).toMatchObject({ powered: true });
   });
 
-  test("hybrid: where SNMP does not answer, SSH does it", async () => {
+  test("hybrid: falls back to SSH if SNMP does not answer", async () => {
     const deaf = { udpport: "9", snmp_timeout: "100ms", snmp_retries: "0", community: "private" };
     const given = { agent: "apc-pdu-hybrid", parameters: deaf };
     expect(await run("apc", "off", given)).toMatchObject({ kind: "done" });

@@ -1,6 +1,6 @@
 /**
- * Devices that are driven through a terminal: who they are, how long they may take, what their
- * errors mean.
+ * Common adapter for devices driven through an SSH terminal: login parameters, timeouts and error
+ * mapping.
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import { type Result, err, ok } from "@quorate/core";
@@ -15,7 +15,7 @@ export type Dialogue = (
 ) => Promise<DeviceResult>;
 
 const PORT = "22";
-/** Of the time of a run, so much is for the way in. */
+/** The fraction of a run's timeout allowed for connecting and logging in. */
 const LOGIN_SHARE = 0.5;
 
 export function createSshDevice(
@@ -25,7 +25,7 @@ export function createSshDevice(
   const under = new Set<() => void>();
   return {
     async run(run, signal) {
-      if (outletsOf(run) === null) return { kind: "failed", detail: "the plug names no outlet" };
+      if (outletsOf(run) === null) return { kind: "failed", detail: "missing or invalid plug" };
       const readSecret: SecretScript = (script) => options.secretScript(script, signal);
       const target = await readTarget(run.device.parameters, readSecret);
       if (isAborted(signal)) return ABORTED;
@@ -47,7 +47,10 @@ interface Talk {
   readonly hold: (terminal: Terminal) => void;
 }
 
-/** Before the device was told anything it was certainly not switched. */
+/**
+ * Logs in and runs the dialogue. A login error is `failed`, because nothing was sent yet; a later
+ * error is `unknown`.
+ */
 async function talk(drive: Dialogue, { run, target, signal, hold }: Talk): Promise<DeviceResult> {
   let terminal: Terminal;
   try {
@@ -64,7 +67,10 @@ async function talk(drive: Dialogue, { run, target, signal, hold }: Talk): Promi
   try {
     return await drive(terminal, run, plugs);
   } catch (error) {
-    return { kind: "unknown", detail: error instanceof Error ? error.message : "the menu ended" };
+    return {
+      kind: "unknown",
+      detail: error instanceof Error ? error.message : "the menu session ended",
+    };
   } finally {
     terminal.close();
   }
@@ -83,18 +89,19 @@ function bounded(
       held?.close();
       resolve(result);
     };
-    const stop = (): void => end({ kind: "unknown", detail: "given up: the gateway stops" });
+    const stop = (): void =>
+      end({ kind: "unknown", detail: "aborted: the fencing-gateway is stopping" });
     const late = { kind: "unknown", detail: `no answer within ${run.timeoutMs} ms` } as const;
     const timer = setTimeout(() => end(late), run.timeoutMs);
     under.add(stop);
     void work((terminal) => {
       if (under.has(stop)) held = terminal;
-      else terminal.close(); // it came too late
+      else terminal.close(); // the run ended before the login completed
     }).then(end);
   });
 }
 
-/** Parameters have the names of `fence_apc`. */
+/** Reads the SSH login parameters, which use the names of `fence_apc`. */
 async function readTarget(
   parameters: Readonly<Record<string, string>>,
   secretScript: SecretScript,
@@ -110,7 +117,7 @@ async function readTarget(
   const problems = [
     ...(host === null ? ["ip is missing"] : []),
     ...(user === null ? ["username is missing"] : []),
-    ...(Number.isInteger(port) && port > 0 && port < 65_536 ? [] : ["ipport is not a port"]),
+    ...(Number.isInteger(port) && port > 0 && port < 65_536 ? [] : ["ipport is not a valid port"]),
   ];
   let password = first("ssh_pass", "password", "passwd");
   if (script !== null) {

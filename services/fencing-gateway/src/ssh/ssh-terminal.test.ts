@@ -1,11 +1,14 @@
-/** Against a server that lets everybody in, and then opens no shell, as a PDU whose card hangs. */
+/**
+ * Tests against a server that accepts any login but never opens a shell, like a PDU with a hung
+ * management card.
+ */
 import { EventEmitter, once } from "node:events";
 import { createRequire } from "node:module";
 import type { AddressInfo, Server } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openTerminal } from "./ssh-terminal.ts";
 
-/** What is used here of the other side of ssh2, which ships no types. */
+/** Types for the server side of ssh2, which ships none. */
 interface Ssh2 {
   readonly Server: new (
     options: { readonly hostKeys: readonly string[] },
@@ -16,13 +19,13 @@ interface Ssh2 {
 
 const ssh2 = createRequire(import.meta.url)("ssh2") as Ssh2;
 
-test("whoever gets no shell leaves in time, as a PDU takes one visitor at a time", async () => {
+test("disconnects if no shell opens in time, to free the PDU's only session", async () => {
   const hostKeys = [ssh2.utils.generateKeyPairSync("ed25519").private];
   const visits = new EventEmitter();
   const server = new ssh2.Server({ hostKeys }, (client) => {
     client.on("error", () => {});
     client.on("authentication", (login: { accept(): void }) => login.accept());
-    client.on("session", () => vi.advanceTimersByTime(1_000)); // and never opens it
+    client.on("session", () => vi.advanceTimersByTime(1_000)); // never accepts the session
     client.on("close", () => visits.emit("over"));
   });
   server.listen(0, "127.0.0.1");

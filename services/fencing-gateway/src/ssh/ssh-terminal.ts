@@ -1,9 +1,8 @@
-// oxlint-disable-next-line typescript/triple-slash-reference -- types of an untyped library, for whoever compiles this file from source
+// oxlint-disable-next-line typescript/triple-slash-reference -- the library ships no types, and packages that compile this file from source need ours
 /// <reference path="./ssh2.d.ts" />
 /**
- * A terminal on a device by SSH, for menus that were made for people. The only importer of ssh2.
- * Devices keep their firmware for decades, so old algorithms are taken when they have no better
- * ones.
+ * An SSH terminal for driving a device's interactive menus. This is the only file that imports
+ * ssh2. Devices keep their firmware for decades, so legacy algorithms are allowed as a last resort.
  */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
@@ -17,18 +16,18 @@ export interface SshTarget {
   readonly password: string | null;
   /** Path of a private key. */
   readonly keyFile: string | null;
-  /** `SHA256:…` as ssh prints it; null: any key is taken. */
+  /** The expected fingerprint, `SHA256:…` as ssh prints it. Null accepts any host key. */
   readonly hostKey: string | null;
 }
 
 export interface Terminal {
-  /** What the device has said since the last `send`, once that is complete. */
+  /** Resolves with the output since the last `send`, once `isComplete` accepts it. */
   read(isComplete: (screen: string) => boolean): Promise<string>;
   send(text: string): void;
   close(): void;
 }
 
-/** The device does not let this user in, or is not the one that is meant. */
+/** The login was refused, the private key is unreadable, or the host key does not match. */
 export class NotLetIn extends Error {
   override readonly name = "NotLetIn";
 }
@@ -47,15 +46,16 @@ const OLD = {
 
 /** How long a device has to close its end of an aborted connection. */
 const RELEASE_MS_MAX = 500;
-/** A menu is shorter: what goes on for longer is none. */
+/** Output limit. No real menu screen is this long. */
 const SCREEN_MAX = 256 * 1024;
 // oxlint-disable-next-line no-control-regex -- terminals are driven by control characters
 const CONTROL = /\u001b\[[0-9;?]*[A-Za-z]|[\u0000\u0007]/g;
 
 /**
- * Rejects with NotLetIn or Disconnected. `withinMs` bounds the way in. Aborting `signal`
- * disconnects. The login, or a later `read`, then fails once the device has closed its end too,
- * which shows that it has released the login.
+ * Connects and opens a shell within `withinMs`. Rejects with LoginFailed or Disconnected.
+ *
+ * Aborting `signal` disconnects. The login, or a later `read`, then fails once the device has
+ * closed its end too, which shows that it has released the login.
  */
 export async function openTerminal(
   target: SshTarget,
@@ -81,7 +81,7 @@ export async function openTerminal(
   let isStranger = false;
   let timer: NodeJS.Timeout | undefined;
   const stream = await new Promise<Duplex>((resolve, reject) => {
-    // ssh2 waits for a shell for ever, and a PDU takes nobody else meanwhile
+    // ssh2 would wait forever for a shell, blocking the PDU's only session.
     const late = new Disconnected(`no shell within ${withinMs} ms`);
     timer = setTimeout(() => reject(late), withinMs);
     client.on("ready", () => {
@@ -92,9 +92,9 @@ export async function openTerminal(
       finish(prompts.map(() => password ?? ""));
     });
     client.on("error", (error) => {
-      if (isStranger) reject(new NotLetIn("the host key is another one than hostkey says"));
+      if (isStranger) reject(new NotLetIn("the host key does not match the hostkey parameter"));
       else if (error.level === "client-authentication")
-        reject(new NotLetIn("the login is refused"));
+        reject(new NotLetIn("the login was refused"));
       else reject(new Disconnected(codeOf(error)));
     });
     client.on("close", () => reject(new Disconnected("the connection was closed")));
@@ -130,7 +130,7 @@ function fingerprint(key: Buffer): string {
   return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
 
-/** Texts of ssh2's errors can name what was sent. */
+/** Returns only the error code, because ssh2's error texts can quote the data sent. */
 function codeOf(error: Error): string {
   return "code" in error ? String(error.code) : "the connection failed";
 }
@@ -159,9 +159,9 @@ class Screen implements Terminal {
 
   async read(isComplete: (screen: string) => boolean): Promise<string> {
     while (!isComplete(this.#text)) {
-      if (this.#isClosed) throw new Disconnected("the device ended the session");
+      if (this.#isClosed) throw new Disconnected("the device closed the session");
       if (this.#text.length > SCREEN_MAX)
-        throw new Disconnected("the device does not stop talking");
+        throw new Disconnected("the device sent too much output without a prompt");
       await new Promise<void>((resolve) => (this.#onNews = resolve));
     }
     return this.#text;

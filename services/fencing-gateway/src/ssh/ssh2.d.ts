@@ -1,4 +1,6 @@
-/** What this service uses of ssh2, which ships no types. Source: README.md of ssh2 1.17. */
+/**
+ * Types for the parts of ssh2 that we use; the package ships none. Source: README.md of ssh2 1.17.
+ */
 declare module "ssh2" {
   import type { Duplex } from "node:stream";
 
@@ -19,7 +21,7 @@ declare module "ssh2" {
       readonly cipher: Additional;
       readonly hmac: Additional;
     };
-    /** The key as it came. */
+    /** Receives the raw host key. */
     readonly hostVerifier: (key: Buffer) => boolean;
   }
   type Answers = (answers: readonly string[]) => void;

@@ -447,7 +447,7 @@ test("a disabled fence device is reported for each node, and resources still sta
   const disabled = `<meta_attributes id="m"><nvpair id="m1" name="target-role" value="Stopped"/>
     </meta_attributes></primitive>`;
   const text = statusWith({ devices: PDU.replace("</primitive>", disabled) }).warnings.join("\n");
-  expect(text.match(/No fence device can switch .: pdu is disabled/g)).toHaveLength(3);
+  expect(text.match(/No fence device can fence .: pdu is disabled/g)).toHaveLength(3);
   expect(text).not.toContain("NOTHING IS STARTED");
 });
 

@@ -166,7 +166,7 @@ test("uses an installed fence agent's metadata to check that it can confirm powe
   expect([exit, errors]).toStrictEqual([
     0,
     expect.stringMatching(
-      /^c\.xml:4:\d+: warning: .*fence device pdu never counts as having switched a node off/,
+      /^c\.xml:4:\d+: warning: .*fence device pdu can never fence a node/,
     ),
   ]);
   const broken = await verify({ resources, agents: { fence_x: "exit 1" } });

@@ -87,7 +87,7 @@ test("prints each step's time and any timeout conflicts for a file", async () =>
       start single                 20s
 
     Conflicting timeouts:
-      *** fence device pdu may take 90 s by its own power_timeout, and is ended after 60 s: whether it switched is unknown then. Shorten its own, or set pcmk_reboot_timeout to more than 90 s
+      *** fence device pdu may take 90 s because of its power_timeout, but is killed after 60 s, which leaves the result unknown. Reduce power_timeout, or set pcmk_reboot_timeout to more than 90 s
     "
   `);
 });
