@@ -8,7 +8,7 @@ import {
   agentName,
   attribute,
 } from "@quorate/cib";
-import { managerParameters, ownDeviceParameters } from "@quorate/fencing-gateway";
+import { managerParameters, builtInDeviceParameters } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
 import type { CliEnvironment } from "@quorate/cli";
 import { askFenceAgents, similarFenceAgent } from "./fence-agents.ts";
@@ -75,7 +75,7 @@ async function factsAbout(
       if (answer === undefined) return null;
       return answer.similar === null ? parametersOf(answer.metaData) : absent(answer.similar);
     case "stonith": {
-      const own = ownDeviceParameters(type);
+      const own = builtInDeviceParameters(type);
       if (own !== null) return { kind: "known", parameters: [...own, ...managerParameters()] };
       const metaData = parametersOf((await askFenceAgents(environment, [type])).get(type) ?? null);
       if (metaData !== null) return ofDevice(metaData);

@@ -6,7 +6,7 @@ import { access, constants, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { makeElement, similarName } from "@quorate/cib";
 import type { XmlElement } from "@quorate/cib";
-import { OWN_DEVICES } from "@quorate/fencing-gateway";
+import { BUILT_IN_DEVICES } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
 import type { CliEnvironment } from "@quorate/cli";
 import { FENCE_AGENT_NAME, askFenceAgents } from "./fence-agents.ts";
@@ -39,7 +39,7 @@ export async function installedAgents(
       case "stonith": {
         const agents = (await programsIn(fenceAgents)).filter((one) => FENCE_AGENT_NAME.test(one));
         const plugins = (await programsIn([PLUGINS])).map((name) => `external/${name}`);
-        return [...OWN_DEVICES, ...agents, ...plugins];
+        return [...BUILT_IN_DEVICES, ...agents, ...plugins];
       }
       case "systemd":
         return serviceNames(INIT_DIRECTORIES.units);

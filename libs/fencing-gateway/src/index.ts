@@ -1,28 +1,32 @@
-export type { AgentActions } from "./devices/agent-facts.ts";
+export type { AgentActions } from "./devices/agent-capabilities.ts";
 export { allFenceDevices, fenceDevices } from "./devices/configured-devices.ts";
 export type { ConfiguredDevice } from "./devices/configured-devices.ts";
 export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";
 export type { ActionOptions, DeviceOptions, HostCheck } from "./devices/device-options.ts";
 export {
-  OWN_DEVICES,
+  BUILT_IN_DEVICES,
   managerParameters,
-  ownDeviceParameters,
+  builtInDeviceParameters,
 } from "./devices/device-parameters.ts";
 export type { DeviceParameter } from "./devices/device-parameters.ts";
-export { nodesAllowedFor } from "./devices/device-places.ts";
+export { nodesAllowedFor } from "./devices/device-placement.ts";
 export { fencingWarnings, isFencingEnabled } from "./devices/device-warnings.ts";
-export { disabledDevicesGap } from "./devices/disabled-devices-gap.ts";
+export { disabledDevicesGap } from "./devices/disabled-device-warning.ts";
 export { parseDurationMs } from "./devices/duration.ts";
 export { fencePlan } from "./devices/fence-plan.ts";
 export type { FenceLevel } from "./devices/fence-plan.ts";
-export { PROOF_ATTRIBUTE, proofText, readProof } from "./devices/fence-proof.ts";
-export type { FenceProof } from "./devices/fence-proof.ts";
+export {
+  DEVICE_CHECK_ATTRIBUTE,
+  formatDeviceCheck,
+  parseDeviceCheck,
+} from "./devices/device-check-attribute.ts";
+export type { DeviceCheckRecord } from "./devices/device-check-attribute.ts";
 export { agentArguments } from "./devices/host-argument.ts";
 export type { HostArgument } from "./devices/host-argument.ts";
 export type { Plug } from "./devices/host-map.ts";
 export { parsePowerFile, withPlug } from "./devices/power-file.ts";
 export type { PowerFile } from "./devices/power-file.ts";
-export { devicesFor, isAsked, plugFor, sameName } from "./devices/targets.ts";
+export { devicesFor, hasDynamicHosts, plugFor, sameName } from "./devices/targets.ts";
 export type { DeviceTarget } from "./devices/targets.ts";
 export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
 export { createFencingCore } from "./gateway/core.ts";
@@ -39,5 +43,5 @@ export type { ActionAsked, DeviceTimes } from "./gateway/device-times.ts";
 export { GatewayLoop } from "./gateway/gateway-loop.ts";
 export type { GatewayPorts } from "./gateway/gateway-loop.ts";
 export type { LedgerEntry, StoredFencing } from "./gateway/ledger.ts";
-export { canConfirm, whyUseless } from "./gateway/power-command.ts";
+export { canConfirm, unusableReason } from "./gateway/power-command.ts";
 export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";

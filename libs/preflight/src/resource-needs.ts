@@ -13,7 +13,7 @@ import {
   isSecretName,
   plainParameters,
 } from "@quorate/cib";
-import { allFenceDevices, ownDeviceParameters } from "@quorate/fencing-gateway";
+import { allFenceDevices, builtInDeviceParameters } from "@quorate/fencing-gateway";
 import { type AllowedNodes, allowedNodesOf } from "./allowed-nodes.ts";
 
 export interface PreflightNeeds {
@@ -76,7 +76,7 @@ export function preflightNeeds(cib: Cib, nodes: readonly NodeNeed[]): PreflightN
   return {
     nodes,
     agents,
-    fenceAgents: [...new Set(fencing)].filter((agent) => ownDeviceParameters(agent) === null),
+    fenceAgents: [...new Set(fencing)].filter((agent) => builtInDeviceParameters(agent) === null),
     alertAgents: alertAgentsOf(cib),
     devices: named(agents, /^(?:Filesystem|iSCSILogicalUnit)$/, ["device", "path"])
       .filter(({ name }) => DEVICE.test(name))

@@ -1,11 +1,15 @@
 /** Shows when each node's fence devices last passed a device check. Pure. */
-import { type FenceProof, PROOF_ATTRIBUTE, readProof } from "@quorate/fencing-gateway";
+import {
+  type DeviceCheckRecord,
+  DEVICE_CHECK_ATTRIBUTE,
+  parseDeviceCheck,
+} from "@quorate/fencing-gateway";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { bulletList } from "@quorate/terminal";
 
 export type StatusWithDeviceChecks = Omit<ClusterStatus, "nodes"> & {
   /** `fencingProof` is the node's device check result, or null if there is none. */
-  readonly nodes: readonly (NodeStatus & { readonly fencingProof: FenceProof | null })[];
+  readonly nodes: readonly (NodeStatus & { readonly fencingProof: DeviceCheckRecord | null })[];
 };
 
 /** Adds each node's device check result, parsed from its node attribute, to the status. */
@@ -33,8 +37,8 @@ export function renderDeviceChecks({ nodes, atMs, options }: ClusterStatus): str
   return [...line("Fence check passed", proven), ...line("Fence check failed", failed)];
 }
 
-function deviceCheckOf({ attributes }: NodeStatus): FenceProof | null {
-  return readProof(attributes[PROOF_ATTRIBUTE]);
+function deviceCheckOf({ attributes }: NodeStatus): DeviceCheckRecord | null {
+  return parseDeviceCheck(attributes[DEVICE_CHECK_ATTRIBUTE]);
 }
 
 function ageText(ageMs: number): string {

@@ -1,6 +1,6 @@
 /** Combines all device adapters into one, which dispatches on the agent name. */
 import { QuorateError } from "@quorate/core";
-import { whyUseless } from "@quorate/fencing-gateway";
+import { unusableReason } from "@quorate/fencing-gateway";
 import { runProcess } from "@quorate/runtime";
 import { driveApcMenu } from "./apc/apc-menu.ts";
 import { createApcPduSnmp } from "./apc/apc-pdu-snmp.ts";
@@ -9,7 +9,7 @@ import type { DeviceAdapter } from "./device-adapter.ts";
 import { createExternalPlugins } from "./agents/external-plugin.ts";
 import { createFenceAgents } from "./agents/fence-agent.ts";
 import { createHybrid } from "./agents/hybrid-device.ts";
-import { keepHosts } from "./ssh/kept-hosts.ts";
+import { withHostListCache } from "./agents/host-list-cache.ts";
 import { withSecretFiles } from "./secrets.ts";
 import { createSshDevice } from "./ssh/ssh-device.ts";
 
@@ -35,14 +35,14 @@ export function createAdapters(options: {
   ]);
   const agents = createFenceAgents({ directories: options.agentDirectories, environment });
   const directories = [...options.agentDirectories, PLUGIN_DIRECTORY];
-  const plugins = keepHosts(createExternalPlugins({ directories, environment }));
+  const plugins = withHostListCache(createExternalPlugins({ directories, environment }));
   const adapterOf = (agent: string): DeviceAdapter => {
     const isPlugin = agent.startsWith("external/");
     return own.get(agent) ?? (isPlugin ? plugins : agents);
   };
   const all: DeviceAdapter = {
     run: (run, signal) => {
-      const useless = whyUseless(run.device);
+      const useless = unusableReason(run.device);
       if (useless !== null) return Promise.resolve({ kind: "failed", detail: useless });
       return adapterOf(run.device.agent).run(run, signal);
     },

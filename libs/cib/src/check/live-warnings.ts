@@ -69,7 +69,7 @@ function agentGap(element: XmlElement): string | null {
   const standard = attribute(element, "class");
   const type = attribute(element, "type") ?? "";
   if (standard === "stonith") {
-    if (OWN_DEVICES.has(type) || /^(?:fence_|external\/)/.test(type)) return null;
+    if (BUILT_IN_DEVICES.has(type) || /^(?:fence_|external\/)/.test(type)) return null;
     return (
       `the stonith plug-in ${type} is a library of Heartbeat, which is not loaded, so it fences no ` +
       "node; use a fence agent (fence_...)"
@@ -80,7 +80,7 @@ function agentGap(element: XmlElement): string | null {
 }
 
 /** Built into the fencing-gateway. */
-const OWN_DEVICES: ReadonlySet<string> = new Set([
+const BUILT_IN_DEVICES: ReadonlySet<string> = new Set([
   "apc-pdu-snmp",
   "apc-pdu-ssh",
   "apc-pdu-hybrid",

@@ -37,14 +37,14 @@ export function configuredDevices(root: XmlElement): readonly ConfiguredDevice[]
   if (resources === null) return [];
   const found = [...descendants(resources)].flatMap((element) => readDevice(root, element) ?? []);
   const kept = found.length === 0 ? new Set<XmlElement>() : unfencingDevices(root);
-  return found.map((one) => (kept.has(one.element) ? withoutRevival(one) : one));
+  return found.map((one) => (kept.has(one.element) ? withoutPowerOn(one) : one));
 }
 
 /**
  * Makes reboot a plain off for an unfencing device. The fenced machine may still be running, so the
  * same fencing must not restore its access.
  */
-function withoutRevival({ device, element }: ConfiguredDevice): ConfiguredDevice {
+function withoutPowerOn({ device, element }: ConfiguredDevice): ConfiguredDevice {
   const parameters = { ...device.parameters, pcmk_reboot_action: "off" };
   return { device: { ...device, parameters }, element };
 }

@@ -7,7 +7,7 @@ import type { NodeName } from "@quorate/core";
 import { parseDurationMs } from "./duration.ts";
 import { type HostArgument, readHostArgument } from "./host-argument.ts";
 import { type Plug, parseHostList, parseHostMap } from "./host-map.ts";
-import { switchesOneMachine } from "./one-machine.ts";
+import { switchesOneMachine } from "./bmc-agents.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
 
 /** How to find out whether a device can fence a node. */

@@ -17,7 +17,7 @@ const ACTIONS = ["off", "on", "reboot", "list", "monitor", "status"] as const;
  * Parameters that the cluster manager interprets. It also fills in the last four when it calls an
  * agent.
  */
-const OF_MANAGER: readonly string[] = [
+const MANAGER_PARAMETERS: readonly string[] = [
   "pcmk_host_argument",
   "pcmk_host_map",
   "pcmk_host_list",
@@ -39,7 +39,7 @@ const OF_MANAGER: readonly string[] = [
 
 /** Returns the parameters that are valid for every device, regardless of its agent's meta-data. */
 export function managerParameters(): readonly DeviceParameter[] {
-  return OF_MANAGER.map(optional);
+  return MANAGER_PARAMETERS.map(optional);
 }
 
 const COMMON = words(`
@@ -53,7 +53,7 @@ const SNMP = words(`
 const SSH = words("hostkey ssh_path telnet_path");
 const HYBRID = words("snmp_user snmp_pass ssh_user ssh_pass ssh_port");
 
-const OWN: ReadonlyMap<string, readonly string[]> = new Map([
+const BUILT_IN: ReadonlyMap<string, readonly string[]> = new Map([
   ["apc-pdu-snmp", [...COMMON, ...SNMP]],
   ["apc-pdu-ssh", [...COMMON, ...SSH, ...HYBRID]],
   ["apc-pdu-hybrid", [...COMMON, ...SNMP, ...SSH, ...HYBRID]],
@@ -61,11 +61,11 @@ const OWN: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Device types that the fencing-gateway drives directly, without an external agent. */
-export const OWN_DEVICES: readonly string[] = [...OWN.keys()];
+export const BUILT_IN_DEVICES: readonly string[] = [...BUILT_IN.keys()];
 
 /** Returns null if the device type is not built into the fencing-gateway. */
-export function ownDeviceParameters(agent: string): readonly DeviceParameter[] | null {
-  const names = OWN.get(agent);
+export function builtInDeviceParameters(agent: string): readonly DeviceParameter[] | null {
+  const names = BUILT_IN.get(agent);
   if (names === undefined) return null;
   const address = { ...optional("ip"), required: true, obsoletes: "ipaddr" };
   return [address, { ...optional("ipaddr"), deprecated: true }, ...names.map(optional)];

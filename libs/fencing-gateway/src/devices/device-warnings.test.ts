@@ -135,7 +135,7 @@ test("warns about a node that no device covers, with its line number", () => {
 });
 
 const board = (id: string, parameters: string): string => pduOf(parameters, id, "fence_ipmilan");
-const UNFED = (node: string): RegExp => new RegExp(`^no fence device can fence ${node}\\. `);
+const UNCOVERED = (node: string): RegExp => new RegExp(`^no fence device can fence ${node}\\. `);
 const NEVER = (id: string): RegExp =>
   new RegExp(`^fence device ${id} is never used: it controls a single machine, .* pcmk_host_list$`);
 
@@ -144,23 +144,23 @@ test.each([
   {
     name: "it could be a second device for the other node",
     resources: board("a", "ip=1") + board("b", "ip=2 pcmk_host_list=node2"),
-    want: [UNFED("node1"), NEVER("a")],
+    want: [UNCOVERED("node1"), NEVER("a")],
     hosts: " node2",
   },
   {
     name: "two such devices",
     resources: board("a", "ip=1") + board("b", "ip=2"),
-    want: [UNFED("node1"), UNFED("node2"), NEVER("a"), NEVER("b")],
+    want: [UNCOVERED("node1"), UNCOVERED("node2"), NEVER("a"), NEVER("b")],
   },
   {
     name: "pcmk_host_check=status does not help",
     resources: board("a", "ip=1 pcmk_host_check=status"),
-    want: [UNFED("node1"), UNFED("node2"), NEVER("a")],
+    want: [UNCOVERED("node1"), UNCOVERED("node2"), NEVER("a")],
   },
   {
     name: "it has the address of the other node's BMC",
     resources: board("a", "ip=2") + board("b", "ip=2 pcmk_host_list=node2"),
-    want: [UNFED("node1"), NEVER("a")],
+    want: [UNCOVERED("node1"), NEVER("a")],
     hosts: " node2",
   },
 ])("warns about a BMC device without hosts: $name", ({ resources, want, hosts = "" }) => {
@@ -325,23 +325,28 @@ test("warns about an agent that lacks status or monitor, by name or by meta-data
   const kdump = pduOf("pcmk_host_list=node1,node2", "k", "fence_kdump");
   const unproven = /^fence device k can never fence a node: fence_kdump/;
   expect(messages(kdump)).toEqual([expect.stringMatching(unproven)]);
-  const told = (...actions: readonly string[]) =>
+  const declared = (...actions: readonly string[]) =>
     fencingWarnings(
       rootOf(pdu("pcmk_host_list=node1,node2")),
       new Map([["fence_x", new Set(actions)]]),
     );
-  expect(told("off", "status", "monitor")).toEqual([]);
-  expect(told("off", "monitor")).toMatchObject([
-    { place: { line: 7 }, message: expect.stringMatching(/no action "status" to confirm the result. Use/) },
+  expect(declared("off", "status", "monitor")).toEqual([]);
+  expect(declared("off", "monitor")).toMatchObject([
+    {
+      place: { line: 7 },
+      message: expect.stringMatching(/no action "status" to confirm the result. Use/),
+    },
   ]);
-  expect(told("off", "status")).toMatchObject([
+  expect(declared("off", "status")).toMatchObject([
     { place: { line: 7 }, message: expect.stringMatching(/cannot be started: .* "monitor"/) },
   ]);
 });
 
 test("warns that a custom reboot action is not verified", () => {
   expect(messages(pdu("pcmk_host_list=node1,node2 pcmk_reboot_action=cycle"))).toEqual([
-    expect.stringMatching(/is trusted without verifying the power state, because pcmk_reboot_action=cycle/),
+    expect.stringMatching(
+      /is trusted without verifying the power state, because pcmk_reboot_action=cycle/,
+    ),
   ]);
 });
 

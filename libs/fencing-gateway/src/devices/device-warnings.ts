@@ -5,22 +5,25 @@
  */
 import { type XmlElement, attribute, clusterValue, isSelfFencing, makeCib } from "@quorate/cib";
 import type { Issue, NodeName } from "@quorate/core";
-import { type AgentActions, NOTHING_TOLD, agentProblems } from "./agent-facts.ts";
+import { type AgentActions, NO_DECLARED_ACTIONS, agentProblems } from "./agent-capabilities.ts";
 import { clusterNodes, nameOfNode } from "./cluster-nodes.ts";
 import { type ConfiguredDevice, configuredDevices } from "./configured-devices.ts";
 import { type DeviceOptions, readDeviceOptions } from "./device-options.ts";
-import { placeProblems } from "./device-places.ts";
-import { disabledDevicesGap } from "./disabled-devices-gap.ts";
-import { switchesOneMachine } from "./one-machine.ts";
+import { placementProblems } from "./device-placement.ts";
+import { disabledDevicesGap } from "./disabled-device-warning.ts";
+import { switchesOneMachine } from "./bmc-agents.ts";
 import { sharedOutlets } from "./shared-outlets.ts";
-import { devicesFor, isAsked, sameName } from "./targets.ts";
+import { devicesFor, hasDynamicHosts, sameName } from "./targets.ts";
 import type { FenceDevice } from "../types.ts";
 
 /**
  * Returns warnings about nodes, then about devices, each in CIB order. Returns none if fencing is
  * disabled. `declared` holds the actions of the agents whose meta-data could be read.
  */
-export function fencingWarnings(root: XmlElement, told: AgentActions = NOTHING_TOLD): Issue[] {
+export function fencingWarnings(
+  root: XmlElement,
+  declared: AgentActions = NO_DECLARED_ACTIONS,
+): Issue[] {
   if (!isFencingEnabled(root)) return [];
   const nodes = clusterNodes(root);
   const names = nodes.map(nameOfNode);
@@ -30,32 +33,34 @@ export function fencingWarnings(root: XmlElement, told: AgentActions = NOTHING_T
   const problemsOf = (one: ConfiguredDevice): readonly string[] => {
     const { device, element } = one;
     const options = readDeviceOptions(device);
-    const never = isHomeless(device, options) ? WHICH_MACHINE : whyNeverUsed(options, names);
+    const never = isBmcWithoutHosts(device, options)
+      ? BMC_WITHOUT_HOSTS
+      : whyNeverUsed(options, names);
     if (never !== null) return [`is never used: ${never}`];
     return [
       ...plugProblems(options, names),
       ...shared.filter((one) => one.element === element).map(({ text }) => text),
-      ...agentProblems(device, told),
-      ...placeProblems(root, { device, element }, names),
+      ...agentProblems(device, declared),
+      ...placementProblems(root, { device, element }, names),
     ];
   };
-  const ofDevices = configured.flatMap((one) =>
+  const deviceWarnings = configured.flatMap((one) =>
     problemsOf(one).map((problem) =>
       issueAt(one.element, "resources//primitive", `fence device ${one.device.id} ${problem}`),
     ),
   );
   // A device with a dynamic host list may cover any node, so we cannot warn.
-  const isUnfed = (element: XmlElement): boolean =>
-    !devices.some((device) => isAsked(device)) &&
+  const isUncovered = (element: XmlElement): boolean =>
+    !devices.some((device) => hasDynamicHosts(device)) &&
     devicesFor(nameOfNode(element), devices).length === 0 &&
     !isSelfFencing(root, nameOfNode(element));
-  const unfed = nodes.filter(isUnfed);
+  const uncovered = nodes.filter(isUncovered);
   // If there are no devices at all, skip the per-node warnings.
-  if (configured.length === 0) return ofDevices;
+  if (configured.length === 0) return deviceWarnings;
   return [
-    ...unfed.map(unfedNode),
+    ...uncovered.map(uncoveredNodeWarning),
     ...nodes.flatMap((node) => disabledGap(root, node)),
-    ...ofDevices,
+    ...deviceWarnings,
   ];
 }
 
@@ -64,19 +69,19 @@ function disabledGap(root: XmlElement, node: XmlElement): Issue[] {
   return gap === null ? [] : [issueAt(node, "nodes/node", gap)];
 }
 
-const WHICH_MACHINE =
+const BMC_WITHOUT_HOSTS =
   "it controls a single machine, but no node is named. Add the node to pcmk_host_list";
 
 /**
  * True for a BMC device that names no node. We do not guess its node by elimination: a wrong guess
  * would power off a healthy machine and count the lost one as fenced.
  */
-function isHomeless({ agent }: FenceDevice, options: DeviceOptions): boolean {
+function isBmcWithoutHosts({ agent }: FenceDevice, options: DeviceOptions): boolean {
   const { hostCheck, hostMap, hostList } = options;
   return switchesOneMachine(agent) && hostCheck !== "none" && hostMap.size + hostList.length === 0;
 }
 
-function unfedNode(element: XmlElement): Issue {
+function uncoveredNodeWarning(element: XmlElement): Issue {
   const message =
     `no fence device can fence ${nameOfNode(element)}. ` +
     "If it is lost, its resources do not start elsewhere. " +

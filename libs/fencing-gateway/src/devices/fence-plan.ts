@@ -14,7 +14,7 @@ import {
 } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { FenceDevice } from "../types.ts";
-import { devicesFor, isAsked } from "./targets.ts";
+import { devicesFor, hasDynamicHosts } from "./targets.ts";
 
 /**
  * One topology level. Each inner list is one request, in which any one device is enough. All
@@ -56,7 +56,7 @@ function candidateDevices(
   target: NodeName,
 ): readonly FenceDevice[] {
   const known = devicesFor(target, devices).map(({ device }) => device);
-  return known.length > 0 ? known : devices.filter((device) => isAsked(device));
+  return known.length > 0 ? known : devices.filter((device) => hasDynamicHosts(device));
 }
 
 /**
@@ -74,7 +74,7 @@ function configuredLevels(cib: Cib, target: NodeName): readonly (readonly string
     all.find((level) => matchesAttribute(level, cib, target));
   if (first === undefined) return null;
   const byIndex = new Map<number, string[]>();
-  for (const level of all.filter((other) => speaksOf(other) === speaksOf(first))) {
+  for (const level of all.filter((other) => targetKey(other) === targetKey(first))) {
     const index = Number(attribute(level, "index"));
     const ids = (attribute(level, "devices") ?? "")
       .split(",")
@@ -85,7 +85,7 @@ function configuredLevels(cib: Cib, target: NodeName): readonly (readonly string
   return [...byIndex].sort(([a], [b]) => a - b).map(([, ids]) => ids);
 }
 
-function speaksOf(level: XmlElement): string {
+function targetKey(level: XmlElement): string {
   return JSON.stringify(
     ["target", "target-pattern", "target-attribute", "target-value"].map(
       (name) => attribute(level, name) ?? null,

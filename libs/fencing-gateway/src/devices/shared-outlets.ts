@@ -6,7 +6,7 @@ import { type XmlElement, isTrue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { ConfiguredDevice } from "./configured-devices.ts";
 import { readDeviceOptions } from "./device-options.ts";
-import { switchesOneMachine } from "./one-machine.ts";
+import { switchesOneMachine } from "./bmc-agents.ts";
 import { plugFor } from "./targets.ts";
 import type { FenceDevice } from "../types.ts";
 

@@ -32,7 +32,7 @@ export function devicesFor(
  * single-machine device that takes no plug would power off its machine for any target and report
  * success.
  */
-export function isAsked(device: FenceDevice): boolean {
+export function hasDynamicHosts(device: FenceDevice): boolean {
   const { hostCheck } = readDeviceOptions(device);
   return hostCheck === "dynamic-list" || hostCheck === "status";
 }
@@ -47,14 +47,14 @@ export function plugFor(target: NodeName, device: FenceDevice): Plug | null {
   const mapped = sameName(hostMap.keys(), target);
   const isFed = hostCheck === "none" || mapped !== null || sameName(hostList, target) !== null;
   const own = mapped === null ? undefined : hostMap.get(mapped);
-  return isAsked(device) || !isFed ? null : (hostArgument.fixedPlug ?? own ?? target);
+  return hasDynamicHosts(device) || !isFed ? null : (hostArgument.fixedPlug ?? own ?? target);
 }
 
 /**
  * True if `status` may be used as the host check when `list` fails, as in Pacemaker. False for a
  * device that is not passed the target's plug, because it would answer the same for every node.
  */
-export function hasStatusForList(device: FenceDevice): boolean {
+export function canFallBackToStatus(device: FenceDevice): boolean {
   const { isCheckGiven, hostArgument } = readDeviceOptions(device);
   return !isCheckGiven && hostArgument.name !== null && hostArgument.fixedPlug === null;
 }

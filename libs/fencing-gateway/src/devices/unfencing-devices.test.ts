@@ -11,7 +11,7 @@ const option = (name: string): string =>
   `<instance_attributes id="${name}"><nvpair id="${name}-n" name="pcmk_reboot_action" value="${name}"/></instance_attributes>`;
 
 /** Returns the ids of the devices that follow the off of a reboot with an on. */
-function reviving(resources: string): string {
+function poweringOn(resources: string): string {
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
     <nodes/><resources>${resources}</resources><constraints/></configuration><status/></cib>`);
@@ -21,8 +21,16 @@ function reviving(resources: string): string {
 }
 
 test.each([
-  { name: "a power switch powers the node on after a reboot", resources: device("pdu"), want: "pdu" },
-  { name: "an unfencing device does not restore access after a reboot", resources: device("scsi", provides("s")), want: "" },
+  {
+    name: "a power switch powers the node on after a reboot",
+    resources: device("pdu"),
+    want: "pdu",
+  },
+  {
+    name: "an unfencing device does not restore access after a reboot",
+    resources: device("scsi", provides("s")),
+    want: "",
+  },
   {
     name: "an unfencing device ignores pcmk_reboot_action",
     resources: device("scsi", provides("s") + option("reboot")),
@@ -40,4 +48,4 @@ test.each([
       ${device("scsi", "", `template="t"`)}`,
     want: "",
   },
-])("$name", ({ resources, want }) => expect(reviving(resources)).toBe(want));
+])("$name", ({ resources, want }) => expect(poweringOn(resources)).toBe(want));

@@ -13,16 +13,17 @@ const HOLDERS: ReadonlySet<string> = new Set(["group", "clone", "master"]);
  */
 export function unfencingDevices(root: XmlElement): ReadonlySet<XmlElement> {
   const found = new Set<XmlElement>();
-  const look = (element: XmlElement, inherited: boolean): void => {
+  const visit = (element: XmlElement, inherited: boolean): void => {
     const template = findTemplate(root, element);
-    const general = template === null ? inherited : (wordOf(root, template) ?? inherited);
-    const provides = wordOf(root, element) ?? general;
+    const general =
+      template === null ? inherited : (providesUnfencing(root, template) ?? inherited);
+    const provides = providesUnfencing(root, element) ?? general;
     if (element.name === "primitive" && provides) found.add(element);
-    if (HOLDERS.has(element.name)) for (const inner of element.children) look(inner, provides);
+    if (HOLDERS.has(element.name)) for (const inner of element.children) visit(inner, provides);
   };
   const configuration = child(root, "configuration");
   const resources = configuration === null ? null : child(configuration, "resources");
-  for (const element of resources?.children ?? []) look(element, false);
+  for (const element of resources?.children ?? []) visit(element, false);
   return found;
 }
 
@@ -35,7 +36,7 @@ function findTemplate(root: XmlElement, element: XmlElement): XmlElement | null 
  * Returns null if the element does not set `provides`. If its attribute sets disagree, unfencing
  * wins, because keeping a node out is the safe error.
  */
-function wordOf(root: XmlElement, element: XmlElement): boolean | null {
+function providesUnfencing(root: XmlElement, element: XmlElement): boolean | null {
   const values = children(element, "meta_attributes").flatMap((set) => {
     const reference = attribute(set, "id-ref");
     const referred = reference === null ? null : findById(root, reference);

@@ -7,7 +7,7 @@ export const RETRY_PAUSE_MS = 250;
  * Default timeout for `list` and `status`. They take seconds, so allowing the full
  * `stonith-timeout` would only delay a failover.
  */
-export const QUESTION_MS = 20_000;
+export const QUERY_TIMEOUT_MS = 20_000;
 /**
  * If devices share one time budget, the fraction of a device's time for the command. The rest is
  * for verification.

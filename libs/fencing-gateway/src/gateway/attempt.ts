@@ -14,7 +14,7 @@ import type { MonotonicMs } from "@quorate/core";
 import {
   COMMAND_SHARE,
   IDENTIFY_SHARE,
-  QUESTION_MS,
+  QUERY_TIMEOUT_MS,
   RETRY_PAUSE_MS,
   RETRY_UNTIL_SHARE,
   VERIFY_WINDOW_MS,
@@ -28,20 +28,31 @@ import {
 import type { DeviceResult, DeviceRun } from "./device-run.ts";
 import { deviceTimes, totalMs } from "./device-times.ts";
 import { deviceCommand, wantedPower } from "./power-command.ts";
-import { hasStatusForList, isAsked, nameAt, plugByAnswer, plugFor } from "../devices/targets.ts";
-import { type Trial, beginTrial, describeTrial, unconfirmedOutcome } from "./trial.ts";
+import {
+  canFallBackToStatus,
+  hasDynamicHosts,
+  nameAt,
+  plugByAnswer,
+  plugFor,
+} from "../devices/targets.ts";
+import {
+  type DeviceProgress,
+  beginDevice,
+  describeProgress,
+  unconfirmedOutcome,
+} from "./device-progress.ts";
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "../types.ts";
 
 /**
  * The steps on one device. `identify` is the host check: it queries whether the device covers the
  * target.
  */
-type Question = "identify" | "command" | "verify";
+type Step = "identify" | "command" | "verify";
 
 export type Phase =
-  | { readonly kind: "pausing"; readonly untilMs: MonotonicMs; readonly next: Question }
-  | { readonly kind: "ready"; readonly next: Question }
-  | { readonly kind: "running"; readonly question: Question; readonly overdueMs: MonotonicMs }
+  | { readonly kind: "pausing"; readonly untilMs: MonotonicMs; readonly next: Step }
+  | { readonly kind: "ready"; readonly next: Step }
+  | { readonly kind: "running"; readonly question: Step; readonly overdueMs: MonotonicMs }
   | { readonly kind: "ended"; readonly reply: FenceReply };
 
 export interface Attempt {
@@ -50,9 +61,9 @@ export interface Attempt {
   readonly startedMs: MonotonicMs;
   readonly deadlineMs: MonotonicMs;
   /** The devices already tried, oldest first. */
-  readonly past: readonly Trial[];
+  readonly past: readonly DeviceProgress[];
   /** The device being tried; null if none is left. */
-  readonly trial: Trial | null;
+  readonly progress: DeviceProgress | null;
   readonly rest: readonly FenceDevice[];
   readonly phase: Phase;
 }
@@ -83,7 +94,7 @@ export function beginAttempt(
     startedMs: options.receivedMs,
     deadlineMs: options.receivedMs + request.timeoutMs,
     past: [],
-    trial: null,
+    progress: null,
     rest: request.devices,
     phase: { kind: "ready", next: "command" },
   };
@@ -133,36 +144,38 @@ export function startRun(
   nowMs: MonotonicMs,
 ): { readonly attempt: Attempt; readonly run: DeviceRun } | null {
   const { phase, request } = attempt;
-  if (phase.kind !== "ready" || attempt.trial === null) return null;
-  const trial =
-    phase.next === "command" ? withCommandTime(attempt, attempt.trial, nowMs) : attempt.trial;
-  const asked = wantedRun(trial, phase.next);
+  if (phase.kind !== "ready" || attempt.progress === null) return null;
+  const progress =
+    phase.next === "command" ? withCommandTime(attempt, attempt.progress, nowMs) : attempt.progress;
+  const asked = wantedRun(progress, phase.next);
   const timeoutMs = Math.max(
     1,
     Math.ceil(
-      runEndMs(attempt, trial, { question: phase.next, ownMs: asked.timeoutMs, nowMs }) - nowMs,
+      runEndMs(attempt, progress, { question: phase.next, ownMs: asked.timeoutMs, nowMs }) - nowMs,
     ),
   );
   const isList = asked.action === "list";
   const plug =
     phase.next === "identify" && !isList && request.target !== null
-      ? nameAt(trial.device, request.target)
-      : trial.plug;
-  const mustKnow = phase.next === "identify" && trial.hasNoList;
+      ? nameAt(progress.device, request.target)
+      : progress.plug;
+  const mustKnow = phase.next === "identify" && progress.hasNoList;
   const run: DeviceRun = {
-    device: trial.device,
+    device: progress.device,
     action: asked.action,
     actionName: asked.name,
     target: isList ? null : request.target,
     plug,
     ...(mustKnow ? { identifies: true } : {}),
-    ...(isList && request.target !== null ? { sought: nameAt(trial.device, request.target) } : {}),
+    ...(isList && request.target !== null
+      ? { sought: nameAt(progress.device, request.target) }
+      : {}),
     timeoutMs,
   };
   return {
     attempt: {
       ...attempt,
-      trial,
+      progress,
       phase: { kind: "running", question: phase.next, overdueMs: nowMs + timeoutMs + OVERDUE_MS },
     },
     run,
@@ -173,32 +186,36 @@ export function startRun(
  * Starts the command's timeout on its first try. If the attempt is running late, shortens the
  * timeout to leave time for verification.
  */
-function withCommandTime({ deadlineMs }: Attempt, trial: Trial, nowMs: MonotonicMs): Trial {
-  if (trial.commandTime !== null) return trial;
-  const { times, command, endMs } = trial;
+function withCommandTime(
+  { deadlineMs }: Attempt,
+  progress: DeviceProgress,
+  nowMs: MonotonicMs,
+): DeviceProgress {
+  if (progress.commandTime !== null) return progress;
+  const { times, command, endMs } = progress;
   const leftMs = Math.min(endMs, deadlineMs) - nowMs;
   const shareMs = command.verified ? Math.ceil(leftMs * COMMAND_SHARE) : leftMs;
   const mostMs = times === null ? shareMs : Math.max(shareMs, leftMs - times.verifyMs);
   const lengthMs = Math.min(times?.commandMs ?? command.timeoutMs ?? mostMs, mostMs);
-  return { ...trial, commandTime: { startMs: nowMs, lengthMs } };
+  return { ...progress, commandTime: { startMs: nowMs, lengthMs } };
 }
 
 /** Returns the deadline of a run, at which the agent is killed. */
 function runEndMs(
   { deadlineMs }: Attempt,
-  { identifyEndMs, endMs, commandTime, times }: Trial,
+  { identifyEndMs, endMs, commandTime, times }: DeviceProgress,
   {
     question,
     ownMs,
     nowMs,
-  }: { readonly question: Question; readonly ownMs: number | null; readonly nowMs: MonotonicMs },
+  }: { readonly question: Step; readonly ownMs: number | null; readonly nowMs: MonotonicMs },
 ): MonotonicMs {
   const lastMs = Math.min(endMs, deadlineMs);
   const ownEndMs = ownMs === null ? lastMs : nowMs + ownMs;
   switch (question) {
     case "identify":
       return Math.min(
-        ownMs === null && times !== null ? nowMs + QUESTION_MS : ownEndMs,
+        ownMs === null && times !== null ? nowMs + QUERY_TIMEOUT_MS : ownEndMs,
         identifyEndMs,
         lastMs,
       );
@@ -210,29 +227,29 @@ function runEndMs(
 }
 
 function wantedRun(
-  trial: Trial,
-  question: Question,
+  progress: DeviceProgress,
+  question: Step,
 ): ActionOptions & { readonly action: FenceAction } {
-  if (question === "command") return trial.command;
-  const action = question === "identify" ? hostQuestion(trial) : "status";
-  return { ...readActionOptions(trial.device, action), action };
+  if (question === "command") return progress.command;
+  const action = question === "identify" ? hostQuestion(progress) : "status";
+  return { ...readActionOptions(progress.device, action), action };
 }
 
-function hostQuestion({ device, hasNoList }: Trial): "list" | "status" {
+function hostQuestion({ device, hasNoList }: DeviceProgress): "list" | "status" {
   return readDeviceOptions(device).hostCheck === "dynamic-list" && !hasNoList ? "list" : "status";
 }
 
 /** Applies the result of the run in progress. */
 export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: MonotonicMs): Attempt {
-  const { phase, trial } = attempt;
-  if (phase.kind !== "running" || trial === null) return attempt;
+  const { phase, progress } = attempt;
+  if (phase.kind !== "running" || progress === null) return attempt;
   switch (phase.question) {
     case "identify":
-      return finishIdentify(attempt, trial, result, nowMs);
+      return finishIdentify(attempt, progress, result, nowMs);
     case "command":
-      return finishCommand(attempt, trial, result, nowMs);
+      return finishCommand(attempt, progress, result, nowMs);
     case "verify":
-      return finishVerify(attempt, trial, result, nowMs);
+      return finishVerify(attempt, progress, result, nowMs);
   }
 }
 
@@ -242,7 +259,7 @@ export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: Monoton
  */
 function finishIdentify(
   attempt: Attempt,
-  before: Trial,
+  before: DeviceProgress,
   result: DeviceResult,
   nowMs: MonotonicMs,
 ): Attempt {
@@ -251,31 +268,35 @@ function finishIdentify(
   const plug = plugByAnswer(target, before.device, { question, answer: result });
   const { tries, action } = wantedRun(before, "identify");
   const asks = (before.asks ?? 0) + 1;
-  const said =
+  const summary =
     result.kind === "done" ? `does not know ${nameAt(before.device, target)}` : result.detail;
-  const trial: Trial = {
+  const progress: DeviceProgress = {
     ...before,
     plug,
     asks,
-    hostNote: withFirst(before.hostNote, `${action}: ${said}`, result),
+    hostNote: keepFirstError(before.hostNote, `${action}: ${summary}`, result),
   };
   if (plug !== null)
-    return goOn(attempt, trial, { next: "command", pauseMs: delayOf(attempt, trial), nowMs });
+    return scheduleStep(attempt, progress, {
+      next: "command",
+      pauseMs: delayOf(attempt, progress),
+      nowMs,
+    });
   const answered = result.kind === "failed" || result.kind === "unverified";
-  if (question === "list" && answered && hasStatusForList(before.device)) {
-    const next = { ...trial, asks: 0, hasNoList: true };
-    return goOn(attempt, next, { next: "identify", pauseMs: 0, nowMs });
+  if (question === "list" && answered && canFallBackToStatus(before.device)) {
+    const next = { ...progress, asks: 0, hasNoList: true };
+    return scheduleStep(attempt, next, { next: "identify", pauseMs: 0, nowMs });
   }
-  const isOver = asks >= tries || nowMs + RETRY_PAUSE_MS >= trial.identifyEndMs;
-  if (result.kind === "done" || isOver) return nextDevice(setAside(attempt, trial), nowMs);
-  return goOn(attempt, trial, { next: "identify", pauseMs: RETRY_PAUSE_MS, nowMs });
+  const isOver = asks >= tries || nowMs + RETRY_PAUSE_MS >= progress.identifyEndMs;
+  if (result.kind === "done" || isOver) return nextDevice(finishDevice(attempt, progress), nowMs);
+  return scheduleStep(attempt, progress, { next: "identify", pauseMs: RETRY_PAUSE_MS, nowMs });
 }
 
 /**
  * If the last try ended as `unknown` (typically a timeout), keeps the first try's message too,
  * because that usually has the real cause.
  */
-function withFirst(first: string | null, last: string, { kind }: DeviceResult): string {
+function keepFirstError(first: string | null, last: string, { kind }: DeviceResult): string {
   if (kind !== "unknown" || first === null) return last;
   return `${first.split(THEN)[0]}${THEN}${last}`;
 }
@@ -286,7 +307,7 @@ const THEN = "; then ";
  * Returns the `pcmk_delay_*` delay, which breaks ties when two nodes fence each other. It applies
  * only before the attempt's first off or reboot.
  */
-function delayOf({ request, past, chance }: Attempt, { device }: Trial): number {
+function delayOf({ request, past, chance }: Attempt, { device }: DeviceProgress): number {
   const isFirst = past.every(({ tries }) => tries === 0);
   const delays = request.target !== null && isFirst && wantedPower(request.action) === false;
   return delays ? fencingDelayMs(device, request.target, chance) : 0;
@@ -294,47 +315,53 @@ function delayOf({ request, past, chance }: Attempt, { device }: Trial): number 
 
 function finishCommand(
   attempt: Attempt,
-  before: Trial,
+  before: DeviceProgress,
   result: DeviceResult,
   nowMs: MonotonicMs,
 ): Attempt {
   const asksPower = before.command.action === "status";
-  const trial: Trial = {
+  const progress: DeviceProgress = {
     ...before,
     tries: before.tries + 1,
     polls: 0,
-    isTaken: result.kind === "done",
-    inDoubt: before.inDoubt || result.kind === "unknown",
+    isAccepted: result.kind === "done",
+    hasUnansweredCommand: before.hasUnansweredCommand || result.kind === "unknown",
     refused: before.refused && result.kind === "failed",
     windowEndMs: result.kind === "done" ? nowMs + VERIFY_WINDOW_MS : nowMs,
-    commandNote: withFirst(before.commandNote, result.detail, result),
+    commandNote: keepFirstError(before.commandNote, result.detail, result),
     targets: result.kind === "done" ? result.targets : [],
     powered: result.kind === "done" && asksPower ? result.powered : before.powered,
   };
-  if (trial.command.verified) return goOn(attempt, trial, { next: "verify", pauseMs: 0, nowMs });
+  if (progress.command.verified)
+    return scheduleStep(attempt, progress, { next: "verify", pauseMs: 0, nowMs });
   const answered = result.kind === "done" && !(asksPower && result.powered === null);
-  return answered ? confirmed(attempt, trial, nowMs) : tryAgain(attempt, trial, nowMs);
+  return answered ? confirmed(attempt, progress, nowMs) : tryAgain(attempt, progress, nowMs);
 }
 
 function finishVerify(
   attempt: Attempt,
-  before: Trial,
+  before: DeviceProgress,
   result: DeviceResult,
   nowMs: MonotonicMs,
 ): Attempt {
   const powered = result.kind === "done" ? result.powered : null;
-  const trial: Trial = { ...before, powered, polls: before.polls + 1, statusNote: result.detail };
+  const progress: DeviceProgress = {
+    ...before,
+    powered,
+    polls: before.polls + 1,
+    statusNote: result.detail,
+  };
   if (powered !== null && powered === wantedPower(attempt.request.action)) {
-    if (!mayBeOld(attempt, trial, nowMs)) return confirmed(attempt, trial, nowMs);
+    if (!mayBeStale(attempt, progress, nowMs)) return confirmed(attempt, progress, nowMs);
     // Retry even if the command's timeout has expired: the retry gets part of the time left for
     // verification.
-    const again = { ...trial, commandTime: null };
-    return goOn(attempt, again, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
+    const again = { ...progress, commandTime: null };
+    return scheduleStep(attempt, again, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
   }
   const pauseMs =
     POLL_PAUSES_MS[Math.min(before.polls, POLL_PAUSES_MS.length - 1)] ?? RETRY_PAUSE_MS;
-  if (nowMs + pauseMs >= trial.windowEndMs) return tryAgain(attempt, trial, nowMs);
-  return goOn(attempt, trial, { next: "verify", pauseMs, nowMs });
+  if (nowMs + pauseMs >= progress.windowEndMs) return tryAgain(attempt, progress, nowMs);
+  return scheduleStep(attempt, progress, { next: "verify", pauseMs, nowMs });
 }
 
 /**
@@ -343,50 +370,50 @@ function finishVerify(
  * an earlier fencing while the machine is running again. Returns false if no tries or time are
  * left.
  */
-function mayBeOld(attempt: Attempt, trial: Trial, nowMs: MonotonicMs): boolean {
-  const isDue = nowMs + RETRY_PAUSE_MS < Math.min(trial.endMs, attempt.deadlineMs);
-  const { powered, isTaken, tries, command } = trial;
-  return powered === false && !isTaken && tries < command.tries && isDue;
+function mayBeStale(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): boolean {
+  const isDue = nowMs + RETRY_PAUSE_MS < Math.min(progress.endMs, attempt.deadlineMs);
+  const { powered, isAccepted, tries, command } = progress;
+  return powered === false && !isAccepted && tries < command.tries && isDue;
 }
 
-function mayRepeat({ tries, command, commandTime }: Trial, nowMs: MonotonicMs): boolean {
+function mayRepeat({ tries, command, commandTime }: DeviceProgress, nowMs: MonotonicMs): boolean {
   if (tries >= command.tries || commandTime === null) return false;
   return nowMs + RETRY_PAUSE_MS < commandTime.startMs + commandTime.lengthMs * RETRY_UNTIL_SHARE;
 }
 
-function tryAgain(attempt: Attempt, trial: Trial, nowMs: MonotonicMs): Attempt {
-  if (mayRepeat(trial, nowMs))
-    return goOn(attempt, trial, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
-  return nextDevice(setAside(attempt, trial), nowMs);
+function tryAgain(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): Attempt {
+  if (mayRepeat(progress, nowMs))
+    return scheduleStep(attempt, progress, { next: "command", pauseMs: RETRY_PAUSE_MS, nowMs });
+  return nextDevice(finishDevice(attempt, progress), nowMs);
 }
 
 /**
  * Schedules the next step on the same device after a pause, or moves to the next device if its time
  * would run out.
  */
-function goOn(
+function scheduleStep(
   attempt: Attempt,
-  trial: Trial,
-  then: { readonly next: Question; readonly pauseMs: number; readonly nowMs: MonotonicMs },
+  progress: DeviceProgress,
+  then: { readonly next: Step; readonly pauseMs: number; readonly nowMs: MonotonicMs },
 ): Attempt {
   const untilMs = then.nowMs + then.pauseMs;
-  if (untilMs >= Math.min(trial.endMs, attempt.deadlineMs))
-    return nextDevice(setAside(attempt, trial), then.nowMs);
+  if (untilMs >= Math.min(progress.endMs, attempt.deadlineMs))
+    return nextDevice(finishDevice(attempt, progress), then.nowMs);
   const phase: Phase =
     then.pauseMs === 0
       ? { kind: "ready", next: then.next }
       : { kind: "pausing", untilMs, next: then.next };
-  return { ...attempt, trial, phase };
+  return { ...attempt, progress, phase };
 }
 
-function setAside(attempt: Attempt, trial: Trial): Attempt {
-  return { ...attempt, past: [...attempt.past, trial], trial: null };
+function finishDevice(attempt: Attempt, progress: DeviceProgress): Attempt {
+  return { ...attempt, past: [...attempt.past, progress], progress: null };
 }
 
 function nextDevice(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   const { action, target } = attempt.request;
   const usable = attempt.rest.filter(
-    (device) => target === null || isAsked(device) || plugFor(target, device) !== null,
+    (device) => target === null || hasDynamicHosts(device) || plugFor(target, device) !== null,
   );
   const [device, ...rest] = usable;
   if (device === undefined || nowMs >= attempt.deadlineMs) return end(attempt, nowMs);
@@ -394,29 +421,34 @@ function nextDevice(attempt: Attempt, nowMs: MonotonicMs): Attempt {
   const times =
     deviceTimeoutMs === undefined ? null : deviceTimes(device, { action, target, deviceTimeoutMs });
   const shareMs = Math.floor((attempt.deadlineMs - nowMs) / usable.length);
-  const trial = beginTrial({
+  const progress = beginDevice({
     device,
     plug: target === null ? null : plugFor(target, device),
-    asks: target !== null && isAsked(device) ? 0 : null,
+    asks: target !== null && hasDynamicHosts(device) ? 0 : null,
     command: deviceCommand(action, device),
     times,
     identifyEndMs: nowMs + (times?.identifyMs ?? Math.ceil(shareMs * IDENTIFY_SHARE)),
     endMs: nowMs + (times === null ? shareMs : totalMs(times)),
   });
-  const now = { ...attempt, rest, trial };
-  if (trial.asks !== null) return goOn(now, trial, { next: "identify", pauseMs: 0, nowMs });
-  return goOn(now, trial, { next: "command", pauseMs: delayOf(attempt, trial), nowMs });
+  const now = { ...attempt, rest, progress };
+  if (progress.asks !== null)
+    return scheduleStep(now, progress, { next: "identify", pauseMs: 0, nowMs });
+  return scheduleStep(now, progress, {
+    next: "command",
+    pauseMs: delayOf(attempt, progress),
+    nowMs,
+  });
 }
 
-function confirmed(attempt: Attempt, trial: Trial, nowMs: MonotonicMs): Attempt {
-  return finish(setAside(attempt, trial), "succeeded", nowMs);
+function confirmed(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): Attempt {
+  return finish(finishDevice(attempt, progress), "succeeded", nowMs);
 }
 
 /** Ends an attempt that no device confirmed. */
 function end(attempt: Attempt, nowMs: MonotonicMs): Attempt {
-  const now = attempt.trial === null ? attempt : setAside(attempt, attempt.trial);
+  const now = attempt.progress === null ? attempt : finishDevice(attempt, attempt.progress);
   const wanted = wantedPower(attempt.request.action);
-  const failed = now.past.every((trial) => unconfirmedOutcome(trial, wanted) === "failed");
+  const failed = now.past.every((progress) => unconfirmedOutcome(progress, wanted) === "failed");
   return finish(now, failed ? "failed" : "unknown", nowMs);
 }
 
@@ -431,7 +463,7 @@ function finish(
   const tried =
     past.length === 0
       ? `no device was tried for ${request.target ?? "the request"}: none of the ${request.devices.length} given is configured for it`
-      : past.map(describeTrial).join(" | ");
+      : past.map(describeProgress).join(" | ");
   const reply: FenceReply = {
     fenceId: request.fenceId,
     outcome,

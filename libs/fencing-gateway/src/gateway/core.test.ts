@@ -86,7 +86,7 @@ interface World {
   nowMs: number;
   trace: string[];
   /** The `detail` of each reply. */
-  told: string[];
+  details: string[];
   /** How long an aborted run takes to end. Null means that runs ignore the abort. */
   abortMs: number | null;
   /** Pending inputs and their delivery times. */
@@ -104,7 +104,7 @@ function play(
   },
 ): World {
   const { abortMs = 20 } = script;
-  const world: World = { nowMs: 0, trace: [], told: [], abortMs, due: [...script.inputs] };
+  const world: World = { nowMs: 0, trace: [], details: [], abortMs, due: [...script.inputs] };
   for (let steps = 0; steps < 5_000; steps += 1) {
     world.due.sort((a, b) => a.atMs - b.atMs);
     const wakeMs = core.nextWakeMs() ?? Number.POSITIVE_INFINITY;
@@ -146,7 +146,7 @@ function perform(world: World, effect: FencingEffect, answers: (run: DeviceRun) 
       input.runId === effect.runId,
   );
   if (aborted !== undefined && world.abortMs !== null) aborted.atMs = world.nowMs + world.abortMs;
-  if (effect.kind === "reply") world.told.push(effect.reply.detail);
+  if (effect.kind === "reply") world.details.push(effect.reply.detail);
 }
 
 function describe(effect: Exclude<FencingEffect, { kind: "runDevice" }>): string {
@@ -711,21 +711,21 @@ test.each([
     want: "d.off 60000 | d.status 20000",
   },
 ])("timeouts when no device answers: $name", ({ devices, want }) => {
-  const told: string[] = [];
+  const details: string[] = [];
   const times = requestTimes(devices, {
     action: "reboot",
     target: "node2",
     deviceTimeoutMs: 60_000,
   });
   const answers = ({ device: { id }, actionName, timeoutMs }: DeviceRun): string => {
-    told.push(`${id}.${actionName} ${timeoutMs}`);
+    details.push(`${id}.${actionName} ${timeoutMs}`);
     return "time@999999";
   };
   const world = play(fresh(), {
     inputs: [asked(1, request("a", "reboot", { devices, ...times }))],
     answers,
   });
-  expect(told.join(" | ")).toBe(want);
+  expect(details.join(" | ")).toBe(want);
   expect(world.trace.at(-1)).toMatch(/^reply1:(unknown|failed)$/);
   expect(world.nowMs).toBeLessThanOrEqual(times.timeoutMs);
 });
@@ -875,7 +875,7 @@ test.each(Array.from({ length: 200 }, (_, seed) => seed))(
     };
     const replies = new Map<number, number>();
     let saved = new Set<string>();
-    const world: World = { nowMs: 0, trace: [], told: [], abortMs: null, due: [...inputs] };
+    const world: World = { nowMs: 0, trace: [], details: [], abortMs: null, due: [...inputs] };
     for (
       let steps = 0;
       steps < 3_000 && (world.due.length > 0 || core.nextWakeMs() !== null);
@@ -1004,7 +1004,7 @@ test("a try that times out does not hide why the previous try failed", () => {
     inputs: [asked(1, request("a", "off", { devices: [plugin] }))],
     answers: scripted("bad time"),
   });
-  expect(world.told).toEqual([expect.stringContaining("d: list: bad; then status: time")]);
+  expect(world.details).toEqual([expect.stringContaining("d: list: bad; then status: time")]);
 });
 
 test("moves to the next device if the first does not know the node, and still applies the delay", () => {

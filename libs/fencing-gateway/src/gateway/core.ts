@@ -12,7 +12,13 @@
  * - `succeeded` is reported only if a device confirmed it.
  */
 import { type Authority, type MonotonicMs, type NodeName, compareAuthority } from "@quorate/core";
-import { ABORT_WAIT_MS, isAdvisoryCheck, isInTheWay, isProbe, probeReply } from "./advisory.ts";
+import {
+  ABORT_WAIT_MS,
+  isAdvisoryCheck,
+  blocksPowerCommand,
+  isProbe,
+  probeReply,
+} from "./advisory-checks.ts";
 import {
   type Attempt,
   attemptWakeMs,
@@ -79,11 +85,11 @@ const TOKENS_MAX = 16;
 /**
  * Maximum number of requests from later DCs merged into one job. A further request runs separately.
  */
-const HEIRS_MAX = 16;
+const MERGED_MAX = 16;
 /** Timeout of the power-on after a reboot, if neither the device nor the request sets one. */
 const POWER_ON_MS = 30_000;
 
-interface Heir {
+interface MergedRequest {
   readonly fenceId: string;
   readonly tokens: readonly ReplyToken[];
 }
@@ -94,12 +100,12 @@ interface Job {
   readonly chance: number;
   tokens: readonly ReplyToken[];
   /** Identical requests from later DCs, which get this job's result too. */
-  heirs: readonly Heir[];
+  merged: readonly MergedRequest[];
   /** Null while the job is queued behind an earlier job for the same target. */
   attempt: Attempt | null;
   runId: number | null;
   /** If this job is the power-on after a reboot, the fence id of that reboot. Otherwise null. */
-  readonly follows: string | null;
+  readonly rebootId: string | null;
 }
 
 export function createFencingCore(options: {
@@ -184,13 +190,13 @@ class Core {
     const known = this.#ledger.get(request.fenceId)?.reply ?? null;
     if (known !== null) return this.#reply([token], known);
     const running = this.#jobs.find(
-      (job) => job.request.fenceId === request.fenceId && job.follows === null,
+      (job) => job.request.fenceId === request.fenceId && job.rebootId === null,
     );
     if (running !== undefined) {
       running.tokens = [...running.tokens, token].slice(-TOKENS_MAX);
       return;
     }
-    if (this.#joinHeirs(request, token)) return;
+    if (this.#joinMerged(request, token)) return;
     const refusal = this.#refusal(request);
     if (refusal !== null) return this.#reply([token], refuse(request, refusal));
     if (
@@ -200,16 +206,16 @@ class Core {
       this.#authority = request.authority;
       this.#persist({ authority: request.authority, put: [], remove: [] });
     }
-    if (this.#inherit(request, token)) return;
+    if (this.#deduplicate(request, token)) return;
     this.#jobs.push({
       request,
       receivedMs: nowMs,
       chance: input.chance,
       tokens: [token],
-      heirs: [],
+      merged: [],
       attempt: null,
       runId: null,
-      follows: null,
+      rebootId: null,
     });
   }
 
@@ -217,13 +223,13 @@ class Core {
    * If the request repeats one that was merged into a running job, adds its token there and returns
    * true.
    */
-  #joinHeirs({ fenceId }: FenceRequest, token: ReplyToken): boolean {
-    const job = this.#jobs.find(({ heirs }) => heirs.some((heir) => heir.fenceId === fenceId));
+  #joinMerged({ fenceId }: FenceRequest, token: ReplyToken): boolean {
+    const job = this.#jobs.find(({ merged }) => merged.some((other) => other.fenceId === fenceId));
     if (job === undefined) return false;
-    job.heirs = job.heirs.map((heir) =>
-      heir.fenceId === fenceId
-        ? { fenceId, tokens: [...heir.tokens, token].slice(-TOKENS_MAX) }
-        : heir,
+    job.merged = job.merged.map((other) =>
+      other.fenceId === fenceId
+        ? { fenceId, tokens: [...other.tokens, token].slice(-TOKENS_MAX) }
+        : other,
     );
     return true;
   }
@@ -233,13 +239,14 @@ class Core {
    * hit the node after it has rebooted. Returns true if the request was merged into a running job
    * or answered from the ledger.
    */
-  #inherit(request: FenceRequest, token: ReplyToken): boolean {
+  #deduplicate(request: FenceRequest, token: ReplyToken): boolean {
     const { fenceId } = request;
     const job = this.#jobs.find(
-      (one) => one.attempt !== null && one.follows === null && isReordered(one.request, request),
+      (one) =>
+        one.attempt !== null && one.rebootId === null && isRepeatByLaterDc(one.request, request),
     );
-    if (job !== undefined && job.heirs.length < HEIRS_MAX) {
-      job.heirs = [...job.heirs, { fenceId, tokens: [token] }];
+    if (job !== undefined && job.merged.length < MERGED_MAX) {
+      job.merged = [...job.merged, { fenceId, tokens: [token] }];
       this.#record([this.#entryOf(request, null)]);
       return true;
     }
@@ -313,7 +320,8 @@ class Core {
     const mustEnd = (request: FenceRequest): boolean =>
       this.#jobs.some(
         ({ request: other }) =>
-          isInTheWay(request, other) && (running.has(request) || request.target === other.target),
+          blocksPowerCommand(request, other) &&
+          (running.has(request) || request.target === other.target),
       );
     this.#abortChecks(mustEnd, nowMs);
   }
@@ -345,7 +353,7 @@ class Core {
       if (job.attempt === null && (!taken || over)) {
         // The power-on of a reboot skips the authority check, so a view change cannot leave a node
         // off.
-        if (!over && job.follows === null && this.#isStale(job.request)) return job;
+        if (!over && job.rebootId === null && this.#isStale(job.request)) return job;
         this.#begin(job, nowMs);
       }
       if (job.attempt === null) continue;
@@ -362,9 +370,9 @@ class Core {
   }
 
   #begin(job: Job, nowMs: MonotonicMs): void {
-    const { request, follows } = job;
+    const { request, rebootId } = job;
     job.attempt = beginAttempt(request, { receivedMs: job.receivedMs, nowMs, chance: job.chance });
-    if (follows !== null || request.target === null || !isPower(request)) return;
+    if (rebootId !== null || request.target === null || !isPower(request)) return;
     this.#record([this.#entryOf(request, null)]);
   }
 
@@ -380,9 +388,9 @@ class Core {
         ),
       );
     if (job.attempt.phase.kind !== "ended") return;
-    if (job.follows !== null) return this.#endPowerOn(job, job.follows, job.attempt.phase.reply);
-    const reply = this.#judge(job.request, job.attempt.phase.reply);
-    const answers = [{ fenceId: job.request.fenceId, tokens: job.tokens }, ...job.heirs];
+    if (job.rebootId !== null) return this.#endPowerOn(job, job.rebootId, job.attempt.phase.reply);
+    const reply = this.#distrustSelfFencing(job.request, job.attempt.phase.reply);
+    const answers = [{ fenceId: job.request.fenceId, tokens: job.tokens }, ...job.merged];
     const entries = answers.flatMap(({ fenceId }) => this.#ledger.get(fenceId) ?? []);
     if (entries.length > 0)
       this.#record(entries.map((one) => ({ ...one, reply: { ...reply, fenceId: one.fenceId } })));
@@ -395,7 +403,7 @@ class Core {
    * Downgrades success to `unknown` if this gateway's own node was the target. The node is
    * evidently still running, so the device may have powered off another machine.
    */
-  #judge(request: FenceRequest, reply: FenceReply): FenceReply {
+  #distrustSelfFencing(request: FenceRequest, reply: FenceReply): FenceReply {
     if (
       request.target !== this.#node ||
       wantedPower(request.action) !== false ||
@@ -427,10 +435,10 @@ class Core {
         receivedMs: nowMs,
         chance: 0,
         tokens: [],
-        heirs: [],
+        merged: [],
         attempt: null,
         runId: null,
-        follows: request.fenceId,
+        rebootId: request.fenceId,
       },
       ...this.#jobs,
     ];
@@ -446,7 +454,7 @@ class Core {
 
   #startRun(job: Job, nowMs: MonotonicMs): void {
     if (job.attempt === null || job.attempt.phase.kind !== "ready") return;
-    if (this.#jobs.some(({ request }) => isInTheWay(job.request, request))) return;
+    if (this.#jobs.some(({ request }) => blocksPowerCommand(job.request, request))) return;
     const started = startRun(job.attempt, nowMs);
     const urgency = isPower(job.request) ? "power" : "question";
     if (
@@ -496,7 +504,7 @@ class Core {
  * True if `other` comes from a later DC and has the same power action, target, boot id and devices
  * as `one`.
  */
-function isReordered(one: FenceRequest, other: FenceRequest): boolean {
+function isRepeatByLaterDc(one: FenceRequest, other: FenceRequest): boolean {
   const devices = ({ devices: all }: FenceRequest): string => all.map(({ id }) => id).join(" ");
   return (
     isPower(one) &&

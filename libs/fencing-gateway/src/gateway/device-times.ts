@@ -5,11 +5,11 @@
  * use these times. Source: Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
  */
 import type { NodeName } from "@quorate/core";
-import { QUESTION_MS, VERIFY_WINDOW_MS } from "./attempt-times.ts";
+import { QUERY_TIMEOUT_MS, VERIFY_WINDOW_MS } from "./attempt-times.ts";
 import { fencingDelayMs, readActionOptions, readDeviceOptions } from "../devices/device-options.ts";
 import { parseDurationMs } from "../devices/duration.ts";
 import { deviceCommand, wantedPower } from "./power-command.ts";
-import { isAsked } from "../devices/targets.ts";
+import { hasDynamicHosts } from "../devices/targets.ts";
 import type { FenceAction, FenceDevice, FenceRequest } from "../types.ts";
 
 export interface DeviceTimes {
@@ -33,12 +33,12 @@ export interface ActionAsked {
 export function deviceTimes(device: FenceDevice, asked: ActionAsked): DeviceTimes {
   const { action, target, deviceTimeoutMs } = asked;
   const command = deviceCommand(action, device);
-  const questionMs = Math.min(deviceTimeoutMs, QUESTION_MS);
+  const questionMs = Math.min(deviceTimeoutMs, QUERY_TIMEOUT_MS);
   const ask = (question: "list" | "status"): number =>
     readActionOptions(device, question).timeoutMs ?? questionMs;
   const isDelayed = target !== null && wantedPower(action) === false;
   return {
-    identifyMs: target !== null && isAsked(device) ? identifyMs(device, ask) : 0,
+    identifyMs: target !== null && hasDynamicHosts(device) ? identifyMs(device, ask) : 0,
     delayMs: isDelayed ? fencingDelayMs(device, target, 1) : 0,
     commandMs: command.timeoutMs ?? Math.max(deviceTimeoutMs, rebootMs(device, action)),
     verifyMs: command.verified ? confirmMs(device, deviceTimeoutMs) : 0,
@@ -51,7 +51,9 @@ export function deviceTimes(device: FenceDevice, asked: ActionAsked): DeviceTime
  */
 function confirmMs(device: FenceDevice, deviceTimeoutMs: number): number {
   const { timeoutMs } = readActionOptions(device, "status");
-  return timeoutMs === null ? Math.min(deviceTimeoutMs, QUESTION_MS) : VERIFY_WINDOW_MS + timeoutMs;
+  return timeoutMs === null
+    ? Math.min(deviceTimeoutMs, QUERY_TIMEOUT_MS)
+    : VERIFY_WINDOW_MS + timeoutMs;
 }
 
 /** Time for the host check, including the fallback to `status` if `list` fails. */

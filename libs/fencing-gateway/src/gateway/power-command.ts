@@ -28,7 +28,7 @@ export function canConfirm({ agent }: FenceDevice): boolean {
 const POISON_PILLS: ReadonlySet<string> = new Set(["external/sbd", "fence_sbd"]);
 
 /** Returns the reason why the device must never be used for fencing, or null if it is usable. */
-export function whyUseless({ agent }: FenceDevice): string | null {
+export function unusableReason({ agent }: FenceDevice): string | null {
   if (!POISON_PILLS.has(agent)) return null;
   return `${agent} needs the sbd daemon, which does not run with this cluster`;
 }

@@ -3,10 +3,10 @@ import type { NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   type FenceLevel,
-  type FenceProof,
-  PROOF_ATTRIBUTE,
+  type DeviceCheckRecord,
+  DEVICE_CHECK_ATTRIBUTE,
   canConfirm,
-  proofText,
+  formatDeviceCheck,
 } from "@quorate/fencing-gateway";
 import { type Command, ownAlarm } from "@quorate/replica";
 import type { FencingProof } from "./fence-test.ts";
@@ -18,7 +18,7 @@ export type ProofChange = WithoutId<CommandOf<"alarm">> | WithoutId<CommandOf<"a
 
 export interface CheckedNode {
   readonly node: NodeName;
-  readonly before: FenceProof | null;
+  readonly before: DeviceCheckRecord | null;
   readonly proofs: readonly FencingProof[];
 }
 
@@ -62,8 +62,14 @@ export function failedChanges(
   return [{ ...head, node, resource: null, message }, attributeOf(node, proof, atMs)];
 }
 
-function attributeOf(node: NodeName, proof: FenceProof, atMs: number): ProofChange {
-  return { kind: "attribute", atMs, node, name: PROOF_ATTRIBUTE, value: proofText(proof) };
+function attributeOf(node: NodeName, proof: DeviceCheckRecord, atMs: number): ProofChange {
+  return {
+    kind: "attribute",
+    atMs,
+    node,
+    name: DEVICE_CHECK_ATTRIBUTE,
+    value: formatDeviceCheck(proof),
+  };
 }
 
 function wordsOf(proofs: readonly FencingProof[], isProven: boolean): string {

@@ -2,19 +2,19 @@
  * Keeps the way to fence each member proven, while this node is the DC: soon after it was elected,
  * after a change of the devices, and then once in every interval, spread over it. One device is
  * asked at a time, and none while a node is being fenced. What came of it stands in an attribute of
- * the node (libs/fencing-gateway/src/devices/fence-proof.ts), and an event tells when it changes.
+ * the node (libs/fencing-gateway/src/devices/device-check-attribute.ts), and an event tells when it changes.
  */
 import { type XmlElement, child } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
   type FenceLevel,
-  type FenceProof,
-  PROOF_ATTRIBUTE,
+  type DeviceCheckRecord,
+  DEVICE_CHECK_ATTRIBUTE,
   canConfirm,
   fenceDevices,
   fencePlan,
   isFencingEnabled,
-  readProof,
+  parseDeviceCheck,
 } from "@quorate/fencing-gateway";
 import { type Command, type Replica, nodeState, transientAttributes } from "@quorate/replica";
 import {
@@ -168,12 +168,14 @@ export class ProofWatch {
   }
 }
 
-export function proofOf({ cib }: Pick<Replica, "cib">, node: NodeName): FenceProof | null {
+export function proofOf({ cib }: Pick<Replica, "cib">, node: NodeName): DeviceCheckRecord | null {
   const state = nodeState(cib, node);
-  return state === null ? null : readProof(transientAttributes(state).get(PROOF_ATTRIBUTE));
+  return state === null
+    ? null
+    : parseDeviceCheck(transientAttributes(state).get(DEVICE_CHECK_ATTRIBUTE));
 }
 
 /** It is news for people: nothing has to be decided again, and nothing that is under way ends. */
 export function isProofNote(command: Command): boolean {
-  return command.kind === "attribute" && command.name === PROOF_ATTRIBUTE;
+  return command.kind === "attribute" && command.name === DEVICE_CHECK_ATTRIBUTE;
 }

@@ -1,7 +1,7 @@
 /** Records the results of `quorate fence rehearse`, so that the status agrees with them. */
 import type { NodeName } from "@quorate/core";
 import {
-  PROOF_ATTRIBUTE,
+  DEVICE_CHECK_ATTRIBUTE,
   canConfirm,
   fenceDevices,
   fencePlan,
@@ -34,7 +34,7 @@ function nodeChanges(
   if (proofs.every(({ gateway }) => gateway === null)) {
     // There is no device, or no node to ask it: the old result describes another cluster
     if (before === null) return [];
-    return [{ kind: "attribute", atMs, node, name: PROOF_ATTRIBUTE, value: null }];
+    return [{ kind: "attribute", atMs, node, name: DEVICE_CHECK_ATTRIBUTE, value: null }];
   }
   const { cib } = replica;
   const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });

@@ -8,7 +8,7 @@ import {
   devicesFor,
   disabledDevicesGap,
   fenceDevices,
-  isAsked,
+  hasDynamicHosts,
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
 import type { NodeName } from "@quorate/core";
@@ -57,7 +57,7 @@ export function whyNotFenced(replica: Replica, node: NodeName): string | null {
   const gap = disabledDevicesGap(replica.cib, node);
   if (gap !== null) return gap;
   const devices = fenceDevices(root);
-  if (devices.some((device) => isAsked(device)) || devicesFor(node, devices).length > 0)
+  if (devices.some((device) => hasDynamicHosts(device)) || devicesFor(node, devices).length > 0)
     return null;
   return `no fence device can switch ${node}: none names it in pcmk_host_list or pcmk_host_map`;
 }

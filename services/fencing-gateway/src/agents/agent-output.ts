@@ -16,15 +16,15 @@ const COMMAND = /(Cannot run command \S+).*/;
  * Returns the agent's last meaningful output line, with secrets masked and prefixed by ": ".
  * Returns "" if there is none.
  */
-export function lastWords(run: DeviceRun, { stdout, stderr }: RunResult): string {
+export function lastOutputLine(run: DeviceRun, { stdout, stderr }: RunResult): string {
   const secrets = parameterSecrets(run.device.parameters)
     .map((value) => value.trim()) // the line is trimmed too, and may end with a secret
     .filter((value) => value !== "");
   // Truncated output may start in the middle of a secret, so drop its beginning.
-  const [said, complained] = [stdout, stderr].map((text) =>
+  const [output, errors] = [stdout, stderr].map((text) =>
     text.length < OUTPUT_MAX ? text : text.slice(secrets[0]?.length ?? 0),
   );
-  const line = `${said}\n${complained}`
+  const line = `${output}\n${errors}`
     .split("\n")
     .map((one) => one.trim().replace(COMMAND, "$1"))
     .findLast((one) => one !== "" && !ADVICE.test(one));

@@ -6,8 +6,8 @@
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
-import { OUTPUT_MAX, lastWords } from "./agent-output.ts";
-import { AgentPrograms } from "./agent-programs.ts";
+import { OUTPUT_MAX, lastOutputLine } from "./agent-output.ts";
+import { AgentRunner } from "./agent-runner.ts";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 import { ipmiStatus, withPower } from "./ipmi-power.ts";
 
@@ -32,7 +32,7 @@ export function createExternalPlugins(options: {
   readonly directories: readonly string[];
   readonly environment?: string;
 }): DeviceAdapter {
-  const programs = new AgentPrograms(options.directories, options.environment);
+  const runner = new AgentRunner(options.directories, options.environment);
   return {
     async run(run, signal) {
       const { agent } = run.device;
@@ -45,7 +45,7 @@ export function createExternalPlugins(options: {
       const call = isQuestion ? ipmiStatus(run.device, env) : { args: words(run), env };
       const bounds = { timeoutMs: run.timeoutMs, outputLimit: OUTPUT_MAX, signal };
       const result = PLUGIN_NAME.test(agent)
-        ? await programs.run(agent, { ...call, ...bounds })
+        ? await runner.run(agent, { ...call, ...bounds })
         : null;
       if (isAborted(signal)) return ABORTED;
       if (result === null) {
@@ -54,7 +54,7 @@ export function createExternalPlugins(options: {
       const read = readResult(run, result);
       return isQuestion ? withPower(read, result) : read;
     },
-    close: () => programs.close(),
+    close: () => runner.close(),
   };
 }
 
@@ -79,12 +79,13 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
     return { kind: "failed", detail: `${agent} could not be started: ${spawnError}` };
   }
   if (timedOut) {
-    const detail = `${agent} killed after ${run.timeoutMs} ms${lastWords(run, result)}`;
+    const detail = `${agent} killed after ${run.timeoutMs} ms${lastOutputLine(run, result)}`;
     return { kind: "unknown", detail };
   }
   if (code === null)
     return { kind: "unknown", detail: `${agent} killed by ${signal ?? "a signal"}` };
-  if (code !== 0) return { kind: "unverified", detail: `exit ${code}${lastWords(run, result)}` };
+  if (code !== 0)
+    return { kind: "unverified", detail: `exit ${code}${lastOutputLine(run, result)}` };
   const targets =
     run.action === "list" ? result.stdout.split(/\s+/).filter((name) => name !== "") : [];
   if (run.action === "list" && targets.length === 0) {

@@ -4,12 +4,12 @@
  */
 import { type DeviceResult, type DeviceRun, agentArguments } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
-import { OUTPUT_MAX, lastWords } from "./agent-output.ts";
+import { OUTPUT_MAX, lastOutputLine } from "./agent-output.ts";
 import { takesPlug } from "./agent-plugs.ts";
-import { AgentPrograms } from "./agent-programs.ts";
+import { AgentRunner } from "./agent-runner.ts";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
-import { judgeOff, needsList } from "./listed-outlets.ts";
-import { plugByPlug } from "./plug-by-plug.ts";
+import { verifyPlugExists, needsList } from "./verify-plug-exists.ts";
+import { splitByOutlet } from "./split-by-outlet.ts";
 
 const ENVIRONMENT = {
   PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -40,7 +40,7 @@ export function createFenceAgents(options: {
   readonly directories: readonly string[];
   readonly environment?: string;
 }): DeviceAdapter {
-  const programs = new AgentPrograms(options.directories, options.environment);
+  const runner = new AgentRunner(options.directories, options.environment);
   async function call(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {
     const { agent } = run.device;
     const stdin = agentInput(run);
@@ -48,9 +48,7 @@ export function createFenceAgents(options: {
     const { timeoutMs } = run;
     const bounds = { timeoutMs, outputLimit: run.action === "list" ? LIST_MAX : OUTPUT_MAX };
     const words = { args: [], env: ENVIRONMENT, stdin, signal };
-    const result = AGENT_NAME.test(agent)
-      ? await programs.run(agent, { ...words, ...bounds })
-      : null;
+    const result = AGENT_NAME.test(agent) ? await runner.run(agent, { ...words, ...bounds }) : null;
     if (result !== null) return readResult(run, result);
     const detail = `no fence agent ${agent} in ${options.directories.join(", ")}`;
     return { kind: "failed", detail };
@@ -65,7 +63,7 @@ export function createFenceAgents(options: {
   ): Promise<boolean> {
     if (!AGENT_NAME.test(device.agent)) return true;
     const asked = { args: [], env: ENVIRONMENT, stdin: "action=metadata\n", timeoutMs };
-    const result = await programs.run(device.agent, { ...asked, signal });
+    const result = await runner.run(device.agent, { ...asked, signal });
     const hostArgument = device.parameters["pcmk_host_argument"] ?? "";
     return result === null || (result.code === 0 && takesPlug(result.stdout, hostArgument));
   }
@@ -78,13 +76,13 @@ export function createFenceAgents(options: {
     if (!needsList(run, result)) return result;
     const timeoutMs = Math.max(1, Math.floor(run.timeoutMs - (performance.now() - startedMs)));
     const question = { action: "list", actionName: "list", target: null, plug: null } as const;
-    return judgeOff(result, run, await call({ ...run, ...question, timeoutMs }, signal));
+    return verifyPlugExists(result, run, await call({ ...run, ...question, timeoutMs }, signal));
   }
   return {
     async run(run, signal) {
       const endMs = performance.now() + run.timeoutMs;
       let result: DeviceResult = { kind: "failed", detail: "missing or invalid plug" };
-      for (const one of plugByPlug(run)) {
+      for (const one of splitByOutlet(run)) {
         const timeoutMs = Math.max(1, Math.ceil(endMs - performance.now()));
         result = await ask({ ...one, timeoutMs }, signal);
         if (isAborted(signal)) return ABORTED;
@@ -93,7 +91,7 @@ export function createFenceAgents(options: {
       }
       return result;
     },
-    close: () => programs.close(),
+    close: () => runner.close(),
   };
 }
 
@@ -116,19 +114,19 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
   if (result.timedOut)
     return {
       kind: "unknown",
-      detail: `${run.device.agent} killed after ${run.timeoutMs} ms${lastWords(run, result)}`,
+      detail: `${run.device.agent} killed after ${run.timeoutMs} ms${lastOutputLine(run, result)}`,
     };
   if (result.code === null)
     return {
       kind: "unknown",
       detail: `${run.device.agent} killed by ${result.signal ?? "a signal"}`,
     };
-  const said = lastWords(run, result);
+  const output = lastOutputLine(run, result);
   if (run.action === "list" && result.code === 0 && NO_LIST.test(result.stdout)) {
     return { kind: "failed", detail: `${run.device.agent} does not support list` };
   }
-  if (run.action === "status") return readStatus(run, result.code, result, said);
-  if (result.code !== 0) return { kind: "unverified", detail: `exit ${result.code}${said}` };
+  if (run.action === "status") return readStatus(run, result.code, result, output);
+  if (result.code !== 0) return { kind: "unverified", detail: `exit ${result.code}${output}` };
   const list = run.action === "list" ? readList(result.stdout) : { targets: [] };
   return { kind: "done", powered: null, ...list, detail: "exit 0" };
 }
@@ -142,15 +140,15 @@ function readStatus(
   run: DeviceRun,
   code: number,
   { stdout, stderr }: RunResult,
-  said: string,
+  output: string,
 ): DeviceResult {
   if (code === 0) return { kind: "done", powered: true, targets: [], detail: "on" };
-  if (code !== 2) return { kind: "unverified", detail: `exit ${code}${said}` };
+  if (code !== 2) return { kind: "unverified", detail: `exit ${code}${output}` };
   const talks = `${stdout}${stderr}`.trim() !== "";
   if (talks && !/\boff\b/i.test(stdout))
     return {
       kind: "unverified",
-      detail: `${run.device.agent} exited with 2 but did not print "off"${said}`,
+      detail: `${run.device.agent} exited with 2 but did not print "off"${output}`,
     };
   return { kind: "done", powered: false, targets: [], detail: "off" };
 }

@@ -13,7 +13,7 @@ const TO_MAIN_MENU = "\u0003";
 const LEAVE_MS_MAX = 2_000;
 /** Maximum number of menu levels or pages to step through. */
 const STEPS_MAX = 8;
-const WAY_TO_OUTLETS = [
+const OUTLET_MENU_PATH = [
   /^Device Manager/i,
   /^Outlet Management/i,
   /^Outlet Control/i,
@@ -33,13 +33,14 @@ export async function driveApcMenu(
   plugs: readonly string[],
 ): Promise<DeviceResult> {
   const first = await terminal.read(isWaiting);
-  const way = /apc>\s*$/i.test(first) ? new CommandLine(terminal) : new Menu(terminal, first);
+  const dialogue = /apc>\s*$/i.test(first) ? new CommandLine(terminal) : new Menu(terminal, first);
   try {
     if (actionName === "monitor") {
-      if (way instanceof CommandLine || leadsToOutlets(first)) return done({ detail: "answers" });
+      if (dialogue instanceof CommandLine || leadsToOutlets(first))
+        return done({ detail: "answers" });
       return { kind: "unverified", detail: "the menu has no outlet control" };
     }
-    const rows = await way.outlets();
+    const rows = await dialogue.outlets();
     if (actionName === "list") {
       if (rows.length > 0) return listed(rows);
       return { kind: "unverified", detail: "the device lists no outlets" };
@@ -63,18 +64,18 @@ export async function driveApcMenu(
       return { kind: "failed", detail };
     }
     for (const row of found) {
-      if (await way.command(row, actionName)) continue;
+      if (await dialogue.command(row, actionName)) continue;
       return { kind: "unverified", detail: `outlet ${row.number}: the command was not accepted` };
     }
     return done({ detail: "accepted" });
   } finally {
     // The result is already known, so wait only briefly for the logout.
-    await Promise.race([way.leave().catch(() => undefined), sleep(LEAVE_MS_MAX)]);
+    await Promise.race([dialogue.leave().catch(() => undefined), sleep(LEAVE_MS_MAX)]);
   }
 }
 
 function leadsToOutlets(screen: string): boolean {
-  const hasOption = WAY_TO_OUTLETS.some((label) => optionOf(screen, label) !== null);
+  const hasOption = OUTLET_MENU_PATH.some((label) => optionOf(screen, label) !== null);
   return hasOption || menuRows(screen).length > 0;
 }
 
@@ -87,8 +88,8 @@ function rowsOf(rows: readonly OutletRow[], plug: string): readonly OutletRow[] 
   return numbered === undefined ? rows.filter(({ name }) => name === plug) : [numbered];
 }
 
-function done(said: { readonly powered?: boolean; readonly detail: string }): DeviceResult {
-  return { kind: "done", powered: null, targets: [], ...said };
+function done(output: { readonly powered?: boolean; readonly detail: string }): DeviceResult {
+  return { kind: "done", powered: null, targets: [], ...output };
 }
 
 function listed(rows: readonly OutletRow[]): DeviceResult {
@@ -127,7 +128,7 @@ class Menu {
       const rows = menuRows(this.#screen);
       this.#isAtOutlets = rows.length > 0;
       if (this.#isAtOutlets) return rows;
-      const next = WAY_TO_OUTLETS.map((label) => optionOf(this.#screen, label)).find(
+      const next = OUTLET_MENU_PATH.map((label) => optionOf(this.#screen, label)).find(
         (option) => option !== null,
       );
       if (next === undefined) return [];
@@ -149,11 +150,11 @@ class Menu {
     await this.#choose(control);
     const order = optionOf(this.#screen, action === "on" ? /^Immediate On/i : /^Immediate Off/i);
     if (order === null) return false;
-    await this.#say(`${order}${ENTER}`);
+    await this.#send(`${order}${ENTER}`);
     if (!/yes/i.test(this.#screen)) return false;
-    await this.#say(`YES${ENTER}`);
+    await this.#send(`YES${ENTER}`);
     const isAccepted = /success|issued/i.test(this.#screen);
-    if (isPaused(this.#screen)) await this.#say(ENTER);
+    if (isPaused(this.#screen)) await this.#send(ENTER);
     return isAccepted;
   }
 
@@ -166,21 +167,21 @@ class Menu {
   async #toMainMenu(): Promise<void> {
     for (let step = 0; step < STEPS_MAX; step += 1) {
       if (optionOf(this.#screen, /^Logout/i) !== null) return;
-      await this.#say(TO_MAIN_MENU);
+      await this.#send(TO_MAIN_MENU);
     }
   }
 
   async #choose(option: string): Promise<void> {
-    await this.#say(`${option}${ENTER}`);
+    await this.#send(`${option}${ENTER}`);
     // Long lists are paginated.
     for (let page = 0; page < STEPS_MAX && isPaused(this.#screen); page += 1) {
       const before = this.#screen;
-      await this.#say(ENTER);
+      await this.#send(ENTER);
       this.#screen = `${before}\n${this.#screen}`;
     }
   }
 
-  async #say(text: string): Promise<void> {
+  async #send(text: string): Promise<void> {
     this.#terminal.send(text);
     this.#screen = await this.#terminal.read(isWaiting);
   }
@@ -214,8 +215,8 @@ class CommandLine {
   }
 
   async outlets(): Promise<readonly OutletRow[]> {
-    const said = await this.#order("olStatus all");
-    const rows = said.matchAll(/^\s*(\d+):\s*(.*?)\s*:\s*(On|Off)\b/gim);
+    const output = await this.#execute("olStatus all");
+    const rows = output.matchAll(/^\s*(\d+):\s*(.*?)\s*:\s*(On|Off)\b/gim);
     return [...rows].map(([, number = "", name = "", state = ""]) => ({
       number,
       name,
@@ -224,7 +225,7 @@ class CommandLine {
   }
 
   async command({ number }: OutletRow, action: "on" | "off"): Promise<boolean> {
-    return /^E000:/m.test(await this.#order(`${action === "on" ? "olOn" : "olOff"} ${number}`));
+    return /^E000:/m.test(await this.#execute(`${action === "on" ? "olOn" : "olOff"} ${number}`));
   }
 
   leave(): Promise<void> {
@@ -232,7 +233,7 @@ class CommandLine {
     return Promise.resolve();
   }
 
-  async #order(command: string): Promise<string> {
+  async #execute(command: string): Promise<string> {
     this.#terminal.send(`${command}${ENTER}`);
     return this.#terminal.read(isWaiting);
   }

@@ -16,7 +16,7 @@ interface Model {
   readonly id: string;
   /** OIDs of the control, status and name columns. */
   readonly columns: readonly [control: string, status: string, names: string];
-  readonly places: readonly [string, string];
+  readonly rowIndexes: readonly [string, string];
   readonly on: number;
   readonly off: number;
   readonly command: number;
@@ -28,7 +28,7 @@ const MODELS_KNOWN: readonly Model[] = [
     name: "rPDU",
     id: `${MODELS}.5`,
     columns: ["12.3.3.1.1.4", "12.3.5.1.1.4", "12.3.5.1.1.2"],
-    places: ["1", "2"],
+    rowIndexes: ["1", "2"],
     on: 1,
     off: 2,
     command: 2,
@@ -38,7 +38,7 @@ const MODELS_KNOWN: readonly Model[] = [
     name: "rPDU2, where 1 is off",
     id: `${MODELS}.6`,
     columns: ["26.9.2.4.1.5", "26.9.2.3.1.5", "26.9.2.3.1.3"],
-    places: ["1", "2"],
+    rowIndexes: ["1", "2"],
     on: 2,
     off: 1,
     command: 2,
@@ -48,7 +48,7 @@ const MODELS_KNOWN: readonly Model[] = [
     name: "MasterSwitch",
     id: `${MODELS}.1`,
     columns: ["4.4.2.1.3", "4.4.2.1.3", "4.4.2.1.4"],
-    places: ["1", "2"],
+    rowIndexes: ["1", "2"],
     on: 1,
     off: 2,
     command: 2,
@@ -58,7 +58,7 @@ const MODELS_KNOWN: readonly Model[] = [
     name: "MasterSwitch Plus",
     id: `${MODELS}.4`,
     columns: ["6.5.1.1.5", "6.7.1.1.5", "6.7.1.1.4"],
-    places: ["1.1.1", "1.1.2"],
+    rowIndexes: ["1.1.1", "1.1.2"],
     on: 1,
     off: 2,
     command: 3,
@@ -78,7 +78,7 @@ const program = await findDebianProgram({ package: "snmpd", name: "snmpd" });
 
 test.runIf(program).each(MODELS_KNOWN)("$name", async (model) => {
   const [control, status, names] = model.columns;
-  const [first, second] = model.places;
+  const [first, second] = model.rowIndexes;
   const dir = mkdtempSync(join(tmpdir(), "quorate-snmpd-"));
   const [port = 0] = await freePorts(1);
   const rows = {

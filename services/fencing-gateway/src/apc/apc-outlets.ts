@@ -109,7 +109,7 @@ export function outletsOf({ plug, actionName }: DeviceRun): readonly Outlet[] | 
 }
 
 /** Returns the row index (OID suffix) of a numbered outlet. */
-export function placeOf(
+export function rowIndexOf(
   table: OutletTable,
   outlet: Extract<Outlet, { readonly kind: "number" }>,
 ): string {
@@ -117,7 +117,7 @@ export function placeOf(
 }
 
 /** Converts a row index (OID suffix) back to plug syntax. */
-export function plugAt(table: OutletTable, place: string): string {
-  const [before = "", , outlet = ""] = place.split(".");
-  return table.hasSwitches ? `${before}:${outlet}` : place;
+export function plugAt(table: OutletTable, rowIndex: string): string {
+  const [before = "", , outlet = ""] = rowIndex.split(".");
+  return table.hasSwitches ? `${before}:${outlet}` : rowIndex;
 }

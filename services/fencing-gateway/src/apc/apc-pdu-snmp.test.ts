@@ -67,7 +67,7 @@ function run(
   });
 }
 
-const IMPATIENT = { snmp_timeout: "60ms", snmp_retries: "1" };
+const SHORT_TIMEOUT = { snmp_timeout: "60ms", snmp_retries: "1" };
 const V3 = { snmp_version: "3", username: "apc", password: "apcapcapc" };
 
 test.each([
@@ -128,7 +128,7 @@ test("accepts outlet names", async () => {
 test("a PDU that is closed while preparing an answer sends none", async () => {
   const gone = await startPduEmulator({ outlets: [{ number: 2, name: "node2" }] });
   gone.setFault(2, "none", 150);
-  const asked = run("status", { parameters: { udpport: String(gone.port), ...IMPATIENT } });
+  const asked = run("status", { parameters: { udpport: String(gone.port), ...SHORT_TIMEOUT } });
   await sleep(50);
   await gone.close();
   expect(await asked).toMatchObject({ kind: "unknown" });
@@ -159,14 +159,14 @@ test.each([
     name: "no answer: unknown",
     fault: "hang",
     action: "off",
-    parameters: IMPATIENT,
+    parameters: SHORT_TIMEOUT,
     want: { kind: "unknown", detail: "no answer to 2 packets in 120 ms" },
   },
   {
     name: "no answer to the status: unknown",
     fault: "hang",
     action: "status",
-    parameters: IMPATIENT,
+    parameters: SHORT_TIMEOUT,
     want: { kind: "unknown" },
   },
   {
@@ -187,7 +187,7 @@ test.each([
     name: "unknown community: no answer",
     fault: "none",
     action: "off",
-    parameters: { community: "wrongwrong", ...IMPATIENT },
+    parameters: { community: "wrongwrong", ...SHORT_TIMEOUT },
     want: { kind: "unknown" },
   },
   {
@@ -201,14 +201,14 @@ test.each([
     name: "wrong SNMPv3 password",
     fault: "none",
     action: "off",
-    parameters: { ...V3, password: "wrongwrong", ...IMPATIENT },
+    parameters: { ...V3, password: "wrongwrong", ...SHORT_TIMEOUT },
     want: { kind: "unknown" },
   },
   {
     name: "closed port",
     fault: "none",
     action: "off",
-    parameters: { udpport: "9", ...IMPATIENT },
+    parameters: { udpport: "9", ...SHORT_TIMEOUT },
     want: { kind: "unknown" },
   },
   {

@@ -9,7 +9,7 @@ import {
   type OutletTable,
   outletTables,
   outletsOf,
-  placeOf,
+  rowIndexOf,
   plugAt,
 } from "./apc-outlets.ts";
 import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
@@ -25,7 +25,7 @@ interface Call {
 }
 
 export function createApcPduSnmp(options: { readonly secretScript: SecretScript }): DeviceAdapter {
-  const under = new Set<() => void>();
+  const running = new Set<() => void>();
   /** The detected outlet table, by device address. */
   const known = new Map<string, OutletTable>();
   return {
@@ -39,24 +39,24 @@ export function createApcPduSnmp(options: { readonly secretScript: SecretScript 
       if (!target.ok) return { kind: "failed", detail: target.error };
       const outlets = outletsOf(run);
       if (outlets === null) return { kind: "failed", detail: "missing or invalid plug" };
-      return bounded(target.value, { run, outlets, known, under, signal });
+      return bounded(target.value, { run, outlets, known, running, signal });
     },
     close: () => {
-      for (const stop of under) stop();
+      for (const stop of running) stop();
     },
   };
 }
 
 interface Bounds extends Omit<Call, "session"> {
   readonly known: Map<string, OutletTable>;
-  readonly under: Set<() => void>;
+  readonly running: Set<() => void>;
   readonly signal: AbortSignal | undefined;
 }
 
 /** Performs the run and enforces its timeout, regardless of what the device or the library does. */
 function bounded(
   target: SnmpTarget,
-  { run, outlets, known, under, signal }: Bounds,
+  { run, outlets, known, running, signal }: Bounds,
 ): Promise<DeviceResult> {
   const session = new SnmpSession(target, run.timeoutMs);
   const address = `${target.host} ${target.port}`;
@@ -64,7 +64,7 @@ function bounded(
     const end = (result: DeviceResult): void => {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
-      if (under.delete(stop)) session.close();
+      if (running.delete(stop)) session.close();
       resolve(result);
     };
     const stop = (): void =>
@@ -73,7 +73,7 @@ function bounded(
     signal?.addEventListener("abort", abort);
     const late = { kind: "unknown", detail: `no answer within ${run.timeoutMs} ms` } as const;
     const timer = setTimeout(() => end(late), run.timeoutMs);
-    under.add(stop);
+    running.add(stop);
     const call = { session, run, outlets };
     perform(call, known.get(address) ?? null)
       .then(({ table, result }) => {
@@ -106,10 +106,13 @@ async function perform(call: Call, known: OutletTable | null): Promise<Performed
   }
   const table = known ?? (await findTable(call));
   if (actionName === "list") return { table, result: await list(session, table) };
-  const places = await Promise.all(call.outlets.map((outlet) => findPlace(session, table, outlet)));
-  if (actionName === "status") return { table, result: await readPower(session, table, places) };
+  const rowIndexes = await Promise.all(
+    call.outlets.map((outlet) => findRowIndex(session, table, outlet)),
+  );
+  if (actionName === "status")
+    return { table, result: await readPower(session, table, rowIndexes) };
   const command = table.commands[actionName === "on" ? "on" : "off"];
-  for (const place of places) await session.set(`${table.control}.${place}`, command);
+  for (const rowIndex of rowIndexes) await session.set(`${table.control}.${rowIndex}`, command);
   return { table, result: done("accepted") };
 }
 
@@ -128,7 +131,7 @@ async function findTable({ session, outlets }: Call): Promise<OutletTable> {
   let refusal: unknown = new NoSuchObject("no such outlet");
   for (const table of outletTables(model)) {
     try {
-      await session.get(`${table.status}.${placeOf(table, meant)}`);
+      await session.get(`${table.status}.${rowIndexOf(table, meant)}`);
       return table;
     } catch (error) {
       if (!isRefusal(error)) throw error;
@@ -138,26 +141,28 @@ async function findTable({ session, outlets }: Call): Promise<OutletTable> {
   throw refusal;
 }
 
-async function findPlace(
+async function findRowIndex(
   session: SnmpSession,
   table: OutletTable,
   outlet: Outlet,
 ): Promise<string> {
   if (outlet.kind === "number") {
-    if (table.hasSwitches || outlet.switch === 1) return placeOf(table, outlet);
+    if (table.hasSwitches || outlet.switch === 1) return rowIndexOf(table, outlet);
     throw new NoSuchObject(
       `no outlet ${outlet.switch}:${outlet.outlet}: the device has one switch`,
     );
   }
   const rows = await session.column(table.names);
   const found = rows.filter(({ value }) => String(value) === outlet.name);
-  if (found.length === 1) return found[0]!.place;
+  if (found.length === 1) return found[0]!.rowIndex;
   throw new NoSuchObject(`${found.length} outlets have the name ${outlet.name}`);
 }
 
 async function list(session: SnmpSession, table: OutletTable): Promise<DeviceResult> {
   const rows = await session.column(table.names);
-  const plugs = rows.map(({ place, value }) => [String(value), plugAt(table, place)] as const);
+  const plugs = rows.map(
+    ({ rowIndex, value }) => [String(value), plugAt(table, rowIndex)] as const,
+  );
   // Drop ambiguous names that several outlets share.
   const unique = plugs.filter(([name]) => plugs.filter(([other]) => other === name).length === 1);
   return {
@@ -172,10 +177,10 @@ async function list(session: SnmpSession, table: OutletTable): Promise<DeviceRes
 async function readPower(
   session: SnmpSession,
   table: OutletTable,
-  places: readonly string[],
+  rowIndexes: readonly string[],
 ): Promise<DeviceResult> {
   const values: unknown[] = [];
-  for (const place of places) values.push(await session.get(`${table.status}.${place}`));
+  for (const rowIndex of rowIndexes) values.push(await session.get(`${table.status}.${rowIndex}`));
   const isOff = values.every((value) => value === table.states.off);
   const powered = values.includes(table.states.on) ? true : isOff ? false : null;
   const said = `unexpected status ${values.map(String).join(", ")}`;

@@ -26,7 +26,7 @@ export async function driveBaytech(
       detail: `no outlet ${unnumbered}: this device takes only outlet numbers`,
     };
   }
-  const places = plugs.map(placeOf);
+  const places = plugs.map(parsePlug);
   const strip = places[0]?.strip ?? "1";
   if (places.some((place) => place.strip !== strip)) {
     return { kind: "failed", detail: "the outlets of a node must be on one strip" };
@@ -59,7 +59,7 @@ export async function driveBaytech(
   }
 }
 
-function placeOf(plug: string): { readonly strip: string; readonly outlet: string } {
+function parsePlug(plug: string): { readonly strip: string; readonly outlet: string } {
   const [before = "", after] = plug.split(":");
   return after === undefined ? { strip: "1", outlet: before } : { strip: before, outlet: after };
 }

@@ -15,7 +15,7 @@ export class NoSuchObject extends Error {
 
 export interface Row {
   /** The row index: the part of the OID after the column. */
-  readonly place: string;
+  readonly rowIndex: string;
   readonly value: unknown;
 }
 
@@ -54,7 +54,7 @@ export class SnmpSession {
     const rows: Row[] = [];
     const feed = (varbinds: readonly Varbind[]): void => {
       for (const one of varbinds.filter((varbind) => !snmp.isVarbindError(varbind))) {
-        rows.push({ place: one.oid.slice(oid.length + 1), value: one.value });
+        rows.push({ rowIndex: one.oid.slice(oid.length + 1), value: one.value });
       }
     };
     return new Promise((resolve, reject) => {

@@ -7,8 +7,8 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { reasonOf } from "@quorate/core";
 import { type PowerFile, parsePowerFile } from "@quorate/fencing-gateway";
-import { OUTLET, type PowerOrder, readPowerOrder } from "./power-order.ts";
-import type { PowerSwitch } from "../agents/power-switch.ts";
+import { OUTLET, type PowerCommand, parsePowerCommand } from "./parse-power-command.ts";
+import type { PowerSwitch } from "./power-switch.ts";
 
 const FILE = "power.conf";
 const DEFAULT_FILE = `/etc/quorate/${FILE}`;
@@ -30,12 +30,12 @@ process.exitCode = await main().catch((error: unknown) => {
 });
 
 async function main(): Promise<number> {
-  const order = readPowerOrder(name, args);
+  const order = parsePowerCommand(name, args);
   if (!order.ok) throw new Refused(order.error, EXIT.usage);
   return perform(order.value);
 }
 
-async function perform(order: PowerOrder): Promise<number> {
+async function perform(order: PowerCommand): Promise<number> {
   switch (order.kind) {
     case "switch":
       return useDevices((power) => power.turn(order.device, OUTLET, order.action));
@@ -66,7 +66,7 @@ async function perform(order: PowerOrder): Promise<number> {
 }
 
 async function useDevices(task: (power: PowerSwitch) => Promise<void>): Promise<number> {
-  const { createPowerSwitch } = await import("../agents/power-switch.ts");
+  const { createPowerSwitch } = await import("./power-switch.ts");
   const power = createPowerSwitch();
   try {
     await task(power);

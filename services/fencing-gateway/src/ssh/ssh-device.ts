@@ -6,7 +6,7 @@ import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import { type Result, err, ok } from "@quorate/core";
 import { outletsOf } from "../apc/apc-outlets.ts";
 import { ABORTED, type DeviceAdapter, type SecretScript, isAborted } from "../device-adapter.ts";
-import { NotLetIn, type SshTarget, type Terminal, openTerminal } from "./ssh-terminal.ts";
+import { LoginFailed, type SshTarget, type Terminal, openTerminal } from "./ssh-terminal.ts";
 
 export type Dialogue = (
   terminal: Terminal,
@@ -22,7 +22,7 @@ export function createSshDevice(
   drive: Dialogue,
   options: { readonly secretScript: SecretScript },
 ): DeviceAdapter {
-  const under = new Set<() => void>();
+  const running = new Set<() => void>();
   return {
     async run(run, signal) {
       if (outletsOf(run) === null) return { kind: "failed", detail: "missing or invalid plug" };
@@ -31,16 +31,16 @@ export function createSshDevice(
       if (isAborted(signal)) return ABORTED;
       if (!target.ok) return { kind: "failed", detail: target.error };
       const session = { run, target: target.value, signal };
-      const result = await bounded(run, (hold) => talk(drive, { ...session, hold }), under);
+      const result = await bounded(run, (hold) => runSession(drive, { ...session, hold }), running);
       return isAborted(signal) ? ABORTED : result;
     },
     close: () => {
-      for (const stop of under) stop();
+      for (const stop of running) stop();
     },
   };
 }
 
-interface Talk {
+interface SessionOptions {
   readonly run: DeviceRun;
   readonly target: SshTarget;
   readonly signal: AbortSignal | undefined;
@@ -51,7 +51,10 @@ interface Talk {
  * Logs in and runs the dialogue. A login error is `failed`, because nothing was sent yet; a later
  * error is `unknown`.
  */
-async function talk(drive: Dialogue, { run, target, signal, hold }: Talk): Promise<DeviceResult> {
+async function runSession(
+  drive: Dialogue,
+  { run, target, signal, hold }: SessionOptions,
+): Promise<DeviceResult> {
   let terminal: Terminal;
   try {
     terminal = await openTerminal(target, Math.ceil(run.timeoutMs * LOGIN_SHARE), signal);
@@ -59,7 +62,7 @@ async function talk(drive: Dialogue, { run, target, signal, hold }: Talk): Promi
     const detail = error instanceof Error ? error.message : "the login failed";
     return {
       kind: "failed",
-      detail: error instanceof NotLetIn ? detail : `cannot be reached: ${detail}`,
+      detail: error instanceof LoginFailed ? detail : `cannot be reached: ${detail}`,
     };
   }
   hold(terminal);
@@ -79,13 +82,13 @@ async function talk(drive: Dialogue, { run, target, signal, hold }: Talk): Promi
 function bounded(
   run: DeviceRun,
   work: (hold: (terminal: Terminal) => void) => Promise<DeviceResult>,
-  under: Set<() => void>,
+  running: Set<() => void>,
 ): Promise<DeviceResult> {
   let held: Terminal | null = null;
   return new Promise((resolve) => {
     const end = (result: DeviceResult): void => {
       clearTimeout(timer);
-      under.delete(stop);
+      running.delete(stop);
       held?.close();
       resolve(result);
     };
@@ -93,9 +96,9 @@ function bounded(
       end({ kind: "unknown", detail: "aborted: the fencing-gateway is stopping" });
     const late = { kind: "unknown", detail: `no answer within ${run.timeoutMs} ms` } as const;
     const timer = setTimeout(() => end(late), run.timeoutMs);
-    under.add(stop);
+    running.add(stop);
     void work((terminal) => {
-      if (under.has(stop)) held = terminal;
+      if (running.has(stop)) held = terminal;
       else terminal.close(); // the run ended before the login completed
     }).then(end);
   });

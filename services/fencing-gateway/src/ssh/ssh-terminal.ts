@@ -28,7 +28,7 @@ export interface Terminal {
 }
 
 /** The login was refused, the private key is unreadable, or the host key does not match. */
-export class NotLetIn extends Error {
+export class LoginFailed extends Error {
   override readonly name = "NotLetIn";
 }
 
@@ -37,7 +37,7 @@ class Disconnected extends Error {
   override readonly name = "Disconnected";
 }
 
-const OLD = {
+const LEGACY_ALGORITHMS = {
   kex: { append: ["diffie-hellman-group14-sha1", "diffie-hellman-group1-sha1"] },
   serverHostKey: { append: ["ssh-rsa", "ssh-dss"] },
   cipher: { append: ["aes128-cbc", "aes256-cbc", "3des-cbc"] },
@@ -78,7 +78,7 @@ export async function openTerminal(
   };
   signal?.addEventListener("abort", disconnect);
   socket.once("close", () => signal?.removeEventListener("abort", disconnect));
-  let isStranger = false;
+  let isWrongHostKey = false;
   let timer: NodeJS.Timeout | undefined;
   const stream = await new Promise<Duplex>((resolve, reject) => {
     // ssh2 would wait forever for a shell, blocking the PDU's only session.
@@ -92,9 +92,10 @@ export async function openTerminal(
       finish(prompts.map(() => password ?? ""));
     });
     client.on("error", (error) => {
-      if (isStranger) reject(new NotLetIn("the host key does not match the hostkey parameter"));
+      if (isWrongHostKey)
+        reject(new LoginFailed("the host key does not match the hostkey parameter"));
       else if (error.level === "client-authentication")
-        reject(new NotLetIn("the login was refused"));
+        reject(new LoginFailed("the login was refused"));
       else reject(new Disconnected(codeOf(error)));
     });
     client.on("close", () => reject(new Disconnected("the connection was closed")));
@@ -105,10 +106,10 @@ export async function openTerminal(
       ...key,
       tryKeyboard: password !== null,
       readyTimeout: withinMs,
-      algorithms: OLD,
+      algorithms: LEGACY_ALGORITHMS,
       hostVerifier: (found) => {
-        isStranger = hostKey !== null && hostKey !== fingerprint(found);
-        return !isStranger;
+        isWrongHostKey = hostKey !== null && hostKey !== fingerprint(found);
+        return !isWrongHostKey;
       },
     });
   })
@@ -122,7 +123,7 @@ export async function openTerminal(
 
 async function readKey(file: string): Promise<string> {
   return readFile(file, "utf8").catch(() => {
-    throw new NotLetIn("the private key cannot be read");
+    throw new LoginFailed("the private key cannot be read");
   });
 }
 
@@ -140,19 +141,19 @@ class Screen implements Terminal {
   readonly #destroy: () => void;
   #text = "";
   #isClosed = false;
-  #onNews: () => void = () => {};
+  #onUpdate: () => void = () => {};
 
   constructor(stream: Duplex, destroy: () => void) {
     this.#stream = stream;
     this.#destroy = destroy;
     stream.on("data", (part: Buffer) => {
       this.#text = `${this.#text}${part.toString("latin1")}`.replaceAll(CONTROL, "");
-      this.#onNews();
+      this.#onUpdate();
     });
     for (const event of ["close", "end", "error"]) {
       stream.on(event, () => {
         this.#isClosed = true;
-        this.#onNews();
+        this.#onUpdate();
       });
     }
   }
@@ -162,7 +163,7 @@ class Screen implements Terminal {
       if (this.#isClosed) throw new Disconnected("the device closed the session");
       if (this.#text.length > SCREEN_MAX)
         throw new Disconnected("the device sent too much output without a prompt");
-      await new Promise<void>((resolve) => (this.#onNews = resolve));
+      await new Promise<void>((resolve) => (this.#onUpdate = resolve));
     }
     return this.#text;
   }

@@ -3,7 +3,7 @@ import { makeElement, parseTimeMs } from "@quorate/cib";
 import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
-import { fenceDevices, isAsked, plugFor } from "@quorate/fencing-gateway";
+import { fenceDevices, hasDynamicHosts, plugFor } from "@quorate/fencing-gateway";
 import type { FenceRecord } from "@quorate/wire";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { plural } from "../mon/text.ts";
@@ -230,7 +230,7 @@ async function listDevices(
     throw new CommandFailure(EXIT.notFound, `the CIB has no node ${node}. crm_node -l lists them`);
   }
   const devices = fenceDevices(cib.root).filter(
-    (device) => node === null || isAsked(device) || plugFor(node, device) !== null,
+    (device) => node === null || hasDynamicHosts(device) || plugFor(node, device) !== null,
   );
   const names = devices.map(({ id }) => id);
   if (wantsXml(given)) {
@@ -248,7 +248,7 @@ async function listTargets(id: string, _: Given, { cli }: ToolContext): Promise<
   const cib = await fetchCib(await cli.client());
   const device = fenceDevices(cib.root).find((one) => one.id === id);
   if (device === undefined) throw noDevice(id);
-  if (isAsked(device)) {
+  if (hasDynamicHosts(device)) {
     throw new CommandFailure(
       EXIT.indeterminate,
       `${id} has a dynamic host list. Query it with --query=${id}`,

@@ -1,7 +1,7 @@
 /** What Quorate knows beyond the names of ha_cluster_exporter. Pure. */
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import type { RecipientReport } from "@quorate/notifier";
-import type { FenceProof } from "@quorate/fencing-gateway";
+import type { DeviceCheckRecord } from "@quorate/fencing-gateway";
 import type { PeerReport } from "@quorate/membership";
 import { configuredId } from "@quorate/replica";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
@@ -24,7 +24,7 @@ export interface QuorateSource {
   /** Name of the recipient of each. */
   readonly deadLetters: readonly string[];
   /** Of each member that has one. */
-  readonly proofs: ReadonlyMap<string, Pick<FenceProof, "provenAtMs" | "failedSinceMs">>;
+  readonly proofs: ReadonlyMap<string, Pick<DeviceCheckRecord, "provenAtMs" | "failedSinceMs">>;
 }
 
 export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {

@@ -1,6 +1,6 @@
 /** Finds the private parameters of the agents that a CIB uses, by asking those on this node. */
 import { type PrivateParameters, type XmlElement, resourcesOf } from "@quorate/cib";
-import { ownDeviceParameters } from "@quorate/fencing-gateway";
+import { builtInDeviceParameters } from "@quorate/fencing-gateway";
 import { type Run, createPrivateParameterReader } from "@quorate/machine";
 import type { QuorateConfig } from "@quorate/runtime";
 
@@ -14,7 +14,7 @@ export function createAgentSecrets(
   { node, paths }: Pick<QuorateConfig, "node" | "paths">,
   run: Run,
 ): AgentSecrets {
-  const isBuiltIn = (type: string): boolean => ownDeviceParameters(type) !== null;
+  const isBuiltIn = (type: string): boolean => builtInDeviceParameters(type) !== null;
   const read = createPrivateParameterReader({ node, paths, run, isBuiltIn });
   return (root) => read(resourcesOf(root));
 }

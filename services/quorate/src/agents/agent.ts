@@ -15,7 +15,7 @@ import {
   withOutputAs,
 } from "@quorate/cli";
 import { foldText, visibleLine, visibleText } from "@quorate/terminal";
-import { managerParameters, ownDeviceParameters } from "@quorate/fencing-gateway";
+import { managerParameters, builtInDeviceParameters } from "@quorate/fencing-gateway";
 import type { AgentMetaData } from "@quorate/ocf";
 import type { Command } from "commander";
 import { isRequired, oneLine, renderAgent } from "./render-agent.ts";
@@ -80,7 +80,7 @@ async function listAgents(cli: Cli, given: string, outputAs: OutputAs): Promise<
 }
 
 function ownText(name: string): string {
-  const isOwn = ownDeviceParameters(name.replace(/^stonith:/, "")) !== null;
+  const isOwn = builtInDeviceParameters(name.replace(/^stonith:/, "")) !== null;
   return isOwn ? "Built into Quorate: see docs/fence-devices.md" : "";
 }
 
@@ -111,7 +111,7 @@ async function describeAgent(cli: Cli, given: string, outputAs: OutputAs): Promi
   const name = await agentNamed(cli, given);
   const [standard = "", type = ""] = name.split(":");
   const metaData = await metaDataOf(cli.environment, name);
-  const parameters = standard === "stonith" ? ownDeviceParameters(type) : null;
+  const parameters = standard === "stonith" ? builtInDeviceParameters(type) : null;
   const isAsked = standard === "ocf" || standard === "stonith";
   if (isAsked && metaData === null && parameters === null) {
     const message = `cannot read the metadata of ${name}`;

@@ -1,7 +1,7 @@
 /** Fetches completion candidates from this machine and the cluster, with short timeouts. */
 import type { Cli } from "@quorate/cli";
 import { findAgent, installedAgents, metaDataOf } from "@quorate/agent-discovery";
-import { managerParameters, ownDeviceParameters } from "@quorate/fencing-gateway";
+import { managerParameters, builtInDeviceParameters } from "@quorate/fencing-gateway";
 import type { AgentParameter } from "@quorate/ocf";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { oneLine } from "../agents/render-agent.ts";
@@ -57,7 +57,7 @@ async function parametersOf(
   const [standard = "", type = ""] = found.name.split(":");
   const isDevice = standard === "stonith";
   const ofManager = isDevice ? managerParameters() : [];
-  const others = isDevice ? (ownDeviceParameters(type) ?? []) : [];
+  const others = isDevice ? (builtInDeviceParameters(type) ?? []) : [];
   return [
     ...known.filter(({ deprecated }) => !deprecated).flatMap(pairsOf),
     ...texts(...[...others, ...ofManager].map((one) => `${one.name}=`)),

@@ -6,7 +6,7 @@ import {
   resourcesOf,
   secretValues,
 } from "@quorate/cib";
-import { ownDeviceParameters } from "@quorate/fencing-gateway";
+import { builtInDeviceParameters } from "@quorate/fencing-gateway";
 import type { QuorateConfig } from "@quorate/runtime";
 
 export interface CibMasker {
@@ -44,7 +44,7 @@ async function agentReader({
     import("@quorate/machine"),
     import("@quorate/runtime"),
   ]);
-  const isBuiltIn = (type: string): boolean => ownDeviceParameters(type) !== null;
+  const isBuiltIn = (type: string): boolean => builtInDeviceParameters(type) !== null;
   const read = createPrivateParameterReader({ node, paths, run: runProcess, isBuiltIn });
   return (root) => read(resourcesOf(root));
 }

@@ -17,7 +17,7 @@ import {
   type FenceRequest,
   devicesFor,
   fenceDevices,
-  isAsked,
+  hasDynamicHosts,
   requestTimes,
 } from "@quorate/fencing-gateway";
 import type { Action } from "@quorate/transition";
@@ -227,7 +227,7 @@ function digestsOf(meta: Action["meta"]): Readonly<Record<string, string>> {
  */
 function devicesOf({ target, digests }: Order, { cib }: Replica): FenceLevel {
   const able = fenceDevices(cib.root).filter(
-    (device) => isAsked(device) || devicesFor(target, [device]).length > 0,
+    (device) => hasDynamicHosts(device) || devicesFor(target, [device]).length > 0,
   );
   const listed = (digests["#digests-all"] ?? "").split(",").filter((entry) => entry !== "");
   if (listed.length === 0) return able.length === 0 ? [] : [able];

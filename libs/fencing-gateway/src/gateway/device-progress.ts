@@ -5,7 +5,7 @@ import type { Plug } from "../devices/host-map.ts";
 import type { DeviceCommand } from "./power-command.ts";
 import type { FenceDevice } from "../types.ts";
 
-export interface Trial {
+export interface DeviceProgress {
   readonly device: FenceDevice;
   readonly plug: Plug | null;
   readonly command: DeviceCommand;
@@ -28,9 +28,9 @@ export interface Trial {
   /** The status is polled until this time; after that the command is repeated. */
   readonly windowEndMs: MonotonicMs;
   /** True if the device accepted the last command. */
-  readonly isTaken: boolean;
+  readonly isAccepted: boolean;
   /** True if a command got no answer, so it may still take effect. */
-  readonly inDoubt: boolean;
+  readonly hasUnansweredCommand: boolean;
   /** True if every command so far definitely had no effect. */
   readonly refused: boolean;
   /** The power state from the last status query; null if it could not be read. */
@@ -45,7 +45,7 @@ export interface Trial {
 
 type Start = "device" | "plug" | "asks" | "command" | "times" | "identifyEndMs" | "endMs";
 
-export function beginTrial(start: Pick<Trial, Start>): Trial {
+export function beginDevice(start: Pick<DeviceProgress, Start>): DeviceProgress {
   return {
     ...start,
     commandTime: null,
@@ -54,8 +54,8 @@ export function beginTrial(start: Pick<Trial, Start>): Trial {
     tries: 0,
     polls: 0,
     windowEndMs: 0,
-    isTaken: false,
-    inDoubt: false,
+    isAccepted: false,
+    hasUnansweredCommand: false,
     refused: true,
     powered: null,
     targets: [],
@@ -69,22 +69,25 @@ export function beginTrial(start: Pick<Trial, Start>): Trial {
  * command went unanswered, and either the status shows the opposite state or every command was
  * refused. Everything else is `unknown`.
  */
-export function unconfirmedOutcome(trial: Trial, wanted: boolean | null): "failed" | "unknown" {
-  if (trial.inDoubt) return "unknown";
-  if (trial.command.verified && wanted !== null && trial.powered === !wanted) return "failed";
-  return trial.refused ? "failed" : "unknown";
+export function unconfirmedOutcome(
+  progress: DeviceProgress,
+  wanted: boolean | null,
+): "failed" | "unknown" {
+  if (progress.hasUnansweredCommand) return "unknown";
+  if (progress.command.verified && wanted !== null && progress.powered === !wanted) return "failed";
+  return progress.refused ? "failed" : "unknown";
 }
 
-export function describeTrial(trial: Trial): string {
-  const times = trial.tries > 1 ? ` (${trial.tries} times)` : "";
-  if (trial.plug === null && trial.hostNote !== null)
-    return `${trial.device.id}: ${trial.hostNote}`;
+export function describeProgress(progress: DeviceProgress): string {
+  const times = progress.tries > 1 ? ` (${progress.tries} times)` : "";
+  if (progress.plug === null && progress.hostNote !== null)
+    return `${progress.device.id}: ${progress.hostNote}`;
   const notes = [
-    trial.commandNote === null
+    progress.commandNote === null
       ? "no time left to send the command"
-      : `${trial.command.action}${times}: ${trial.commandNote}`,
-    ...(trial.statusNote === null ? [] : [`status: ${trial.statusNote}`]),
+      : `${progress.command.action}${times}: ${progress.commandNote}`,
+    ...(progress.statusNote === null ? [] : [`status: ${progress.statusNote}`]),
   ];
-  const plug = trial.plug === null ? "" : ` plug ${trial.plug}`;
-  return `${trial.device.id}${plug}: ${notes.join("; ")}`;
+  const plug = progress.plug === null ? "" : ` plug ${progress.plug}`;
+  return `${progress.device.id}${plug}: ${notes.join("; ")}`;
 }

@@ -17,7 +17,7 @@ import {
 } from "@quorate/runtime";
 import { isAborted } from "../device-adapter.ts";
 
-const LOOK_AGAIN_MS = 100;
+const POLL_INTERVAL_MS = 100;
 /** Errors that mean the agent, its interpreter or a library is missing or being written. */
 const CANNOT_RUN = /\b(?:ENOENT|ENOTDIR|EACCES|ETXTBSY|ESTALE)\b/;
 const LACKS_LIBRARY = /error while loading shared libraries|ModuleNotFoundError|can't open file /;
@@ -27,10 +27,10 @@ export interface AgentCall extends Omit<RunOptions, "command"> {
   readonly command?: string;
 }
 
-export class AgentPrograms {
+export class AgentRunner {
   readonly #directories: readonly string[];
   readonly #absences = new ProgramAbsences();
-  readonly #under = new Set<RunningProcess>();
+  readonly #running = new Set<RunningProcess>();
   #isClosed = false;
 
   readonly #environment: string;
@@ -62,13 +62,13 @@ export class AgentPrograms {
       const nowMs = performance.now();
       const isInTime = nowMs - startedMs < options.timeoutMs / 2;
       if (this.#isClosed || !isInTime || !this.#absences.mayReturn(name, nowMs)) return result;
-      await sleep(LOOK_AGAIN_MS);
+      await sleep(POLL_INTERVAL_MS);
     }
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const process of this.#under) process.kill();
+    for (const process of this.#running) process.kill();
   }
 
   async #attempt(name: string, options: AgentCall): Promise<RunResult | null> {
@@ -76,9 +76,9 @@ export class AgentPrograms {
     if (agent === null || isAborted(options.signal)) return null;
     const env = withAgentEnvironment(options.env, readAgentEnvironment(this.#environment));
     const process = runProcess({ command: agent, cwd: "/", ...options, env });
-    this.#under.add(process);
+    this.#running.add(process);
     const result = await process.result;
-    this.#under.delete(process);
+    this.#running.delete(process);
     return result;
   }
 

@@ -4,9 +4,9 @@
  */
 import type { WallMs } from "@quorate/core";
 
-export const PROOF_ATTRIBUTE = "fencing-proof";
+export const DEVICE_CHECK_ATTRIBUTE = "fencing-proof";
 
-export interface FenceProof {
+export interface DeviceCheckRecord {
   /** Time of the last successful check, rounded down to seconds. Null if no check has succeeded. */
   readonly provenAtMs: WallMs | null;
   /**
@@ -25,15 +25,19 @@ const WRITTEN = /^(?:proven=(\d{1,12}))? ?(?:failed=(\d{1,12})(?: (.*))?)?$/s;
  * Formats the attribute value: `proven=1766205000`, followed by `failed=1766208600 pdu: no answer`
  * while checks fail.
  */
-export function proofText({ provenAtMs, failedSinceMs, detail }: FenceProof): string {
+export function formatDeviceCheck({
+  provenAtMs,
+  failedSinceMs,
+  detail,
+}: DeviceCheckRecord): string {
   const proven = provenAtMs === null ? [] : [`proven=${Math.floor(provenAtMs / 1_000)}`];
   if (failedSinceMs === null) return proven.join("");
-  const said = detail.replaceAll(/\s+/g, " ").slice(0, DETAIL_MAX);
-  return [...proven, `failed=${Math.floor(failedSinceMs / 1_000)}`, said].join(" ").trimEnd();
+  const summary = detail.replaceAll(/\s+/g, " ").slice(0, DETAIL_MAX);
+  return [...proven, `failed=${Math.floor(failedSinceMs / 1_000)}`, summary].join(" ").trimEnd();
 }
 
 /** Parses the attribute value. Returns null if it is missing or invalid. */
-export function readProof(text: string | null | undefined): FenceProof | null {
+export function parseDeviceCheck(text: string | null | undefined): DeviceCheckRecord | null {
   const match = WRITTEN.exec(text ?? "");
   const [, proven, failed, detail = ""] = match ?? [];
   if (proven === undefined && failed === undefined) return null;

@@ -9,7 +9,7 @@ import { wantedPower } from "./power-command.ts";
 export const ABORT_WAIT_MS = 500;
 
 /** Whether `request` is an advisory check that would delay `other`, a power command. */
-export function isInTheWay(request: FenceRequest, other: FenceRequest): boolean {
+export function blocksPowerCommand(request: FenceRequest, other: FenceRequest): boolean {
   if (!isAdvisoryCheck(request) || wantedPower(other.action) === null) return false;
   const isShared = (id: string): boolean => other.devices.some((device) => device.id === id);
   return request.target === other.target || request.devices.some(({ id }) => isShared(id));

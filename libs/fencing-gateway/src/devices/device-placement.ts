@@ -22,15 +22,15 @@ import type { ConfiguredDevice } from "./configured-devices.ts";
 import { plugFor } from "./targets.ts";
 
 /** Warns if the device may run on no node, or only on a node that it is supposed to fence. */
-export function placeProblems(
+export function placementProblems(
   root: XmlElement,
   { device, element }: ConfiguredDevice,
   nodes: readonly NodeName[],
 ): readonly string[] {
-  const places = nodes.length < 2 ? null : placesOf(root, element, nodes);
-  if (places === null) return [];
-  const [only, ...others] = places.nodes;
-  const by = places.constraints.length === 0 ? "" : ` (${places.constraints.join(", ")})`;
+  const placement = nodes.length < 2 ? null : placementOf(root, element, nodes);
+  if (placement === null) return [];
+  const [only, ...others] = placement.nodes;
+  const by = placement.constraints.length === 0 ? "" : ` (${placement.constraints.join(", ")})`;
   if (only === undefined) {
     return [
       `may run on no node${by}, so it is not monitored. ` +
@@ -55,10 +55,10 @@ export function nodesAllowedFor(
 ): readonly NodeName[] {
   const configuration = child(root, "configuration");
   const element = configuration === null ? null : findById(configuration, deviceId);
-  return (element === null ? null : placesOf(root, element, nodes))?.nodes ?? nodes;
+  return (element === null ? null : placementOf(root, element, nodes))?.nodes ?? nodes;
 }
 
-interface DevicePlaces {
+interface DevicePlacement {
   readonly nodes: readonly NodeName[];
   /** Ids of the location constraints that apply to the device. */
   readonly constraints: readonly string[];
@@ -67,11 +67,11 @@ interface DevicePlaces {
 type Scores = ReadonlyMap<NodeName, number>;
 
 /** Returns null if a constraint depends on more than node names. */
-function placesOf(
+function placementOf(
   root: XmlElement,
   device: XmlElement,
   nodes: readonly NodeName[],
-): DevicePlaces | null {
+): DevicePlacement | null {
   const configuration = child(root, "configuration");
   if (configuration === null) return null;
   const section = child(configuration, "constraints");
@@ -79,9 +79,9 @@ function placesOf(
   const scores = new Map<NodeName, number>();
   const constraints: string[] = [];
   for (const constraint of section === null ? [] : children(section, "rsc_location")) {
-    const meaning = meaningOf(constraint, names);
-    if (meaning === null) continue;
-    const own = readScores(configuration, constraint, { ...meaning, nodes });
+    const matched = matchConstraint(constraint, names);
+    if (matched === null) continue;
+    const own = readScores(configuration, constraint, { ...matched, nodes });
     if (own === null) return null;
     for (const [node, score] of own) scores.set(node, addScores(scores.get(node) ?? 0, score));
     constraints.push(attribute(constraint, "id") ?? "");
@@ -105,8 +105,8 @@ interface Names {
 
 function namesOf(configuration: XmlElement, device: XmlElement): Names {
   const resources = child(configuration, "resources");
-  const way = resources === null ? [] : (wayTo(resources, device)?.slice(1) ?? []);
-  const ids = way.map((element) => attribute(element, "id") ?? "");
+  const path = resources === null ? [] : (pathTo(resources, device)?.slice(1) ?? []);
+  const ids = path.map((element) => attribute(element, "id") ?? "");
   const tagged = [...readTags(configuration)].flatMap(([tag, names]) =>
     names.some((name) => ids.includes(name)) ? [tag] : [],
   );
@@ -117,11 +117,11 @@ function namesOf(configuration: XmlElement, device: XmlElement): Names {
  * Returns the elements from `holder` down to `wanted`, inclusive, or null if `wanted` is not a
  * descendant.
  */
-function wayTo(holder: XmlElement, wanted: XmlElement): readonly XmlElement[] | null {
+function pathTo(holder: XmlElement, wanted: XmlElement): readonly XmlElement[] | null {
   if (holder === wanted) return [holder];
   for (const element of holder.children) {
-    const way = wayTo(element, wanted);
-    if (way !== null) return [holder, ...way];
+    const path = pathTo(element, wanted);
+    if (path !== null) return [holder, ...path];
   }
   return null;
 }
@@ -130,7 +130,7 @@ function wayTo(holder: XmlElement, wanted: XmlElement): readonly XmlElement[] | 
  * Returns null if the constraint does not apply to the device. `score` is null if the constraint's
  * rules carry the scores.
  */
-function meaningOf(
+function matchConstraint(
   constraint: XmlElement,
   { top, all }: Names,
 ): { readonly score: string | null } | null {
@@ -141,11 +141,11 @@ function meaningOf(
     const match = compilePattern(isInverted ? pattern.slice(1) : pattern)?.match(top);
     return match === undefined || (match === null) !== isInverted ? null : { score };
   }
-  const isMeant = (element: XmlElement, name: string): boolean =>
+  const refersToDevice = (element: XmlElement, name: string): boolean =>
     all.has(attribute(element, name) ?? "");
-  if (isMeant(constraint, "rsc")) return { score };
+  if (refersToDevice(constraint, "rsc")) return { score };
   const set = children(constraint, "resource_set").find((one) =>
-    children(one, "resource_ref").some((reference) => isMeant(reference, "id")),
+    children(one, "resource_ref").some((reference) => refersToDevice(reference, "id")),
   );
   return set === undefined ? null : { score: attribute(set, "score") ?? score };
 }

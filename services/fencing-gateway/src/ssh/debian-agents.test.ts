@@ -125,11 +125,11 @@ async function menu(kind: string, { dir, port }: Place): Promise<Device> {
   const server = await startSshd({ program: sshd!, dir, port, command, ownUsers: true });
   const login = { username: server.user, identity_file: server.keyFile };
   // Each session starts Node.js, which is slower than a real PDU on a busy machine.
-  const patience = { login_timeout: "60", shell_timeout: "60", power_timeout: "60" };
+  const timeouts = { login_timeout: "60", shell_timeout: "60", power_timeout: "60" };
   return {
     parameters: {
       ...login,
-      ...patience,
+      ...timeouts,
       ip: "127.0.0.1",
       ipport: String(port),
       ssh_options: "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null",

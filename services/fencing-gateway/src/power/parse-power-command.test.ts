@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readPowerOrder } from "./power-order.ts";
+import { parsePowerCommand } from "./parse-power-command.ts";
 
 const HYBRID = "--host pdu --ssh-user u --ssh-pass p --snmp-user s --snmp-pass q";
 
@@ -31,7 +31,7 @@ test.each([
   { command: "fs-power-monitor.pl --fs-name f", want: "monitorAll" },
 ])("parses $command", ({ command, want }) => {
   const [name = "", ...args] = command.split(" ");
-  const read = readPowerOrder(name, args);
+  const read = parsePowerCommand(name, args);
   if (!read.ok) throw new Error(read.error);
   const order = { action: "", node: "", dir: null, device: null, ...read.value };
   const { agent = "", parameters = {} } = order.device ?? {};
@@ -60,7 +60,7 @@ test.each([
   { command: "rm -rf", want: "unknown power command rm" },
 ])("rejects $command", ({ command, want }) => {
   const [name = "", ...args] = command.split(" ");
-  const read = readPowerOrder(name, args);
+  const read = parsePowerCommand(name, args);
   expect(read.ok ? "" : read.error).toContain(want);
   expect(read.ok ? "" : read.error).not.toContain("geheim");
 });

@@ -8,7 +8,7 @@ import { type FenceDevice, withPlug } from "@quorate/fencing-gateway";
 
 type Switching = "on" | "off" | "reboot";
 
-export type PowerOrder =
+export type PowerCommand =
   | { readonly kind: "switch"; readonly action: Switching; readonly device: FenceDevice }
   | { readonly kind: "status" | "monitor"; readonly device: FenceDevice }
   | {
@@ -26,12 +26,12 @@ type Options = Readonly<Record<string, string>>;
 
 interface Command {
   readonly usage: string;
-  readonly read: (args: readonly string[]) => Result<PowerOrder, string>;
+  readonly read: (args: readonly string[]) => Result<PowerCommand, string>;
 }
 
 const HYBRID =
   "--host HOST --ssh-user USER --ssh-pass PASSWORD --snmp-user USER --snmp-pass PASSWORD";
-const PLACE = "--fs-name NAME [--conf-dir DIR]";
+const FS_OPTIONS = "--fs-name NAME [--conf-dir DIR]";
 
 const COMMANDS: Readonly<Record<string, Command>> = {
   "apc-switched-pdu-hybrid-control.pl": {
@@ -84,7 +84,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       ),
   },
   "fs-power-control.pl": {
-    usage: `${PLACE} --host NODE --command on|off|reboot`,
+    usage: `${FS_OPTIONS} --host NODE --command on|off|reboot`,
     read: (args) =>
       withOptions(args, ["fs-name", "host", "command"], (options) => {
         const action = options["command"]!;
@@ -93,12 +93,12 @@ const COMMANDS: Readonly<Record<string, Command>> = {
       }),
   },
   "fs-power-gethosts.pl": {
-    usage: PLACE,
+    usage: FS_OPTIONS,
     read: (args) =>
       withOptions(args, ["fs-name"], (options) => ok({ kind: "hosts", dir: dirOf(options) })),
   },
   "fs-power-monitor.pl": {
-    usage: PLACE,
+    usage: FS_OPTIONS,
     read: (args) =>
       withOptions(args, ["fs-name"], (options) => ok({ kind: "monitorAll", dir: dirOf(options) })),
   },
@@ -109,7 +109,10 @@ const HYBRID_OPTIONS = ["host", "ssh-user", "ssh-pass", "snmp-user", "snmp-pass"
 const POWER_COMMANDS: readonly string[] = Object.keys(COMMANDS);
 
 /** The error is human-readable and never quotes an argument that may be a secret. */
-export function readPowerOrder(name: string, args: readonly string[]): Result<PowerOrder, string> {
+export function parsePowerCommand(
+  name: string,
+  args: readonly string[],
+): Result<PowerCommand, string> {
   // Some installations call the Baytech commands with a `.pl` or `.exp` suffix.
   const bare = name.replace(/^(baytech-mgmt-\w+)\.(?:pl|exp)$/, "$1");
   const command = Object.hasOwn(COMMANDS, bare) ? COMMANDS[bare]! : null;
@@ -122,8 +125,8 @@ export function readPowerOrder(name: string, args: readonly string[]): Result<Po
 function withOptions(
   args: readonly string[],
   needed: readonly string[],
-  read: (options: Options) => Result<PowerOrder, string>,
-): Result<PowerOrder, string> {
+  read: (options: Options) => Result<PowerCommand, string>,
+): Result<PowerCommand, string> {
   const options: Record<string, string> = {};
   for (let at = 0; at < args.length; at += 1) {
     const [, name = "", joined] = /^--([a-z-]+)(?:=(.*))?$/s.exec(args[at]!) ?? [];
@@ -144,13 +147,13 @@ type Words = readonly [string, string, string, string, string];
 function withWords(
   args: readonly string[],
   count: number,
-  read: (words: Words) => Result<PowerOrder, string>,
-): Result<PowerOrder, string> {
+  read: (words: Words) => Result<PowerCommand, string>,
+): Result<PowerCommand, string> {
   if (args.length !== count) return err(`expected ${count} arguments, got ${args.length}`);
   return read(args as unknown as Words);
 }
 
-function switching(device: FenceDevice, action: string): Result<PowerOrder, string> {
+function switching(device: FenceDevice, action: string): Result<PowerCommand, string> {
   if (!isSwitching(action)) return err(`${action} is not one of on, off, reboot`);
   return ok({ kind: "switch", action, device });
 }
@@ -177,7 +180,7 @@ function hybrid(options: Options): FenceDevice {
     ssh_user: options["ssh-user"]!,
     ssh_pass: options["ssh-pass"]!,
   };
-  return fed(
+  return withOutlet(
     { id: options["host"]!, agent: "apc-pdu-hybrid", parameters },
     options["outlet"] ?? "",
   );
@@ -189,9 +192,9 @@ function menu(
 ): FenceDevice {
   const { host, user, password, outlet } = given;
   const parameters = { ip: host, username: user, password };
-  return fed({ id: host, agent, parameters }, outlet);
+  return withOutlet({ id: host, agent, parameters }, outlet);
 }
 
-function fed(device: FenceDevice, outlet: string): FenceDevice {
+function withOutlet(device: FenceDevice, outlet: string): FenceDevice {
   return outlet === "" ? device : withPlug(device, OUTLET, outlet);
 }

@@ -11,7 +11,7 @@ const LISTS_MAX = 64;
 /** A parameter that identifies the 2007 plug-in. */
 const OWN_PARAMETER = "fs_name";
 
-export function keepHosts(plugins: DeviceAdapter): DeviceAdapter {
+export function withHostListCache(plugins: DeviceAdapter): DeviceAdapter {
   const lists = new Map<string, DeviceResult>();
 
   async function run(asked: DeviceRun, signal?: AbortSignal): Promise<DeviceResult> {

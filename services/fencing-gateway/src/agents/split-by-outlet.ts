@@ -18,7 +18,7 @@ const AGENTS = new Set([
   "fence_tripplite_snmp",
 ]);
 
-export function plugByPlug(run: DeviceRun): readonly DeviceRun[] {
+export function splitByOutlet(run: DeviceRun): readonly DeviceRun[] {
   const { device, plug } = run;
   if (plug === null || !AGENTS.has(device.agent)) return [run];
   const plugs = plug.split(device.parameters["plug_separator"] || ",");

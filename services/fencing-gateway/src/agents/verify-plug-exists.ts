@@ -34,7 +34,11 @@ export function needsList({ device, action, plug }: DeviceRun, result: DeviceRes
 /**
  * Returns the `off` status result if `list` shows that the plug exists, and a failure otherwise.
  */
-export function judgeOff(off: DeviceResult, run: DeviceRun, list: DeviceResult): DeviceResult {
+export function verifyPlugExists(
+  off: DeviceResult,
+  run: DeviceRun,
+  list: DeviceResult,
+): DeviceResult {
   const plug = run.plug!;
   if (list.kind !== "done") {
     const detail = `reports off, but listing its outlets failed: ${list.detail}`;

@@ -1,11 +1,11 @@
 /** Warnings that follow from a fence agent's capabilities, without contacting any device. */
-import { canConfirm, deviceCommand, whyUseless } from "../gateway/power-command.ts";
+import { canConfirm, deviceCommand, unusableReason } from "../gateway/power-command.ts";
 import type { FenceDevice } from "../types.ts";
 
 /** The actions that each agent lists in its meta-data, keyed by agent name. */
 export type AgentActions = ReadonlyMap<string, ReadonlySet<string>>;
 
-export const NOTHING_TOLD: AgentActions = new Map();
+export const NO_DECLARED_ACTIONS: AgentActions = new Map();
 
 /**
  * Well-known agents that have no `status` action. Source: the meta-data in
@@ -26,9 +26,9 @@ const UNCONFIRMED =
  * Returns the warnings for the device's agent. `declared` covers the agents whose meta-data could
  * be read.
  */
-export function agentProblems(device: FenceDevice, told: AgentActions): readonly string[] {
+export function agentProblems(device: FenceDevice, declared: AgentActions): readonly string[] {
   const { agent } = device;
-  const useless = whyUseless(device);
+  const useless = unusableReason(device);
   if (useless !== null) return [`can never fence a node: ${useless}`];
   if (!canConfirm(device)) return [UNCONFIRMED];
   const { name, verified } = deviceCommand("reboot", device);
@@ -41,16 +41,16 @@ export function agentProblems(device: FenceDevice, told: AgentActions): readonly
   const unproven =
     `can never fence a node: ${agent} has no action "status" to confirm the result. ` +
     "Use an agent that reads the power state, and remove this device from fencing-topology";
-  const hasStatus = hasAction(agent, "status", told);
+  const hasStatus = hasAction(agent, "status", declared);
   return [
     ...(verified ? [] : [believed]),
     ...(verified && !hasStatus ? [unproven] : []),
-    ...(hasAction(agent, "monitor", told) ? [] : [unwatched]),
+    ...(hasAction(agent, "monitor", declared) ? [] : [unwatched]),
   ];
 }
 
-function hasAction(agent: string, action: "status" | "monitor", told: AgentActions): boolean {
-  const actions = told.get(agent);
+function hasAction(agent: string, action: "status" | "monitor", declared: AgentActions): boolean {
+  const actions = declared.get(agent);
   if (actions !== undefined) return actions.has(action);
   return action !== "status" || !WITHOUT_STATUS.has(agent);
 }

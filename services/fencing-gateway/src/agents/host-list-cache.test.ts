@@ -1,7 +1,7 @@
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import { beforeEach, expect, test } from "vitest";
 import type { DeviceAdapter } from "../device-adapter.ts";
-import { keepHosts } from "./kept-hosts.ts";
+import { withHostListCache } from "./host-list-cache.ts";
 
 let asked: string[];
 let hosts: string[];
@@ -9,7 +9,7 @@ let off: DeviceResult["kind"];
 let kept: DeviceAdapter;
 beforeEach(() => {
   [asked, hosts, off] = [[], ["node1", "node2"], "done"];
-  kept = keepHosts({
+  kept = withHostListCache({
     run: ({ action }) => {
       asked.push(action);
       const kind = action === "off" ? off : "done";
