@@ -1,13 +1,18 @@
 /**
- * Whole clusters on a network that delivers at once and in order unless told otherwise. Commands,
- * joined by "; ": `campaign a` · `tick 5` (every node, one after the other, all messages delivered
- * between) · `tick a 5` · `propose a x` `dead b a` (b is told that a is dead) · `transfer a b` ·
- * `cut a` (from everybody) · `cut a-b` (between the two) `mute a-b` (from a to b only) · `lose 4`
- * (every append that carries an entry of term 4) · `heal` · `crash a` (keeps its disk) · `start a`
- * `save a` (copies its disk) · `restore a` (that copy is its disk from now on, and its next start
- * knows that). After each, messages run until none is left. A state reads, for each node in order,
- * `NAME ROLE tTERM COMMIT/LENGTH` with ROLE `-` for a follower that knows no leader, `>x` for a
- * follower of x, `P`, `C`, `L`, and `down`.
+ * Tests of whole clusters, on a network that delivers at once and in order unless the script says
+ * otherwise.
+ *
+ * Script commands are joined by "; ". All messages are delivered after each command.
+ * - `campaign a`, `propose a x`, `transfer a b`
+ * - `tick 5` ticks every node in turn; `tick a 5` ticks one node
+ * - `dead b a` notifies b that a is dead
+ * - `cut a` isolates a; `cut a-b` cuts one link; `mute a-b` drops messages from a to b only
+ * - `lose 4` drops every append with an entry of term 4; `heal` ends all network faults
+ * - `crash a` keeps the node's disk; `start a` starts it again
+ * - `save a` copies its disk; `restore a` puts the copy back, marked as stale
+ *
+ * Each node's state is printed as `NAME ROLE tTERM COMMIT/LENGTH`. ROLE is `-` (follower without a
+ * leader), `>x` (follower of x), `P` (pre-candidate), `C` (candidate), `L` (leader) or `down`.
  */
 import { assert } from "@quorate/core";
 import { describe, expect, test } from "vitest";
@@ -21,7 +26,7 @@ describe("elections", () => {
       script: "campaign a",
       want: "a L t1 1/1 | b >a t1 1/1 | c >a t1 1/1",
     },
-    { name: "without a leader one comes up by time-out", script: "tick 40", leaders: 1 },
+    { name: "a leader is elected after the election timeout", script: "tick 40", leaders: 1 },
     {
       name: "a leader stays while nobody fails",
       script: "campaign b; tick 200",
@@ -33,12 +38,12 @@ describe("elections", () => {
       want: "a L t1 1/1 | b >a t1 1/1 | c P t1 1/1",
     },
     {
-      name: "a leader that is cut off steps down, the others elect one",
+      name: "a partitioned leader steps down",
       script: "campaign a; cut a; tick a 10",
       want: "a - t1 1/1 | b >a t1 1/1 | c >a t1 1/1",
     },
     {
-      name: "a node with an old log cannot win, and disturbs nobody",
+      name: "a node with an old log cannot win, and does not disrupt the leader",
       script: "campaign a; cut c; propose a x; heal; campaign c",
       want: "a L t1 2/2 | b >a t1 2/2 | c P t1 1/1",
     },
@@ -49,13 +54,13 @@ describe("elections", () => {
     if (leaders !== undefined) expect(cluster.state().match(/ L /g)).toHaveLength(leaders);
   });
 
-  test("a node that comes back from a partition does not disturb (pre-vote)", () => {
+  test("a node that returns from a partition does not disrupt the leader (pre-vote)", () => {
     const cluster = startCluster("abc");
     cluster.run("campaign a; cut c; tick 100; propose a x; heal; tick 4");
     expect(cluster.state()).toBe("a L t1 2/2 | b >a t1 2/2 | c >a t1 2/2");
   });
 
-  test("a node that hears nobody but is heard does not disturb (lease)", () => {
+  test("a node that can send but not receive does not disrupt the leader (lease)", () => {
     const cluster = startCluster("abc");
     cluster.run("campaign a; mute a-c; mute b-c; tick 100");
     expect(cluster.state()).toBe("a L t1 1/1 | b >a t1 1/1 | c P t1 1/1");
@@ -69,13 +74,13 @@ describe("elections", () => {
     for (const state of states) expect(state).toMatch(/ t1\d 3\/3$/);
   });
 
-  test("a leader that is heard by all but hears nobody steps down and another follows", () => {
+  test("a leader that can send but not receive steps down and is replaced", () => {
     const cluster = startCluster("abc");
     cluster.run("campaign a; mute b-a; mute c-a; tick 60");
     expect(cluster.state()).toMatch(/^a (-|P|>.) .* L /);
   });
 
-  test("peerDead: followers that are told elect at once, without waiting for the lease", () => {
+  test("peerDead: followers elect a new leader without waiting for the lease", () => {
     const cluster = startCluster("abc");
     cluster.run("campaign a; crash a; campaign b");
     expect(cluster.state(), "the lease refuses").toBe("a down | b P t1 1/1 | c >a t1 1/1");
@@ -83,7 +88,7 @@ describe("elections", () => {
     expect(cluster.state()).toBe("a down | b L t2 2/2 | c >b t2 2/2");
   });
 
-  test("peerDead by error: the old leader finds its place as soon as it hears the new one", () => {
+  test("false peerDead: the old leader follows the new one on first contact", () => {
     const cluster = startCluster("abc");
     cluster.run(
       "campaign a; cut a; dead b a; dead c a; campaign c; propose a lost; heal; tick 2; propose c x",
@@ -91,7 +96,7 @@ describe("elections", () => {
     expect(cluster.state()).toBe("a >c t2 3/3 | b >c t2 3/3 | c L t2 3/3");
   });
 
-  test("two voters: either one alone decides nothing", () => {
+  test("two voters: neither can commit without the other", () => {
     const cluster = startCluster("ab");
     cluster.run("campaign a; propose a x; crash b; propose a y; tick 20; campaign a");
     expect(cluster.state()).toBe("a P t1 2/3 | b down");
@@ -120,7 +125,7 @@ describe("replication", () => {
     expect(cluster.state().match(/t8 11\/11/g)).toHaveLength(7);
   });
 
-  test("where a long foreign log parts from the leader's is found in a few questions", () => {
+  test("finds the start of a long divergent log in a few probes", () => {
     const shared = "1 ".repeat(5);
     const cluster = startCluster("abc", {
       a: { log: `${shared}${"2 ".repeat(100)}${"5 ".repeat(100)}`.trim() },
@@ -167,7 +172,7 @@ describe("replication", () => {
     for (const node of "bcde") expect(cluster.log(node)).toBe("1 2 4 5");
   });
 
-  test("what a leader took alone is replaced by what the majority committed", () => {
+  test("replaces the uncommitted entries of an isolated leader", () => {
     const cluster = startCluster("abc");
     cluster.run(
       "campaign a; cut a; propose a lost; propose a lost; dead b a; dead c a; campaign b; propose b x; heal; tick 10",
@@ -193,10 +198,10 @@ describe("replication", () => {
   });
 });
 
-describe("a store that is older than what it promised", () => {
+describe("a stale store", () => {
   const old = "campaign a; save b; cut c; propose a paid; crash b; restore b";
 
-  test("elects nobody who lacks what it forgot", () => {
+  test("does not help elect a leader that lacks the entries it lost", () => {
     const cluster = startCluster("abc");
     cluster.run(`${old}; crash a; heal; start b; dead b a; dead c a; tick 60; propose c new`);
     expect(cluster.state()).toMatch(/^a down \| b . t1 1\/1 \| c . t1 1\/1$/);
@@ -205,7 +210,7 @@ describe("a store that is older than what it promised", () => {
     expect(new Set(["a", "b", "c"].map((node) => cluster.log(node))).size).toBe(1);
   });
 
-  test("catches up, and then it is a voter like any other", () => {
+  test("becomes a normal voter after catching up", () => {
     const cluster = startCluster("abc");
     cluster.run(`${old}; heal; start b; tick 6`);
     expect(cluster.inDoubt()).toBe("");
@@ -214,7 +219,7 @@ describe("a store that is older than what it promised", () => {
     expect(cluster.applied("b")).toEqual(["", "paid", "", ""]);
   });
 
-  test("is not counted before a majority without it took an entry", () => {
+  test("is not counted until a majority commits an entry without it", () => {
     const cluster = startCluster("abc");
     cluster.run(`${old}; start b; tick a 9; propose a x`);
     expect(cluster.state()).toMatch(/^a L t1 2\/4 \| b >a t1 2\/4/);
@@ -226,7 +231,7 @@ describe("a store that is older than what it promised", () => {
     for (const node of "abc") expect(cluster.applied(node).slice(0, 2)).toEqual(["", "paid"]);
   });
 
-  test("all are from a backup: all must agree, and who has the newest log wins", () => {
+  test("if all stores are restored, the vote must be unanimous and the newest log wins", () => {
     const cluster = startCluster("abc");
     cluster.run("campaign a; save a; propose a x; save b; propose a y; save c; propose a z");
     cluster.run(
@@ -240,14 +245,14 @@ describe("a store that is older than what it promised", () => {
     expect(cluster.state()).toContain(" L ");
   });
 
-  test("of two voters: both must agree", () => {
+  test("with two voters, both must agree", () => {
     const cluster = startCluster("ab");
     cluster.run("campaign a; save b; propose a x; crash b; restore b; start b; tick 60");
     expect(cluster.inDoubt()).toBe("");
     expect(cluster.applied("b").slice(0, 2)).toEqual(["", "x"]);
   });
 
-  test("may come back a second time", () => {
+  test("can be restored a second time", () => {
     const cluster = startCluster("abc");
     cluster.run(
       "campaign a; save b; propose a x; crash b; restore b; start b; tick 6; propose a y",
@@ -273,12 +278,12 @@ describe("leader transfer", () => {
       want: "a >c t2 4/4 | b >c t2 4/4 | c L t2 4/4",
     },
     {
-      name: "to a node that is down: given up, and proposals are taken again",
+      name: "to a node that is down: times out, and proposals are accepted again",
       script: "crash c; transfer a c; propose a no; tick 10; propose a x",
       want: "a L t1 2/2 | b >a t1 2/2 | c down",
     },
     {
-      name: "changed on the way: the last word counts",
+      name: "a second request replaces the first",
       script: "crash c; transfer a c; transfer a b",
       want: "a >b t2 2/2 | b L t2 2/2 | c down",
     },
@@ -294,22 +299,22 @@ interface Cluster {
   state(): string;
   log(node: string): string;
   applied(node: string): string[];
-  /** Nodes whose word does not count. */
+  /** The nodes whose store is marked stale. */
   inDoubt(): string;
-  /** Refused appends of the current term so far. */
+  /** The number of rejected appends so far. */
   refusals(): number;
 }
 
 interface Disk {
-  /** It is a copy of what was there. */
+  /** True if this disk was restored from a copy. */
   isCopy?: boolean;
   hardState: HardState;
   entries: readonly Entry[];
 }
 
 /**
- * `stored` gives terms of the log and the term, which is the log's last if not said; 0 and empty
- * for others.
+ * `stored` gives each node's log (as entry terms) and current term, which defaults to the last
+ * entry's. Other nodes start empty in term 0.
  */
 function startCluster(
   names: string,

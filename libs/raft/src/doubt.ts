@@ -1,21 +1,24 @@
 /**
- * A store may come back that is older than what it promised: from a backup, from a snapshot of a
- * virtual machine, or because a disk was not mounted. It has forgotten votes and entries, and with
- * its word a leader could win that lacks what is committed. The caller finds that out (input
- * `doubt`).
+ * Handles members with a stale store. A store can go back in time: after a restore from a backup or
+ * a virtual machine snapshot, or because a disk was not mounted. It has then lost votes and
+ * acknowledged entries, so its vote could elect a leader that lacks committed entries. The caller
+ * detects this and passes the `doubt` input.
  *
- * A member in doubt goes on with its log, says in every answer that it is in doubt, and is counted
- * by nobody: not for an election, an entry, a lease or a read. There are two ways out of it.
- * - A leader writes an entry after it has heard of the doubt, and commits it without this member.
- *  Who
- *   may have got its forgotten vote, for any newer term, lacks that entry, or would have needed one
- *   of those who took it. When the member has that entry too, its word counts again.
- * - Nobody has a majority without it, for example because all stores are from a backup. Then all
- *  voters
- *   must agree: who wins has the newest log that is left, and no other leader can be there.
- * Who wins an election is in no doubt any more: its own vote was not counted, or all agreed.
+ * A stale member keeps replicating and flags every reply as stale. It counts towards no majority:
+ * not for elections, commits, leases or reads. It recovers in one of two ways:
+ * - The leader appends a barrier entry after learning that the member is stale, and commits it
+ *   without that member. Any candidate that got one of the lost votes, for any newer term, either
+ *   lacks this entry or would have needed a vote from a node that stored it. Once the stale member
+ *   has the barrier too, it counts again.
+ * - No majority exists without stale members, for example because all stores were restored. The
+ *   election must then be unanimous. The winner has the newest surviving log, and no other leader
+ *   can exist.
  *
- * Each doubt has a number, so that an answer of before, or the end of an earlier doubt, ends none.
+ * The winner of an election is no longer stale: either its own vote was not counted, or the vote
+ * was unanimous.
+ *
+ * Each stale episode has a random id, stored and sent as `doubt`. It keeps delayed messages about
+ * an earlier episode from ending the current one.
  */
 import type { NodeName } from "@quorate/core";
 import { type Progress, beginProgress } from "./progress.ts";
@@ -23,23 +26,29 @@ import { type Leading, type RaftState, follow } from "./state.ts";
 
 const ID_MAX = 2 ** 31;
 
-/** `doubt` input. One that is new makes a new number: what ended the last one does not end it. */
+/**
+ * Handles the `doubt` input. Draws a new episode id, so that the end of an earlier episode cannot
+ * end this one.
+ */
 export function beginDoubt(state: RaftState): void {
   state.doubt = 1 + state.prng.below(ID_MAX - 1);
   if (state.standing.role !== "follower") follow(state, state.term, null);
 }
 
-/** What an answer says of its sender. */
+/** Returns the field that flags an outgoing message as coming from a stale store. */
 export function ownDoubt({ doubt }: RaftState): { readonly doubt?: number } {
   return doubt === null ? {} : { doubt };
 }
 
-/** An append ends the doubt that it names. */
+/** Ends the stale episode if an append names its id. */
 export function endDoubt(state: RaftState, id: number | undefined): void {
   if (id === state.doubt) state.doubt = null;
 }
 
-/** For a leader that all voters agreed on. `doubts`: of those among them that are in doubt. */
+/**
+ * After a unanimous election, lets the stale voters recover without a commit by the others.
+ * `doubts` maps each stale voter to its episode id.
+ */
 export function settleDoubts(
   { log }: RaftState,
   { followers }: Leading,
@@ -53,7 +62,9 @@ export function settleDoubts(
 }
 
 /**
- * Whether an answer may be used. Its sender may be in doubt all the same, and is not counted then.
+ * Updates the follower's stale status from its reply. Returns false if the reply is outdated and
+ * must be dropped. A stale follower's replies are used for replication, but count towards no
+ * majority.
  */
 export function heed(
   state: RaftState,
@@ -63,7 +74,8 @@ export function heed(
   const known = progress.doubt;
   if (doubt === undefined) {
     if (known === null) return true;
-    if (known.toldTick === null || round <= known.toldTick) return false; // said before the doubt
+    // may predate the stale episode
+    if (known.toldTick === null || round <= known.toldTick) return false;
     progress.doubt = null;
     progress.endedDoubt = known.id;
     return true;
@@ -73,7 +85,10 @@ export function heed(
   return true;
 }
 
-/** What was known of its log is not true any more. */
+/**
+ * Appends the barrier entry and resets the follower's progress, because it may have lost
+ * acknowledged entries.
+ */
 function learnOfDoubt({ log, term }: RaftState, progress: Progress, id: number): void {
   log.append(term, new Uint8Array(0));
   const proof = log.lastIndex;
@@ -82,7 +97,10 @@ function learnOfDoubt({ log, term }: RaftState, progress: Progress, id: number):
   Object.assign(progress, beginProgress(proof, answeredTick), { differs, doubt });
 }
 
-/** What the next append to this follower says of its doubt. */
+/**
+ * Returns the `endsDoubt` field for the next append, if the follower has the barrier entry and may
+ * count again.
+ */
 export function endOf(
   { log }: RaftState,
   { ticks }: Leading,

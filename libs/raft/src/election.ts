@@ -1,7 +1,7 @@
 /**
- * Campaigns and votes. A campaign starts with a pre-vote, which changes no term anywhere: a node
- * that could not win disturbs nobody. Votes and pre-votes are refused under the lease of a living
- * leader (see `inLease`). Sources: Raft paper 5.2 and 5.4.1, Ongaro's thesis 4.2.3 and 9.6,
+ * Campaigns and votes. A campaign starts with a pre-vote, which changes no term, so a node that
+ * cannot win does not disrupt the cluster. Votes and pre-votes are refused while a live leader's
+ * lease holds (see `inLease`). Sources: Raft paper 5.2 and 5.4.1, Ongaro's thesis 4.2.3 and 9.6,
  * etcd-io/raft.
  */
 import type { NodeName } from "@quorate/core";
@@ -11,10 +11,7 @@ import { isVoter, quorumOf } from "./members.ts";
 import { type RaftState, type Vote, currentLeader, follow, restartElectionTimer } from "./state.ts";
 import type { Message } from "./types.ts";
 
-/**
- * Asks for votes, or first whether they would be given. `force` overrides leases: the leader itself
- * asked for it.
- */
+/** Requests votes or pre-votes. `force` overrides leases; it is set for a leadership transfer. */
 export function campaign(state: RaftState, kind: "preVote" | "vote", force: boolean): void {
   const { config, log } = state;
   if (kind === "vote") {
@@ -40,28 +37,26 @@ export function campaign(state: RaftState, kind: "preVote" | "vote", force: bool
   countVote(state, config.node, { granted: true, doubt: state.doubt });
 }
 
-/**
- * `campaign` input: a leader, and a candidate that is waiting for its votes, have nothing to gain.
- */
+/** Handles the `campaign` input. Leaders, candidates and learners ignore it. */
 export function campaignOnRequest(state: RaftState): void {
   const { role } = state.standing;
   if (!isVoter(state, state.config.node)) return;
   if (role === "follower" || role === "preCandidate") campaign(state, "preVote", false);
 }
 
-/** One tick of a node that does not lead. */
+/** Advances the election timer of a non-leader, and campaigns when it expires. */
 export function tickElection(state: RaftState, isPassive: boolean): void {
   state.elapsedTicks += 1;
   if (isPassive || !isVoter(state, state.config.node)) return;
-  // Where one vote is enough there is no leader to wait for
+  // A sole voter has no leader to wait for.
   const isDue = state.elapsedTicks >= state.timeoutTicks || quorumOf(state) === 1;
   if (isDue) campaign(state, "preVote", false);
 }
 
 /**
- * Whether this node stands by a leader it heard less than `electionTicks` ago and that is not
- * declared dead. A leader stands by itself: it gives up by check-quorum or when it meets a newer
- * term in use.
+ * True if this node heard from its leader less than `electionTicks` ago and that leader has not
+ * been declared dead. Always true on a leader, which steps down only through check-quorum or on
+ * seeing a newer term in use.
  */
 export function inLease(state: RaftState): boolean {
   const { standing } = state;
@@ -70,16 +65,20 @@ export function inLease(state: RaftState): boolean {
   return standing.trusted && state.elapsedTicks < state.config.electionTicks;
 }
 
-/** `peerDead` input: the lease of a dead leader ends now. Hearing it again restores the lease. */
+/**
+ * Handles the `peerDead` input: ends the lease if the dead node is the leader. The leader's next
+ * message restores the lease.
+ */
 export function distrust(state: RaftState, node: NodeName): void {
   const { standing } = state;
   if (standing.role === "follower" && standing.leader === node) standing.trusted = false;
 }
 
 /**
- * Answers a (pre-)vote whose term is this node's (a pre-vote's may be newer). Granting repeats for
- * the same candidate, as its answer may have been lost; but not for one in doubt, which may have
- * led this term and forgotten it. A refusal carries this node's term, a grant that of the request.
+ * Answers a vote request for this node's term, or a pre-vote for this or a newer term. A vote is
+ * granted again to the same candidate, as the first reply may have been lost. The exception is a
+ * stale candidate, which may have led this term and forgotten it. A refusal carries this node's
+ * term; a grant carries the request's.
  */
 export function receiveVote(
   state: RaftState,
@@ -110,8 +109,8 @@ export function answerVote(
 }
 
 /**
- * A grant counts for the campaign it was asked for only: a pre-vote asks for the next term, a vote
- * for this one.
+ * Counts a reply only for the campaign that requested it: a pre-vote is for the next term, a vote
+ * for the current one.
  */
 export function receiveVoteReply(
   state: RaftState,
@@ -126,7 +125,10 @@ export function receiveVoteReply(
   }
 }
 
-/** More than half of the voters, without those in doubt; or all voters, with them (doubt.ts). */
+/**
+ * Winning takes a majority of the voters, not counting stale ones, or a unanimous vote including
+ * them (stale-store.ts).
+ */
 function countVote(state: RaftState, from: NodeName, vote: Vote): void {
   const { standing, members } = state;
   const quorum = quorumOf(state);

@@ -1,4 +1,4 @@
-/** What a follower does with its leader's messages. Source: Raft paper 5.3. */
+/** A follower's handling of messages from its leader. Source: Raft paper 5.3. */
 import { type NodeName, assert } from "@quorate/core";
 import { endDoubt, ownDoubt } from "./doubt.ts";
 import { campaign } from "./election.ts";
@@ -7,8 +7,8 @@ import { type RaftState, follow } from "./state.ts";
 import type { Message } from "./types.ts";
 
 /**
- * An append of this node's term: its sender is the leader of the term, whatever this node was up
- * to.
+ * Handles an append for the current term. Its sender is the term's leader, so a candidate steps
+ * down.
  */
 export function receiveAppend(
   state: RaftState,
@@ -29,8 +29,8 @@ export function receiveAppend(
 }
 
 /**
- * The leader only tells how far the log is committed, and has heard all that this node could answer.
- * If that answer was lost, the next heartbeat asks again.
+ * True if the append only advances the commit index and the reply would repeat the previous one, so
+ * it can be skipped. If the previous reply was lost, the next heartbeat triggers a new one.
  */
 function hasTold(
   { told, term, doubt }: RaftState,
@@ -41,7 +41,9 @@ function hasTold(
   return told.term === term && told.round === round && told.index === prevIndex;
 }
 
-/** Only the leader of this node's term says what it said. */
+/**
+ * Follows the sender of an append or snapshot for the current term; only the leader sends those.
+ */
 export function followSender(state: RaftState, from: NodeName): void {
   const { standing } = state;
   assert(standing.role !== "leader", `${from} and this node both lead term ${state.term}`);
@@ -64,7 +66,9 @@ export function answerAppend(
   state.messages.push({ kind: "appendReply", from: config.node, to, term, ...answer });
 }
 
-/** The leader hands over: campaign without pre-vote and against all leases. */
+/**
+ * Handles a leadership transfer: campaigns at once, skipping the pre-vote and overriding leases.
+ */
 export function receiveTimeoutNow(state: RaftState): void {
   const { standing, config, doubt } = state;
   const mayLead = isVoter(state, config.node) && doubt === null;

@@ -1,9 +1,9 @@
 /**
- * What a leader does: takes proposals, sends the log, counts acknowledgements, keeps its lease,
- * hands over. Inputs only note what changed; `replicate` runs once at the end of a step and sends
- * each follower what it lacks, so that a batch of proposals leaves in as few messages as its size
- * allows. The cost of a step does not depend on the length of the log. Sources: Raft paper 5.3 and
- * 5.4.2, Ongaro's thesis 3.10 and 6.2, etcd-io/raft.
+ * The leader's logic: proposals, log replication, commits, the lease and leadership transfer.
+ * Inputs only update state. `replicate` runs once at the end of each step and sends each follower
+ * what it is missing, so a batch of proposals needs as few messages as possible. The cost of a step
+ * does not depend on the log's length. Sources: Raft paper 5.3 and 5.4.2, Ongaro's thesis 3.10 and
+ * 6.2, etcd-io/raft.
  */
 import { type NodeName, assert } from "@quorate/core";
 import { endOf, heed } from "./doubt.ts";
@@ -15,8 +15,8 @@ import { type Leading, type RaftState, follow } from "./state.ts";
 import type { Entry, Message } from "./types.ts";
 
 /**
- * The election is won: an empty entry of the new term is appended, as entries of older terms commit
- * only with it.
+ * Becomes leader and appends an empty entry, because entries of older terms can commit only
+ * together with one of the current term.
  */
 export function lead(state: RaftState): Leading {
   const { log } = state;
@@ -37,8 +37,8 @@ export function lead(state: RaftState): Leading {
 }
 
 /**
- * Proposals are refused while leadership is handed over: the target must catch up with an end that
- * stands still.
+ * Appends proposals to the log. They are rejected on a non-leader, and during a leadership transfer
+ * so that the target can catch up.
  */
 export function propose(state: RaftState, data: readonly Uint8Array[]): void {
   const { standing } = state;
@@ -47,14 +47,14 @@ export function propose(state: RaftState, data: readonly Uint8Array[]): void {
     return;
   }
   for (const one of data) {
-    assert(one.length > 0, "a proposal is empty: that is the mark of a new leader's first entry");
+    assert(one.length > 0, "empty proposal: empty entries are reserved for the leader");
     state.log.append(state.term, one);
   }
 }
 
 /**
- * Begins to hand over to `to`; replaces a transfer to another node. Anything but a peer of a leader
- * is ignored.
+ * Starts a leadership transfer to `to`, replacing any transfer to another node. Ignored unless this
+ * node leads and `to` is another voter whose store is not stale.
  */
 export function beginTransfer(state: RaftState, to: NodeName): void {
   const { standing, config } = state;
@@ -70,8 +70,8 @@ export function beginTransfer(state: RaftState, to: NodeName): void {
 }
 
 /**
- * One tick of a leader: heartbeats, end of a transfer, check-quorum (from the first full election
- * time-out on).
+ * Schedules heartbeats, times out a transfer, and runs check-quorum (after the first full election
+ * timeout).
  */
 export function tickLeader(state: RaftState, standing: Leading): void {
   const { electionTicks, heartbeatTicks } = state.config;
@@ -88,7 +88,10 @@ export function tickLeader(state: RaftState, standing: Leading): void {
     follow(state, state.term, null);
 }
 
-/** Nobody waits for a message that a heartbeat would repeat, nor for an answer to one. */
+/**
+ * True if all followers are up to date and no read or transfer is pending, so heartbeats can slow
+ * down.
+ */
 function isAtRest({ log }: RaftState, { followers, reads, transfer }: Leading): boolean {
   const asks = [...reads.values()].some((waiting) => waiting.length > 0);
   if (transfer !== null || asks) return false;
@@ -98,12 +101,12 @@ function isAtRest({ log }: RaftState, { followers, reads, transfer }: Leading): 
   );
 }
 
-/** Whether a majority answered something that was sent less than `electionTicks` ago. */
+/** True if a majority has answered a message sent less than `electionTicks` ago. */
 export function leaseHeld(state: RaftState, standing: Leading): boolean {
   return standing.ticks - answeredByMajority(state, standing) < state.config.electionTicks;
 }
 
-/** The last tick of the term at which something was sent that a majority has answered. */
+/** Returns the latest tick of this term whose messages a majority has answered. */
 function answeredByMajority(state: RaftState, standing: Leading): number {
   return reachedByMajority(state, standing, standing.ticks, (progress) => progress.answeredTick);
 }
@@ -117,8 +120,8 @@ export function isUpToDate({ standing, log, config }: RaftState, node: NodeName)
 }
 
 /**
- * Any answer in this term, a refusal too, proves that the follower stood by this leader when it was
- * asked.
+ * Any reply in this term, even a rejection, shows that the follower accepted this leader when the
+ * append was sent.
  */
 export function receiveAppendReply(
   state: RaftState,
@@ -136,13 +139,15 @@ export function receiveAppendReply(
   progress.answeredTick = Math.max(progress.answeredTick, message.round);
   if (message.accepted) accepted(progress, message.index);
   else refused(progress, message.index);
-  // Steps back double: not past what the log still has, when the follower's log reaches that far
+  // The backoff doubles, but must not enter the compacted part of the log if the follower's log
+  // reaches beyond it.
   const { start } = state.log;
   if (message.index >= start.index) progress.next = Math.max(progress.next, start.index + 1);
 }
 
 /**
- * A leader that was removed hands over to the voter that has most of the log, and then to the next.
+ * If this leader is no longer a voter, transfers leadership to the voter with the highest match
+ * index. Runs again if that transfer times out.
  */
 function leave(state: RaftState, standing: Leading): void {
   if (isVoter(state, state.config.node) || standing.transfer !== null) return;
@@ -152,7 +157,10 @@ function leave(state: RaftState, standing: Leading): void {
   if (best !== undefined) beginTransfer(state, best[0]);
 }
 
-/** End of a step: commits what a majority holds, then sends each follower what it lacks. */
+/**
+ * Runs at the end of a step: advances the commit index, then sends each follower what it is
+ * missing.
+ */
 export function replicate(state: RaftState, standing: Leading): void {
   leave(state, standing);
   advanceCommit(state, standing);
@@ -178,8 +186,9 @@ export function replicate(state: RaftState, standing: Leading): void {
 }
 
 /**
- * Only an entry of this term commits by counting; older ones commit with it (Raft paper figure 8).
- * The leader counts itself at once: see the argument in raft.ts.
+ * Only entries of the current term commit by counting replicas; older ones commit with them (Raft
+ * paper figure 8). The leader counts itself before its own write is durable; raft.ts explains why
+ * that is safe.
  */
 function advanceCommit(state: RaftState, standing: Leading): void {
   const { log } = state;
@@ -187,7 +196,7 @@ function advanceCommit(state: RaftState, standing: Leading): void {
   if (index > log.commit && log.termAt(index) === state.term) log.commitTo(index);
 }
 
-/** Sends until the window is full or nothing is left. True when anything was sent. */
+/** Sends entries until the window is full or none are left. Returns true if any were sent. */
 function sendEntries(
   state: RaftState,
   standing: Leading,
@@ -229,7 +238,7 @@ function sendAppend(
   sent(progress, entries.length, commit);
 }
 
-/** Tells the target of a transfer, once it holds the whole log, to take over. */
+/** Sends `timeoutNow` to the transfer target once it has the whole log. */
 function sendTimeoutNow(state: RaftState, { transfer, followers, heartbeatDue }: Leading): void {
   if (transfer === null || (transfer.told && !heartbeatDue)) return;
   if (followers.get(transfer.to)?.match !== state.log.lastIndex) return;
@@ -243,8 +252,8 @@ function sendTimeoutNow(state: RaftState, { transfer, followers, heartbeatDue }:
 }
 
 /**
- * The greatest value that more than half of the voters reach; `own` is that of this node. Who is in
- * doubt reaches none.
+ * Returns the greatest value that a majority of voters has reached. `own` is this node's value.
+ * Stale members are not counted.
  */
 function reachedByMajority(
   state: RaftState,

@@ -4,7 +4,7 @@ import type { Entry } from "./types.ts";
 
 const limits = { countMax: 100, bytesMax: 1_000 };
 
-/** "1 1 2" reads: three entries from `first` on, of these terms; each carries one byte. */
+/** Builds one-byte entries from a list of terms such as "1 1 2", starting at index `first`. */
 function entriesOf(terms: string, first = 1): Entry[] {
   return terms
     .split(" ")
@@ -101,7 +101,7 @@ test.each([
   expect(termsOf(log.takeUnstored())).toBe(store);
 });
 
-test("what replaced entries that were not stored yet is stored from the earliest change on", () => {
+test("takeUnstored starts at the earliest changed index after a replacement", () => {
   const log = new RaftLog(entriesOf("1 1"), 0);
   log.accept(2, 1, entriesOf("2 2 2", 3));
   log.accept(3, 2, entriesOf("3", 4));
@@ -112,8 +112,8 @@ test("what replaced entries that were not stored yet is stored from the earliest
 });
 
 test.each([
-  { name: "a short log is asked from its end", log: "1 1", commit: 0, prev: "9/1", want: 2 },
-  { name: "a whole newer term is passed over", log: "1 1 4 4 4", commit: 0, prev: "5/3", want: 2 },
+  { name: "a short log hints at its last index", log: "1 1", commit: 0, prev: "9/1", want: 2 },
+  { name: "skips a whole newer term", log: "1 1 4 4 4", commit: 0, prev: "5/3", want: 2 },
   {
     name: "terms up to the leader's may be shared",
     log: "1 2 3 4",
@@ -121,7 +121,7 @@ test.each([
     prev: "4/3",
     want: 3,
   },
-  { name: "never at or above what was refused", log: "1 1 1 1", commit: 0, prev: "3/2", want: 2 },
+  { name: "always below the rejected index", log: "1 1 1 1", commit: 0, prev: "3/2", want: 2 },
   { name: "never below the commit", log: "3 3 3 3", commit: 2, prev: "4/2", want: 2 },
 ])("hintBelow: $name", ({ log: terms, commit, prev, want }) => {
   const [index = 0, term = 0] = prev.split("/").map(Number);
@@ -139,7 +139,7 @@ test.each([
   expect(new RaftLog(entriesOf("1 1 2"), 0).isCoveredBy({ lastIndex, lastTerm })).toBe(want);
 });
 
-test("read is limited by count and by bytes, but gives one entry that is too large", () => {
+test("read respects count and byte limits but always returns at least one entry", () => {
   const log = new RaftLog(
     [30, 10, 10, 10].map((size, offset) => ({
       index: offset + 1,
@@ -157,7 +157,7 @@ test("read is limited by count and by bytes, but gives one entry that is too lar
   expect(indexes(5, 9, 99)).toEqual([]);
 });
 
-test("committed entries are handed out once, from the first, and never replaced", () => {
+test("committed entries are returned once, in order, and never replaced", () => {
   const log = new RaftLog(entriesOf("1 1 1"), 2);
   expect(termsOf(log.takeCommitted())).toBe("1 1");
   expect(log.takeCommitted()).toEqual([]);
@@ -172,6 +172,6 @@ test.each([
   { name: "a gap", entries: [...entriesOf("1"), ...entriesOf("1", 3)], commit: 0 },
   { name: "a term that goes back", entries: entriesOf("2 1"), commit: 0 },
   { name: "a commit beyond the end", entries: entriesOf("1"), commit: 2 },
-])("a stored log with $name is not accepted", ({ entries, commit }) => {
+])("rejects a stored log with $name", ({ entries, commit }) => {
   expect(() => new RaftLog(entries, commit)).toThrow("stored");
 });

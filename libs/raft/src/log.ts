@@ -1,9 +1,11 @@
 /**
- * The log of one member: what it holds, how far it is committed, and what was handed out to be
- * stored or applied. Indexes count from 1; index 0 stands for "before the first entry" and has term
- * 0. Entries up to `start` are forgotten: a snapshot has what they made. Invariants: no gap;
- * `start` <= `applied` <= `commit` <= `lastIndex`; a committed entry is never replaced; terms never
- * decrease. All access is by index: where an entry lies in memory is known here only.
+ * A member's in-memory Raft log. It tracks the commit index and which entries have been handed out
+ * for storing or applying. Indexes start at 1; index 0 means "before the first entry" and has a
+ * term of zero. Entries up to `start` have been compacted into a snapshot.
+ *
+ * Invariants: there are no gaps; `start` <= `applied` <= `commit` <= `lastIndex`; a committed entry
+ * is never replaced; terms never decrease. Callers use log indexes only; array offsets are private
+ * to this file.
  */
 import { type LogIndex, assert } from "@quorate/core";
 import type { Entry, LogPosition } from "./types.ts";
@@ -14,15 +16,15 @@ export class RaftLog {
   #entries: Entry[];
   #start: LogPosition;
   #commit: LogIndex;
-  /** Entries up to here were handed out by `takeUnstored`, or came from the store. */
+  /** Last index that `takeUnstored` has returned, or that was loaded from the store. */
   #stored: LogIndex;
-  /** Entries up to here were handed out by `takeCommitted`. */
+  /** Last index that `takeCommitted` has returned. */
   #applied: LogIndex = 0;
 
   /**
-   * `commit` is what the store said: those entries after the snapshot are handed out again by the
-   * first `takeCommitted`. A commit index need not be durable, but what a snapshot holds was
-   * committed.
+   * `commit` is the stored commit index; the first `takeCommitted` returns the committed entries
+   * after the snapshot again. The stored commit index may lag, so it is raised to the snapshot's
+   * index.
    */
   constructor(entries: readonly Entry[], commit: LogIndex, snapshot: LogPosition = BEGINNING) {
     const [first] = entries;
@@ -43,14 +45,14 @@ export class RaftLog {
       ({ index, term } = entry);
     }
     const fits = this.termAt(snapshot.index) === snapshot.term;
-    assert(fits, `stored snapshot of index ${snapshot.index} is not of the stored log`);
+    assert(fits, `stored snapshot of index ${snapshot.index} does not match the stored log`);
     assert(
       this.#commit <= index,
       `stored commit ${this.#commit} is beyond the stored log (${index})`,
     );
   }
 
-  /** The last entry that is forgotten; index 0 while none is. */
+  /** The last compacted entry; index 0 if nothing has been compacted. */
   get start(): LogPosition {
     return this.#start;
   }
@@ -76,18 +78,21 @@ export class RaftLog {
     return this.#entries[index - this.#start.index - 1] ?? null;
   }
 
-  /** Null for an index beyond the end, and for one that is forgotten, but for the last of these. */
+  /** Returns null for an index beyond the end or before `start`. */
   termAt(index: LogIndex): number | null {
     return index === this.#start.index ? this.#start.term : (this.entry(index)?.term ?? null);
   }
 
-  /** Whether this log has that entry, forgotten or not: a committed one is the same everywhere. */
+  /**
+   * True if the log has or had this entry. A committed index always matches, since committed
+   * entries are the same on all members.
+   */
   holds({ index, term }: LogPosition): boolean {
     return index <= this.#commit || this.termAt(index) === term;
   }
 
   /**
-   * Whether a log that ends at (`lastIndex`, `lastTerm`) holds at least what this one does (Raft
+   * True if a log ending at (`lastIndex`, `lastTerm`) is at least as up to date as this one (Raft
    * paper 5.4.1).
    */
   isCoveredBy(last: { readonly lastIndex: LogIndex; readonly lastTerm: number }): boolean {
@@ -97,16 +102,16 @@ export class RaftLog {
     );
   }
 
-  /** A leader's own entry. */
+  /** Appends a new entry on the leader. */
   append(term: number, data: Uint8Array): void {
     this.#entries.push({ index: this.lastIndex + 1, term, data });
   }
 
   /**
-   * Takes what a leader sent after (`prevIndex`, `prevTerm`). False, and nothing changed, when this
-   * log does not hold that entry. Entries it holds already stay; from the first that differs on,
-   * the rest is replaced. An older, shorter message therefore never shortens the log. What is
-   * forgotten here was committed, so it is the leader's too.
+   * Appends the leader's entries after (`prevIndex`, `prevTerm`). Returns false, changing nothing,
+   * if this log lacks that entry. Matching entries are kept and the log is truncated only at the
+   * first conflict, so a delayed, shorter message never shortens it. Compacted entries were
+   * committed, so they always match.
    */
   accept(prevIndex: LogIndex, prevTerm: number, entries: readonly Entry[]): boolean {
     if (prevIndex >= this.#start.index && this.termAt(prevIndex) !== prevTerm) return false;
@@ -122,9 +127,9 @@ export class RaftLog {
   }
 
   /**
-   * Where a leader should go on after `accept` refused (`prevIndex`, `prevTerm`): the last index
-   * below it whose term is not newer than `prevTerm`. Whole terms that the leader cannot share are
-   * passed over in one answer.
+   * Returns the index from which the leader should retry after `accept` rejected (`prevIndex`,
+   * `prevTerm`): the last lower index whose term is at most `prevTerm`. This skips whole
+   * conflicting terms in one round trip.
    */
   hintBelow(prevIndex: LogIndex, prevTerm: number): LogIndex {
     let index = Math.min(prevIndex - 1, this.lastIndex);
@@ -132,15 +137,15 @@ export class RaftLog {
     return index;
   }
 
-  /** Never goes back. */
+  /** Advances the commit index; it never decreases. */
   commitTo(index: LogIndex): void {
     assert(index <= this.lastIndex, `commit ${index} is beyond the log (${this.lastIndex})`);
     this.#commit = Math.max(this.#commit, index);
   }
 
   /**
-   * Entries from `from` on: at most `countMax`, at most `bytesMax` of data, but one at least if
-   * there is any.
+   * Returns entries starting at `from`, limited to `countMax` entries and `bytesMax` bytes of data.
+   * The first entry may exceed the byte limit.
    */
   read(
     from: LogIndex,
@@ -160,7 +165,8 @@ export class RaftLog {
   }
 
   /**
-   * What must be stored since the last call; it replaces the stored log from its first index on.
+   * Returns the entries changed since the last call. They replace the stored log from their first
+   * index on.
    */
   takeUnstored(): readonly Entry[] {
     const taken = this.#entries.slice(this.#stored - this.#start.index);
@@ -168,7 +174,7 @@ export class RaftLog {
     return taken;
   }
 
-  /** What was committed since the last call. */
+  /** Returns the entries committed since the last call. */
   takeCommitted(): readonly Entry[] {
     const { index } = this.#start;
     const taken = this.#entries.slice(this.#applied - index, this.#commit - index);
@@ -176,13 +182,13 @@ export class RaftLog {
     return taken;
   }
 
-  /** Forgets the entries up to `index`, which were applied. False when that is done already. */
+  /** Discards the applied entries up to `index`. Returns false if they are already compacted. */
   forget(index: LogIndex): boolean {
     if (index <= this.#start.index) return false;
     const term = this.termAt(index);
     assert(
       index <= this.#applied && term !== null,
-      `entry ${index} is not applied, and is to be forgotten`,
+      `cannot compact entry ${index}: it has not been applied`,
     );
     this.#entries = this.#entries.slice(index - this.#start.index);
     this.#start = { index, term };
@@ -190,14 +196,13 @@ export class RaftLog {
   }
 
   /**
-   * A snapshot takes the place of the log up to there. What follows stays if the log has that
-   * entry, is to be stored again, and if it was applied, to be applied again. Else nothing here
-   * follows it.
+   * Replaces the log up to `at` with a snapshot. If the log has the entry at `at`, later entries
+   * are kept, and are stored and applied again. Otherwise they are discarded.
    */
   restart(at: LogPosition): void {
     assert(
       at.index >= this.#start.index,
-      `the log has forgotten entry ${at.index}, and is to begin there`,
+      `cannot reset the log to entry ${at.index}: it is already compacted`,
     );
     this.#entries = this.holds(at) ? this.#entries.slice(at.index - this.#start.index) : [];
     this.#start = { index: at.index, term: at.term };

@@ -1,20 +1,28 @@
 /**
- * Who belongs to the group. A change is an entry like any other; it holds for a member from the
- * moment at which that member applied it. That is safe while only one voter comes or goes at a
- * time, and the next change waits until the leader applied the one before: two majorities of
- * neighbouring sets share a member, and that one refuses whoever lacks the newer entry. So a leader
- * changes nothing before the first entry of its term is committed (the caller's part). A leader
- * that is no voter any more leads on, without a voice of its own, until a voter has taken over:
- * only it may have the end of the log. Learners get the log and count for nothing; one that was
- * made a voter and does not know it yet votes when it is asked. Source: Ongaro's thesis 4.1 and
- * 4.2; etcd-io/raft, which applies changes in the same way.
+ * Membership changes. A change is an ordinary log entry and takes effect on each member when that
+ * member applies it.
+ *
+ * This is safe if only one voter is added or removed at a time, and each change waits until the
+ * leader has applied the previous one. Majorities of consecutive configurations then share a
+ * member, which refuses to vote for a candidate that lacks the newer entry. For the same reason,
+ * the caller must not propose a change before the first entry of the leader's term is committed.
+ *
+ * A leader that is no longer a voter keeps leading, without counting itself, until a voter takes
+ * over, because it may be the only node with the end of the log. Learners receive the log but count
+ * towards no majority. A learner that has been promoted but does not know it yet still votes when
+ * asked.
+ *
+ * Source: Ongaro's thesis 4.1 and 4.2; etcd-io/raft, which applies changes in the same way.
  */
 import { type NodeName, assert } from "@quorate/core";
 import { beginProgress } from "./progress.ts";
 import { type Leading, type RaftState, follow } from "./state.ts";
 import type { Members } from "./types.ts";
 
-/** A leader asks for each follower at each message: a search in the list would be slow. */
+/**
+ * Caches the voter sets. The leader checks every follower on every message, so a list search would
+ * be slow.
+ */
 const VOTERS = new WeakMap<Members, ReadonlySet<NodeName>>();
 
 export function isVoter({ members }: RaftState, node: NodeName): boolean {
@@ -23,24 +31,25 @@ export function isVoter({ members }: RaftState, node: NodeName): boolean {
   return voters.has(node);
 }
 
-/** Voters that make a majority. */
+/** Returns the number of voters that form a majority. */
 export function quorumOf({ members }: RaftState): number {
   return Math.floor(members.voters.length / 2) + 1;
 }
 
-/** All but this node. */
+/** Returns all voters and learners except this node. */
 export function peersOf({ config, members }: RaftState): readonly NodeName[] {
   return [...members.voters, ...members.learners].filter((node) => node !== config.node);
 }
 
-/** `members` input. */
+/** Handles the `members` input. */
 export function changeMembers(state: RaftState, members: Members): void {
   const before = state.members;
   state.members = members;
   const { standing } = state;
   if (standing.role === "follower") return;
-  if (standing.role !== "leader") return follow(state, state.term, null); // votes were counted by the old set
-  assert(votersChanged(before, members) <= 1, "more than one voter comes or goes at once");
+  // the votes were counted against the old configuration
+  if (standing.role !== "leader") return follow(state, state.term, null);
+  assert(votersChanged(before, members) <= 1, "more than one voter was added or removed at once");
   updateFollowers(state, standing);
 }
 
@@ -60,7 +69,7 @@ function updateFollowers(state: RaftState, standing: Leading): void {
   if (standing.transfer !== null && !isVoter(state, standing.transfer.to)) standing.transfer = null;
 }
 
-/** It was not heard yet. */
+/** Returns the progress of a follower that has not answered yet. */
 export function newProgress(
   { log, config }: RaftState,
   ticks: number,

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { type Progress, accepted, beginProgress, refused, sendable, sent } from "./progress.ts";
 
 /**
- * Replays "yes 5", "no 2" (refused, go on after 2) and "send 3", from a follower believed to hold
- * 20 entries, window 8.
+ * Replays a script of "yes 5" (acknowledged), "no 2" (rejected with hint 2) and "send 3". The
+ * follower is assumed to have 20 entries, and the window is 8.
  */
 function replay(script: string): string {
   const progress: Progress = beginProgress(20, 0);
@@ -17,15 +17,15 @@ function replay(script: string): string {
 }
 
 test.each([
-  { name: "one question at first", script: "send 8", want: "probe 0<21 room 0" },
+  { name: "sends one probe at first", script: "send 8", want: "probe 0<21 room 0" },
   { name: "an answer opens the window", script: "send 8, yes 28", want: "replicate 28<29 room 8" },
   {
-    name: "what is sent counts until it is acknowledged",
+    name: "sent entries fill the window until acknowledged",
     script: "yes 20, send 5, send 3",
     want: "replicate 20<29 room 0",
   },
   {
-    name: "an acknowledgement of a part gives that part back",
+    name: "a partial acknowledgement frees part of the window",
     script: "yes 20, send 8, yes 23",
     want: "replicate 23<29 room 3",
   },
@@ -34,10 +34,10 @@ test.each([
     script: "yes 20, send 8, yes 25, yes 22",
     want: "replicate 25<29 room 5",
   },
-  { name: "the first hint is taken as it is", script: "send 1, no 12", want: "probe 0<13 room 8" },
-  { name: "then steps double", script: "no 12, no 11, no 9", want: "probe 0<7 room 8" },
+  { name: "the first hint is used as is", script: "send 1, no 12", want: "probe 0<13 room 8" },
+  { name: "the backoff doubles on further rejections", script: "no 12, no 11, no 9", want: "probe 0<7 room 8" },
   {
-    name: "but not below what is known to match",
+    name: "the backoff stops at the match index",
     script: "yes 8, send 8, no 12, no 11, no 9, no 8",
     want: "probe 8<9 room 8",
   },
@@ -52,12 +52,12 @@ test.each([
     want: "probe 0<13 room 0",
   },
   {
-    name: "a refusal below what is known to match is old",
+    name: "a rejection below the match index is ignored",
     script: "yes 20, send 8, no 19",
     want: "replicate 20<29 room 0",
   },
   {
-    name: "a lost message falls back to one question",
+    name: "a lost message falls back to probing",
     script: "yes 20, send 8, no 22",
     want: "probe 20<23 room 8",
   },

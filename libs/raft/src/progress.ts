@@ -1,9 +1,12 @@
 /**
- * What a leader knows of one follower's log, and what it may send next. `probe`: where the logs
- * agree is not known; one message goes out and its answer is awaited (heartbeats, which ask the
- * same question without entries, replace a lost one). `replicate`: a batch of entries is sent,
- * and the next one when it is acknowledged; those from `match + 1` to `next - 1` are in flight.
- * Source: etcd-io/raft, tracker. Invariant: `match` < `next`.
+ * The leader's view of one follower's log, and the flow control for it. Source: etcd-io/raft,
+ * tracker.
+ * - `probe`: the match point is unknown. One append is sent at a time; if it is lost, a heartbeat
+ *   repeats the probe without entries.
+ * - `replicate`: a batch is sent, and the next one after it is acknowledged. Entries `match + 1` to
+ *   `next - 1` are in flight.
+ *
+ * Invariant: `match` < `next`.
  */
 import type { LogIndex } from "@quorate/core";
 
@@ -13,48 +16,57 @@ export interface Progress {
   match: LogIndex;
   /** First index not sent yet. */
   next: LogIndex;
-  /** In `probe`: the one message is out. */
+  /** In `probe`: true while a probe is unanswered. */
   probed: boolean;
-  /** In `probe`: refusals in a row. */
+  /** In `probe`: the number of consecutive rejections. */
   refusals: number;
   /** Commit index in the newest message sent. */
   commitTold: LogIndex;
   /** Tick of the leader's term at which the newest answered message was sent. */
   answeredTick: number;
-  /** Set while a snapshot is on its way. */
+  /** Set while a snapshot is being sent. */
   transfer: SnapshotTransfer | null;
-  /** Its log is right, and its state machine is not: it gets a snapshot beside the entries. */
+  /**
+   * True if the follower's log is correct but its state machine has diverged. It is sent a snapshot
+   * in addition to entries.
+   */
   differs: boolean;
-  /** Its store may be older than what it promised: nobody counts it. */
+  /** Set if the follower may have a stale store. It then counts towards no majority. */
   doubt: Doubt | null;
-  /** Number of its last doubt that ended: answers of that time come late. */
+  /**
+   * Id of the follower's last finished stale episode, used to drop delayed replies from that
+   * episode.
+   */
   endedDoubt: number | null;
 }
 
-/** What a leader knows of a follower in doubt. */
+/** The leader's record of a follower with a stale store; see stale-store.ts. */
 export interface Doubt {
   readonly id: number;
-  /** The follower must have this entry before its word counts. */
+  /** Index of the barrier entry that the follower must have before it counts again. */
   readonly proof: LogIndex;
-  /** All voters agreed on this leader: the entry need not be committed without the follower. */
+  /**
+   * True if the leader was elected unanimously, so the barrier need not be committed without this
+   * follower.
+   */
   readonly isSettled: boolean;
-  /** Tick of the term at which the follower was told first that its word counts again. */
+  /** Tick at which the leader first sent `endsDoubt`; null if it has not yet. */
   toldTick: number | null;
 }
 
-/** A snapshot on its way to one follower. */
+/** The progress of sending a snapshot to one follower. */
 export interface SnapshotTransfer {
-  /** Place of the snapshot. */
+  /** The snapshot's log index. */
   readonly index: LogIndex;
-  /** So many bytes have arrived there. */
+  /** Number of bytes that the follower has received. */
   held: number;
-  /** Tick at which the part after them was sent; null: it was not. */
+  /** Tick at which the next part was sent; null if it has not been sent yet. */
   sentTick: number | null;
   /** Tick at which `held` last grew. */
   grownTick: number;
 }
 
-/** Nothing is known; `lastIndex` is the optimistic guess of where the logs agree. */
+/** Starts probing, on the optimistic guess that the logs match up to `lastIndex`. */
 export function beginProgress(lastIndex: LogIndex, answeredTick: number): Progress {
   return {
     state: "probe",
@@ -71,7 +83,10 @@ export function beginProgress(lastIndex: LogIndex, answeredTick: number): Progre
   };
 }
 
-/** The follower holds everything up to `index`. An old or repeated answer changes nothing. */
+/**
+ * Records that the follower has all entries up to `index`. Delayed or duplicate replies change
+ * nothing.
+ */
 export function accepted(progress: Progress, index: LogIndex): void {
   if (index < progress.match) return;
   progress.match = index;
@@ -85,11 +100,10 @@ export function accepted(progress: Progress, index: LogIndex): void {
 }
 
 /**
- * The follower refused and says to go on after `hint`. A true refusal of `next - 1` always hints
- * lower and never lower than `match`; any other is old or repeated and changes nothing. The first
- * hint is taken as it is (most often it is the end of a log that only lags); then the steps back
- * double, so that a long divergence costs its logarithm in questions and at most its own length in
- * entries sent twice.
+ * Handles a rejection that suggests retrying after `hint`. A current rejection has `match` <=
+ * `hint` < `next - 1`; any other is delayed or a duplicate and is ignored. The first hint is used
+ * as is, since it is usually the end of a lagging log. After that the backoff doubles, so a
+ * divergence of n entries costs O(log n) probes and at most n resent entries.
  */
 export function refused(progress: Progress, hint: LogIndex): void {
   if (hint < progress.match || hint + 1 >= progress.next) return;
@@ -100,22 +114,22 @@ export function refused(progress: Progress, hint: LogIndex): void {
   progress.refusals += 1;
 }
 
-/** How many entries may go out now. */
+/** Returns how many entries may be sent now. */
 export function sendable(progress: Progress, inFlightMax: number): number {
   if (progress.state === "probe") return progress.probed ? 0 : inFlightMax;
   return Math.max(0, inFlightMax - (progress.next - 1 - progress.match));
 }
 
 /**
- * Entries are under way. What comes up meanwhile, news of commits too, waits for their answer and
- * then leaves together: a follower writes one batch at a time anyway, and each message is work for
- * all that it passes. If one of them is lost, the next heartbeat finds out.
+ * True while entries are in flight. New entries and commit updates then wait for the
+ * acknowledgement and go out in one message, since a follower writes one batch at a time anyway and
+ * each message has a cost. The next heartbeat detects a lost message.
  */
 export function isAwaited({ state, next, match }: Progress): boolean {
   return state === "replicate" && next - 1 > match;
 }
 
-/** A message with `count` entries from `next` on went out. */
+/** Records that an append with `count` entries, starting at `next`, was sent. */
 export function sent(progress: Progress, count: number, commit: LogIndex): void {
   progress.commitTold = commit;
   if (progress.state === "probe") progress.probed = true;

@@ -1,10 +1,14 @@
 /**
- * One member, driven by hand-written messages. The notation: steps are joined by "; ", inputs of
- * one step by " + ". Inputs of node a: `tick 3`, `campaign`, `dead b`, `transfer b`, `propose x y`,
- * and messages from others, such as `b: vote t3 last 2/1 force`, `b: append t2 prev 1/1 [2 2]
- * commit 1 round 4`, `b: appendReply t2 yes 3 round 4`. A Ready reads: `state TERM/VOTE/COMMIT`,
- * `store [INDEX:TERM …]`, messages as `>b vote t3 last 2/1`, `apply [INDEX …]`, `reject [x]`, `is
- * ROLE tTERM of LEADER`; parts that are empty are left out.
+ * Tests of a single member, node a, driven by scripted inputs. Steps are joined by "; ", and the
+ * inputs of one step by " + ".
+ *
+ * Inputs are `tick 3`, `campaign`, `dead b`, `transfer b`, `propose x y`, and messages such as `b:
+ * vote t3 last 2/1 force`, `b: append t2 prev 1/1 [2 2] commit 1 round 4` or `b: appendReply t2 yes
+ * 3 round 4`.
+ *
+ * A Ready is printed as `state TERM/VOTE/COMMIT`, `store [INDEX:TERM …]`, messages such as `>b vote
+ * t3 last 2/1`, `apply [INDEX …]`, `reject [x]` and `is ROLE tTERM of LEADER`. Empty parts are
+ * omitted.
  */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -20,19 +24,19 @@ const config: RaftConfig = {
   inFlightMax: 4,
 };
 
-/** The way to lead: node a wins term 2 over an empty log of term 1. */
+/** Script that makes node a the leader of term 2, starting from an empty log in term 1. */
 const LEADS = "campaign; b: preVoteReply t2 yes; b: voteReply t2 yes";
 
 const cases = [
   // Campaigns.
   {
-    name: "a campaign asks first whether it would win; the term stays",
+    name: "a campaign starts with a pre-vote and keeps the term",
     given: "log 1 1",
     last: "campaign",
     want: ">b preVote t2 last 2/1 >c preVote t2 last 2/1 is preCandidate t1 of nobody",
   },
   {
-    name: "with a majority of pre-votes the vote for itself is stored and others are asked",
+    name: "a majority of pre-votes makes it store its own vote and request votes",
     given: "log 1; campaign",
     last: "c: preVoteReply t2 yes",
     want: "state 2/a/0 >b vote t2 last 1/1 >c vote t2 last 1/1 is candidate t2 of nobody",
@@ -44,7 +48,7 @@ const cases = [
     want: "store [2:2] >b append t2 prev 1/1 [2] commit 0 round 0 >c append t2 prev 1/1 [2] commit 0 round 0 is leader t2 of a",
   },
   {
-    name: "one voter may say yes as often as it likes",
+    name: "duplicate grants from one voter count once",
     given: "voters 5; campaign; b: preVoteReply t2 yes",
     last: "b: preVoteReply t2 yes",
     want: "",
@@ -92,7 +96,7 @@ const cases = [
     want: "",
   },
   {
-    name: "a leader that is asked to campaign goes on leading",
+    name: "a leader that is asked to campaign stays leader",
     given: LEADS,
     last: "campaign",
     want: "",
@@ -104,7 +108,7 @@ const cases = [
     want: "store [1:2] >c appendReply t2 yes 1 round 0 is follower t2 of c",
   },
   {
-    name: "a follower does not answer who only tells it what is committed",
+    name: "a follower does not reply to a commit-only update",
     given: "c: append t2 prev 0/0 [2] commit 0 round 4",
     last: "c: append t2 prev 1/2 [] commit 1 round 4",
     want: "state 2/-/1 apply [1]",
@@ -148,7 +152,7 @@ const cases = [
     want: "state 2/a/2 store [2:2] apply [2]",
   },
 
-  // Votes given.
+  // Granting votes.
   {
     name: "a vote is stored and given once per term",
     given: "b: vote t2 last 0/0",
@@ -162,13 +166,13 @@ const cases = [
     want: ">b voteReply t2 yes",
   },
   {
-    name: "the first vote of a term",
+    name: "grants and stores the first vote of a term",
     given: "",
     last: "b: vote t2 last 0/0",
     want: "state 2/b/0 >b voteReply t2 yes is follower t2 of nobody",
   },
   {
-    name: "a vote given before a restart binds",
+    name: "a vote cast before a restart still holds",
     given: "term 2 vote b",
     last: "c: vote t2 last 9/2",
     want: ">c voteReply t2 no",
@@ -186,7 +190,7 @@ const cases = [
     want: "state 3/-/0 >b voteReply t3 no is follower t3 of nobody",
   },
   {
-    name: "a vote in a term that is stored already is stored too",
+    name: "a vote is stored even if the term is unchanged",
     given: "log 1; b: vote t3 last 0/0",
     last: "c: vote t3 last 1/1",
     want: "state 3/c/0 >c voteReply t3 yes",
@@ -200,7 +204,7 @@ const cases = [
 
   // Pre-votes and terms, as in etcd.
   {
-    name: "a pre-vote changes no term and binds to nobody",
+    name: "a pre-vote changes no term and records no vote",
     given: "b: preVote t4 last 0/0",
     last: "c: preVote t4 last 0/0",
     want: ">c preVoteReply t4 yes",
@@ -230,7 +234,7 @@ const cases = [
     want: ">b appendReply t6 no 0 round 7",
   },
   {
-    name: "a leader gives a newer leader its place",
+    name: "a leader follows a leader of a newer term",
     given: LEADS,
     last: "c: append t3 prev 0/0 [3] commit 0 round 0",
     want: "state 3/-/0 store [1:3] >c appendReply t3 yes 1 round 0 is follower t3 of c",
@@ -250,13 +254,13 @@ const cases = [
 
   // The lease.
   {
-    name: "pre-votes are not answered while the leader was heard",
+    name: "pre-votes are ignored during the leader's lease",
     given: "b: append t2 prev 0/0 [] commit 0 round 0; tick 9",
     last: "c: preVote t3 last 9/9",
     want: "",
   },
   {
-    name: "votes are not answered while the leader was heard, and the term stays",
+    name: "votes are ignored during the leader's lease, and the term stays",
     given: "b: append t2 prev 0/0 [] commit 0 round 0; tick 9",
     last: "c: vote t3 last 9/9",
     want: "",
@@ -294,26 +298,26 @@ const cases = [
     want: "state 3/c/0 >c preVoteReply t3 yes >c voteReply t3 yes is follower t3 of nobody",
   },
   {
-    name: "peerDead of another node does not",
+    name: "peerDead of another node keeps the lease",
     given: "b: append t2 prev 0/0 [] commit 0 round 0; dead c",
     last: "c: preVote t3 last 9/9",
     want: "",
   },
   {
-    name: "a leader heard after it was declared dead has its lease again",
+    name: "a message from a leader declared dead restores its lease",
     given:
       "b: append t2 prev 0/0 [] commit 0 round 0; dead b; b: append t2 prev 0/0 [] commit 0 round 2",
     last: "c: preVote t3 last 9/9",
     want: "",
   },
   {
-    name: "a leader stands by itself",
+    name: "a leader ignores vote requests",
     given: LEADS,
     last: "c: vote t3 last 9/9 + c: preVote t3 last 9/9",
     want: "",
   },
   {
-    name: "a node that only waits for a leader refuses nobody",
+    name: "a node without a leader grants pre-votes",
     given: "term 2",
     last: "c: preVote t3 last 9/9",
     want: ">c preVoteReply t3 yes",
@@ -321,13 +325,13 @@ const cases = [
 
   // A follower's log.
   {
-    name: "what is stored and what is committed comes in one Ready",
+    name: "entries to store and to apply come in one Ready",
     given: "log 1 1",
     last: "b: append t2 prev 2/1 [2 2] commit 3 round 5",
     want: "state 2/-/3 store [3:2 4:2] >b appendReply t2 yes 4 round 5 apply [1 2 3] is follower t2 of b",
   },
   {
-    name: "the commit does not pass what the message proves",
+    name: "the commit index stops at the last entry known to match",
     given: "log 1 1 1",
     last: "b: append t2 prev 1/1 [1] commit 3 round 0",
     want: "state 2/-/2 >b appendReply t2 yes 2 round 0 apply [1 2] is follower t2 of b",
@@ -345,7 +349,7 @@ const cases = [
     want: ">b appendReply t1 yes 2 round 0",
   },
   {
-    name: "two messages of one step: the later log is what is stored",
+    name: "two messages of one step: the later log is stored",
     given: "",
     last: "b: append t1 prev 0/0 [1 1 1] commit 0 round 0 + c: append t2 prev 1/1 [2] commit 1 round 0",
     want: "state 2/-/1 store [1:1 2:2] >b appendReply t1 yes 3 round 0 >c appendReply t2 yes 2 round 0 apply [1] is follower t2 of c",
@@ -353,13 +357,13 @@ const cases = [
 
   // A leader's log.
   {
-    name: "proposals of one step leave in one message",
+    name: "proposals of one step are sent in one message",
     given: `${LEADS}; b: appendReply t2 yes 1 round 0`,
     last: "propose x + propose y",
     want: "store [2:2 3:2] >b append t2 prev 1/2 [2 2] commit 1 round 0",
   },
   {
-    name: "a majority commits; followers are told at once",
+    name: "a majority commits; followers are notified at once",
     given: `${LEADS}; propose x; b: appendReply t2 yes 1 round 0`,
     last: "b: appendReply t2 yes 2 round 0",
     want: "state 2/a/2 >b append t2 prev 2/2 [] commit 2 round 0 apply [2]",
@@ -372,14 +376,14 @@ const cases = [
     want: ">c append t4 prev 2/2 [4] commit 0 round 0",
   },
   {
-    name: "figure 8: they commit with one of the leader's term",
+    name: "figure 8: older entries commit with one of the leader's term",
     given:
       "voters 5; term 3 log 1 2; campaign; b: preVoteReply t4 yes; c: preVoteReply t4 yes; b: voteReply t4 yes; c: voteReply t4 yes; b: appendReply t4 yes 3 round 0",
     last: "c: appendReply t4 yes 3 round 0",
     want: "state 4/a/3 >b append t4 prev 3/4 [] commit 3 round 0 >c append t4 prev 3/4 [] commit 3 round 0 apply [1 2 3]",
   },
   {
-    name: "the window bounds what is in flight",
+    name: "the window limits the entries in flight",
     given: `${LEADS}; b: appendReply t2 yes 1 round 0`,
     last: "propose p q r s t",
     want: "store [2:2 3:2 4:2 5:2 6:2] >b append t2 prev 1/2 [2 2 2 2] commit 1 round 0",
@@ -391,19 +395,19 @@ const cases = [
     want: "state 2/a/5 >b append t2 prev 5/2 [2] commit 5 round 0 apply [2 3 4 5]",
   },
   {
-    name: "what is proposed while entries are under way is stored, and waits for their answer",
+    name: "a proposal is stored but not sent while entries are in flight",
     given: `${LEADS}; b: appendReply t2 yes 1 round 0; propose p`,
     last: "propose q",
     want: "store [3:2]",
   },
   {
-    name: "then it leaves in one message, with the news of the commit",
+    name: "queued proposals are sent in one message with the new commit index",
     given: `${LEADS}; b: appendReply t2 yes 1 round 0; propose p; propose q; propose r`,
     last: "b: appendReply t2 yes 2 round 0",
     want: "state 2/a/2 >b append t2 prev 2/2 [2 2] commit 2 round 0 apply [2]",
   },
   {
-    name: "a refusal leads back to its hint, with one message until it is answered",
+    name: "after a rejection only one probe is in flight",
     given:
       "log 1 1 1 1; campaign; b: preVoteReply t2 yes; b: voteReply t2 yes; b: appendReply t2 no 1 round 0",
     last: "propose x",
@@ -429,13 +433,13 @@ const cases = [
     want: "",
   },
   {
-    name: "an acknowledgement of what was never sent is ignored",
+    name: "an acknowledgement beyond the log is ignored",
     given: LEADS,
     last: "b: appendReply t2 yes 9 round 0",
     want: "",
   },
   {
-    name: "heartbeats go out every heartbeatTicks and ask a silent node where it is",
+    name: "heartbeats go out every heartbeatTicks and probe a silent node",
     given: `${LEADS}; b: appendReply t2 yes 1 round 0; tick 1`,
     last: "tick 1",
     want: ">b append t2 prev 1/2 [] commit 1 round 2 >c append t2 prev 0/0 [] commit 1 round 2",
@@ -447,21 +451,21 @@ const cases = [
     want: ">b append t2 prev 1/2 [2] commit 1 round 2",
   },
   {
-    name: "a follower takes no proposals",
+    name: "a follower rejects proposals",
     given: "b: append t2 prev 0/0 [] commit 0 round 0",
     last: "propose x y",
     want: "reject [x y]",
   },
 
-  // Strangers.
+  // Unknown peers.
   {
-    name: "a leader that is no member here yet is followed",
+    name: "follows a leader that is not yet a known member",
     given: "",
     last: "z: append t9 prev 0/0 [9] commit 1 round 0",
     want: "state 9/-/1 store [1:9] >z appendReply t9 yes 1 round 0 apply [1] is follower t9 of z",
   },
   {
-    name: "a stranger's acknowledgement is ignored",
+    name: "an unknown peer's acknowledgement is ignored",
     given: LEADS,
     last: "z: appendReply t2 yes 1 round 0",
     want: "",
@@ -493,13 +497,13 @@ const cases = [
     want: "state 2/a/2 >b append t2 prev 2/2 [] commit 2 round 10 apply [2]",
   },
   {
-    name: "no transfer to itself, to a stranger, or by a follower",
+    name: "no transfer to itself or to an unknown peer",
     given: LEADS,
     last: "transfer a + transfer z + propose x",
     want: "store [2:2]",
   },
   {
-    name: "timeoutNow: a vote without pre-vote, against all leases",
+    name: "timeoutNow: campaigns without a pre-vote, overriding leases",
     given: "b: append t2 prev 0/0 [2] commit 1 round 0",
     last: "b: timeoutNow t2",
     want: "state 3/a/1 >b vote t3 last 1/2 force >c vote t3 last 1/2 force is candidate t3 of nobody",
@@ -514,7 +518,7 @@ const cases = [
 
 test.each(cases)("$name", ({ given, last, want }) => expect(runScript(given, last)).toBe(want));
 
-test("the first step after a restart hands out what was committed", () => {
+test("the first step after a restart returns the committed entries", () => {
   const { raft } = startFrom("term 2 vote b commit 2 log 1 1 2");
   expect(render(raft.step([]))).toBe("apply [1 2]");
   expect(render(raft.step([]))).toBe("");
@@ -534,7 +538,7 @@ test("the first step after a restart hands out what was committed", () => {
   ]);
 });
 
-test("time-outs are drawn from [electionTicks, 2 * electionTicks), and all of them", () => {
+test("election timeouts cover exactly [electionTicks, 2 * electionTicks)", () => {
   const drawn = Array.from({ length: 300 }, (_, seed) => {
     const raft = createRaft(
       config,
@@ -548,7 +552,7 @@ test("time-outs are drawn from [electionTicks, 2 * electionTicks), and all of th
   ]);
 });
 
-test("who gave a vote waits a whole time-out for the winner", () => {
+test("granting a vote restarts the election timer", () => {
   const { raft } = startFrom("log 1 1", "b: vote t3 last 0/0; tick 9; c: vote t3 last 2/1");
   for (let tick = 0; tick < 9; tick += 1) raft.step(inputsOf("tick 1"));
   expect(raft.status()).toMatchObject({ role: "follower", term: 3 });
@@ -560,7 +564,7 @@ test("check-quorum: a leader that no majority answers steps down after electionT
   expect(ticksUntil(raft, "follower")).toBe(10);
 });
 
-test("check-quorum counts from when the answered message was sent, and answers that are no acknowledgement count", () => {
+test("check-quorum measures from the send time and counts rejections as replies", () => {
   const { raft } = startFrom("", `${LEADS}; tick 6; b: appendReply t2 no 0 round 4`);
   expect(raft.status()).toMatchObject({ role: "leader", leaseHeld: true });
   expect(ticksUntil(raft, "follower")).toBe(8);
@@ -608,7 +612,7 @@ test.each([
   expect(() => createRaft({ ...config, ...change }, stored, 1)).toThrow();
 });
 
-test("heartbeats are rarer while every follower has everything", () => {
+test("heartbeats slow down while all followers are up to date", () => {
   const all = "b: appendReply t2 yes 1 round 0 + c: appendReply t2 yes 1 round 0";
   const { raft } = startFrom("election 40", `${LEADS}; ${all}`);
   const beats = (count: number): number[] =>
@@ -620,7 +624,7 @@ test("heartbeats are rarer while every follower has everything", () => {
   expect(beats(6)).toEqual([1, 3, 5]);
 });
 
-test("two leaders in one term are a broken cluster: it stops", () => {
+test("throws on seeing a second leader in the same term", () => {
   const { raft } = startFrom("", LEADS);
   expect(() => raft.step(inputsOf("b: append t2 prev 0/0 [2] commit 1 round 0"))).toThrow(
     "both lead term 2",
@@ -628,8 +632,8 @@ test("two leaders in one term are a broken cluster: it stops", () => {
 });
 
 /**
- * Trace of the step `last` after the start and the steps of `given`. The first words of `given` may
- * set the store.
+ * Runs the steps in `given`, then returns the printed Ready of step `last`. `given` may begin with
+ * a store description.
  */
 function runScript(given: string, last: string): string {
   const [...steps] = given.split("; ").filter((step) => step !== "");
@@ -642,7 +646,7 @@ function runScript(given: string, last: string): string {
 
 /**
  * Starts node a from a store such as "voters 5 term 3 vote b commit 1 log 1 1 3", and runs `steps`.
- * The term is 1 or the log's if not said.
+ * The term defaults to the last entry's, or 1.
  */
 function startFrom(store: string, steps = ""): { raft: Raft } {
   const number = (word: string, otherwise: number): number =>

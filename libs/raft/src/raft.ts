@@ -1,28 +1,31 @@
 /**
- * One member of the consensus group: inputs in, effects out. Pure: no clock, no chance but the
- * seed, no I/O.
+ * One Raft member as a pure state machine: inputs in, effects out. It uses no clock, no I/O, and no
+ * randomness other than its seed. Messages may be lost, duplicated, reordered or delayed.
  *
- * The caller's part, per `step`: (1) make `install`, `hardState` and `append` durable in one atomic
- * batch, (2) send `messages`, (3) take `install` as the state machine and apply `committed`, and
- * only then call `step` again. `step([])` right after the start hands out what the store said was
- * committed after its snapshot; the state machine is rebuilt from both. A Ready whose `append` is
- * empty and whose `hardState` differs in `commit` alone needs no fsync: nothing rests on it.
- * Messages may be lost, repeated, reordered and late.
+ * After each `step`, and before the next one, the caller must:
+ * - (1) make `install`, `hardState` and `append` durable in one atomic batch,
+ * - (2) send `messages`,
+ * - (3) load `install` into the state machine and apply `committed`.
  *
- * Why a leader may count itself for the commit before its entry is on disk: with more than one
- * voter an index commits only when others acknowledged it, so it was sent, so it was stored before
- * (2) of an earlier step. With a single voter `committed` may hold entries of the same Ready's
- * `append`; they are applied in (3), after (1) stored them. Either way nothing is applied or told
- * to anybody before a majority has it on disk.
+ * Calling `step([])` after startup returns the stored committed entries that follow the snapshot,
+ * from which the caller rebuilds the state machine. A Ready that has no `append` and changes only
+ * `commit` needs no fsync.
  *
- * Why inputs may be given in a batch: its messages leave after all of its state is stored, which is
- * what the network could have done by delay to messages of single steps.
+ * The leader may count itself towards a commit before its entry is on disk. With several voters, an
+ * index commits only after others acknowledge it, so it was stored and sent in an earlier step.
+ * With a single voter, `committed` may include entries from the same Ready's `append`, but (3)
+ * comes after (1). Either way, no entry is applied or reported before a majority has it on disk.
  *
- * Safety: one leader per term (a vote is stored before it is told); logs that share an entry share
- * all before it; a committed entry is in every later leader's log; so members apply the same
- * entries in the same order. Leases only spare needless elections: they are lost in a restart, and
- * none of this rests on them. Sources: Ongaro and Ousterhout, "In Search of an Understandable
- * Consensus Algorithm"; Ongaro's thesis; etcd-io/raft.
+ * Batching inputs is safe: the batch's messages are sent after all its state is stored, which is
+ * the same as the network delaying the messages of single steps.
+ *
+ * Safety: each term has at most one leader (a vote is stored before it is sent); logs that share an
+ * entry share all earlier ones; every later leader has every committed entry. So all members apply
+ * the same entries in the same order. Leases only avoid needless elections; they are lost on
+ * restart, and safety does not depend on them.
+ *
+ * Sources: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm"; Ongaro's
+ * thesis; etcd-io/raft.
  */
 import { type LogIndex, type NodeName, Prng, assert } from "@quorate/core";
 import { beginDoubt } from "./doubt.ts";
@@ -46,8 +49,8 @@ import type {
 
 export interface Raft {
   /**
-   * Takes the inputs in order and gives the effects of all of them together. Cost: O(inputs + peers
-   * + entries moved).
+   * Processes the inputs in order and returns their combined effects. Cost: O(inputs + peers +
+   * entries moved).
    */
   step(inputs: readonly Input[]): Ready;
   status(): RaftStatus;
@@ -57,16 +60,21 @@ export interface Raft {
    */
   entry(index: LogIndex): Entry | null;
   lastIndex(): LogIndex;
-  /** A leader only: the member answers, and lacks no more than what may be on its way. */
+  /**
+   * On the leader, true if the member is responsive, is not stale, and lags by at most
+   * `inFlightMax` entries.
+   */
   isUpToDate(node: NodeName): boolean;
-  /** Null for an index that the log does not hold; known of the last entry that it forgot. */
+  /**
+   * Returns null for an index outside the log. The term of the last compacted entry is still known.
+   */
   termAt(index: LogIndex): number | null;
 }
 
 /**
- * A member that starts, as a follower, from what its store holds. `seed` varies its election
- * time-outs and must differ between members and between starts. The caller bounds its proposals: a
- * leader that is cut off takes them until check-quorum ends it.
+ * Creates a member from its stored state; it starts as a follower. `seed` randomizes election
+ * timeouts and must differ between members and between restarts. The caller must limit its
+ * proposals, because a partitioned leader accepts them until check-quorum makes it step down.
  */
 export function createRaft(config: RaftConfig, stored: StoredState, seed: number): Raft {
   checkConfig(config);
@@ -230,7 +238,7 @@ function checkConfig(config: RaftConfig): void {
     inFlightMax,
   } = config;
   const names = [...voters, ...learners];
-  assert(new Set(names).size === names.length, "a member is named twice");
+  assert(new Set(names).size === names.length, "a member is listed twice");
   assert(
     heartbeatTicks >= 1 && heartbeatTicks < electionTicks / 2,
     "heartbeatTicks must be in [1, electionTicks / 2)",

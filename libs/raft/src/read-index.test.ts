@@ -1,4 +1,4 @@
-/** A read that was asked for on any member sees everything that was acknowledged before. */
+/** A read requested on any member must see every write acknowledged before the request. */
 import { expect, test } from "vitest";
 import { type Raft, createRaft } from "./raft.ts";
 import type { Input, Message, ReadIndex } from "./types.ts";
@@ -42,7 +42,7 @@ test("leader and follower get the commit index after the next heartbeat is answe
   expect(answers).toEqual({ a: [{ id: 1, index: 2 }], b: [{ id: 7, index: 2 }], c: [] });
 });
 
-test("a leader that others have left behind answers nobody", () => {
+test("a deposed leader answers no reads", () => {
   const { give, answers, cut } = start(["a", "b", "c"]);
   cut.add("a");
   for (const node of ["b", "c"]) give(node, { kind: "peerDead", node: "a" });
@@ -58,14 +58,14 @@ test("a leader that others have left behind answers nobody", () => {
   expect(answers["a"]).toEqual([{ id: 2, index: 3 }]);
 });
 
-test("the last question of a member is answered, and a single voter answers itself", () => {
+test("answers only a member's latest read, and a single voter answers its own", () => {
   const { give, answers } = start(["a"]);
   give("a", { kind: "read", id: 1 }, { kind: "read", id: 2 });
   give("a", TICK);
   expect(answers).toEqual({ a: [{ id: 2, index: 1 }] });
 });
 
-test("a question that is asked again before its answer can come is answered all the same", () => {
+test("answers reads that are retried faster than the round-trip time", () => {
   const stored = { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [] };
   const [a, b] = ["a", "b"].map((node) =>
     createRaft({ ...config, voters: ["a", "b"], node }, stored, 1),

@@ -1,18 +1,17 @@
 /**
- * Reads that miss nothing which was acknowledged before they began. The leader answers a question
- * with its commit index, once a majority has answered something that it sent after the question
- * came: until then another leader may have committed more. Whoever asked reads when it has applied
- * that entry. A question that is lost, or comes to nobody who leads, is not answered. Source:
- * Ongaro's thesis 6.4.
+ * Linearizable reads (ReadIndex). The leader answers a read request with its commit index, but only
+ * after a majority has answered a message sent after the request arrived; until then, another
+ * leader may have committed more. The requester reads once it has applied that index. A request
+ * that is lost or reaches a non-leader gets no answer. Source: Ongaro's thesis 6.4.
  */
 import type { NodeName } from "@quorate/core";
 import type { Leading, RaftState } from "./state.ts";
 import type { Message } from "./types.ts";
 
-/** Questions of one node that may wait; who asks more often is answered for the older ones. */
+/** Maximum number of pending read requests per node. Further requests are dropped. */
 const WAITING_MAX = 16;
 
-/** `read` input. */
+/** Handles the `read` input. */
 export function askToRead({ standing, config, messages, term }: RaftState, id: number): void {
   if (standing.role === "leader") take(standing, config.node, id);
   else if (standing.role === "follower" && standing.leader !== null) {
@@ -28,8 +27,8 @@ export function receiveRead(
 }
 
 /**
- * The questions before are kept: on a slow network they are answered later than they are asked
- * again, and the newest alone would never be.
+ * Queues a read request and keeps the earlier ones. On a slow network retries can arrive faster
+ * than answers, so keeping only the newest would starve the reader.
  */
 function take({ reads, ticks }: Leading, node: NodeName, id: number): void {
   const waiting = reads.get(node) ?? [];
@@ -37,8 +36,9 @@ function take({ reads, ticks }: Leading, node: NodeName, id: number): void {
 }
 
 /**
- * End of a step. `answeredTick`: something that was sent at this tick of the term is answered by a
- * majority. A new leader knows what is committed only when an entry of its own term is.
+ * Runs at the end of a step. `answeredTick` is the latest tick whose messages a majority has
+ * answered. A new leader must first commit an entry of its own term, since only then does it know
+ * the commit index.
  */
 export function answerReads(state: RaftState, { reads }: Leading, answeredTick: number): void {
   const { log, term, config } = state;
@@ -49,7 +49,7 @@ export function answerReads(state: RaftState, { reads }: Leading, answeredTick: 
     const answered = waiting.findLast(({ tick }) => tick < answeredTick);
     if (answered === undefined) continue;
     reads.set(node, later);
-    const { id } = answered; // it answers those before, too
+    const { id } = answered; // this also answers the earlier requests
     if (node === config.node) state.reads.push({ id, index });
     else state.messages.push({ kind: "readReply", from: config.node, to: node, term, id, index });
   }

@@ -1,5 +1,6 @@
 /**
- * The other end of send-snapshot.ts: a follower gathers the parts, and begins again from the whole.
+ * The follower's side of send-snapshot.ts: collects the parts, verifies them and installs the
+ * snapshot.
  */
 import { crc32 } from "./checksum.ts";
 import { ownDoubt } from "./doubt.ts";
@@ -19,8 +20,8 @@ export function receiveSnapshot(state: RaftState, part: Part): void {
     log.commitTo(at.index);
     return answerAppend(state, part, { accepted: true, index: at.index });
   }
-  // It is older than this node's own snapshot: nothing would lead on from it. The next comparison
-  // finds what is left.
+  // This snapshot is older than our own, so our log could not continue from it. Acknowledge it
+  // without installing; the next digest comparison detects any remaining divergence.
   if (isHeld && at.index < log.start.index) return answerPart(state, part, part.size);
   const incoming = goOn(state.incoming, part);
   state.incoming = incoming;
@@ -38,7 +39,10 @@ export function receiveSnapshot(state: RaftState, part: Part): void {
   answerAppend(state, part, { accepted: true, index: at.index });
 }
 
-/** Members that make a snapshot at one place make the same: another leader may send the rest. */
+/**
+ * Resumes the transfer if the part belongs to the same snapshot. Snapshots at one log position are
+ * identical on all members, so a new leader can send the rest.
+ */
 function goOn(incoming: IncomingSnapshot | null, { at, size, checksum }: Part): IncomingSnapshot {
   const isSame =
     incoming !== null &&

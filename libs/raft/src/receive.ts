@@ -1,11 +1,9 @@
 /**
- * Messages from other members: who may speak, whose term rules, and who handles it. Terms (Raft
- * paper 5.1, etcd-io/raft `Step`):
- * - newer: adopted, but not from a pre-vote or its grant (they speak of a term that is not in use
- *  yet), and not from a
- *   (pre-)vote while a leader's lease holds: that is not even answered.
- * - older: a request is answered with this node's term, so that its sender catches up; an answer is
- *  dropped.
+ * Checks the term of incoming messages and dispatches them (Raft paper 5.1, etcd-io/raft `Step`).
+ * - A newer term is adopted, except from a pre-vote or its grant, whose term is not in use yet. A
+ *   vote or pre-vote request for a newer term is ignored while the leader's lease holds.
+ * - A request with an older term is answered with our term, so that the sender catches up. A reply
+ *   with an older term is dropped.
  */
 import { answerVote, inLease, receiveVote, receiveVoteReply } from "./election.ts";
 import { answerAppend, receiveAppend, receiveTimeoutNow } from "./follower.ts";
@@ -17,9 +15,9 @@ import { type RaftState, follow } from "./state.ts";
 import type { Message } from "./types.ts";
 
 /**
- * A message for another node changes nothing. Requests are taken from whoever sends them: a member
- * that lags behind may not know the leader, or a candidate, as a member yet. The caller keeps those
- * out that never belonged here. Answers count only from members.
+ * Ignores messages addressed to another node. Requests are accepted from any sender, because a
+ * lagging member may not know the leader or candidate as a member yet; the caller filters out nodes
+ * that never belonged to the cluster. Replies count only from members.
  */
 export function receive(state: RaftState, message: Message): void {
   if (message.to !== state.config.node) return;
@@ -27,7 +25,7 @@ export function receive(state: RaftState, message: Message): void {
   else if (message.term === state.term || meetNewer(state, message)) handle(state, message);
 }
 
-/** False when the message must be ignored. */
+/** Handles a message with a newer term. Returns false if the message must be ignored. */
 function meetNewer(state: RaftState, message: Message): boolean {
   const asksVote = message.kind === "preVote" || message.kind === "vote";
   if (asksVote && !message.force && inLease(state)) return false;

@@ -1,12 +1,16 @@
 /**
- * Random clusters, random faults, one seed each. Messages are lost, repeated, reordered and cut by
- * partitions; a node works on a Ready in three parts (store, send, apply) with others in between,
- * and a crash before the first loses it. Members make snapshots and forget what these hold; who
- * lags behind gets one, in parts that are lost like the rest. In every other world voters come and
- * go as well. In a third of them a store comes back that is older than what it promised, one at a
- * time, while its last messages are still on their way. After every event the properties of Raft
- * paper figure 3 are checked against all that ever happened; at the end faults heal and the cluster
- * must go on. A failing test names its seed: run it with `-t "seed N"`.
+ * Randomized safety tests, one cluster per seed. The faults are:
+ * - Messages are lost, duplicated, reordered and cut by partitions.
+ * - A node handles a Ready in three stages (store, send, apply), interleaved with other events, and
+ *   may crash at any of them.
+ * - Members compact their logs, so lagging ones need snapshots, whose parts can be lost too.
+ * - With every second seed, voters are added and removed.
+ * - With every third seed, one store at a time is restored from an old copy while its last messages
+ *   are still in flight.
+ *
+ * After every event, the properties of Raft paper figure 3 are checked against the whole history.
+ * At the end all faults heal and the cluster must make progress. Rerun a failing seed with `-t
+ * "seed N"`.
  */
 import { type NodeName, Prng, assert } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -24,15 +28,12 @@ import type {
 
 const ELECTION_TICKS = 6;
 const IN_FLIGHT_NETWORK_MAX = 120;
-/**
- * Voters by seed: mostly the usual sizes, sometimes one where half is not a majority, or one that
- * is its own.
- */
+/** Number of voters by seed: mostly 3 or 5, sometimes an even number or a single voter. */
 const SIZES = [3, 5, 3, 5, 3, 5, 2, 4, 1];
 const seeds = Array.from({ length: 400 }, (_, seed) => seed);
 
 test.each(seeds)(
-  "whatever fails, figure 3 holds, and the cluster goes on when it heals: seed %i",
+  "figure 3 holds under random faults, and the cluster recovers: seed %i",
   (seed) => {
     const world = new World(seed);
     for (let event = 0; event < 4_000; event += 1) world.disturb();
@@ -40,8 +41,7 @@ test.each(seeds)(
   },
 );
 
-// With clocks that run equally fast and without restarts, a leader that holds its lease is the only
-// one.
+// With equal clock rates and no restarts, no newer leader can exist while a leader holds its lease.
 test.each(seeds.slice(0, 150))("a held lease excludes another leader: seed %i", (seed) => {
   const world = new World(seed);
   for (let round = 0; round < 200; round += 1) {
@@ -52,7 +52,7 @@ test.each(seeds.slice(0, 150))("a held lease excludes another leader: seed %i", 
   }
 });
 
-test("the faults are strong enough to mean something", () => {
+test("the random faults cause enough elections, conflicts, snapshots and restores", () => {
   const totals = { leaders: 0, committed: 0, replaced: 0, installed: 0, changed: 0, restored: 0 };
   for (const seed of seeds.slice(0, 90)) {
     const world = new World(seed);
@@ -76,13 +76,18 @@ interface Disk {
   hardState: HardState;
   entries: Entry[];
   snapshot: Snapshot;
-  /** Entry that last changed the members here; 0: none. What was applied of it is not forgotten. */
+  /**
+   * Index of the last membership change that this member applied; 0 if none. It survives restarts.
+   */
   changedAt: number;
-  /** It came back, and does not say so yet: found at every start until then. */
+  /**
+   * True if the disk was restored and its hard state is not marked stale yet. Detected again at
+   * every start until then.
+   */
   isOld: boolean;
 }
 
-/** An entry that says who the members are: a bit for each voter, and one for each learner. */
+/** True for a membership change entry: one bitmask byte for the voters and one for the learners. */
 function isChange({ data }: Entry): boolean {
   return data.length === 2;
 }
@@ -100,12 +105,12 @@ function lastIndexOf({ entries, snapshot }: Disk): number {
 interface Member {
   readonly config: RaftConfig;
   disk: Disk;
-  /** A copy of the disk, from some time ago. */
+  /** An earlier copy of the disk. */
   copy: Disk | null;
   /** Null while crashed. */
   raft: Raft | null;
   inbox: Input[];
-  /** Being worked on: what of it is done so far. */
+  /** The Ready being processed, and the last completed stage. */
   pending: { readonly ready: Ready; done: "nothing" | "stored" | "sent" } | null;
   applied: number;
 }
@@ -113,29 +118,29 @@ interface Member {
 class World {
   /** Winner of each term. */
   readonly leaders = new Map<number, NodeName>();
-  /** What any node ever applied, by index. */
+  /** Every entry that any node has applied, in index order. */
   readonly committed: Entry[] = [];
-  /** Stored entries that were replaced by others. */
+  /** Number of stored entries that were overwritten. */
   replaced = 0;
-  /** Followers that went on from a snapshot of their leader. */
+  /** Number of snapshots that followers installed. */
   installed = 0;
-  /** Stores that came back as they had been before. */
+  /** Number of stores restored from an old copy. */
   restored = 0;
   readonly #prng: Prng;
   readonly #members: Member[];
   readonly #names: readonly NodeName[];
   readonly #restartOneIn: number;
   readonly #contestOneIn: number;
-  /** Of the first members. */
+  /** The initial membership. */
   readonly #founders: Members;
   readonly #changes: boolean;
   readonly #restores: boolean;
   /**
-   * What stands before an entry and what it carries, by index and term: equal logs up to it (log
-   * matching).
+   * The previous term and the data of each entry, keyed by index and term, for the log matching
+   * check.
    */
   readonly #entries = new Map<string, string>();
-  /** Term in which each committed entry was first applied by somebody. */
+  /** The term in which each committed entry was first applied. */
   readonly #committedIn: number[] = [];
   #network: Message[] = [];
   #faulty = false;
@@ -264,8 +269,9 @@ class World {
   }
 
   /**
-   * Not a second one before the first is a voter again: what only these two had would be lost. Nor
-   * one with another list of members than the present one: the caller of Raft sees to that.
+   * Copies the member's disk, or restores the copy. Only one store may be stale at a time, or
+   * entries held only by two stale members would be lost. A copy with an outdated membership is
+   * never restored; in production, Raft's caller prevents that.
    */
   #copyOrRestore(member: Member): void {
     const { disk, copy } = member;
@@ -312,7 +318,10 @@ class World {
     };
   }
 
-  /** Between two steps: of what was applied. Some entries stay for who lags behind a little. */
+  /**
+   * Snapshots the applied state between two steps. A few entries are kept for slightly lagging
+   * followers.
+   */
   #makeSnapshot(member: Member): void {
     const { raft, pending, applied, disk } = member;
     if (raft === null || pending !== null || applied <= disk.snapshot.index) return;
@@ -338,8 +347,8 @@ class World {
   }
 
   /**
-   * One voter comes or goes. A leader does that when the first entry of its term and the last
-   * change are applied.
+   * Proposes a change of one member, but only on a leader that has applied the first entry of its
+   * term and the previous change.
    */
   #changeMembers(member: Member): void {
     const { raft, applied, pending, inbox } = member;
@@ -356,7 +365,7 @@ class World {
     if (role !== "leader" || raft.termAt(applied) !== term || later.some(isChange)) return;
     const { voters, learners } = this.#membersAt(applied);
     const one = this.#any(this.#names);
-    if (one === member.config.node) return; // it would hand over first
+    if (one === member.config.node) return; // a leader would transfer leadership first
     const without = (list: readonly NodeName[]): NodeName[] => list.filter((name) => name !== one);
     const next = this.#any([
       { voters: [...without(voters), one], learners: without(learners) },
@@ -372,7 +381,7 @@ class World {
     });
   }
 
-  /** Told before anything else is taken. */
+  /** Queues a newly applied membership change ahead of all other inputs. */
   #tellMembers({ disk, applied, inbox }: Member): void {
     const changedAt = this.#lastChange(applied);
     if (changedAt <= disk.changedAt) return;
@@ -380,7 +389,10 @@ class World {
     inbox.unshift({ kind: "members", members: this.#membersAt(changedAt) });
   }
 
-  /** What the first entries make: longer than a part, and different for each index. */
+  /**
+   * Returns the state after entry `index`. It is longer than one snapshot part and differs for each
+   * index.
+   */
   #stateAt(index: number): Uint8Array {
     const proposals = this.committed
       .slice(0, index)
@@ -394,8 +406,8 @@ class World {
   }
 
   /**
-   * No lease holds, and one or two nodes campaign: leaders change often, in the middle of what they
-   * were doing.
+   * Ends all leases and makes one or two nodes campaign, so that leaders often change in
+   * mid-operation.
    */
   #contest(): void {
     for (const member of this.#members) {
@@ -406,7 +418,8 @@ class World {
   }
 
   /**
-   * What was said must be remembered: right after it was said is the worst moment to lose memory.
+   * Restarts a member right after it sent messages: the worst moment to lose state that they depend
+   * on.
    */
   #restart(member: Member): void {
     this.#crash(member);
@@ -433,7 +446,7 @@ class World {
       this.#work(member);
   }
 
-  /** Does the next part of a Ready, or takes the next step with all that came in meanwhile. */
+  /** Performs the next stage of the pending Ready, or else steps with all queued inputs. */
   #work(member: Member): void {
     const { raft, pending } = member;
     if (raft === null) return;
@@ -463,7 +476,7 @@ class World {
     }
   }
 
-  /** State machine safety: a snapshot is what the committed entries made. */
+  /** Checks state machine safety: a snapshot must equal the result of the committed entries. */
   #install(member: Member, { index, data }: Snapshot): void {
     this.installed += 1;
     assert(
@@ -500,8 +513,8 @@ class World {
   }
 
   /**
-   * Election safety, and leader completeness: what was committed in an older term is in the new
-   * leader's log.
+   * Checks election safety and leader completeness: a new leader's log has every entry committed in
+   * older terms.
    */
   #checkLeader({ config, disk }: Member, raft: Raft): void {
     const { role, term } = raft.status();
@@ -523,7 +536,7 @@ class World {
   }
 
   /**
-   * Log matching: an entry of one index and term has the same data and the same entry before it in
+   * Checks log matching: entries with the same index and term have the same data and predecessor in
    * every log.
    */
   #checkEntry(disk: Disk, entry: Entry): void {
@@ -545,8 +558,7 @@ class World {
   }
 
   /**
-   * State machine safety, in order and without gap; and what is applied for the first time is on a
-   * majority of disks.
+   * Checks state machine safety: every member applies the same entries, in order and without gaps.
    */
   #apply(member: Member, entry: Entry): void {
     const { node } = member.config;
@@ -563,7 +575,8 @@ class World {
   }
 
   /**
-   * Applied for the first time. With members that change, who they were is the leader's to know.
+   * Records an entry's first application and checks that a majority stored it. The check is skipped
+   * with membership changes or restores.
    */
   #commit(member: Member, entry: Entry): void {
     const { node } = member.config;
@@ -579,7 +592,7 @@ class World {
     this.#committedIn.push(member.raft?.status().term ?? 0);
   }
 
-  /** One to three entries with data never seen before. */
+  /** Proposes one to three entries with unique data. */
   #propose(member: Member): void {
     const data = Array.from({ length: 1 + this.#prng.below(3) }, () => {
       this.#proposals += 1;
@@ -588,7 +601,10 @@ class World {
     this.#give(member, { kind: "propose", data });
   }
 
-  /** Nodes that believe they lead (there may be several), or all. */
+  /**
+   * Returns the nodes that believe they are leader (possibly several), or all nodes if there are
+   * none.
+   */
   #proposers(): readonly Member[] {
     const leading = this.#members.filter(({ raft }) => raft?.status().role === "leader");
     return leading.length > 0 ? leading : this.#members;
@@ -609,7 +625,7 @@ class World {
     if (this.#network.length > 0) this.#network.push(this.#any(this.#network));
   }
 
-  /** Mostly in order of sending, sometimes any. */
+  /** Takes a message from the network: usually one of the oldest, sometimes any. */
   #takeMessage(): Message | null {
     if (this.#network.length === 0) return null;
     const at = this.#prng.below(

@@ -1,8 +1,7 @@
 /**
- * Snapshots from a leader to followers that need entries which the log has forgotten. They travel
- * in parts, one at a time for each follower; a part that is not answered is sent again. Heartbeats
- * go on beside them, and ask whether the follower has the place from which on the log is there.
- * Source: Raft paper 7.
+ * Sends snapshots to followers that need compacted entries. Each follower gets one part at a time,
+ * and an unanswered part is resent. Heartbeats continue meanwhile and probe whether the follower
+ * has the last compacted entry after all. Source: Raft paper 7.
  */
 import { type LogIndex, type NodeName, assert } from "@quorate/core";
 import { crc32 } from "./checksum.ts";
@@ -12,14 +11,12 @@ import type { Progress } from "./progress.ts";
 import type { Leading, RaftState } from "./state.ts";
 import type { Message } from "./types.ts";
 
-/**
- * A transfer that stood still for so many election time-outs does not keep the log from forgetting.
- */
+/** A transfer that has stalled for this many election timeouts no longer blocks log compaction. */
 const STANDSTILL_TIMEOUTS = 10;
 
 /**
- * A learner without any entry gets the state even while the log has all of them: it may not know
- * how that began.
+ * A learner with an empty log always gets a snapshot, even if the log is complete, because it may
+ * not know the initial state.
  */
 export function needsSnapshot(
   state: RaftState,
@@ -30,7 +27,7 @@ export function needsSnapshot(
   return next === 1 && match === 0 && !isVoter(state, node);
 }
 
-/** `snapshot` input: of the state machine after entry `index`. */
+/** Handles the `snapshot` input, which holds the state machine after entry `index`. */
 export function offerSnapshot(
   { log }: RaftState,
   standing: Leading,
@@ -53,7 +50,7 @@ export function sendSnapshot(
 ): void {
   const { config, log } = state;
   const { snapshot, ticks } = standing;
-  if (ticks - progress.answeredTick >= config.electionTicks) return; // it is away
+  if (ticks - progress.answeredTick >= config.electionTicks) return; // the follower is unreachable
   if (snapshot === null || snapshot.at.index < log.start.index) {
     state.snapshotWanted = true;
     return;
@@ -81,7 +78,10 @@ export function sendSnapshot(
   });
 }
 
-/** A heartbeat. A follower that has this entry needs no snapshot. */
+/**
+ * Sends a heartbeat that probes for the last compacted entry. A follower that has it needs no
+ * snapshot.
+ */
 export function askForStart(
   { config, term, log, messages }: RaftState,
   { ticks }: Leading,
@@ -110,13 +110,13 @@ export function receiveSnapshotReply(
   if (held === standing.snapshot?.data.length) progress.differs = false;
 }
 
-/** `differs` input. */
+/** Handles the `differs` input: marks the follower as needing a fresh snapshot. */
 export function replaceState({ followers }: Leading, node: NodeName): void {
   const progress = followers.get(node);
   if (progress !== undefined) progress.differs = true;
 }
 
-/** End of a step: nobody needs it any more. */
+/** Releases the outgoing snapshot if no follower needs it any more. Runs at the end of a step. */
 export function dropSnapshot(state: RaftState, standing: Leading): void {
   if (standing.snapshot === null) return;
   const followers = [...standing.followers];
@@ -127,7 +127,8 @@ export function dropSnapshot(state: RaftState, standing: Leading): void {
 }
 
 /**
- * How far the log may forget: a snapshot on its way is of use only while the log goes on from it.
+ * Returns how far the log may be compacted. A snapshot being sent is useful only while the entries
+ * after it are kept.
  */
 export function forgettable({ config }: RaftState, standing: Leading, index: LogIndex): LogIndex {
   const { snapshot, followers, ticks } = standing;

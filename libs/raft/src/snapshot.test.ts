@@ -1,5 +1,6 @@
 /**
- * What safety.test.ts does not say of snapshots: how they travel, and what the log keeps meanwhile.
+ * Snapshot transfer and its interaction with log compaction. safety.test.ts covers the safety
+ * properties.
  */
 import { describe, expect, test } from "vitest";
 import { crc32 } from "./checksum.ts";
@@ -18,12 +19,12 @@ const STATE = new TextEncoder().encode("what thirty entries made, in 40 bytes ..
 
 type Part = Extract<Message, { kind: "snapshot" }>;
 
-/** Node a leads b; c was away while thirty entries came and were forgotten. */
+/** Node a leads b. Node c was unreachable while thirty entries were committed and compacted. */
 class Cluster {
   readonly rafts: Record<string, Raft> = {};
   readonly parts: Part[] = [];
   installed: Snapshot | null = null;
-  /** What becomes of a message; null: it is lost. */
+  /** The network: returns the message to deliver, or null to drop it. */
   way: (message: Message) => Message | null = ({ to, from, ...rest }) =>
     to === "c" || from === "c" ? null : ({ to, from, ...rest } as Message);
 
@@ -60,7 +61,7 @@ class Cluster {
   }
 }
 
-test("a follower that lags behind the log gets a snapshot in parts, and then entries", () => {
+test("a follower behind the compacted log gets a snapshot in parts, then entries", () => {
   const cluster = new Cluster();
   cluster.way = (message) => message;
   cluster.tick(4);
@@ -76,7 +77,7 @@ test("a follower that lags behind the log gets a snapshot in parts, and then ent
   expect(cluster.parts).toHaveLength(4);
 });
 
-test("a member whose state differs gets it again; entries that came meanwhile are stored and applied again", () => {
+test("a diverged member gets a new snapshot, then stores and applies later entries again", () => {
   const cluster = new Cluster();
   cluster.way = (message) => message;
   cluster.tick(4);
@@ -103,8 +104,8 @@ test("a member whose state differs gets it again; entries that came meanwhile ar
   expect(cluster.parts.map(({ offset }) => offset)).toEqual([0, 10, 20, 20, 30]);
 });
 
-describe("on a bad way", () => {
-  test("a lost part is sent again, and what had arrived is not", () => {
+describe("on an unreliable network", () => {
+  test("resends only the lost part", () => {
     const cluster = new Cluster();
     let lost = 0;
     cluster.way = (message) =>
@@ -114,7 +115,7 @@ describe("on a bad way", () => {
     expect(cluster.installed?.data).toEqual(STATE);
   });
 
-  test("a damaged part is found at the end, and all is sent again", () => {
+  test("resends the whole snapshot if the checksum fails", () => {
     const cluster = new Cluster();
     let damaged = false;
     cluster.way = (message) => {
@@ -127,7 +128,7 @@ describe("on a bad way", () => {
     expect(cluster.installed?.data).toEqual(STATE);
   });
 
-  test("while a snapshot is on its way the log goes on from it, but not for one that is away", () => {
+  test("delays compaction during a snapshot transfer, unless the transfer has stalled", () => {
     const cluster = new Cluster();
     cluster.way = (message) =>
       message.kind === "snapshot" && message.offset === 20 ? null : message;
@@ -143,7 +144,7 @@ describe("on a bad way", () => {
   });
 });
 
-test("nobody makes a snapshot for a follower that is away", () => {
+test("sends no snapshot to an unreachable follower", () => {
   const cluster = new Cluster();
   cluster.tick(40);
   expect(cluster.parts).toEqual([]);
@@ -162,10 +163,10 @@ test("a follower that only lost its acknowledgements needs no snapshot", () => {
 });
 
 test.each([
-  { name: "its log begins before it", first: 3, applied: [6, 7] },
-  { name: "its log begins with it", first: 5, applied: [6, 7] },
-  { name: "its log begins after it", first: 6, applied: [6, 7] },
-  { name: "there is nothing after it", first: 8, applied: [] },
+  { name: "the log starts before the snapshot", first: 3, applied: [6, 7] },
+  { name: "the log starts at the snapshot", first: 5, applied: [6, 7] },
+  { name: "the log starts after the snapshot", first: 6, applied: [6, 7] },
+  { name: "the log is empty", first: 8, applied: [] },
 ])("a member starts from a stored snapshot: $name", ({ first, applied }) => {
   const all: Entry[] = [1, 2, 3, 4, 5, 6, 7].map((index) => ({
     index,
@@ -184,7 +185,7 @@ test.each([
   expect(raft.lastIndex()).toBe(first > 7 ? 5 : 7);
 });
 
-test("a stored snapshot and a log that do not belong together are not accepted", () => {
+test("rejects a stored snapshot that does not match the stored log", () => {
   const hardState = { term: 3, votedFor: null, commit: 5 };
   const entries: Entry[] = [4, 5, 6].map((index) => ({
     index,

@@ -1,7 +1,6 @@
 /**
- * The state of one member, and the two things that every part does with it: follow, and restart the
- * election timer. What only makes sense in one role lives in `standing`, so that it ends with the
- * role.
+ * The state of one Raft member, with helpers to become a follower and restart the election timer.
+ * Role-specific state lives in `roleState`, so it is discarded on every role change.
  */
 import { type LogIndex, type NodeName, type Prng, assert } from "@quorate/core";
 import type { RaftLog } from "./log.ts";
@@ -11,13 +10,13 @@ import type { LogPosition, Members, Message, RaftConfig, ReadIndex, Snapshot } f
 export interface Following {
   readonly role: "follower";
   readonly leader: NodeName | null;
-  /** The leader was heard and not declared dead since. */
+  /** True if the leader has not been declared dead since its last message. */
   trusted: boolean;
 }
 
 export interface Vote {
   readonly granted: boolean;
-  /** Of the voter (doubt.ts); null: its vote counts like any other. */
+  /** The voter's stale episode id (stale-store.ts); null if its vote counts normally. */
   readonly doubt: number | null;
 }
 
@@ -35,17 +34,17 @@ export interface Leading {
   heartbeatTick: number;
   readonly followers: Map<NodeName, Progress>;
   transfer: Transfer | null;
-  /** For followers that need what the log has forgotten; null while none does. */
+  /** The snapshot being sent to followers; null while none needs it. */
   snapshot: OutgoingSnapshot | null;
-  /** The last one of each member that was not answered yet. */
+  /** Pending read requests by member, oldest first. */
   readonly reads: Map<NodeName, readonly ReadRequest[]>;
 }
 
 export interface Transfer {
   readonly to: NodeName;
-  /** In ticks of the leader's term: given up from here on. */
+  /** The leader tick at which the transfer is abandoned. */
   readonly endTick: number;
-  /** `timeoutNow` was sent; heartbeats repeat it. */
+  /** True once `timeoutNow` was sent. It is repeated with each heartbeat. */
   told: boolean;
 }
 
@@ -57,11 +56,14 @@ export interface OutgoingSnapshot {
 
 export interface ReadRequest {
   readonly id: number;
-  /** Tick of the leader's term at which it came. */
+  /** The leader tick at which the request arrived. */
   readonly tick: number;
 }
 
-/** What has arrived of a snapshot. Lost with the process: the leader is told, and begins again. */
+/**
+ * A partly received snapshot. It is kept in memory only, so after a restart the leader sends it
+ * from the beginning.
+ */
 export interface IncomingSnapshot {
   readonly at: LogPosition;
   readonly size: number;
@@ -77,18 +79,18 @@ export interface RaftState {
   readonly log: RaftLog;
   term: number;
   votedFor: NodeName | null;
-  /** Number of the doubt that this store is in; null: its word counts. */
+  /** The stale episode id (stale-store.ts); null if the store is not stale. */
   doubt: number | null;
   standing: Following | Campaigning | Leading;
-  /** Not leading: ticks since the leader was heard, a vote given or a campaign begun. */
+  /** Non-leaders only: ticks since the last leader message, granted vote or campaign start. */
   elapsedTicks: number;
-  /** Not leading: `elapsedTicks` at which this node campaigns. */
+  /** Non-leaders only: the node campaigns when `elapsedTicks` reaches this value. */
   timeoutTicks: number;
-  /** Not leading: what has arrived of a snapshot. */
+  /** Non-leaders only: the snapshot being received. */
   incoming: IncomingSnapshot | null;
-  /** What this node answered last to entries of a leader that it accepted. */
+  /** The last acknowledgement sent to a leader; null after a rejection. */
   told: { readonly term: number; readonly round: number; readonly index: LogIndex } | null;
-  /** Effects since the last Ready, from here on. */
+  /** This and the following fields collect effects for the next Ready. */
   install: Snapshot | null;
   snapshotWanted: boolean;
   hasForgotten: boolean;
@@ -103,7 +105,10 @@ export function currentLeader(state: RaftState): NodeName | null {
   return standing.role === "follower" ? standing.leader : null;
 }
 
-/** Follows `leader` in `term`, or waits for one. The vote of a term lasts as long as the term. */
+/**
+ * Becomes a follower of `leader` (null if unknown) in `term`. The vote is cleared only if the term
+ * increases.
+ */
 export function follow(state: RaftState, term: number, leader: NodeName | null): void {
   assert(term >= state.term, `term would go back from ${state.term} to ${term}`);
   if (term > state.term) {

@@ -1,6 +1,6 @@
 /**
- * What goes into and comes out of the consensus core. Shape after etcd-io/raft: `step` in, `Ready`
- * out. The caller must make `hardState` and `append` durable (fsync) before it sends any of
+ * Inputs and outputs of the Raft core, modelled on etcd-io/raft: `step` takes inputs and returns a
+ * `Ready`. The caller must make `hardState` and `append` durable (fsync) before sending any of
  * `messages`.
  */
 import type { LogIndex, NodeName } from "@quorate/core";
@@ -8,35 +8,37 @@ import type { LogIndex, NodeName } from "@quorate/core";
 export interface Entry {
   readonly index: LogIndex;
   readonly term: number;
-  /** Empty for the entry a new leader commits first. */
+  /** Empty for a leader's no-op entries, such as the first entry of its term. */
   readonly data: Uint8Array;
 }
 
-/** A place in the log. Whoever has the entry there has all before it too (log matching). */
+/** A position in the log. A member that has this entry also has all earlier ones (log matching). */
 export interface LogPosition {
   readonly index: LogIndex;
   readonly term: number;
 }
 
-/** The state machine after the entry at this place: it stands for that entry and all before it. */
+/**
+ * The state machine after the entry at this position. It replaces that entry and all earlier ones.
+ */
 export interface Snapshot extends LogPosition {
-  /** Equal on every member that makes one at this place. Never empty. */
+  /** Identical on every member that takes a snapshot at this position. Never empty. */
   readonly data: Uint8Array;
 }
 
-/** Who belongs to the group, in the order of the configuration. */
+/** The members of the Raft group, in configuration order. */
 export interface Members {
   readonly voters: readonly NodeName[];
-  /** They get the log, and decide nothing. */
+  /** Members that receive the log but count towards no majority. */
   readonly learners: readonly NodeName[];
 }
 
-/** What must survive a power cut beside the log. */
+/** State that must be durable in addition to the log. */
 export interface HardState {
   readonly term: number;
   readonly votedFor: NodeName | null;
   readonly commit: LogIndex;
-  /** Number of the doubt that this store is in (doubt.ts). If absent, it is in none. */
+  /** The stale episode id (stale-store.ts). Absent if the store is not stale. */
   readonly doubt?: number;
 }
 
@@ -51,7 +53,10 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
   | {
       readonly kind: "preVoteReply" | "voteReply";
       readonly granted: boolean;
-      /** Of the sender, here and in other messages: its word does not count. */
+      /**
+       * In any message: the sender's stale episode id. If set, the sender counts towards no
+       * majority.
+       */
       readonly doubt?: number;
     }
   | {
@@ -60,40 +65,38 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
       readonly prevTerm: number;
       readonly entries: readonly Entry[];
       readonly commit: LogIndex;
-      /** tick of the leader's term at which it was sent, echoed: proves the lease */ readonly round: number;
-      /** the receiver's word counts again */ readonly endsDoubt?: number;
+      /** leader tick at send time; the echo renews the lease */ readonly round: number;
+      /** ends the receiver's stale episode with this id */ readonly endsDoubt?: number;
     }
   | {
       readonly kind: "appendReply";
       readonly accepted: boolean;
-      /** last index known equal, or a hint where to go on */ readonly index: LogIndex;
+      /** last matching index or, if rejected, where to retry */ readonly index: LogIndex;
       readonly round: number;
       readonly doubt?: number;
     }
   | { readonly kind: "timeoutNow" }
-  /**
-   * A part of the leader's snapshot, for a follower that needs entries which the log has forgotten.
-   */
+  /** One part of the leader's snapshot, for a follower that needs compacted entries. */
   | {
       readonly kind: "snapshot";
-      /** Place of the snapshot. */
+      /** The snapshot's log position. */
       readonly at: LogPosition;
-      /** Of the whole snapshot. */
+      /** Size of the whole snapshot in bytes. */
       readonly size: number;
       readonly checksum: number;
-      /** Where in it this part begins. */
+      /** Byte offset of this part within the snapshot. */
       readonly offset: number;
       readonly data: Uint8Array;
       readonly round: number;
       /**
-       * It takes the place of what the follower made of the same entries: see `differs` in
-       * progress.ts.
+       * Install even if the follower has these entries, because its state has diverged. See
+       * `differs` in progress.ts.
        */
       readonly anew?: true;
     }
   /**
-   * `held`: so many bytes of it have arrived without a gap. The last part is answered by
-   * `appendReply`, but for one with `anew`.
+   * `held` is the number of contiguous bytes received. The last part is answered with `appendReply`
+   * instead, unless `anew` is set.
    */
   | {
       readonly kind: "snapshotReply";
@@ -102,7 +105,7 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
       readonly round: number;
       readonly doubt?: number;
     }
-  /** A question for the leader, and its answer: see read-index.ts. */
+  /** A read request to the leader, and its reply; see read-index.ts. */
   | { readonly kind: "read"; readonly id: number }
   | { readonly kind: "readReply"; readonly id: number; readonly index: LogIndex }
 );
@@ -110,34 +113,39 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
 export type Role = "follower" | "preCandidate" | "candidate" | "leader";
 
 export type Input =
-  /** `isPassive`: this member does not campaign, however long it hears no leader. */
+  /** With `isPassive`, the member does not campaign even if its election timer has expired. */
   | { readonly kind: "tick"; readonly isPassive?: true }
   | { readonly kind: "message"; readonly message: Message }
   | { readonly kind: "propose"; readonly data: readonly Uint8Array[] }
-  /** The failure detector's verdict: this peer is dead. Drops the lease it gives if it leads. */
+  /**
+   * The failure detector has declared this peer dead. If the peer is the leader, its lease ends.
+   */
   | { readonly kind: "peerDead"; readonly node: NodeName }
   /** Campaign now (after `peerDead` for the leader; the caller staggers by rank). */
   | { readonly kind: "campaign" }
   | { readonly kind: "transfer"; readonly to: NodeName }
-  /** An entry that changes the members was applied: see members.ts. */
+  /** A membership change was applied; see members.ts. */
   | { readonly kind: "members"; readonly members: Members }
-  /** A durable snapshot has what the entries up to `index` made: the log may forget them. */
+  /** A durable snapshot covers the entries up to `index`, so the log may discard them. */
   | { readonly kind: "compact"; readonly index: LogIndex }
-  /**
-   * The answer to `Ready.snapshotWanted`: the state machine after entry `index`, which was applied.
-   */
+  /** The response to `Ready.snapshotWanted`: the state machine after applying entry `index`. */
   | { readonly kind: "snapshot"; readonly index: LogIndex; readonly data: Uint8Array }
   /**
-   * A leader only: what this member made of the log is not what the others did. It gets the state
-   * anew.
+   * Leader only: this member's state machine has diverged from the others, so send it a snapshot.
    */
   | { readonly kind: "differs"; readonly node: NodeName }
-  /** This store may be older than what it promised: see doubt.ts. */
+  /** The local store may be stale; see stale-store.ts. */
   | { readonly kind: "doubt" }
-  /** Answered by `Ready.reads`, or never: the caller asks again. */
+  /**
+   * Requests a read index, returned in `Ready.reads`. The request may be lost, so the caller must
+   * retry.
+   */
   | { readonly kind: "read"; readonly id: number };
 
-/** Whoever has applied the entry `index` has everything that was committed when `id` was asked. */
+/**
+ * Once entry `index` is applied, the state includes everything committed before read `id` was
+ * requested.
+ */
 export interface ReadIndex {
   readonly id: number;
   readonly index: LogIndex;
@@ -154,27 +162,28 @@ export interface Ready {
    */
   readonly hardState: HardState | null;
   /**
-   * Stored first, in place of the whole log and of the snapshot that was there; and the state
-   * machine is this before `committed` is applied.
+   * A snapshot that replaces the stored log and snapshot. Store it first, and load it into the
+   * state machine before applying `committed`.
    */
   readonly install: Snapshot | null;
   /** Entries to append; the stored log from `append[0].index` on is replaced by them. */
   readonly append: readonly Entry[];
   readonly messages: readonly Message[];
   /**
-   * Newly committed entries in order, each exactly once per life of the process; after `install`
-   * those that follow it.
+   * Newly committed entries in order, each returned once per process incarnation. With `install`,
+   * these are the entries after the snapshot.
    */
   readonly committed: readonly Entry[];
-  /** Stored entries before this one are not needed any more. Need not be durable. */
+  /** Stored entries before this index may be deleted. The deletion need not be durable. */
   readonly forget: LogIndex | null;
-  /** A follower needs entries that the log has forgotten: give `snapshot` with the next step. */
+  /** A follower needs a snapshot. Pass a `snapshot` input in the next step. */
   readonly snapshotWanted: boolean;
   readonly reads: readonly ReadIndex[];
-  /** Set when role, leader or term changed. */
+  /** Set if the role, leader, term or stale status changed. */
   readonly status: RaftStatus | null;
   /**
-   * Proposals that were not taken (no leader, transfer under way): the caller answers its client.
+   * Proposals rejected because this node is not the leader or is transferring leadership. The
+   * caller answers its clients.
    */
   readonly rejected: readonly Uint8Array[];
 }
@@ -185,38 +194,40 @@ export interface RaftStatus {
   readonly leader: NodeName | null;
   readonly commit: LogIndex;
   /**
-   * A leader only: a majority answered what it sent less than `electionTicks` ago. A hint, never a
-   * proof.
+   * Leader only: a majority answered a message sent less than `electionTicks` ago. This is a hint;
+   * safety must not depend on it.
    */
   readonly leaseHeld: boolean;
-  /** This member's word does not count: its store may be an old one. */
+  /** True if the member may have a stale store. Its votes and acknowledgements are not counted. */
   readonly isInDoubt: boolean;
 }
 
 export interface RaftConfig {
   readonly node: NodeName;
-  /** All voters where the state machine begins. This node is one of them, or a learner. */
+  /**
+   * The voters as of the state machine's starting point. This node is one of them, or a learner.
+   */
   readonly voters: readonly NodeName[];
   /** Default: none. */
   readonly learners?: readonly NodeName[];
   /** Ticks without a leader before a campaign: drawn from [electionTicks, 2 * electionTicks). */
   readonly electionTicks: number;
   /**
-   * Ticks between heartbeats of a leader; < electionTicks / 2. While every follower has everything,
-   * a quarter of `electionTicks` if that is longer.
+   * Ticks between leader heartbeats; must be below electionTicks / 2. While all followers are up to
+   * date, the interval is at least a quarter of `electionTicks`.
    */
   readonly heartbeatTicks: number;
-  /** Bytes of entry data in one append message at most (one entry always fits). */
+  /** Maximum bytes of entry data in one append. A single larger entry is still sent. */
   readonly appendBytesMax: number;
-  /** Entries sent and not yet acknowledged per follower at most. */
+  /** Maximum number of unacknowledged entries per follower. */
   readonly inFlightMax: number;
 }
 
-/** What is read from disk at start. */
+/** The state loaded from disk at startup. */
 export interface StoredState {
   readonly hardState: HardState;
-  /** Without a gap, and from index 1 on, or from one that the snapshot holds or ends before. */
+  /** Contiguous entries that start at index 1, or at most one past the snapshot's index. */
   readonly entries: readonly Entry[];
-  /** Where the state machine begins; absent: at the very beginning. */
+  /** Position of the stored snapshot. Absent if there is none. */
   readonly snapshot?: LogPosition;
 }
