@@ -213,7 +213,7 @@ describe("a stale store", () => {
   test("becomes a normal voter after catching up", () => {
     const cluster = startCluster("abc");
     cluster.run(`${old}; heal; start b; tick 6`);
-    expect(cluster.inDoubt()).toBe("");
+    expect(cluster.staleNodes()).toBe("");
     cluster.run("crash a; dead b a; dead c a; campaign c");
     expect(cluster.state()).toBe("a down | b >c t2 4/4 | c L t2 4/4");
     expect(cluster.applied("b")).toEqual(["", "paid", "", ""]);
@@ -223,11 +223,11 @@ describe("a stale store", () => {
     const cluster = startCluster("abc");
     cluster.run(`${old}; start b; tick a 9; propose a x`);
     expect(cluster.state()).toMatch(/^a L t1 2\/4 \| b >a t1 2\/4/);
-    expect(cluster.inDoubt()).toBe("b");
+    expect(cluster.staleNodes()).toBe("b");
     cluster.run("tick a 20");
     expect(cluster.state(), "no lease without c").toMatch(/^a [-P] t1 2\/4/);
     cluster.run("heal; tick 60");
-    expect(cluster.inDoubt()).toBe("");
+    expect(cluster.staleNodes()).toBe("");
     for (const node of "abc") expect(cluster.applied(node).slice(0, 2)).toEqual(["", "paid"]);
   });
 
@@ -239,7 +239,7 @@ describe("a stale store", () => {
     );
     expect(cluster.state()).not.toContain(" L ");
     cluster.run("start c; tick 60");
-    expect(cluster.inDoubt()).toBe("");
+    expect(cluster.staleNodes()).toBe("");
     for (const node of "abc") expect(cluster.applied(node).slice(0, 3)).toEqual(["", "x", "y"]);
     cluster.run("crash a; tick 60");
     expect(cluster.state()).toContain(" L ");
@@ -248,7 +248,7 @@ describe("a stale store", () => {
   test("with two voters, both must agree", () => {
     const cluster = startCluster("ab");
     cluster.run("campaign a; save b; propose a x; crash b; restore b; start b; tick 60");
-    expect(cluster.inDoubt()).toBe("");
+    expect(cluster.staleNodes()).toBe("");
     expect(cluster.applied("b").slice(0, 2)).toEqual(["", "x"]);
   });
 
@@ -258,9 +258,9 @@ describe("a stale store", () => {
       "campaign a; save b; propose a x; crash b; restore b; start b; tick 6; propose a y",
     );
     cluster.run("crash b; restore b; start b; tick a 1");
-    expect(cluster.inDoubt()).toBe("b");
+    expect(cluster.staleNodes()).toBe("b");
     cluster.run("tick 6");
-    expect(cluster.inDoubt()).toBe("");
+    expect(cluster.staleNodes()).toBe("");
     expect(cluster.log("b")).toBe(cluster.log("a"));
   });
 });
@@ -300,7 +300,7 @@ interface Cluster {
   log(node: string): string;
   applied(node: string): string[];
   /** The nodes whose store is marked stale. */
-  inDoubt(): string;
+  staleNodes(): string;
   /** The number of rejected appends so far. */
   refusals(): number;
 }
@@ -455,7 +455,7 @@ function startCluster(
         .entries.map((entry) => entry.term)
         .join(" "),
     applied: (node) => applied.get(node)!,
-    inDoubt: () => voters.filter((node) => rafts.get(node)?.status().isInDoubt).join(" "),
+    staleNodes: () => voters.filter((node) => rafts.get(node)?.status().hasStaleStore).join(" "),
     refusals: () => refusals,
   };
 }

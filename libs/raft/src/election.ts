@@ -5,10 +5,16 @@
  * etcd-io/raft.
  */
 import type { NodeName } from "@quorate/core";
-import { ownDoubt, settleDoubts } from "./doubt.ts";
-import { lead } from "./leader.ts";
+import { staleField, settleStaleVoters } from "./stale-store.ts";
+import { becomeLeader } from "./leader.ts";
 import { isVoter, quorumOf } from "./members.ts";
-import { type RaftState, type Vote, currentLeader, follow, restartElectionTimer } from "./state.ts";
+import {
+  type RaftState,
+  type Vote,
+  currentLeader,
+  becomeFollower,
+  restartElectionTimer,
+} from "./state.ts";
 import type { Message } from "./types.ts";
 
 /** Requests votes or pre-votes. `force` overrides leases; it is set for a leadership transfer. */
@@ -18,7 +24,7 @@ export function campaign(state: RaftState, kind: "preVote" | "vote", force: bool
     state.term += 1;
     state.votedFor = config.node;
   }
-  state.standing = { role: kind === "vote" ? "candidate" : "preCandidate", votes: new Map() };
+  state.roleState = { role: kind === "vote" ? "candidate" : "preCandidate", votes: new Map() };
   restartElectionTimer(state);
   const term = kind === "vote" ? state.term : state.term + 1;
   for (const to of state.members.voters.filter((voter) => voter !== config.node)) {
@@ -31,7 +37,7 @@ export function campaign(state: RaftState, kind: "preVote" | "vote", force: bool
       lastIndex,
       lastTerm,
       force,
-      ...ownDoubt(state),
+      ...staleField(state),
     });
   }
   countVote(state, config.node, { granted: true, doubt: state.doubt });
@@ -39,7 +45,7 @@ export function campaign(state: RaftState, kind: "preVote" | "vote", force: bool
 
 /** Handles the `campaign` input. Leaders, candidates and learners ignore it. */
 export function campaignOnRequest(state: RaftState): void {
-  const { role } = state.standing;
+  const { role } = state.roleState;
   if (!isVoter(state, state.config.node)) return;
   if (role === "follower" || role === "preCandidate") campaign(state, "preVote", false);
 }
@@ -59,19 +65,19 @@ export function tickElection(state: RaftState, isPassive: boolean): void {
  * seeing a newer term in use.
  */
 export function inLease(state: RaftState): boolean {
-  const { standing } = state;
-  if (standing.role === "leader") return true;
-  if (standing.role !== "follower" || standing.leader === null) return false;
-  return standing.trusted && state.elapsedTicks < state.config.electionTicks;
+  const { roleState } = state;
+  if (roleState.role === "leader") return true;
+  if (roleState.role !== "follower" || roleState.leader === null) return false;
+  return roleState.trusted && state.elapsedTicks < state.config.electionTicks;
 }
 
 /**
  * Handles the `peerDead` input: ends the lease if the dead node is the leader. The leader's next
  * message restores the lease.
  */
-export function distrust(state: RaftState, node: NodeName): void {
-  const { standing } = state;
-  if (standing.role === "follower" && standing.leader === node) standing.trusted = false;
+export function endLeaseOf(state: RaftState, node: NodeName): void {
+  const { roleState } = state;
+  if (roleState.role === "follower" && roleState.leader === node) roleState.trusted = false;
 }
 
 /**
@@ -104,7 +110,7 @@ export function answerVote(
 ): void {
   const kind = request.kind === "vote" ? "voteReply" : "preVoteReply";
   const term = granted ? request.term : state.term;
-  const answer = { granted, ...ownDoubt(state) };
+  const answer = { granted, ...staleField(state) };
   state.messages.push({ kind, from: state.config.node, to: request.from, term, ...answer });
 }
 
@@ -117,7 +123,7 @@ export function receiveVoteReply(
   message: Extract<Message, { kind: "preVoteReply" | "voteReply" }>,
 ): void {
   const { kind, from, term, granted, doubt = null } = message;
-  const { role } = state.standing;
+  const { role } = state.roleState;
   const vote = { granted, doubt };
   if (kind === "voteReply" && role === "candidate") countVote(state, from, vote);
   if (kind === "preVoteReply" && role === "preCandidate" && (!granted || term === state.term + 1)) {
@@ -130,29 +136,29 @@ export function receiveVoteReply(
  * them (stale-store.ts).
  */
 function countVote(state: RaftState, from: NodeName, vote: Vote): void {
-  const { standing, members } = state;
+  const { roleState, members } = state;
   const quorum = quorumOf(state);
-  if (standing.role !== "preCandidate" && standing.role !== "candidate") return;
-  if (standing.votes.has(from) || !isVoter(state, from)) return;
-  standing.votes.set(from, vote);
-  const votes = [...standing.votes.values()];
+  if (roleState.role !== "preCandidate" && roleState.role !== "candidate") return;
+  if (roleState.votes.has(from) || !isVoter(state, from)) return;
+  roleState.votes.set(from, vote);
+  const votes = [...roleState.votes.values()];
   const grants = votes.filter(({ granted }) => granted).length;
   const counted = votes.filter(({ granted, doubt }) => granted && doubt === null).length;
   const { length } = members.voters;
   if (counted >= quorum || grants === length) {
-    if (standing.role === "candidate") win(state, standing.votes, counted >= quorum);
+    if (roleState.role === "candidate") win(state, roleState.votes, counted >= quorum);
     else campaign(state, "vote", false);
   } else if (votes.length - grants > length - quorum || votes.length === length) {
-    follow(state, state.term, null);
+    becomeFollower(state, state.term, null);
   }
 }
 
 function win(state: RaftState, votes: ReadonlyMap<NodeName, Vote>, byMajority: boolean): void {
   state.doubt = null;
-  const leading = lead(state);
+  const leading = becomeLeader(state);
   if (byMajority) return;
-  const doubts = [...votes].flatMap(([node, { doubt }]) =>
+  const staleVoters = [...votes].flatMap(([node, { doubt }]) =>
     doubt === null ? [] : [[node, doubt] as const],
   );
-  settleDoubts(state, leading, new Map(doubts));
+  settleStaleVoters(state, leading, new Map(staleVoters));
 }

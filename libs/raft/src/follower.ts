@@ -1,9 +1,9 @@
 /** A follower's handling of messages from its leader. Source: Raft paper 5.3. */
 import { type NodeName, assert } from "@quorate/core";
-import { endDoubt, ownDoubt } from "./doubt.ts";
+import { clearStale, staleField } from "./stale-store.ts";
 import { campaign } from "./election.ts";
 import { isVoter } from "./members.ts";
-import { type RaftState, follow } from "./state.ts";
+import { type RaftState, becomeFollower } from "./state.ts";
 import type { Message } from "./types.ts";
 
 /**
@@ -18,11 +18,11 @@ export function receiveAppend(
   const { from, prevIndex, prevTerm, entries, commit } = message;
   followSender(state, from);
   if (log.accept(prevIndex, prevTerm, entries)) {
-    const isTold = hasTold(state, message);
-    endDoubt(state, message.endsDoubt);
+    const isRedundant = isRedundantReply(state, message);
+    clearStale(state, message.endsDoubt);
     const known = prevIndex + entries.length;
     log.commitTo(Math.min(commit, known));
-    if (!isTold) answerAppend(state, message, { accepted: true, index: known });
+    if (!isRedundant) answerAppend(state, message, { accepted: true, index: known });
   } else {
     answerAppend(state, message, { accepted: false, index: log.hintBelow(prevIndex, prevTerm) });
   }
@@ -32,26 +32,26 @@ export function receiveAppend(
  * True if the append only advances the commit index and the reply would repeat the previous one, so
  * it can be skipped. If the previous reply was lost, the next heartbeat triggers a new one.
  */
-function hasTold(
-  { told, term, doubt }: RaftState,
+function isRedundantReply(
+  { lastAck, term, doubt }: RaftState,
   { prevIndex, entries, round, endsDoubt }: Extract<Message, { kind: "append" }>,
 ): boolean {
-  if (told === null || entries.length > 0 || doubt !== null || endsDoubt !== undefined)
+  if (lastAck === null || entries.length > 0 || doubt !== null || endsDoubt !== undefined)
     return false;
-  return told.term === term && told.round === round && told.index === prevIndex;
+  return lastAck.term === term && lastAck.round === round && lastAck.index === prevIndex;
 }
 
 /**
  * Follows the sender of an append or snapshot for the current term; only the leader sends those.
  */
 export function followSender(state: RaftState, from: NodeName): void {
-  const { standing } = state;
-  assert(standing.role !== "leader", `${from} and this node both lead term ${state.term}`);
-  if (standing.role === "follower" && standing.leader === from) {
-    standing.trusted = true;
+  const { roleState } = state;
+  assert(roleState.role !== "leader", `${from} and this node both lead term ${state.term}`);
+  if (roleState.role === "follower" && roleState.leader === from) {
+    roleState.trusted = true;
     state.elapsedTicks = 0;
   } else {
-    follow(state, state.term, from);
+    becomeFollower(state, state.term, from);
   }
 }
 
@@ -61,8 +61,8 @@ export function answerAppend(
   { accepted, index }: { readonly accepted: boolean; readonly index: number },
 ): void {
   const { config, term } = state;
-  const answer = { accepted, index, round, ...ownDoubt(state) };
-  state.told = accepted ? { term, round, index } : null;
+  const answer = { accepted, index, round, ...staleField(state) };
+  state.lastAck = accepted ? { term, round, index } : null;
   state.messages.push({ kind: "appendReply", from: config.node, to, term, ...answer });
 }
 
@@ -70,7 +70,7 @@ export function answerAppend(
  * Handles a leadership transfer: campaigns at once, skipping the pre-vote and overriding leases.
  */
 export function receiveTimeoutNow(state: RaftState): void {
-  const { standing, config, doubt } = state;
+  const { roleState, config, doubt } = state;
   const mayLead = isVoter(state, config.node) && doubt === null;
-  if (standing.role === "follower" && mayLead) campaign(state, "vote", true);
+  if (roleState.role === "follower" && mayLead) campaign(state, "vote", true);
 }

@@ -6,22 +6,22 @@
  * 6.2, etcd-io/raft.
  */
 import { type NodeName, assert } from "@quorate/core";
-import { endOf, heed } from "./doubt.ts";
+import { endStaleField, checkStaleReply } from "./stale-store.ts";
 import { isVoter, newProgress, peersOf, quorumOf } from "./members.ts";
-import { type Progress, accepted, isAwaited, refused, sendable, sent } from "./progress.ts";
+import { type Progress, accepted, hasInFlight, refused, sendable, sent } from "./progress.ts";
 import { answerReads } from "./read-index.ts";
-import { askForStart, dropSnapshot, needsSnapshot, sendSnapshot } from "./send-snapshot.ts";
-import { type Leading, type RaftState, follow } from "./state.ts";
+import { probeLogStart, dropSnapshot, needsSnapshot, sendSnapshot } from "./send-snapshot.ts";
+import { type LeaderState, type RaftState, becomeFollower } from "./state.ts";
 import type { Entry, Message } from "./types.ts";
 
 /**
  * Becomes leader and appends an empty entry, because entries of older terms can commit only
  * together with one of the current term.
  */
-export function lead(state: RaftState): Leading {
+export function becomeLeader(state: RaftState): LeaderState {
   const { log } = state;
   const followers = new Map(peersOf(state).map((peer) => [peer, newProgress(state, 0)]));
-  const standing: Leading = {
+  const roleState: LeaderState = {
     role: "leader",
     ticks: 0,
     heartbeatDue: false,
@@ -31,9 +31,9 @@ export function lead(state: RaftState): Leading {
     snapshot: null,
     reads: new Map(),
   };
-  state.standing = standing;
+  state.roleState = roleState;
   log.append(state.term, new Uint8Array(0));
-  return standing;
+  return roleState;
 }
 
 /**
@@ -41,8 +41,8 @@ export function lead(state: RaftState): Leading {
  * so that the target can catch up.
  */
 export function propose(state: RaftState, data: readonly Uint8Array[]): void {
-  const { standing } = state;
-  if (standing.role !== "leader" || standing.transfer !== null) {
+  const { roleState } = state;
+  if (roleState.role !== "leader" || roleState.transfer !== null) {
     for (const one of data) state.rejected.push(one);
     return;
   }
@@ -57,66 +57,70 @@ export function propose(state: RaftState, data: readonly Uint8Array[]): void {
  * node leads and `to` is another voter whose store is not stale.
  */
 export function beginTransfer(state: RaftState, to: NodeName): void {
-  const { standing, config } = state;
+  const { roleState, config } = state;
   const isUseless = to === config.node || !isVoter(state, to);
   if (
-    standing.role !== "leader" ||
+    roleState.role !== "leader" ||
     isUseless ||
-    standing.followers.get(to)?.doubt !== null ||
-    standing.transfer?.to === to
+    roleState.followers.get(to)?.doubt !== null ||
+    roleState.transfer?.to === to
   )
     return;
-  standing.transfer = { to, endTick: standing.ticks + config.electionTicks, told: false };
+  roleState.transfer = {
+    to,
+    endTick: roleState.ticks + config.electionTicks,
+    timeoutNowSent: false,
+  };
 }
 
 /**
  * Schedules heartbeats, times out a transfer, and runs check-quorum (after the first full election
  * timeout).
  */
-export function tickLeader(state: RaftState, standing: Leading): void {
+export function tickLeader(state: RaftState, roleState: LeaderState): void {
   const { electionTicks, heartbeatTicks } = state.config;
-  standing.ticks += 1;
-  const restTicks = Math.max(heartbeatTicks, Math.floor(electionTicks / 4));
-  const sinceLast = standing.ticks - standing.heartbeatTick;
-  if (sinceLast >= (isAtRest(state, standing) ? restTicks : heartbeatTicks)) {
-    standing.heartbeatDue = true;
-    standing.heartbeatTick = standing.ticks;
+  roleState.ticks += 1;
+  const idleTicks = Math.max(heartbeatTicks, Math.floor(electionTicks / 4));
+  const sinceLast = roleState.ticks - roleState.heartbeatTick;
+  if (sinceLast >= (isIdle(state, roleState) ? idleTicks : heartbeatTicks)) {
+    roleState.heartbeatDue = true;
+    roleState.heartbeatTick = roleState.ticks;
   }
-  if (standing.transfer !== null && standing.ticks >= standing.transfer.endTick)
-    standing.transfer = null;
-  if (standing.ticks >= electionTicks && !leaseHeld(state, standing))
-    follow(state, state.term, null);
+  if (roleState.transfer !== null && roleState.ticks >= roleState.transfer.endTick)
+    roleState.transfer = null;
+  if (roleState.ticks >= electionTicks && !leaseHeld(state, roleState))
+    becomeFollower(state, state.term, null);
 }
 
 /**
  * True if all followers are up to date and no read or transfer is pending, so heartbeats can slow
  * down.
  */
-function isAtRest({ log }: RaftState, { followers, reads, transfer }: Leading): boolean {
+function isIdle({ log }: RaftState, { followers, reads, transfer }: LeaderState): boolean {
   const asks = [...reads.values()].some((waiting) => waiting.length > 0);
   if (transfer !== null || asks) return false;
   return [...followers.values()].every(
-    ({ match, commitTold, doubt, differs }) =>
-      match === log.lastIndex && commitTold === log.commit && doubt === null && !differs,
+    ({ match, commitSent, doubt, differs }) =>
+      match === log.lastIndex && commitSent === log.commit && doubt === null && !differs,
   );
 }
 
 /** True if a majority has answered a message sent less than `electionTicks` ago. */
-export function leaseHeld(state: RaftState, standing: Leading): boolean {
-  return standing.ticks - answeredByMajority(state, standing) < state.config.electionTicks;
+export function leaseHeld(state: RaftState, roleState: LeaderState): boolean {
+  return roleState.ticks - answeredByMajority(state, roleState) < state.config.electionTicks;
 }
 
 /** Returns the latest tick of this term whose messages a majority has answered. */
-function answeredByMajority(state: RaftState, standing: Leading): number {
-  return reachedByMajority(state, standing, standing.ticks, (progress) => progress.answeredTick);
+function answeredByMajority(state: RaftState, roleState: LeaderState): number {
+  return reachedByMajority(state, roleState, roleState.ticks, (progress) => progress.answeredTick);
 }
 
-export function isUpToDate({ standing, log, config }: RaftState, node: NodeName): boolean {
-  const progress = standing.role === "leader" ? standing.followers.get(node) : undefined;
-  if (standing.role !== "leader" || progress === undefined || progress.match === 0) return false;
+export function isUpToDate({ roleState, log, config }: RaftState, node: NodeName): boolean {
+  const progress = roleState.role === "leader" ? roleState.followers.get(node) : undefined;
+  if (roleState.role !== "leader" || progress === undefined || progress.match === 0) return false;
   if (progress.doubt !== null) return false;
-  const isHeard = standing.ticks - progress.answeredTick < config.electionTicks;
-  return isHeard && log.lastIndex - progress.match <= config.inFlightMax;
+  const isResponsive = roleState.ticks - progress.answeredTick < config.electionTicks;
+  return isResponsive && log.lastIndex - progress.match <= config.inFlightMax;
 }
 
 /**
@@ -125,17 +129,17 @@ export function isUpToDate({ standing, log, config }: RaftState, node: NodeName)
  */
 export function receiveAppendReply(
   state: RaftState,
-  standing: Leading,
+  roleState: LeaderState,
   message: Extract<Message, { kind: "appendReply" }>,
 ): void {
-  const progress = standing.followers.get(message.from);
+  const progress = roleState.followers.get(message.from);
   if (
     progress === undefined ||
     message.index > state.log.lastIndex ||
-    message.round > standing.ticks
+    message.round > roleState.ticks
   )
     return;
-  if (!heed(state, progress, message)) return;
+  if (!checkStaleReply(state, progress, message)) return;
   progress.answeredTick = Math.max(progress.answeredTick, message.round);
   if (message.accepted) accepted(progress, message.index);
   else refused(progress, message.index);
@@ -149,9 +153,9 @@ export function receiveAppendReply(
  * If this leader is no longer a voter, transfers leadership to the voter with the highest match
  * index. Runs again if that transfer times out.
  */
-function leave(state: RaftState, standing: Leading): void {
-  if (isVoter(state, state.config.node) || standing.transfer !== null) return;
-  const { followers } = standing;
+function transferIfRemoved(state: RaftState, roleState: LeaderState): void {
+  if (isVoter(state, state.config.node) || roleState.transfer !== null) return;
+  const { followers } = roleState;
   const voters = [...followers].filter(([node, { doubt }]) => isVoter(state, node) && !doubt);
   const [best] = voters.toSorted(([, a], [, b]) => b.match - a.match);
   if (best !== undefined) beginTransfer(state, best[0]);
@@ -161,28 +165,28 @@ function leave(state: RaftState, standing: Leading): void {
  * Runs at the end of a step: advances the commit index, then sends each follower what it is
  * missing.
  */
-export function replicate(state: RaftState, standing: Leading): void {
-  leave(state, standing);
-  advanceCommit(state, standing);
-  for (const [to, progress] of standing.followers) {
+export function replicate(state: RaftState, roleState: LeaderState): void {
+  transferIfRemoved(state, roleState);
+  advanceCommit(state, roleState);
+  for (const [to, progress] of roleState.followers) {
     if (needsSnapshot(state, to, progress)) {
-      if (standing.heartbeatDue) askForStart(state, standing, to);
-      sendSnapshot(state, standing, to, progress);
+      if (roleState.heartbeatDue) probeLogStart(state, roleState, to);
+      sendSnapshot(state, roleState, to, progress);
       continue;
     }
-    if (progress.differs) sendSnapshot(state, standing, to, progress);
+    if (progress.differs) sendSnapshot(state, roleState, to, progress);
     else progress.transfer = null;
-    const isFree = !isAwaited(progress);
-    const toldByEntries = isFree && sendEntries(state, standing, to, progress);
-    const commitNews =
-      isFree && progress.state === "replicate" && progress.commitTold < state.log.commit;
-    if (!toldByEntries && (standing.heartbeatDue || commitNews))
-      sendAppend(state, standing, to, progress, []);
+    const isFree = !hasInFlight(progress);
+    const sentEntries = isFree && sendEntries(state, roleState, to, progress);
+    const hasNewCommit =
+      isFree && progress.state === "replicate" && progress.commitSent < state.log.commit;
+    if (!sentEntries && (roleState.heartbeatDue || hasNewCommit))
+      sendAppend(state, roleState, to, progress, []);
   }
-  dropSnapshot(state, standing);
-  answerReads(state, standing, answeredByMajority(state, standing));
-  sendTimeoutNow(state, standing);
-  standing.heartbeatDue = false;
+  dropSnapshot(state, roleState);
+  answerReads(state, roleState, answeredByMajority(state, roleState));
+  sendTimeoutNow(state, roleState);
+  roleState.heartbeatDue = false;
 }
 
 /**
@@ -190,16 +194,16 @@ export function replicate(state: RaftState, standing: Leading): void {
  * paper figure 8). The leader counts itself before its own write is durable; raft.ts explains why
  * that is safe.
  */
-function advanceCommit(state: RaftState, standing: Leading): void {
+function advanceCommit(state: RaftState, roleState: LeaderState): void {
   const { log } = state;
-  const index = reachedByMajority(state, standing, log.lastIndex, (progress) => progress.match);
+  const index = reachedByMajority(state, roleState, log.lastIndex, (progress) => progress.match);
   if (index > log.commit && log.termAt(index) === state.term) log.commitTo(index);
 }
 
 /** Sends entries until the window is full or none are left. Returns true if any were sent. */
 function sendEntries(
   state: RaftState,
-  standing: Leading,
+  roleState: LeaderState,
   to: NodeName,
   progress: Progress,
 ): boolean {
@@ -210,7 +214,7 @@ function sendEntries(
     if (countMax === 0 || progress.next > log.lastIndex) return any;
     sendAppend(
       state,
-      standing,
+      roleState,
       to,
       progress,
       log.read(progress.next, { countMax, bytesMax: config.appendBytesMax }),
@@ -221,7 +225,7 @@ function sendEntries(
 
 function sendAppend(
   state: RaftState,
-  standing: Leading,
+  roleState: LeaderState,
   to: NodeName,
   progress: Progress,
   entries: readonly Entry[],
@@ -231,18 +235,21 @@ function sendAppend(
   const prevTerm = log.termAt(prevIndex);
   assert(prevTerm !== null, `${to} would be sent entries beyond the end of the log (${prevIndex})`);
   const { commit } = log;
-  const round = standing.ticks;
-  const place = { prevIndex, prevTerm, entries, commit, round };
-  const end = endOf(state, standing, progress);
-  state.messages.push({ kind: "append", from: config.node, to, term, ...place, ...end });
+  const round = roleState.ticks;
+  const fields = { prevIndex, prevTerm, entries, commit, round };
+  const end = endStaleField(state, roleState, progress);
+  state.messages.push({ kind: "append", from: config.node, to, term, ...fields, ...end });
   sent(progress, entries.length, commit);
 }
 
 /** Sends `timeoutNow` to the transfer target once it has the whole log. */
-function sendTimeoutNow(state: RaftState, { transfer, followers, heartbeatDue }: Leading): void {
-  if (transfer === null || (transfer.told && !heartbeatDue)) return;
+function sendTimeoutNow(
+  state: RaftState,
+  { transfer, followers, heartbeatDue }: LeaderState,
+): void {
+  if (transfer === null || (transfer.timeoutNowSent && !heartbeatDue)) return;
   if (followers.get(transfer.to)?.match !== state.log.lastIndex) return;
-  transfer.told = true;
+  transfer.timeoutNowSent = true;
   state.messages.push({
     kind: "timeoutNow",
     from: state.config.node,
@@ -257,7 +264,7 @@ function sendTimeoutNow(state: RaftState, { transfer, followers, heartbeatDue }:
  */
 function reachedByMajority(
   state: RaftState,
-  { followers }: Leading,
+  { followers }: LeaderState,
   own: number,
   valueOf: (progress: Progress) => number,
 ): number {

@@ -16,7 +16,7 @@
  */
 import { type NodeName, assert } from "@quorate/core";
 import { beginProgress } from "./progress.ts";
-import { type Leading, type RaftState, follow } from "./state.ts";
+import { type LeaderState, type RaftState, becomeFollower } from "./state.ts";
 import type { Members } from "./types.ts";
 
 /**
@@ -45,12 +45,12 @@ export function peersOf({ config, members }: RaftState): readonly NodeName[] {
 export function changeMembers(state: RaftState, members: Members): void {
   const before = state.members;
   state.members = members;
-  const { standing } = state;
-  if (standing.role === "follower") return;
+  const { roleState } = state;
+  if (roleState.role === "follower") return;
   // the votes were counted against the old configuration
-  if (standing.role !== "leader") return follow(state, state.term, null);
+  if (roleState.role !== "leader") return becomeFollower(state, state.term, null);
   assert(votersChanged(before, members) <= 1, "more than one voter was added or removed at once");
-  updateFollowers(state, standing);
+  updateFollowers(state, roleState);
 }
 
 function votersChanged(before: Members, after: Members): number {
@@ -59,14 +59,15 @@ function votersChanged(before: Members, after: Members): number {
   return gone.length + come.length;
 }
 
-function updateFollowers(state: RaftState, standing: Leading): void {
-  const { followers } = standing;
+function updateFollowers(state: RaftState, roleState: LeaderState): void {
+  const { followers } = roleState;
   const peers = peersOf(state);
   for (const node of followers.keys()) if (!peers.includes(node)) followers.delete(node);
   for (const node of peers) {
-    if (!followers.has(node)) followers.set(node, newProgress(state, standing.ticks));
+    if (!followers.has(node)) followers.set(node, newProgress(state, roleState.ticks));
   }
-  if (standing.transfer !== null && !isVoter(state, standing.transfer.to)) standing.transfer = null;
+  if (roleState.transfer !== null && !isVoter(state, roleState.transfer.to))
+    roleState.transfer = null;
 }
 
 /** Returns the progress of a follower that has not answered yet. */

@@ -21,7 +21,7 @@ export interface Progress {
   /** In `probe`: the number of consecutive rejections. */
   refusals: number;
   /** Commit index in the newest message sent. */
-  commitTold: LogIndex;
+  commitSent: LogIndex;
   /** Tick of the leader's term at which the newest answered message was sent. */
   answeredTick: number;
   /** Set while a snapshot is being sent. */
@@ -32,26 +32,26 @@ export interface Progress {
    */
   differs: boolean;
   /** Set if the follower may have a stale store. It then counts towards no majority. */
-  doubt: Doubt | null;
+  doubt: StaleEpisode | null;
   /**
    * Id of the follower's last finished stale episode, used to drop delayed replies from that
    * episode.
    */
-  endedDoubt: number | null;
+  endedEpisode: number | null;
 }
 
 /** The leader's record of a follower with a stale store; see stale-store.ts. */
-export interface Doubt {
+export interface StaleEpisode {
   readonly id: number;
   /** Index of the barrier entry that the follower must have before it counts again. */
-  readonly proof: LogIndex;
+  readonly barrier: LogIndex;
   /**
    * True if the leader was elected unanimously, so the barrier need not be committed without this
    * follower.
    */
   readonly isSettled: boolean;
   /** Tick at which the leader first sent `endsDoubt`; null if it has not yet. */
-  toldTick: number | null;
+  endSentTick: number | null;
 }
 
 /** The progress of sending a snapshot to one follower. */
@@ -74,12 +74,12 @@ export function beginProgress(lastIndex: LogIndex, answeredTick: number): Progre
     next: lastIndex + 1,
     probed: false,
     refusals: 0,
-    commitTold: 0,
+    commitSent: 0,
     answeredTick,
     transfer: null,
     differs: false,
     doubt: null,
-    endedDoubt: null,
+    endedEpisode: null,
   };
 }
 
@@ -125,13 +125,13 @@ export function sendable(progress: Progress, inFlightMax: number): number {
  * acknowledgement and go out in one message, since a follower writes one batch at a time anyway and
  * each message has a cost. The next heartbeat detects a lost message.
  */
-export function isAwaited({ state, next, match }: Progress): boolean {
+export function hasInFlight({ state, next, match }: Progress): boolean {
   return state === "replicate" && next - 1 > match;
 }
 
 /** Records that an append with `count` entries, starting at `next`, was sent. */
 export function sent(progress: Progress, count: number, commit: LogIndex): void {
-  progress.commitTold = commit;
+  progress.commitSent = commit;
   if (progress.state === "probe") progress.probed = true;
   else progress.next += count;
 }

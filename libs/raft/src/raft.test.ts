@@ -528,7 +528,7 @@ test("the first step after a restart returns the committed entries", () => {
     leader: null,
     commit: 2,
     leaseHeld: false,
-    isInDoubt: false,
+    hasStaleStore: false,
   });
   expect([raft.lastIndex(), raft.entry(3)?.term, raft.entry(4), raft.entry(0)]).toEqual([
     3,
@@ -560,7 +560,7 @@ test("granting a vote restarts the election timer", () => {
 
 test("check-quorum: a leader that no majority answers steps down after electionTicks", () => {
   const { raft } = startFrom("", LEADS);
-  expect(raft.status()).toMatchObject({ role: "leader", leaseHeld: false, isInDoubt: false });
+  expect(raft.status()).toMatchObject({ role: "leader", leaseHeld: false, hasStaleStore: false });
   expect(ticksUntil(raft, "follower")).toBe(10);
 });
 
@@ -578,7 +578,7 @@ test("check-quorum: with 5 voters one answer is not enough", () => {
   );
   for (let tick = 1; tick < 10; tick += 1)
     raft.step(inputsOf(`tick 1 + b: appendReply t2 yes 1 round ${tick}`));
-  expect(raft.status()).toMatchObject({ role: "leader", leaseHeld: false, isInDoubt: false });
+  expect(raft.status()).toMatchObject({ role: "leader", leaseHeld: false, hasStaleStore: false });
   raft.step(inputsOf("tick 1"));
   expect(raft.status().role).toBe("follower");
 });
@@ -615,13 +615,13 @@ test.each([
 test("heartbeats slow down while all followers are up to date", () => {
   const all = "b: appendReply t2 yes 1 round 0 + c: appendReply t2 yes 1 round 0";
   const { raft } = startFrom("election 40", `${LEADS}; ${all}`);
-  const beats = (count: number): number[] =>
+  const heartbeats = (count: number): number[] =>
     Array.from({ length: count }, (_, tick) => tick + 1).filter(
       () => raft.step([{ kind: "tick" }]).messages.length > 0,
     );
-  expect(beats(25)).toEqual([10, 20]);
+  expect(heartbeats(25)).toEqual([10, 20]);
   raft.step(inputsOf("propose x"));
-  expect(beats(6)).toEqual([1, 3, 5]);
+  expect(heartbeats(6)).toEqual([1, 3, 5]);
 });
 
 test("throws on seeing a second leader in the same term", () => {

@@ -28,15 +28,15 @@
  * thesis; etcd-io/raft.
  */
 import { type LogIndex, type NodeName, Prng, assert } from "@quorate/core";
-import { beginDoubt } from "./doubt.ts";
-import { campaignOnRequest, distrust, tickElection } from "./election.ts";
+import { markStale } from "./stale-store.ts";
+import { campaignOnRequest, endLeaseOf, tickElection } from "./election.ts";
 import { beginTransfer, isUpToDate, leaseHeld, propose, replicate, tickLeader } from "./leader.ts";
 import { RaftLog } from "./log.ts";
 import { changeMembers } from "./members.ts";
-import { askToRead } from "./read-index.ts";
+import { requestReadIndex } from "./read-index.ts";
 import { receive } from "./receive.ts";
-import { forgettable, offerSnapshot, replaceState } from "./send-snapshot.ts";
-import { type RaftState, currentLeader, follow } from "./state.ts";
+import { compactionLimit, offerSnapshot, markDiverged } from "./send-snapshot.ts";
+import { type RaftState, currentLeader, becomeFollower } from "./state.ts";
 import type {
   Entry,
   HardState,
@@ -88,13 +88,13 @@ export function createRaft(config: RaftConfig, stored: StoredState, seed: number
     const changed = !isSame(hardState, present);
     if (changed) hardState = present;
     const status = statusOf(state);
-    const news =
+    const statusChanged =
       status.role !== reported.role ||
       status.leader !== reported.leader ||
       status.term !== reported.term ||
-      status.isInDoubt !== reported.isInDoubt;
-    if (news) reported = status;
-    const { install, hasForgotten, snapshotWanted } = state;
+      status.hasStaleStore !== reported.hasStaleStore;
+    if (statusChanged) reported = status;
+    const { install, hasCompacted, snapshotWanted } = state;
     Object.assign(state, noEffects());
     return {
       hardState: changed ? hardState : null,
@@ -102,18 +102,18 @@ export function createRaft(config: RaftConfig, stored: StoredState, seed: number
       append: log.takeUnstored(),
       messages,
       committed: log.takeCommitted(),
-      forget: hasForgotten ? log.start.index : null,
+      forget: hasCompacted ? log.start.index : null,
       snapshotWanted,
       reads,
-      status: news ? status : null,
+      status: statusChanged ? status : null,
       rejected,
     };
   }
 
   return {
     step(inputs) {
-      for (const input of inputs) take(state, input);
-      if (state.standing.role === "leader") replicate(state, state.standing);
+      for (const input of inputs) handleInput(state, input);
+      if (state.roleState.role === "leader") replicate(state, state.roleState);
       return takeReady();
     },
     status: () => statusOf(state),
@@ -124,10 +124,10 @@ export function createRaft(config: RaftConfig, stored: StoredState, seed: number
   };
 }
 
-function take(state: RaftState, input: Input): void {
+function handleInput(state: RaftState, input: Input): void {
   switch (input.kind) {
     case "tick":
-      if (state.standing.role === "leader") tickLeader(state, state.standing);
+      if (state.roleState.role === "leader") tickLeader(state, state.roleState);
       else tickElection(state, input.isPassive === true);
       return;
     case "message":
@@ -135,7 +135,7 @@ function take(state: RaftState, input: Input): void {
     case "propose":
       return propose(state, input.data);
     case "peerDead":
-      return distrust(state, input.node);
+      return endLeaseOf(state, input.node);
     case "campaign":
       return campaignOnRequest(state);
     case "transfer":
@@ -145,22 +145,22 @@ function take(state: RaftState, input: Input): void {
     case "compact":
       return compact(state, input.index);
     case "snapshot":
-      if (state.standing.role === "leader") offerSnapshot(state, state.standing, input);
+      if (state.roleState.role === "leader") offerSnapshot(state, state.roleState, input);
       return;
     case "differs":
-      if (state.standing.role === "leader") replaceState(state.standing, input.node);
+      if (state.roleState.role === "leader") markDiverged(state.roleState, input.node);
       return;
     case "doubt":
-      return beginDoubt(state);
+      return markStale(state);
     case "read":
-      return askToRead(state, input.id);
+      return requestReadIndex(state, input.id);
   }
 }
 
 function compact(state: RaftState, index: LogIndex): void {
-  const { standing, log } = state;
-  const upTo = standing.role === "leader" ? forgettable(state, standing, index) : index;
-  if (log.forget(upTo)) state.hasForgotten = true;
+  const { roleState, log } = state;
+  const upTo = roleState.role === "leader" ? compactionLimit(state, roleState, index) : index;
+  if (log.forget(upTo)) state.hasCompacted = true;
 }
 
 function hardStateOf({ term, votedFor, log, doubt }: RaftState): HardState {
@@ -183,19 +183,19 @@ function noEffects(): Pick<
     rejected: [],
     reads: [],
     snapshotWanted: false,
-    hasForgotten: false,
+    hasCompacted: false,
   };
 }
 
 function statusOf(state: RaftState): RaftStatus {
-  const { standing, term, log } = state;
+  const { roleState, term, log } = state;
   return {
-    role: standing.role,
+    role: roleState.role,
     term,
     leader: currentLeader(state),
     commit: log.commit,
-    leaseHeld: standing.role === "leader" && leaseHeld(state, standing),
-    isInDoubt: state.doubt !== null,
+    leaseHeld: roleState.role === "leader" && leaseHeld(state, roleState),
+    hasStaleStore: state.doubt !== null,
   };
 }
 
@@ -217,14 +217,14 @@ function startState(
     term: hardState.term,
     votedFor: hardState.votedFor,
     doubt: hardState.doubt ?? null,
-    standing: { role: "follower", leader: null, trusted: false },
+    roleState: { role: "follower", leader: null, trusted: false },
     elapsedTicks: 0,
     timeoutTicks: 0,
     incoming: null,
-    told: null,
+    lastAck: null,
     ...noEffects(),
   };
-  follow(state, hardState.term, null);
+  becomeFollower(state, hardState.term, null);
   return state;
 }
 

@@ -6,62 +6,62 @@ import type { Input, Message, ReadIndex } from "./types.ts";
 const config = { electionTicks: 10, heartbeatTicks: 2, appendBytesMax: 100, inFlightMax: 8 };
 
 function start(voters: readonly string[]): {
-  readonly give: (node: string, ...inputs: Input[]) => void;
+  readonly feed: (node: string, ...inputs: Input[]) => void;
   readonly answers: Record<string, ReadIndex[]>;
   readonly cut: Set<string>;
 } {
   const rafts: Record<string, Raft> = {};
   const answers: Record<string, ReadIndex[]> = {};
   const cut = new Set<string>();
-  const give = (node: string, ...inputs: Input[]): void => {
+  const feed = (node: string, ...inputs: Input[]): void => {
     const { messages, reads } = rafts[node]!.step(inputs);
     answers[node]!.push(...reads);
     const arrives = ({ from, to }: Message): boolean => !cut.has(from) && !cut.has(to);
-    for (const message of messages.filter(arrives)) give(message.to, { kind: "message", message });
+    for (const message of messages.filter(arrives)) feed(message.to, { kind: "message", message });
   };
   for (const [seed, node] of voters.entries()) {
     const stored = { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [] };
     rafts[node] = createRaft({ ...config, voters, node }, stored, seed);
     answers[node] = [];
   }
-  give("a", { kind: "campaign" });
-  return { give, answers, cut };
+  feed("a", { kind: "campaign" });
+  return { feed, answers, cut };
 }
 
 const TICK: Input = { kind: "tick" };
 const entry: Input = { kind: "propose", data: [Uint8Array.of(1)] };
 
 test("leader and follower get the commit index after the next heartbeat is answered", () => {
-  const { give, answers } = start(["a", "b", "c"]);
-  give("a", entry);
-  give("a", { kind: "read", id: 1 });
-  give("b", { kind: "read", id: 7 });
+  const { feed, answers } = start(["a", "b", "c"]);
+  feed("a", entry);
+  feed("a", { kind: "read", id: 1 });
+  feed("b", { kind: "read", id: 7 });
   expect(answers).toEqual({ a: [], b: [], c: [] });
-  give("a", TICK);
-  give("a", TICK);
+  feed("a", TICK);
+  feed("a", TICK);
   expect(answers).toEqual({ a: [{ id: 1, index: 2 }], b: [{ id: 7, index: 2 }], c: [] });
 });
 
 test("a deposed leader answers no reads", () => {
-  const { give, answers, cut } = start(["a", "b", "c"]);
+  const { feed, answers, cut } = start(["a", "b", "c"]);
   cut.add("a");
-  for (const node of ["b", "c"]) give(node, { kind: "peerDead", node: "a" });
-  give("b", { kind: "campaign" });
-  give("b", entry);
-  give("a", { kind: "read", id: 1 });
-  for (let tick = 0; tick < 30; tick += 1) give("a", TICK);
+  for (const node of ["b", "c"]) feed(node, { kind: "peerDead", node: "a" });
+  feed("b", { kind: "campaign" });
+  feed("b", entry);
+  feed("a", { kind: "read", id: 1 });
+  for (let tick = 0; tick < 30; tick += 1) feed("a", TICK);
   expect(answers["a"]).toEqual([]);
   cut.clear();
-  give("b", TICK, TICK);
-  give("a", { kind: "read", id: 2 });
-  give("b", TICK, TICK);
+  feed("b", TICK, TICK);
+  feed("a", { kind: "read", id: 2 });
+  feed("b", TICK, TICK);
   expect(answers["a"]).toEqual([{ id: 2, index: 3 }]);
 });
 
 test("answers only a member's latest read, and a single voter answers its own", () => {
-  const { give, answers } = start(["a"]);
-  give("a", { kind: "read", id: 1 }, { kind: "read", id: 2 });
-  give("a", TICK);
+  const { feed, answers } = start(["a"]);
+  feed("a", { kind: "read", id: 1 }, { kind: "read", id: 2 });
+  feed("a", TICK);
   expect(answers).toEqual({ a: [{ id: 2, index: 1 }] });
 });
 
@@ -72,16 +72,16 @@ test("answers reads that are retried faster than the round-trip time", () => {
   );
   const answers: ReadIndex[] = [];
   const late: Message[][] = [];
-  const give = (...inputs: Input[]): void => {
+  const feed = (...inputs: Input[]): void => {
     const { messages, reads } = a!.step(inputs);
     answers.push(...reads);
     const replies = messages.flatMap((message) => b!.step([{ kind: "message", message }]).messages);
     late.push(replies);
   };
-  give({ kind: "campaign" });
+  feed({ kind: "campaign" });
   for (let tick = 1; tick <= 40; tick += 1) {
     const arrived = late.length > 6 ? late.shift()! : [];
-    give(
+    feed(
       TICK,
       { kind: "read", id: tick },
       ...arrived.map((message): Input => ({ kind: "message", message })),

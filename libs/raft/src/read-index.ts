@@ -5,32 +5,35 @@
  * that is lost or reaches a non-leader gets no answer. Source: Ongaro's thesis 6.4.
  */
 import type { NodeName } from "@quorate/core";
-import type { Leading, RaftState } from "./state.ts";
+import type { LeaderState, RaftState } from "./state.ts";
 import type { Message } from "./types.ts";
 
 /** Maximum number of pending read requests per node. Further requests are dropped. */
 const WAITING_MAX = 16;
 
 /** Handles the `read` input. */
-export function askToRead({ standing, config, messages, term }: RaftState, id: number): void {
-  if (standing.role === "leader") take(standing, config.node, id);
-  else if (standing.role === "follower" && standing.leader !== null) {
-    messages.push({ kind: "read", from: config.node, to: standing.leader, term, id });
+export function requestReadIndex(
+  { roleState, config, messages, term }: RaftState,
+  id: number,
+): void {
+  if (roleState.role === "leader") enqueueRead(roleState, config.node, id);
+  else if (roleState.role === "follower" && roleState.leader !== null) {
+    messages.push({ kind: "read", from: config.node, to: roleState.leader, term, id });
   }
 }
 
 export function receiveRead(
-  standing: Leading,
+  roleState: LeaderState,
   { from, id }: Extract<Message, { kind: "read" }>,
 ): void {
-  take(standing, from, id);
+  enqueueRead(roleState, from, id);
 }
 
 /**
  * Queues a read request and keeps the earlier ones. On a slow network retries can arrive faster
  * than answers, so keeping only the newest would starve the reader.
  */
-function take({ reads, ticks }: Leading, node: NodeName, id: number): void {
+function enqueueRead({ reads, ticks }: LeaderState, node: NodeName, id: number): void {
   const waiting = reads.get(node) ?? [];
   if (waiting.length < WAITING_MAX) reads.set(node, [...waiting, { id, tick: ticks }]);
 }
@@ -40,7 +43,7 @@ function take({ reads, ticks }: Leading, node: NodeName, id: number): void {
  * answered. A new leader must first commit an entry of its own term, since only then does it know
  * the commit index.
  */
-export function answerReads(state: RaftState, { reads }: Leading, answeredTick: number): void {
+export function answerReads(state: RaftState, { reads }: LeaderState, answeredTick: number): void {
   const { log, term, config } = state;
   if (log.termAt(log.commit) !== term) return;
   const index = log.commit;

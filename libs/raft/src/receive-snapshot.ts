@@ -3,7 +3,7 @@
  * snapshot.
  */
 import { crc32 } from "./checksum.ts";
-import { ownDoubt } from "./doubt.ts";
+import { staleField } from "./stale-store.ts";
 import { answerAppend, followSender } from "./follower.ts";
 import type { IncomingSnapshot, RaftState } from "./state.ts";
 import type { Message } from "./types.ts";
@@ -23,7 +23,7 @@ export function receiveSnapshot(state: RaftState, part: Part): void {
   // This snapshot is older than our own, so our log could not continue from it. Acknowledge it
   // without installing; the next digest comparison detects any remaining divergence.
   if (isHeld && at.index < log.start.index) return answerPart(state, part, part.size);
-  const incoming = goOn(state.incoming, part);
+  const incoming = resumeOrRestart(state.incoming, part);
   state.incoming = incoming;
   if (part.offset === incoming.held) {
     incoming.parts.push(part.data);
@@ -43,7 +43,10 @@ export function receiveSnapshot(state: RaftState, part: Part): void {
  * Resumes the transfer if the part belongs to the same snapshot. Snapshots at one log position are
  * identical on all members, so a new leader can send the rest.
  */
-function goOn(incoming: IncomingSnapshot | null, { at, size, checksum }: Part): IncomingSnapshot {
+function resumeOrRestart(
+  incoming: IncomingSnapshot | null,
+  { at, size, checksum }: Part,
+): IncomingSnapshot {
   const isSame =
     incoming !== null &&
     incoming.at.index === at.index &&
@@ -73,6 +76,6 @@ function answerPart(state: RaftState, { from: to, at, round }: Part, held: numbe
     index: at.index,
     held,
     round,
-    ...ownDoubt(state),
+    ...staleField(state),
   });
 }

@@ -11,7 +11,7 @@ import { receiveAppendReply } from "./leader.ts";
 import { receiveRead } from "./read-index.ts";
 import { receiveSnapshot } from "./receive-snapshot.ts";
 import { receiveSnapshotReply } from "./send-snapshot.ts";
-import { type RaftState, follow } from "./state.ts";
+import { type RaftState, becomeFollower } from "./state.ts";
 import type { Message } from "./types.ts";
 
 /**
@@ -22,17 +22,17 @@ import type { Message } from "./types.ts";
 export function receive(state: RaftState, message: Message): void {
   if (message.to !== state.config.node) return;
   if (message.term < state.term) answerOlder(state, message);
-  else if (message.term === state.term || meetNewer(state, message)) handle(state, message);
+  else if (message.term === state.term || handleNewerTerm(state, message)) handle(state, message);
 }
 
 /** Handles a message with a newer term. Returns false if the message must be ignored. */
-function meetNewer(state: RaftState, message: Message): boolean {
+function handleNewerTerm(state: RaftState, message: Message): boolean {
   const asksVote = message.kind === "preVote" || message.kind === "vote";
   if (asksVote && !message.force && inLease(state)) return false;
   if (message.kind === "preVote" || (message.kind === "preVoteReply" && message.granted))
     return true;
   const isLeaders = message.kind === "append" || message.kind === "snapshot";
-  follow(state, message.term, isLeaders ? message.from : null);
+  becomeFollower(state, message.term, isLeaders ? message.from : null);
   return true;
 }
 
@@ -66,15 +66,15 @@ function handle(state: RaftState, message: Message): void {
     case "append":
       return receiveAppend(state, message);
     case "appendReply":
-      if (state.standing.role === "leader") receiveAppendReply(state, state.standing, message);
+      if (state.roleState.role === "leader") receiveAppendReply(state, state.roleState, message);
       return;
     case "snapshot":
       return receiveSnapshot(state, message);
     case "snapshotReply":
-      if (state.standing.role === "leader") receiveSnapshotReply(state, state.standing, message);
+      if (state.roleState.role === "leader") receiveSnapshotReply(state, state.roleState, message);
       return;
     case "read":
-      if (state.standing.role === "leader") receiveRead(state.standing, message);
+      if (state.roleState.role === "leader") receiveRead(state.roleState, message);
       return;
     case "readReply":
       state.reads.push({ id: message.id, index: message.index });

@@ -84,7 +84,7 @@ interface Disk {
    * True if the disk was restored and its hard state is not marked stale yet. Detected again at
    * every start until then.
    */
-  isOld: boolean;
+  isStale: boolean;
 }
 
 /** True for a membership change entry: one bitmask byte for the voters and one for the learners. */
@@ -132,7 +132,7 @@ class World {
   readonly #restartOneIn: number;
   readonly #contestOneIn: number;
   /** The initial membership. */
-  readonly #founders: Members;
+  readonly #initialMembers: Members;
   readonly #changes: boolean;
   readonly #restores: boolean;
   /**
@@ -154,7 +154,7 @@ class World {
     this.#changes = seed % 2 === 1;
     this.#restores = seed % 3 === 0 && size > 1;
     this.#names = ["a", "b", "c", "d", "e"].slice(0, this.#changes ? 5 : size);
-    this.#founders = { voters: this.#names.slice(0, size), learners: [] };
+    this.#initialMembers = { voters: this.#names.slice(0, size), learners: [] };
     this.#restartOneIn = this.#any([8, 40, 200]);
     this.#contestOneIn = this.#any([40, 100, 10_000]);
     // With one entry in flight, entries of older terms reach a majority before those of the
@@ -163,7 +163,7 @@ class World {
     this.#members = this.#names.map((node) => ({
       config: {
         node,
-        ...this.#founders,
+        ...this.#initialMembers,
         electionTicks: ELECTION_TICKS,
         heartbeatTicks: 2,
         ...limits,
@@ -173,7 +173,7 @@ class World {
         entries: [],
         snapshot: NO_SNAPSHOT,
         changedAt: 0,
-        isOld: false,
+        isStale: false,
       },
       copy: null,
       raft: null,
@@ -279,11 +279,12 @@ class World {
       member.copy = { ...disk, entries: [...disk.entries] };
       return;
     }
-    const isInDoubt = this.#members.some(
-      (other) => other !== member && (other.disk.isOld || other.disk.hardState.doubt !== undefined),
+    const hasStaleStore = this.#members.some(
+      (other) =>
+        other !== member && (other.disk.isStale || other.disk.hardState.doubt !== undefined),
     );
     if (
-      isInDoubt ||
+      hasStaleStore ||
       copy.changedAt !==
         this.#members.reduce(
           (most, other) => Math.max(most, other.disk.changedAt, this.#lastChangeIn(other.disk)),
@@ -294,7 +295,7 @@ class World {
     this.restored += 1;
     member.copy = null;
     this.#crash(member);
-    member.disk = { ...copy, isOld: true };
+    member.disk = { ...copy, isStale: true };
     this.#start(member);
   }
 
@@ -313,7 +314,7 @@ class World {
     );
     member.applied = disk.snapshot.index;
     member.pending = {
-      ready: member.raft.step(disk.isOld ? [{ kind: "doubt" }] : []),
+      ready: member.raft.step(disk.isStale ? [{ kind: "doubt" }] : []),
       done: "nothing",
     };
   }
@@ -339,7 +340,7 @@ class World {
 
   #membersAt(index: number): Members {
     const change = this.committed.slice(0, index).findLast(isChange);
-    if (change === undefined) return this.#founders;
+    if (change === undefined) return this.#initialMembers;
     const [voters, learners] = [...change.data].map((bits) =>
       this.#names.filter((_, at) => (bits >> at) & 1),
     );
@@ -382,7 +383,7 @@ class World {
   }
 
   /** Queues a newly applied membership change ahead of all other inputs. */
-  #tellMembers({ disk, applied, inbox }: Member): void {
+  #queueMembers({ disk, applied, inbox }: Member): void {
     const changedAt = this.#lastChange(applied);
     if (changedAt <= disk.changedAt) return;
     disk.changedAt = changedAt;
@@ -469,7 +470,7 @@ class World {
       for (const entry of pending.ready.committed) this.#apply(member, entry);
       const { applied } = member;
       if (pending.ready.install !== null || pending.ready.committed.some(isChange))
-        this.#tellMembers(member);
+        this.#queueMembers(member);
       if (pending.ready.snapshotWanted)
         this.#give(member, { kind: "snapshot", index: applied, data: this.#stateAt(applied) });
       member.pending = null;
@@ -508,7 +509,7 @@ class World {
         "hard state goes back",
       );
       disk.hardState = hardState;
-      if (hardState.doubt !== undefined) disk.isOld = false;
+      if (hardState.doubt !== undefined) disk.isStale = false;
     }
   }
 

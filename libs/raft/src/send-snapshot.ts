@@ -5,14 +5,14 @@
  */
 import { type LogIndex, type NodeName, assert } from "@quorate/core";
 import { crc32 } from "./checksum.ts";
-import { heed } from "./doubt.ts";
+import { checkStaleReply } from "./stale-store.ts";
 import { isVoter } from "./members.ts";
 import type { Progress } from "./progress.ts";
-import type { Leading, RaftState } from "./state.ts";
+import type { LeaderState, RaftState } from "./state.ts";
 import type { Message } from "./types.ts";
 
 /** A transfer that has stalled for this many election timeouts no longer blocks log compaction. */
-const STANDSTILL_TIMEOUTS = 10;
+const STALL_TIMEOUTS = 10;
 
 /**
  * A learner with an empty log always gets a snapshot, even if the log is complete, because it may
@@ -30,7 +30,7 @@ export function needsSnapshot(
 /** Handles the `snapshot` input, which holds the state machine after entry `index`. */
 export function offerSnapshot(
   { log }: RaftState,
-  standing: Leading,
+  roleState: LeaderState,
   { index, data }: { readonly index: LogIndex; readonly data: Uint8Array },
 ): void {
   const term = log.termAt(index);
@@ -39,17 +39,17 @@ export function offerSnapshot(
     isUsable,
     `a snapshot of entry ${index} cannot be sent: the log begins after ${log.start.index}`,
   );
-  standing.snapshot = { at: { index, term }, data, checksum: crc32(data) };
+  roleState.snapshot = { at: { index, term }, data, checksum: crc32(data) };
 }
 
 export function sendSnapshot(
   state: RaftState,
-  standing: Leading,
+  roleState: LeaderState,
   to: NodeName,
   progress: Progress,
 ): void {
   const { config, log } = state;
-  const { snapshot, ticks } = standing;
+  const { snapshot, ticks } = roleState;
   if (ticks - progress.answeredTick >= config.electionTicks) return; // the follower is unreachable
   if (snapshot === null || snapshot.at.index < log.start.index) {
     state.snapshotWanted = true;
@@ -82,60 +82,64 @@ export function sendSnapshot(
  * Sends a heartbeat that probes for the last compacted entry. A follower that has it needs no
  * snapshot.
  */
-export function askForStart(
+export function probeLogStart(
   { config, term, log, messages }: RaftState,
-  { ticks }: Leading,
+  { ticks }: LeaderState,
   to: NodeName,
 ): void {
   const { index: prevIndex, term: prevTerm } = log.start;
-  const place = { prevIndex, prevTerm, entries: [], commit: prevIndex };
-  messages.push({ kind: "append", from: config.node, to, term, ...place, round: ticks });
+  const fields = { prevIndex, prevTerm, entries: [], commit: prevIndex };
+  messages.push({ kind: "append", from: config.node, to, term, ...fields, round: ticks });
 }
 
 export function receiveSnapshotReply(
   state: RaftState,
-  standing: Leading,
+  roleState: LeaderState,
   message: Extract<Message, { kind: "snapshotReply" }>,
 ): void {
   const { from, index, held, round } = message;
-  const progress = standing.followers.get(from);
-  if (progress === undefined || round > standing.ticks) return;
-  if (!heed(state, progress, message)) return;
+  const progress = roleState.followers.get(from);
+  if (progress === undefined || round > roleState.ticks) return;
+  if (!checkStaleReply(state, progress, message)) return;
   progress.answeredTick = Math.max(progress.answeredTick, round);
   const { transfer } = progress;
   if (transfer === null || transfer.index !== index || round < (transfer.sentTick ?? 0)) return;
-  if (held > transfer.held) transfer.grownTick = standing.ticks;
+  if (held > transfer.held) transfer.grownTick = roleState.ticks;
   transfer.held = held;
   transfer.sentTick = null;
-  if (held === standing.snapshot?.data.length) progress.differs = false;
+  if (held === roleState.snapshot?.data.length) progress.differs = false;
 }
 
 /** Handles the `differs` input: marks the follower as needing a fresh snapshot. */
-export function replaceState({ followers }: Leading, node: NodeName): void {
+export function markDiverged({ followers }: LeaderState, node: NodeName): void {
   const progress = followers.get(node);
   if (progress !== undefined) progress.differs = true;
 }
 
 /** Releases the outgoing snapshot if no follower needs it any more. Runs at the end of a step. */
-export function dropSnapshot(state: RaftState, standing: Leading): void {
-  if (standing.snapshot === null) return;
-  const followers = [...standing.followers];
+export function dropSnapshot(state: RaftState, roleState: LeaderState): void {
+  if (roleState.snapshot === null) return;
+  const followers = [...roleState.followers];
   const isNeeded = followers.some(
     ([node, progress]) => progress.differs || needsSnapshot(state, node, progress),
   );
-  if (!isNeeded) standing.snapshot = null;
+  if (!isNeeded) roleState.snapshot = null;
 }
 
 /**
  * Returns how far the log may be compacted. A snapshot being sent is useful only while the entries
  * after it are kept.
  */
-export function forgettable({ config }: RaftState, standing: Leading, index: LogIndex): LogIndex {
-  const { snapshot, followers, ticks } = standing;
+export function compactionLimit(
+  { config }: RaftState,
+  roleState: LeaderState,
+  index: LogIndex,
+): LogIndex {
+  const { snapshot, followers, ticks } = roleState;
   if (snapshot === null) return index;
-  const since = ticks - STANDSTILL_TIMEOUTS * config.electionTicks;
-  const isUnderWay = [...followers.values()].some(
+  const since = ticks - STALL_TIMEOUTS * config.electionTicks;
+  const isInProgress = [...followers.values()].some(
     ({ transfer }) => transfer?.index === snapshot.at.index && transfer.grownTick > since,
   );
-  return isUnderWay ? Math.min(index, snapshot.at.index) : index;
+  return isInProgress ? Math.min(index, snapshot.at.index) : index;
 }

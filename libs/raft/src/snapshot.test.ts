@@ -25,15 +25,15 @@ class Cluster {
   readonly parts: Part[] = [];
   installed: Snapshot | null = null;
   /** The network: returns the message to deliver, or null to drop it. */
-  way: (message: Message) => Message | null = ({ to, from, ...rest }) =>
+  network: (message: Message) => Message | null = ({ to, from, ...rest }) =>
     to === "c" || from === "c" ? null : ({ to, from, ...rest } as Message);
 
   constructor() {
     for (const [seed, node] of config.voters.entries()) this.start(node, seed);
-    this.give("a", { kind: "campaign" });
+    this.feed("a", { kind: "campaign" });
     for (let count = 1; count < 30; count += 1)
-      this.give("a", { kind: "propose", data: [Uint8Array.of(1)] });
-    this.give("a", { kind: "compact", index: 30 });
+      this.feed("a", { kind: "propose", data: [Uint8Array.of(1)] });
+    this.feed("a", { kind: "compact", index: 30 });
   }
 
   start(node: string, seed: number): void {
@@ -41,29 +41,29 @@ class Cluster {
     this.rafts[node] = createRaft({ ...config, node }, stored, seed);
   }
 
-  give(node: string, input: Input): Ready {
+  feed(node: string, input: Input): Ready {
     const ready = this.rafts[node]!.step([input]);
     if (ready.install !== null) this.installed = ready.install;
     for (const sent of ready.messages) {
       if (sent.kind === "snapshot") this.parts.push(sent);
-      const message = this.way(sent);
-      if (message !== null) this.give(message.to, { kind: "message", message });
+      const message = this.network(sent);
+      if (message !== null) this.feed(message.to, { kind: "message", message });
     }
     if (ready.snapshotWanted) {
       const { commit } = this.rafts[node]!.status();
-      this.give(node, { kind: "snapshot", index: commit, data: STATE });
+      this.feed(node, { kind: "snapshot", index: commit, data: STATE });
     }
     return ready;
   }
 
   tick(count: number): void {
-    for (let done = 0; done < count; done += 1) this.give("a", { kind: "tick" });
+    for (let done = 0; done < count; done += 1) this.feed("a", { kind: "tick" });
   }
 }
 
 test("a follower behind the compacted log gets a snapshot in parts, then entries", () => {
   const cluster = new Cluster();
-  cluster.way = (message) => message;
+  cluster.network = (message) => message;
   cluster.tick(4);
   expect(cluster.parts.map(({ offset, data }) => [offset, data.length])).toEqual([
     [0, 10],
@@ -72,28 +72,28 @@ test("a follower behind the compacted log gets a snapshot in parts, then entries
     [30, 10],
   ]);
   expect(cluster.installed).toEqual({ index: 30, term: 1, data: STATE });
-  cluster.give("a", { kind: "propose", data: [Uint8Array.of(2)] });
+  cluster.feed("a", { kind: "propose", data: [Uint8Array.of(2)] });
   expect(cluster.rafts["c"]!.status()).toMatchObject({ role: "follower", leader: "a", commit: 31 });
   expect(cluster.parts).toHaveLength(4);
 });
 
 test("a diverged member gets a new snapshot, then stores and applies later entries again", () => {
   const cluster = new Cluster();
-  cluster.way = (message) => message;
+  cluster.network = (message) => message;
   cluster.tick(4);
   cluster.parts.length = 0;
   let lost = false;
-  cluster.way = (message) => {
+  cluster.network = (message) => {
     if (message.kind !== "snapshot" || message.offset !== 20 || lost) return message;
     lost = true;
     return null;
   };
-  cluster.give("a", { kind: "differs", node: "c" });
-  cluster.give("a", { kind: "propose", data: [Uint8Array.of(2)] });
+  cluster.feed("a", { kind: "differs", node: "c" });
+  cluster.feed("a", { kind: "propose", data: [Uint8Array.of(2)] });
   let last: Ready | undefined;
-  cluster.way = (message) => {
+  cluster.network = (message) => {
     if (message.to !== "c") return message;
-    const ready = cluster.give("c", { kind: "message", message });
+    const ready = cluster.feed("c", { kind: "message", message });
     if (ready.install !== null) last = ready;
     return null;
   };
@@ -108,7 +108,7 @@ describe("on an unreliable network", () => {
   test("resends only the lost part", () => {
     const cluster = new Cluster();
     let lost = 0;
-    cluster.way = (message) =>
+    cluster.network = (message) =>
       message.kind === "snapshot" && message.offset === 20 && (lost += 1) < 3 ? null : message;
     cluster.tick(60);
     expect(cluster.parts.map(({ offset }) => offset)).toEqual([0, 10, 20, 20, 20, 30]);
@@ -118,7 +118,7 @@ describe("on an unreliable network", () => {
   test("resends the whole snapshot if the checksum fails", () => {
     const cluster = new Cluster();
     let damaged = false;
-    cluster.way = (message) => {
+    cluster.network = (message) => {
       if (message.kind !== "snapshot" || message.offset !== 10 || damaged) return message;
       damaged = true;
       return { ...message, data: message.data.map((byte) => byte ^ 1) };
@@ -130,15 +130,15 @@ describe("on an unreliable network", () => {
 
   test("delays compaction during a snapshot transfer, unless the transfer has stalled", () => {
     const cluster = new Cluster();
-    cluster.way = (message) =>
+    cluster.network = (message) =>
       message.kind === "snapshot" && message.offset === 20 ? null : message;
     cluster.tick(4);
     const propose: Input = { kind: "propose", data: [Uint8Array.of(3)] };
-    for (let count = 0; count < 10; count += 1) cluster.give("a", propose);
-    expect(cluster.give("a", { kind: "compact", index: 35 }).forget).toBeNull();
+    for (let count = 0; count < 10; count += 1) cluster.feed("a", propose);
+    expect(cluster.feed("a", { kind: "compact", index: 35 }).forget).toBeNull();
     cluster.tick(101);
-    expect(cluster.give("a", { kind: "compact", index: 35 }).forget).toBe(35);
-    cluster.way = (message) => message;
+    expect(cluster.feed("a", { kind: "compact", index: 35 }).forget).toBe(35);
+    cluster.network = (message) => message;
     cluster.tick(20);
     expect(cluster.installed?.index).toBe(40);
   });
@@ -152,11 +152,11 @@ test("sends no snapshot to an unreachable follower", () => {
 
 test("a follower that only lost its acknowledgements needs no snapshot", () => {
   const cluster = new Cluster();
-  cluster.way = (message) =>
+  cluster.network = (message) =>
     message.from === "b" && message.kind === "appendReply" ? null : message;
   for (let count = 0; count < 20; count += 1)
-    cluster.give("a", { kind: "propose", data: [Uint8Array.of(3)] });
-  cluster.way = (message) => message;
+    cluster.feed("a", { kind: "propose", data: [Uint8Array.of(3)] });
+  cluster.network = (message) => message;
   cluster.tick(4);
   expect(cluster.rafts["b"]!.status().commit).toBe(50);
   expect(cluster.parts.filter(({ to }) => to === "b")).toEqual([]);

@@ -7,7 +7,7 @@ import type { RaftLog } from "./log.ts";
 import type { Progress } from "./progress.ts";
 import type { LogPosition, Members, Message, RaftConfig, ReadIndex, Snapshot } from "./types.ts";
 
-export interface Following {
+export interface FollowerState {
   readonly role: "follower";
   readonly leader: NodeName | null;
   /** True if the leader has not been declared dead since its last message. */
@@ -20,12 +20,12 @@ export interface Vote {
   readonly doubt: number | null;
 }
 
-export interface Campaigning {
+export interface CandidateState {
   readonly role: "preCandidate" | "candidate";
   readonly votes: Map<NodeName, Vote>;
 }
 
-export interface Leading {
+export interface LeaderState {
   readonly role: "leader";
   /** Ticks since this term's election was won; sent as `round`. */
   ticks: number;
@@ -45,7 +45,7 @@ export interface Transfer {
   /** The leader tick at which the transfer is abandoned. */
   readonly endTick: number;
   /** True once `timeoutNow` was sent. It is repeated with each heartbeat. */
-  told: boolean;
+  timeoutNowSent: boolean;
 }
 
 export interface OutgoingSnapshot {
@@ -81,7 +81,7 @@ export interface RaftState {
   votedFor: NodeName | null;
   /** The stale episode id (stale-store.ts); null if the store is not stale. */
   doubt: number | null;
-  standing: Following | Campaigning | Leading;
+  roleState: FollowerState | CandidateState | LeaderState;
   /** Non-leaders only: ticks since the last leader message, granted vote or campaign start. */
   elapsedTicks: number;
   /** Non-leaders only: the node campaigns when `elapsedTicks` reaches this value. */
@@ -89,33 +89,33 @@ export interface RaftState {
   /** Non-leaders only: the snapshot being received. */
   incoming: IncomingSnapshot | null;
   /** The last acknowledgement sent to a leader; null after a rejection. */
-  told: { readonly term: number; readonly round: number; readonly index: LogIndex } | null;
+  lastAck: { readonly term: number; readonly round: number; readonly index: LogIndex } | null;
   /** This and the following fields collect effects for the next Ready. */
   install: Snapshot | null;
   snapshotWanted: boolean;
-  hasForgotten: boolean;
+  hasCompacted: boolean;
   messages: Message[];
   rejected: Uint8Array[];
   reads: ReadIndex[];
 }
 
 export function currentLeader(state: RaftState): NodeName | null {
-  const { standing } = state;
-  if (standing.role === "leader") return state.config.node;
-  return standing.role === "follower" ? standing.leader : null;
+  const { roleState } = state;
+  if (roleState.role === "leader") return state.config.node;
+  return roleState.role === "follower" ? roleState.leader : null;
 }
 
 /**
  * Becomes a follower of `leader` (null if unknown) in `term`. The vote is cleared only if the term
  * increases.
  */
-export function follow(state: RaftState, term: number, leader: NodeName | null): void {
+export function becomeFollower(state: RaftState, term: number, leader: NodeName | null): void {
   assert(term >= state.term, `term would go back from ${state.term} to ${term}`);
   if (term > state.term) {
     state.term = term;
     state.votedFor = null;
   }
-  state.standing = { role: "follower", leader, trusted: leader !== null };
+  state.roleState = { role: "follower", leader, trusted: leader !== null };
   restartElectionTimer(state);
 }
 

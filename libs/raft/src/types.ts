@@ -199,7 +199,7 @@ export interface RaftStatus {
    */
   readonly leaseHeld: boolean;
   /** True if the member may have a stale store. Its votes and acknowledgements are not counted. */
-  readonly isInDoubt: boolean;
+  readonly hasStaleStore: boolean;
 }
 
 export interface RaftConfig {

@@ -81,7 +81,7 @@ export class LeaseQuorum {
   mayGrant({ from: node, bootId, announcedMs }: LeaseRequest): boolean {
     const { codec, consensus, replica, situation, store } = this.#options;
     // A restored store is marked as stale in the first step
-    if (situation.tickedAtMs === 0 || situation.raft.isInDoubt || !store.hasPart) return false;
+    if (situation.tickedAtMs === 0 || situation.raft.hasStaleStore || !store.hasPart) return false;
     const view = watchdogView(replica, { node, bootId });
     if (view.standing !== "member" || view.announcedMs !== announcedMs) return false;
     for (let ahead = 1; ahead <= UNAPPLIED_MAX; ahead += 1) {

@@ -40,7 +40,7 @@ export class Doubts {
   /** Why this node's word does not count in the cluster now; "" when it does. */
   get why(): string {
     const { config, situation } = this.#options;
-    if (!situation.raft.isInDoubt) return "";
+    if (!situation.raft.hasStaleStore) return "";
     const why = this.whyNotCampaign(situation.tickedAtMs);
     return `${oldStoreText(config.node)}${why === null ? "" : `; ${why}`}`;
   }
@@ -54,7 +54,7 @@ export class Doubts {
   /** Null: it may be elected. */
   whyNotCampaign(nowMs: MonotonicMs): string | null {
     const { config, store, founding, situation } = this.#options;
-    if (!situation.raft.isInDoubt) return null;
+    if (!situation.raft.hasStaleStore) return null;
     const { voters, learners } = store.electorate;
     return whyNotCampaign({
       members: [...voters, ...learners],

@@ -1,6 +1,6 @@
 /**
  * What a node says and does while its store may be older than what it promised. Nobody counts it
- * then (doubt.ts of @quorate/raft), and it says so: to each other node, for their status, and by an
+ * then (stale-store.ts of @quorate/raft), and it says so: to each other node, for their status, and by an
  * event when the doubt begins and when it ends.
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";

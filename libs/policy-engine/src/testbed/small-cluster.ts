@@ -165,7 +165,7 @@ export class Cluster {
     if (effect.kind === "raftStatus" && effect.status.role === "leader") {
       this.#queue.unshift(() => this.onLeader(node));
     }
-    if (effect.kind === "raftStatus" && effect.status.isInDoubt) this.doubted.push(node);
+    if (effect.kind === "raftStatus" && effect.status.hasStaleStore) this.doubted.push(node);
     if (effect.kind === "answer") {
       const { requestId, outcome } = effect.answer;
       this.answers.set(requestId, outcome.error?.message ?? "ok");

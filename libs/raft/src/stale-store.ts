@@ -22,7 +22,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import { type Progress, beginProgress } from "./progress.ts";
-import { type Leading, type RaftState, follow } from "./state.ts";
+import { type LeaderState, type RaftState, becomeFollower } from "./state.ts";
 
 const ID_MAX = 2 ** 31;
 
@@ -30,18 +30,18 @@ const ID_MAX = 2 ** 31;
  * Handles the `doubt` input. Draws a new episode id, so that the end of an earlier episode cannot
  * end this one.
  */
-export function beginDoubt(state: RaftState): void {
+export function markStale(state: RaftState): void {
   state.doubt = 1 + state.prng.below(ID_MAX - 1);
-  if (state.standing.role !== "follower") follow(state, state.term, null);
+  if (state.roleState.role !== "follower") becomeFollower(state, state.term, null);
 }
 
 /** Returns the field that flags an outgoing message as coming from a stale store. */
-export function ownDoubt({ doubt }: RaftState): { readonly doubt?: number } {
+export function staleField({ doubt }: RaftState): { readonly doubt?: number } {
   return doubt === null ? {} : { doubt };
 }
 
 /** Ends the stale episode if an append names its id. */
-export function endDoubt(state: RaftState, id: number | undefined): void {
+export function clearStale(state: RaftState, id: number | undefined): void {
   if (id === state.doubt) state.doubt = null;
 }
 
@@ -49,15 +49,16 @@ export function endDoubt(state: RaftState, id: number | undefined): void {
  * After a unanimous election, lets the stale voters recover without a commit by the others.
  * `doubts` maps each stale voter to its episode id.
  */
-export function settleDoubts(
+export function settleStaleVoters(
   { log }: RaftState,
-  { followers }: Leading,
-  doubts: ReadonlyMap<NodeName, number>,
+  { followers }: LeaderState,
+  staleVoters: ReadonlyMap<NodeName, number>,
 ): void {
-  const proof = log.lastIndex;
-  for (const [node, id] of doubts) {
+  const barrier = log.lastIndex;
+  for (const [node, id] of staleVoters) {
     const progress = followers.get(node);
-    if (progress !== undefined) progress.doubt = { id, proof, isSettled: true, toldTick: null };
+    if (progress !== undefined)
+      progress.doubt = { id, barrier, isSettled: true, endSentTick: null };
   }
 }
 
@@ -66,7 +67,7 @@ export function settleDoubts(
  * must be dropped. A stale follower's replies are used for replication, but count towards no
  * majority.
  */
-export function heed(
+export function checkStaleReply(
   state: RaftState,
   progress: Progress,
   { doubt, round }: { readonly doubt?: number; readonly round: number },
@@ -75,13 +76,13 @@ export function heed(
   if (doubt === undefined) {
     if (known === null) return true;
     // may predate the stale episode
-    if (known.toldTick === null || round <= known.toldTick) return false;
+    if (known.endSentTick === null || round <= known.endSentTick) return false;
     progress.doubt = null;
-    progress.endedDoubt = known.id;
+    progress.endedEpisode = known.id;
     return true;
   }
-  if (doubt === progress.endedDoubt) return false;
-  if (known?.id !== doubt) learnOfDoubt(state, progress, doubt);
+  if (doubt === progress.endedEpisode) return false;
+  if (known?.id !== doubt) markFollowerStale(state, progress, doubt);
   return true;
 }
 
@@ -89,25 +90,25 @@ export function heed(
  * Appends the barrier entry and resets the follower's progress, because it may have lost
  * acknowledged entries.
  */
-function learnOfDoubt({ log, term }: RaftState, progress: Progress, id: number): void {
+function markFollowerStale({ log, term }: RaftState, progress: Progress, id: number): void {
   log.append(term, new Uint8Array(0));
-  const proof = log.lastIndex;
+  const barrier = log.lastIndex;
   const { answeredTick, differs } = progress;
-  const doubt = { id, proof, isSettled: false, toldTick: null };
-  Object.assign(progress, beginProgress(proof, answeredTick), { differs, doubt });
+  const doubt = { id, barrier, isSettled: false, endSentTick: null };
+  Object.assign(progress, beginProgress(barrier, answeredTick), { differs, doubt });
 }
 
 /**
  * Returns the `endsDoubt` field for the next append, if the follower has the barrier entry and may
  * count again.
  */
-export function endOf(
+export function endStaleField(
   { log }: RaftState,
-  { ticks }: Leading,
+  { ticks }: LeaderState,
   { doubt, match }: Progress,
 ): { readonly endsDoubt?: number } {
-  if (doubt === null || match < doubt.proof) return {};
-  if (!doubt.isSettled && log.commit < doubt.proof) return {};
-  doubt.toldTick ??= ticks;
+  if (doubt === null || match < doubt.barrier) return {};
+  if (!doubt.isSettled && log.commit < doubt.barrier) return {};
+  doubt.endSentTick ??= ticks;
   return { endsDoubt: doubt.id };
 }
