@@ -35,7 +35,11 @@ test.each([
     want: "replicate 25<29 room 5",
   },
   { name: "the first hint is used as is", script: "send 1, no 12", want: "probe 0<13 room 8" },
-  { name: "the backoff doubles on further rejections", script: "no 12, no 11, no 9", want: "probe 0<7 room 8" },
+  {
+    name: "the backoff doubles on further rejections",
+    script: "no 12, no 11, no 9",
+    want: "probe 0<7 room 8",
+  },
   {
     name: "the backoff stops at the match index",
     script: "yes 8, send 8, no 12, no 11, no 9, no 8",

@@ -53,7 +53,11 @@ test("matches a dynamic list by node name, even with a fixed port", () => {
 
 test.each([
   { name: "unset: the manager fills in port", parameters: {}, want: { port: "9" } },
-  { name: "port=dynamic: the manager fills in port", parameters: { port: "dynamic" }, want: { port: "9" } },
+  {
+    name: "port=dynamic: the manager fills in port",
+    parameters: { port: "dynamic" },
+    want: { port: "9" },
+  },
   {
     name: "plug=Dynamic is filled under its own name",
     parameters: { plug: "Dynamic" },

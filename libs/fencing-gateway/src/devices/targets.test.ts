@@ -90,7 +90,12 @@ test.each([
     target: "node2",
     want: "4",
   },
-  { name: "no hosts configured: the device must be queried", parameters: {}, target: "node2", want: null },
+  {
+    name: "no hosts configured: the device must be queried",
+    parameters: {},
+    target: "node2",
+    want: null,
+  },
   {
     name: "static-list without any names covers no node",
     parameters: { pcmk_host_check: "static-list" },

@@ -160,7 +160,10 @@ describe.runIf(program)("over SSH", () => {
   });
 
   test("baytech: rejects outlet names", async () => {
-    const refused = { kind: "failed", detail: "no outlet node2: this device takes only outlet numbers" };
+    const refused = {
+      kind: "failed",
+      detail: "no outlet node2: this device takes only outlet numbers",
+    };
     expect(await run("baytech", "off", { plug: "node2" })).toMatchObject(refused);
   });
 
