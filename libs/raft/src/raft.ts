@@ -175,7 +175,7 @@ function isSame(a: HardState, b: HardState): boolean {
 
 function noEffects(): Pick<
   RaftState,
-  "install" | "messages" | "rejected" | "reads" | "snapshotWanted" | "hasForgotten"
+  "install" | "messages" | "rejected" | "reads" | "snapshotWanted" | "hasCompacted"
 > {
   return {
     install: null,
