@@ -133,6 +133,16 @@ test.each([
     profile: "fence",
     why: "a crossed cable switched a supply on again just after it was rightly read as off",
   },
+  {
+    seed: 393_017_206,
+    profile: "outage",
+    why: "a node that had joined just before an outage accused a member that it had never heard",
+  },
+  {
+    seed: 393_018_868,
+    profile: "pauses",
+    why: "a second announcement shortened the pause of a node that was already paused",
+  },
 ] as const)("seed $seed: $why", ({ seed, profile }) => {
   expect(runScenario({ seed, profile }).violation).toBeNull();
 });

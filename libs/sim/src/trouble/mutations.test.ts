@@ -110,6 +110,14 @@ const FOUND = [
   { mutation: "isolated-node-accuses", seed: 2, want: /^invariant 10: n\d heard nobody in a/ },
   { mutation: "own-pause-is-hang", seed: 59, want: /^heard node lost: .* shows no progress/ },
   { mutation: "plan-skips-suspect", seed: 34, want: /^invariant 2: g\d-ip runs on n\d and on/ },
+  { mutation: "no-proxy-heartbeats", seed: 3, want: /^invariant 11: membership .* is killed/ },
+  { mutation: "hang-not-detected", seed: 19, want: /^invariant 11: membership .* hangs/ },
+  { mutation: "restart-not-announced", seed: 12, want: /^invariant 11: membership .* restarts/ },
+  { mutation: "problem-never-ends", seed: 1, want: /^invariant 7: .* is still reported/ },
+  { mutation: "problem-not-announced", seed: 2, want: /^invariant 11: .* announced 0 times/ },
+  { mutation: "devices-not-checked", seed: 2, want: /^invariant 11: no fence device was checked/ },
+  { mutation: "network-file-stale", seed: 1, want: /^invariant 7: .* the network file of n\d/ },
+  { mutation: "cib-change-not-admitted", seed: 1, want: /^invariant 7: .* an invalid value/ },
 ] as const;
 
 test("every deliberate fault has a seed here", () => {
