@@ -1,15 +1,15 @@
-# Sourced by the programs in this folder, after they have set `self` to their own path. They are the same in the npm package, whose
-# modules are in dist/, and in a built checkout, whose modules are in services/.
+# Sourced by the launchers in this directory after they set `self` to their own path. The launchers
+# work both in the npm package (modules in dist/) and in a built checkout (modules in services/).
 home=${self%/bin/*}
 
-# Sets `main` to the module of a program: its name in dist/, its path in a checkout.
+# Sets `main` to a program's entry module. $1 is its name in dist/, $2 its path in a checkout.
 find_main() {
   main=$home/$2
   [ -f "$main" ] || main=$home/dist/$1.js
 }
 
-# Sets `node` to the Node.js that was installed with Quorate: searched as Node.js searches packages, in this folder and in all above it.
-# Where there is none for the platform, the machine's own will do if it is new enough.
+# Sets `node` to the Node.js bundled with Quorate, searching node_modules in this directory and its
+# parents. Falls back to the system's Node.js if that is new enough.
 find_node() {
   above=$home
   while [ -n "$above" ]; do

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes crm, crm_mon, cibadmin and Pacemaker's other tools commands of this machine: links to quorate.
-# A tool of an installed Pacemaker is left alone.
+# Installs crm, crm_mon, cibadmin and the other Pacemaker-compatible tools as symlinks to quorate.
+# Never replaces a tool of an installed Pacemaker.
 # usage: install.sh [--remove] [DIR]     (default: /usr/sbin)
 set -eu
 
@@ -8,11 +8,11 @@ tools="crm crm_mon cibadmin crm_resource crm_standby crm_verify crm_node crm_att
 stonith_admin crmadmin crm_simulate crm_diff crm_shadow crm_ticket pacemakerd attrd_updater crm_master"
 self=$(readlink -f "$0")
 home=${self%/deploy/crm-tools/*}
-# The folder of a version goes with a later one, its place stays
+# Link through /usr/lib/quorate if possible, because an upgrade removes the versioned directory.
 [ "$(readlink -f /usr/lib/quorate)" != "$home" ] || home=/usr/lib/quorate
 quorate=$home/bin/quorate
 
-# The command quorate, or what agents have
+# Prints the link target for a tool: the quorate command, or the agents' own helper.
 program_of() {
   case $1 in
   attrd_updater | crm_master) echo "$home/deploy/ocf/tools/$1" ;;
@@ -25,7 +25,8 @@ if [ "${1:-}" = --remove ]; then
   remove=yes
   shift
 fi
-# The kernel starts DRBD's handlers with the folders of the system alone in PATH
+# Default to /usr/sbin, because the kernel runs DRBD's handlers with only system directories in
+# PATH.
 folder=${1:-/usr/sbin}
 case $folder in
 -*)
@@ -33,7 +34,7 @@ case $folder in
   exit 64
   ;;
 esac
-# Where the links were by default before
+# Also remove links from the previous default directory.
 if [ "$remove" = yes ] && [ $# -eq 0 ] && [ -d /usr/local/sbin ]; then
   "$0" --remove /usr/local/sbin
 fi
@@ -47,7 +48,7 @@ is_ours() {
   [ -L "$1" ] && [ "$(readlink -f "$1")" = "$(readlink -f "$(program_of "${1##*/}")")" ]
 }
 
-# Where Pacemaker's own tool is that the link would hide; nothing if there is none
+# Prints the path of a Pacemaker tool that the new link would shadow, if there is one.
 hidden_by() {
   case :$PATH: in
   *":$folder:"*) ;;
@@ -70,16 +71,16 @@ for tool in $tools; do
       echo "$link: removed"
     fi
   elif is_ours "$link"; then
-    echo "$link: is there"
+    echo "$link: already installed"
   elif [ -e "$link" ] || [ -L "$link" ]; then
     echo "$link: left alone, it is not Quorate's" >&2
     left=1
   elif other=$(hidden_by "$tool") && [ -n "$other" ]; then
-    echo "$link: not made, it would hide $other" >&2
+    echo "$link: not created, it would hide $other" >&2
     left=1
   else
     ln -s "$(program_of "$tool")" "$link"
-    echo "$link: made"
+    echo "$link: created"
   fi
 done
 exit $left

@@ -1,12 +1,12 @@
 #!/bin/sh
-# Before a node joins the cluster: a PostgreSQL that went down as the primary, without being stopped,
-# cannot follow the server that took its place. It gets a new copy of the data from there; the old ones
-# stay beside it, in main.lost. Where no server took its place, nothing is done.
+# Run this before the node joins the cluster. A PostgreSQL primary that crashed cannot follow its
+# successor, so this script copies the data from the new primary and keeps the old data in
+# main.lost. It does nothing if there is no new primary.
 set -e
 version=15
 data=/var/lib/postgresql/$version/main
 config=/etc/postgresql/$version/main/postgresql.conf
-wait_s=60 # the others may just be promoting a server
+wait_s=60 # the cluster may still be promoting a server
 
 cd /
 as_postgres() {
@@ -22,13 +22,13 @@ primary=$(as_postgres postgres -C primary_conninfo -D "$data" -c "config_file=$c
 until as_postgres pg_isready -q -d "$primary"; do
   wait_s=$((wait_s - 1))
   if [ $wait_s -le 0 ]; then
-    echo "PostgreSQL went down as the primary, and no other one answers: its data are left as they are"
+    echo "PostgreSQL went down as the primary, and no new primary answers: keeping its data"
     exit 0
   fi
   sleep 1
 done
 
-echo "PostgreSQL went down as the primary: it gets the data of the new one"
+echo "PostgreSQL went down as the primary: copying the data from the new primary"
 rm -rf "$data.new"
 as_postgres pg_basebackup -c fast -d "$primary" -D "$data.new"
 rm -rf "$data.lost"

@@ -1,15 +1,15 @@
 <?xml version="1.0"?>
 <!--
-  The cluster of "PVFS2 High-Availability Clustering using Heartbeat 2.0" (2007) as a configuration of today: four active servers and
+  The cluster of "PVFS2 High-Availability Clustering using Heartbeat 2.0" (2007) in current syntax: four active servers and
   one spare (node5), each server a group of virtual address, SAN mount and pvfs2-server, fencing through a switched APC PDU.
 
   Name it in policyEngine.initialCib for a new cluster, or load it with: quorate cib replace deploy/examples/pvfs2-ha.xml
-  Check it before with: quorate cib verify deploy/examples/pvfs2-ha.xml
+  Check it first with: quorate cib verify deploy/examples/pvfs2-ha.xml
 
   To adapt: addresses and netmask, devices and mount points, the alias names of pvfs2-fs.conf, the PDU's address and outlet numbers,
-  and the script that prints its SNMP pass phrase (so that it stands neither here nor in a log).
+  and the script that prints its SNMP pass phrase (so that the pass phrase is neither in this file nor in a log).
 
-  Other than in 2007: `placement-strategy` balanced sends the group of a lost node to the spare, which scores and stickiness alone do
+  Differences from 2007: `placement-strategy` balanced sends the group of a lost node to the spare, which scores and stickiness alone do
   not; a group is ordered and colocated by itself, so the address and the mount stop in the reverse order of their start; mails and webhooks
   come from the notifier, so there is no notify resource.
 -->
@@ -18,7 +18,7 @@
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
         <nvpair id="option-symmetric-cluster" name="symmetric-cluster" value="true"/>
-        <!-- Without quorum a node keeps what it runs and starts nothing new; once the others have quorum without it, they fence it first. -->
+        <!-- Without quorum a node keeps its resources and starts no new ones. A partition with quorum fences the node before taking them over. -->
         <nvpair id="option-no-quorum-policy" name="no-quorum-policy" value="freeze"/>
         <nvpair id="option-stonith-enabled" name="stonith-enabled" value="true"/>
         <nvpair id="option-stonith-action" name="stonith-action" value="reboot"/>

@@ -19,7 +19,7 @@ tests:
           - exp_labels:
               { severity: critical, job: web, instance: n1, node: n3, status: unclean }
             exp_annotations:
-              summary: "n3 is lost and not fenced: what it ran starts nowhere else"
+              summary: "n3 is lost and not fenced: its resources cannot start elsewhere"
       - { eval_time: 3m, alertname: QuorateNoLeader, exp_alerts: [] }
 
   - name: no majority is left
@@ -35,7 +35,7 @@ tests:
             exp_annotations:
               summary: "web has no leader: nothing is decided, and no failover happens"
 
-  - name: one of two links is cut, and a node that is off is none of its business
+  - name: alerts on one cut link, but not on the links of a node that is off
     interval: 10s
     input_series:
       - series: 'quorate_link_up{job="web",instance="n1",peer="n2",link="nats"}'
@@ -53,9 +53,9 @@ tests:
           - exp_labels:
               { severity: warning, job: web, instance: n1, peer: n2, link: "udp:san" }
             exp_annotations:
-              summary: "n1 does not hear n2 on udp:san, only on another link"
+              summary: "n1 gets no heartbeats from n2 on udp:san, only on another link"
 
-  - name: a node that gave metrics is silent, and another target is none of ours
+  - name: alerts on a silent Quorate node, but not on other scrape targets
     interval: 10s
     input_series:
       - { series: 'up{job="web",instance="n1"}', values: "1x5 0x25" }
@@ -66,4 +66,4 @@ tests:
         alertname: QuorateNodeSilent
         exp_alerts:
           - exp_labels: { severity: warning, job: web, instance: n1 }
-            exp_annotations: { summary: "n1 of web gives no metrics" }
+            exp_annotations: { summary: "n1 of web is not serving metrics" }

@@ -1,5 +1,5 @@
-# Alerts for Prometheus: name this file in `rule_files` of prometheus.yml. What a whole cluster has is
-# taken from its leader; the label `job` is the name of the cluster. See docs/monitoring.md.
+# Prometheus alert rules. Add this file to `rule_files` in prometheus.yml. Cluster-wide values come
+# from the leader, and the label `job` is the cluster name. See docs/monitoring.md.
 groups:
   - name: quorate
     rules:
@@ -15,7 +15,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} gives no metrics"
+          summary: "{{ $labels.instance }} of {{ $labels.job }} is not serving metrics"
 
       - alert: QuorateServiceDown
         expr: quorate_service_up == 0
@@ -31,9 +31,9 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} is lost and not fenced: what it ran starts nowhere else"
+          summary: "{{ $labels.node }} is lost and not fenced: its resources cannot start elsewhere"
 
-      # Each of them is also an event, and a line of `quorate status`, which has its full text
+      # Each problem also raises an event, and `quorate status` shows its full text.
       - alert: QuorateProblem
         expr: quorate_problems and on (job, instance) quorate_leader == 1
         for: 10s
@@ -51,18 +51,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            Nobody knows whether {{ $labels.node }} can be fenced: that was last proven
+            Fencing of {{ $labels.node }} may not work: its last successful device check was
             {{ $value | humanizeDuration }} ago
 
-      # A node sends ten beats a second on each link
+      # Each node sends ten heartbeats per second on each link.
       - alert: QuorateBeatsLost
         expr: rate(quorate_beats_lost_total[5m]) > 0.5
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: >-
-            {{ $labels.instance }} misses beats of {{ $labels.peer }} on {{ $labels.link }}:
-            {{ $value | humanize }} a second
+            {{ $labels.instance }} is losing heartbeats from {{ $labels.peer }} on {{ $labels.link }}:
+            {{ $value | humanize }} per second
 
       - alert: QuorateLinkDown
         expr: >-
@@ -72,7 +72,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            {{ $labels.instance }} does not hear {{ $labels.peer }} on {{ $labels.link }}, only
+            {{ $labels.instance }} gets no heartbeats from {{ $labels.peer }} on {{ $labels.link }}, only
             on another link
 
       - alert: QuorateSlowCommits
@@ -82,12 +82,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: >-
-            {{ $labels.job }} takes {{ $value | humanizeDuration }} to write down a decision: look
-            at the disks and the network
+            {{ $labels.job }} takes {{ $value | humanizeDuration }} to commit a log entry: check
+            the disks and the network
 
       - alert: QuorateRecipientFailing
         expr: quorate_recipient_failing == 1 and on (job, instance) quorate_leader == 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.recipient }} of {{ $labels.job }} gets no events"
+          summary: "{{ $labels.recipient }} of {{ $labels.job }} is not receiving events"

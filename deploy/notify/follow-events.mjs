@@ -1,9 +1,9 @@
 /**
- * Reads the cluster's events from JetStream, first those of before, and goes on where it stopped.
- * An example to change: it prints each event as a line.
+ * Reads the cluster's events from JetStream, starting with stored ones, and resumes where it left off.
+ * An example to adapt: it prints each event as a line.
  *
  *   npm install @nats-io/transport-node @nats-io/jetstream
- *   node follow-events.mjs CLUSTER tls://NODE:4222 PLACE-FILE
+ *   node follow-events.mjs CLUSTER tls://NODE:4222 POSITION-FILE
  *
  * NATS_USER, NATS_PASSWORD and NATS_CA_FILE in the environment: see docs/notify.md.
  */
@@ -12,7 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { jetstreamManager } from "@nats-io/jetstream";
 import { connect } from "@nats-io/transport-node";
 
-const [cluster, servers, placeFile] = process.argv.slice(2);
+const [cluster, servers, positionFile] = process.argv.slice(2);
 const { NATS_USER: user, NATS_PASSWORD: pass, NATS_CA_FILE: caFile } = process.env;
 const inboxPrefix = "_INBOX.observer";
 const connection = await connect({ servers, user, pass, tls: { caFile }, inboxPrefix });
@@ -23,21 +23,21 @@ const { streams } = await jetstreamManager(connection, {
 const stream = `QUORATE_EVENTS_${cluster}`;
 const events = { next_by_subj: `quorate.${cluster}.events.>` };
 
-for (let seq = placeOf(placeFile); ;) {
+for (let seq = readPosition(positionFile); ;) {
   const message = await streams.getMessage(stream, { seq, ...events }).catch(() => null);
   if (message !== null) {
-    console.log(message.string()); // what comes again has the same id
+    console.log(message.string()); // a redelivered event keeps its id
     seq = message.seq + 1;
-    writeFileSync(placeFile, String(seq));
+    writeFileSync(positionFile, String(seq));
   } else {
     await sleep(1_000);
-    // A stream that was made again begins at 1
+    // A recreated stream starts again at sequence number 1.
     const end = await streams.info(stream).catch(() => null);
     if (end !== null && end.state.last_seq < seq - 1) seq = 1;
   }
 }
 
-function placeOf(file) {
+function readPosition(file) {
   try {
     return Number(readFileSync(file, "utf8"));
   } catch {

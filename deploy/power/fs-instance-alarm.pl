@@ -1,6 +1,6 @@
 #!/bin/sh
-# The alarm command of the 2007 set-up: see README.md here. It ends when the cluster has the event in
-# its log, from which it is delivered whatever happens then.
+# Alarm command compatible with the 2007 PVFS2 setup; see README.md in this directory. Exits once
+# the event is committed to the cluster's log, from which the notifier delivers it.
 
 usage() {
   echo "fs-instance-alarm.pl: $1" >&2
@@ -8,8 +8,8 @@ usage() {
   exit 64
 }
 
-# A recipient of events that raises one for each would never end
-[ -z "$QUORATE_EVENT" ] || usage "it raises events, and cannot be told of them: name another program"
+# Refuse to run as an event recipient, which would loop forever.
+[ -z "$QUORATE_EVENT" ] || usage "this command raises events, so it cannot be an event recipient: use another program"
 
 fs_name= ce= type= msg= wait=600
 while [ $# -gt 0 ]; do
@@ -20,7 +20,7 @@ while [ $# -gt 0 ]; do
     name=$1 value=$2
     shift
     ;;
-  *) usage "this is no option: $1" ;;
+  *) usage "not an option: $1" ;;
   esac
   shift
   case $name in
@@ -32,10 +32,10 @@ while [ $# -gt 0 ]; do
   *) usage "there is no option $name" ;;
   esac
 done
-[ -n "$msg" ] || usage "--msg is missing: what people are to be told"
+[ -n "$msg" ] || usage "--msg is missing: give the text of the alarm"
 case $wait in '' | *[!0-9]* | 0?* | ???????*) usage "--wait needs a number of seconds: $wait" ;; esac
 
-# Whole seconds since boot, into $now; a set clock does not move it.
+# Sets $now to the whole seconds since boot, which clock changes do not affect.
 clock() {
   read -r now _ </proc/uptime
   now=${now%.*}
@@ -52,7 +52,8 @@ while :; do
   rc=$?
   [ $rc -eq 0 ] && exit 0
   clock
-  # These stay as they are: wrong arguments or configuration, a program that cannot be run
+  # Do not retry permanent errors: bad arguments, bad configuration, or a program that cannot be
+  # run.
   case $rc in 64 | 65 | 78 | 126 | 127) break ;; esac
   [ $((now + pause)) -le $until ] || break
   [ -n "$complained" ] || echo "no alarm yet, trying for $((until - now)) s: $said" >&2

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Of "PVFS2 High-Availability Clustering using Heartbeat 2.0" (2007), with the same arguments: writes
-# authkeys and ha.cf, and by `quorate import` all that this node needs for Quorate.
+# Replaces the script from "PVFS2 High-Availability Clustering using Heartbeat 2.0" (2007), with the
+# same arguments. Writes authkeys and ha.cf, then runs `quorate import` to configure this node.
 
 usage() {
   cat >&2 <<'USAGE'
@@ -21,14 +21,14 @@ fail() {
   exit "${2:-1}"
 }
 
-# Ends with an error unless $2 is one word, which stays one in a configuration file.
+# Fails unless $2 is a single word that is safe to write to a configuration file.
 expect_word() {
   case $2 in
     '' | *[![:graph:]]* | *'#'* | *,*) fail "$1 must be one word without # and commas" ;;
   esac
 }
 
-# Ends with an error if the file $1 of $dir has another content than the new one.
+# Fails if $dir/$1 exists and differs from the new file.
 expect_free() {
   [ ! -e "$dir/$1" ] || cmp -s "$new/$1" "$dir/$1" ||
     fail "$dir/$1 exists and has another content. Nothing was written. Move it away first" 73
@@ -55,7 +55,8 @@ trap 'exit 1' HUP INT TERM
 printf 'auth 1\n1 sha1 %s\n' "$key" >"$new/authkeys"
 {
   printf 'logfacility user\nmcast eth0 %s 3335 1 0\nauto_failback off\ncrm yes\n' "$group"
-  # `import` advises --address NAME=ADDRESS, for a node that is named already
+  # Skip the `--address NAME=ADDRESS` options that `import` suggests: their nodes are already
+  # listed.
   before=
   for node in "$@"; do
     case $before$node in *--address*) ;; *) printf 'node %s\n' "${node%%=*}" ;; esac
@@ -66,19 +67,19 @@ printf 'auth 1\n1 sha1 %s\n' "$key" >"$new/authkeys"
 expect_free authkeys
 expect_free ha.cf
 
-# The nodes with an address become options
+# Turn each NAME=ADDRESS argument into an --address option.
 count=$#
 while [ "$count" -gt 0 ]; do
   case $1 in *=*) set -- "$@" --address "$1" ;; esac
   shift
   count=$((count - 1))
 done
-# Messages then name the files as the administrator knows them
+# Use relative paths, so that messages show the plain file names.
 cd "$new" || exit
 INIT_CWD=$new "${QUORATE:-${self%/deploy/*}/bin/quorate}" import --cluster pvfs2-ha \
   --ha-cf ha.cf --authkeys authkeys --output-dir "$dir" "$@" || exit
 
-# The folder is there by now. A copy of a private file is private from its first byte on
+# `import` has created the directory. Set the mode before copying, so that the key is never exposed.
 chmod 600 authkeys
 for name in authkeys ha.cf; do
   [ -e "$dir/$name" ] || cp -p "$name" "$dir/$name" || fail "$dir/$name cannot be written" 73

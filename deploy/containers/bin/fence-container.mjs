@@ -1,5 +1,5 @@
-// Fence agent: switches containers off and on through the socket of their engine, docker or podman.
-// A container counts as off only when its engine says that no process of it is left.
+// Fence agent that stops and starts containers through the Docker or Podman socket. A container
+// counts as off only when the engine reports that it has no process left.
 // Interface: FenceAgentAPI.md of ClusterLabs.
 import { readFileSync } from "node:fs";
 import { request } from "node:http";
@@ -8,9 +8,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 const API = "/v1.40";
 const ANSWER_MS = 10_000;
 const LOOK_MS = 200;
-/** A process that the kernel cannot end, on a lost disk say, keeps its container alive. */
+/** Timeout for a kill. A process stuck in the kernel, as on a lost disk, keeps its container alive. */
 const END_MS = 20_000;
-/** Exit code of `status` for what is off. */
+/** The exit code of `status` if the container is off. */
 const OFF = 2;
 const METADATA = `<?xml version="1.0" ?>
 <resource-agent name="fence_container" shortdesc="Fence agent for containers">
@@ -78,9 +78,9 @@ async function act(action) {
   }
 }
 
-/** The engine does not start it again by itself: it was told to end it. */
+/** Kills the container. The engine does not restart a container that was killed through its API. */
 async function end() {
-  // 409: it does not run
+  // 409 means that the container is not running.
   await ask("POST", `${container()}/kill?signal=KILL`, [204, 409]);
   for (const untilMs = Date.now() + END_MS; Date.now() < untilMs; await sleep(LOOK_MS)) {
     if (await isEnded()) return;
@@ -88,7 +88,7 @@ async function end() {
   throw new Error(`${options["plug"]} still runs ${END_MS / 1_000} s after it was killed`);
 }
 
-/** 304: it runs already. */
+/** Starts the container. 304 means that it is already running. */
 async function start() {
   await ask("POST", `${container()}/start`, [204, 304]);
 }
@@ -125,7 +125,7 @@ function ask(method, path, good) {
   });
 }
 
-/** Words, or lines on standard input. @returns {Record<string, string | undefined>} */
+/** Reads options from arguments or stdin. @returns {Record<string, string | undefined>} */
 function readOptions() {
   const words = process.argv.slice(2).join("\n");
   const given = words === "" ? readFileSync(0, "utf8") : words;

@@ -1,11 +1,11 @@
-// Asks each service for a sign of life: nats-server greets, and the others answer an HTTP/2 ping,
-// as all gRPC servers do. One that hangs does neither.
+// Checks that each service responds: nats-server must send its greeting, and the gRPC services must
+// answer an HTTP/2 ping. A hung service does neither.
 import { existsSync } from "node:fs";
 import { connect as connectHttp2 } from "node:http2";
 import { connect } from "node:net";
 
 const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", "notifier"];
-/** A witness has only these. */
+/** The only services that a witness runs. */
 const VOTING = SERVICES.slice(0, 2);
 const LIMIT_MS = 20_000;
 

@@ -1,4 +1,4 @@
-# Sourced by `node` and `start`: what a node needs before its services can run.
+# Sourced by `node` and `start`. Checks the configuration and installs the cluster key.
 
 fail() {
   echo "quorate: $*" >&2
@@ -9,17 +9,17 @@ tell() {
   echo "quorate: $*" >&2
 }
 
-# The key that the container is given is the cluster's first one. The cluster may change it later, so the
-# node has a copy of its own.
+# Copies the mounted key, which is only the cluster's initial key. The node needs a writable copy
+# because the cluster may rotate the key.
 prepare_key() {
   key=$QUORATE_PATHS_KEY_FILE
   [ ! -s "$key" ] || return 0
   for given in /run/secrets/cluster.key /etc/quorate/keys/cluster.key; do
     [ -e "$given" ] || continue
-    [ -r "$given" ] || fail "$given cannot be read by user $(id -u): let its group be 7694, with mode 0640"
+    [ -r "$given" ] || fail "$given cannot be read by user $(id -u): set its group to 7694 and its mode to 0640"
     mkdir -p -m 0700 "${key%/*}"
     (umask 077 && cat "$given" >"$key.$$") || fail "$key cannot be written"
-    # The services of a node share it, and only the executor is root
+    # All services of the node read the key, but only the executor runs as root.
     [ "$(id -u)" != 0 ] || chown --reference="${key%/*/*}" "${key%/*}" "$key.$$"
     mv "$key.$$" "$key"
     return 0
@@ -28,6 +28,6 @@ prepare_key() {
 }
 
 prepare_node() {
-  [ -r "$QUORATE_CONFIG" ] || fail "$QUORATE_CONFIG cannot be read: mount the folder with it as /etc/quorate"
+  [ -r "$QUORATE_CONFIG" ] || fail "$QUORATE_CONFIG cannot be read: mount its directory as /etc/quorate"
   prepare_key
 }

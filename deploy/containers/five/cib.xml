@@ -1,5 +1,5 @@
 <?xml version="1.0"?>
-<!-- The configuration that the cluster begins with: an address with a web page, and the fence device. -->
+<!-- Initial configuration: an address with a web page, and the fence device. -->
 <cib admin_epoch="1" epoch="0" num_updates="0" validate-with="pacemaker-3.9">
   <configuration>
     <crm_config>

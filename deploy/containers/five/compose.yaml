@@ -2,8 +2,8 @@
 x-node: &node
   image: quorate:0.4.0
   restart: unless-stopped
-  stop_grace_period: 2m # the node leaves its cluster first
-  cap_add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] # for addresses that are resources, and to stay responsive on a busy machine
+  stop_grace_period: 2m # time for the node to leave the cluster
+  cap_add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] # to manage IP addresses, and to stay responsive on a busy machine
   secrets: [ cluster.key ]
 
 services:

@@ -1,5 +1,5 @@
-# One node on this machine, with a container for each service. Addresses and mounts are the host's, and stay
-# while containers are replaced: docs/containers.md
+# One node on this machine, with one container per service. Addresses and mounts belong to the host,
+# so they survive the replacement of a container. See docs/containers.md.
 x-service: &service
   restart: unless-stopped
   network_mode: host
@@ -35,18 +35,18 @@ services:
   executor:
     <<: *service
     image: quorate-executor:0.4.0
-    pid: host # agents see who uses a mount
-    cap_add: [ NET_ADMIN, SYS_ADMIN ] # addresses and mounts
-    security_opt: [ "apparmor:unconfined" ] # docker's own profile refuses mounts
+    pid: host # so that agents can find the processes that use a mount
+    cap_add: [ NET_ADMIN, SYS_ADMIN ] # to manage addresses and mounts
+    security_opt: [ "apparmor:unconfined" ] # Docker's default profile forbids mounts
     volumes:
       - .:/etc/quorate:ro
       - data:/var/lib/quorate
       - run:/run/quorate
-      - /srv:/srv:rshared # what is mounted here is mounted on the host
+      - /srv:/srv:rshared # mounts below /srv propagate to the host
 
 volumes:
   data:
-  run: # in memory: nothing of it may survive a boot
+  run: # tmpfs, because this directory must be empty after a boot
     driver_opts: { type: tmpfs, device: tmpfs, o: "uid=7694,gid=7694,mode=0770" }
   bus:
 

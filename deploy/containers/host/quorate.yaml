@@ -3,7 +3,7 @@ cluster: web
 secure: true
 paths:
   ocfAgents: [ /usr/lib/ocf/resource.d, /usr/share/quorate/ocf ]
-# Where the nodes find each other at first: the addresses of the machines
+# The machines' addresses, used for bootstrap.
 initialNetwork:
   nodes:
     - { name: node1, address: 10.77.0.1 }

@@ -1,5 +1,5 @@
-# A node of Quorate on each machine that has the label quorate=node: docs/kubernetes.md.
-# quorate.yaml and cluster.key come from a ConfigMap and a Secret that you make.
+# Runs a Quorate node on each machine labelled quorate=node. See docs/kubernetes.md.
+# Create a ConfigMap with quorate.yaml and a Secret with cluster.key first.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -8,29 +8,29 @@ metadata:
 spec:
   selector:
     matchLabels: { app.kubernetes.io/name: quorate }
-  # You replace the nodes, one after the other
+  # Upgrade by deleting the pods by hand, one at a time.
   updateStrategy: { type: OnDelete }
   template:
     metadata:
       labels: { app.kubernetes.io/name: quorate }
     spec:
       nodeSelector: { quorate: node }
-      tolerations: [ { operator: Exists } ] # no taint ends it
+      tolerations: [ { operator: Exists } ] # never evict the pod for a taint
       priorityClassName: system-node-critical
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 600 # the node leaves its cluster first
+      terminationGracePeriodSeconds: 600 # time for the node to leave the cluster
       containers:
         - name: quorate
           image: quorate-agents:0.4.0
           env:
-            # A node is the machine, not the pod
+            # Name the Quorate node after the machine, not the pod.
             - name: QUORATE_NODE
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
           securityContext:
-            capabilities: { add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] } # addresses; to stay responsive on a busy machine
+            capabilities: { add: [ NET_ADMIN, SYS_NICE, IPC_LOCK ] } # to manage IP addresses, and to stay responsive on a busy machine
           readinessProbe: # no livenessProbe: see docs/kubernetes.md
             exec: { command: [ /usr/lib/quorate-container/healthy, node ] }
             periodSeconds: 15
@@ -47,7 +47,7 @@ spec:
               - secret:
                   name: quorate
                   items: [ { key: cluster.key, path: keys/cluster.key, mode: 0400 } ]
-        # On the machine: a node without its data must be replaced
+        # Keep the data on the host: a node that loses its data must be replaced.
         - name: data
           hostPath: { path: /var/lib/quorate, type: DirectoryOrCreate }
         - name: bus

@@ -1,4 +1,5 @@
-# The same for all nodes: each has its name from QUORATE_NODE. deploy/quorate.yaml explains every key.
+# Shared by all nodes; each takes its name from QUORATE_NODE. deploy/quorate.yaml explains every
+# key.
 cluster: trial
 secure: true
 paths:
@@ -7,7 +8,7 @@ policyEngine:
   initialCib: /etc/quorate/cib.xml
 metrics:
   listen: "0.0.0.0:9664"
-# Where the nodes find each other at first. Then the cluster keeps the addresses itself
+# Node addresses for bootstrap. Afterwards the cluster stores the addresses itself.
 initialNetwork:
   nodes:
     - { name: node1, address: 10.77.0.1 }
@@ -17,5 +18,5 @@ initialNetwork:
     - name: udp:lan
       port: 7694
       addresses: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
-  # Patient, as all nodes share one machine. The defaults are in deploy/quorate.yaml
+  # Long timeouts, because all nodes share one machine. The defaults are in deploy/quorate.yaml.
   times: { beatIntervalMs: 500, deadTimeMs: 5000, commandDeadTimeMs: 20000 }

@@ -1,5 +1,5 @@
-# Who is connected to an address by TCP: the executors of all nodes tell each other, and files in the
-# state folder say what they know (services/executor/src/clients/address-clients.ts). Licence: Apache-2.0.
+# Tracks the TCP clients of a clustered address. The executors exchange client lists and write them
+# to the state directory (services/executor/src/clients/address-clients.ts). Licence: Apache-2.0.
 #
 # Needs lib/agent.pl. All addresses are packed.
 use strict;
@@ -9,7 +9,7 @@ sub clients_folder {
     return "$state_folder/clients";
 }
 
-# The executor tells the others who is connected to this address.
+# Creates the marker file that makes the executor report this address's clients to other nodes.
 sub share_clients {
     my ($state_folder, $address) = @_;
     my $folder = clients_folder($state_folder);
@@ -25,7 +25,7 @@ sub share_no_clients {
     unlink clients_folder($state_folder) . '/here-' . unpack('H*', $address);
 }
 
-# What wakes the clients that the address had where it was before; undef when nobody was connected.
+# Returns a sub that wakes the clients from the address's previous node, or undef if it had none.
 sub wake_former_clients {
     my ($state_folder, $address) = @_;
     my @clients = remembered_clients($state_folder, $address) or return undef;
@@ -35,7 +35,7 @@ sub wake_former_clients {
     };
 }
 
-# Of each the address, the port, and the port of his server.
+# Returns a list of [client address, client port, server port].
 sub remembered_clients {
     my ($state_folder, $address) = @_;
     open(my $list, '<', clients_folder($state_folder) . '/' . unpack('H*', $address)) or return;

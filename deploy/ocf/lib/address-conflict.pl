@@ -1,12 +1,12 @@
-# Finds out whether another machine has an IPv4 address, by ARP probes (RFC 5227, 2.1).
-# Licence: Apache-2.0. Needs what IPaddr2 has loaded.
+# Detects whether another machine uses an IPv4 address, with ARP probes (RFC 5227, 2.1). Licence:
+# Apache-2.0. Needs the libraries that IPaddr2 loads.
 use strict;
 
 # Linux: packet(7), arp(7).
 my ($AF_PACKET, $SOCK_DGRAM, $ETH_P_ARP, $ETH_P_IP, $ARP_REQUEST) = (17, 2, 0x0806, 0x0800, 1);
 my ($PROBES, $PROBE_MS, $NOBODY) = (2, 500, "\0" x 4);
 
-# Dies with the reason when nobody can be asked.
+# True if another machine answers for the address. Dies if the probe cannot be sent.
 sub is_taken {
     my ($card, $address) = @_;
     my $to = link_layer_address($card);

@@ -1,13 +1,14 @@
-# What IPaddr2 does on a node that also serves behind the load balancer LVS: the address is then on
-# loopback while it is not the node's own (IPv4), or must not be chosen for new connections (IPv6).
-# Licence: Apache-2.0. Needs what IPaddr2 has loaded.
+# IPaddr2 support for a node that is also an LVS real server. An IPv4 address stays on loopback
+# while the resource is stopped; an IPv6 address must not be chosen as a source address. Licence:
+# Apache-2.0. Needs the libraries that IPaddr2 loads.
 use strict;
 
 our $LVS_STATE_FOLDER;
 
 my $HOST_MASK = "\xff" x 4;
 
-# Notes that it was there, for the stop. Debian's agent keeps the same note.
+# Removes the address from loopback, and records that in a file so that `stop` can restore it.
+# Debian's agent uses the same file.
 sub take_from_loopback {
     my ($address) = @_;
     for my $held (@{ addresses_like($address) }) {
@@ -39,7 +40,8 @@ sub note_file {
     return "$LVS_STATE_FOLDER/" . ip();
 }
 
-# Failure costs no more than the choice of another address.
+# Adds or removes the IPv6 address label. A failure is only logged, since it affects only source
+# address selection.
 sub label_address {
     my ($address, $is_added) = @_;
     my $label = number('lvs_ipv6_addrlabel_value', 0);

@@ -1,7 +1,7 @@
-# The parameters of IPaddr2, and what they say. Licence: Apache-2.0.
+# Defines and parses the parameters of IPaddr2. Licence: Apache-2.0.
 #
-# Needs lib/agent.pl and lib/network.pl. What `monitor` and `stop` read makes no demands: they look
-# for an address that may have been started with it.
+# Needs lib/agent.pl and lib/network.pl. The functions used by `monitor` and `stop` do not validate,
+# because those actions must find any address that may have been started.
 use strict;
 
 our $OCF_ERR_CONFIGURED;
@@ -10,7 +10,7 @@ my $NAME_LENGTH_MAX = 15;
 my $SECONDS_MAX = 0xffff_ffff;
 my %ARP_SENDERS = map { $_ => 1 } '', qw(send_arp iputils_arping libnet_arping ipoibarping);
 
-# For the meta-data.
+# Returns the parameter descriptions for the metadata.
 sub parameters {
     my @common = (
         ['ip', 'string', undef, 'IPv4 or IPv6 address'],
@@ -37,12 +37,12 @@ sub parameters {
         ['arp_count', 'integer', 5, 'number of announcements after a start',
             'Gratuitous ARP for IPv4, unsolicited neighbour advertisements for IPv6.'],
         ['arp_count_refresh', 'integer', 0, 'number of announcements with each monitor',
-            'IPv4: for neighbours that were told otherwise meanwhile.'],
+            'IPv4: refreshes the ARP caches of the neighbours.'],
         ['arp_bg', 'boolean', 'true', 'announce in the background',
             'The first announcement is sent before a start ends; false: all of them.'],
         ['flush_routes', 'boolean', 'false', 'forget cached routes after a stop'],
         ['network_namespace', 'string', '', 'network namespace',
-            'The name of the one that has the card, as ip netns shows it.'],
+            'The namespace that contains the card, as ip netns shows it.'],
         ['unique_clone_address', 'boolean', 'false', 'one address for each instance of a clone',
             'IPv4: the number of the instance is added to the address. The clone must have '
             . 'globally-unique=true.'],
@@ -50,7 +50,7 @@ sub parameters {
             'A start takes the address from loopback, and a stop puts it back there.'],
         ['lvs_ipv6_addrlabel', 'boolean', 'false', 'the node also serves behind LVS, with IPv6',
             'The address gets a label of its own, so connections do not come from it.'],
-        ['lvs_ipv6_addrlabel_value', 'integer', 99, 'that label'],
+        ['lvs_ipv6_addrlabel_value', 'integer', 99, 'value of the address label'],
     );
     my @unused = (
         ['arp_sender', 'string', 'This agent announces by itself, whatever the value.'],
@@ -71,7 +71,7 @@ sub parameter_of {
     return { %parameter, required => 1, unique => 1 };
 }
 
-# The address as text. Each instance of a clone can have one of its own.
+# Returns the address as text. With unique_clone_address, adds the clone instance number.
 sub ip {
     my ($text) = parameter('ip') =~ /^\s*(.*?)\s*\z/s;
     return $text if !is_true(parameter('unique_clone_address')) || index($text, ':') >= 0;
@@ -79,7 +79,7 @@ sub ip {
     return $text =~ s/(\d+)\z/$1 + $instance/er;
 }
 
-# Packed; undef when there can be no such address.
+# Returns the packed address, or undef if it is invalid.
 sub wanted_address {
     my $has_own = is_true(parameter('unique_clone_address'));
     my $address = parse_address(ip()) // return undef;
@@ -87,14 +87,14 @@ sub wanted_address {
     return $address;
 }
 
-# The card without a label, and the label: `nic` may hold both, as in eth0:data.
+# Returns the interface name and the label. `nic` may contain both, as in eth0:data.
 sub wanted_card {
     my ($name, $label) = split(/:/, parameter('nic'), 2);
     return ($name // '', $label // parameter('iflabel'));
 }
 
-# The prefix length; '' when the routes are to tell it, undef when it is none. `netmask` is its name
-# of old, and a mask in dotted form is understood.
+# Returns the prefix length, '' to derive it from the routes, or undef if it is invalid. Also
+# accepts the old parameter name `netmask` and a dotted netmask.
 sub wanted_bits {
     my $text = parameter('cidr_netmask');
     $text = $ENV{OCF_RESKEY_netmask} // '' if $text eq '';
@@ -104,17 +104,17 @@ sub wanted_bits {
     return length $mask == 4 ? length $ones : undef;
 }
 
-# A number that the announcements need, or another one where it is none.
+# Returns a numeric parameter, or $otherwise if it is not a number.
 sub number {
     my ($name, $otherwise) = @_;
     my $text = parameter($name);
     return $text =~ /^\d{1,9}\z/ ? 0 + $text : $otherwise;
 }
 
-# All that `start` needs. Ends the action with the reason when something is wrong.
+# Validates and returns the parameters for `start`. Exits with a reason if one is invalid.
 sub checked_parameters {
     refuse('parameter ip is missing') if ip() eq '';
-    my $address = wanted_address() // refuse('not an address that can be had: ' . ip());
+    my $address = wanted_address() // refuse('not a usable address: ' . ip());
     my ($card, $label) = wanted_card();
     refuse("not a name of a network card: $card")
         if length $card > $NAME_LENGTH_MAX || $card =~ m{[\s/]};
@@ -148,7 +148,7 @@ sub check_sharing {
         if $own_addresses && !is_true(manager_says('globally_unique'));
     refuse('several nodes cannot share one address: a clone needs unique_clone_address=true')
         if $instances > 1 && !$own_addresses;
-    refuse('lvs_support cannot be had with a clone')
+    refuse('lvs_support cannot be used with a clone')
         if $instances > 1 && is_true(parameter('lvs_support'));
 }
 
@@ -162,7 +162,7 @@ sub check_numbers {
     refuse("not an arp_sender: $sender") if !$ARP_SENDERS{$sender};
 }
 
-# What only one of IPv4 and IPv6 has.
+# Validates the parameters that apply only to IPv4 or only to IPv6.
 sub check_family {
     my ($address) = @_;
     my ($broadcast, $seconds) = (parameter('broadcast'), parameter('preferred_lft'));
@@ -178,7 +178,7 @@ sub check_family {
     refuse("neither forever nor a number of seconds: $seconds") if !defined preferred_seconds();
 }
 
-# How long the kernel may choose the address for new connections.
+# Returns the preferred lifetime in seconds, during which the address can be a source address.
 sub preferred_seconds {
     my $text = parameter('preferred_lft');
     return $SECONDS_MAX if $text =~ /^(?:forever|infinity)\z/;

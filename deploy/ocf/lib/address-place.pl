@@ -1,7 +1,7 @@
-# Where the address of IPaddr2 is on this machine, and where it belongs. Licence: Apache-2.0.
+# Finds the interface that has IPaddr2's address, or that should get it. Licence: Apache-2.0.
 #
-# Needs lib/agent.pl, lib/network.pl and lib/address-parameters.pl. Ends the action when the kernel
-# does not say what is asked.
+# Needs lib/agent.pl, lib/network.pl and lib/address-parameters.pl. Exits with an error if a kernel
+# query fails.
 use strict;
 
 our ($OCF_ERR_GENERIC, $OCF_ERR_ARGS);
@@ -11,8 +11,8 @@ my $ENODEV = 19;
 my ($TABLE_MAIN, $TABLE_LOCAL, $UNICAST, $LOCAL) = (254, 255, 1, 2);
 my $LABEL_LENGTH_MAX = 15;
 
-# Each card that has the address, with its entry there. When the parameters name no card all count
-# but loopback, where a server behind a load balancer may have it as well.
+# Returns the address's entry on each interface that has it. Without `nic`, all interfaces count
+# except loopback, where a server behind a load balancer may also have the address.
 sub find_held {
     my ($address) = @_;
     my ($name) = wanted_card();
@@ -36,7 +36,8 @@ sub leads_to {
     return $route && $route->{index} == $card->{index};
 }
 
-# With a prefix length from the routes, any will do: routes may have changed since the start.
+# True if the prefix length matches. Without a configured length any value matches, because the
+# routes may have changed since the start.
 sub fits {
     my ($held, $bits) = @_;
     return $bits eq '' || $held->{bits} == $bits;
@@ -47,14 +48,14 @@ sub addresses_like {
     return read_addresses($address) // failed('the addresses of this machine cannot be read');
 }
 
-# Card, prefix length and broadcast address for a start, where the parameters leave them to the
-# routes: from the smallest network of this machine that has the address.
+# Chooses the interface, prefix length and broadcast address for `start`. Values that are not
+# configured come from the most specific local network that contains the address.
 sub find_place {
     my ($wanted) = @_;
     my ($address, $bits) = @{$wanted}{qw(address bits)};
     my $card;
     if ($wanted->{card} ne '') {
-        # Another node may have the card.
+        # Report a node-specific error, because another node may have the interface.
         $card = read_card(name => $wanted->{card})
             // finish($OCF_ERR_ARGS, "network card $wanted->{card}: $!");
     }
@@ -76,7 +77,7 @@ sub find_place {
     return \%place;
 }
 
-# Of equally long prefixes the last one counts, as for Debian's agent.
+# Returns the route with the longest matching prefix. On a tie the last wins, as in Debian's agent.
 sub find_route {
     my ($address, $bits, $index) = @_;
     my $routes = read_routes($address) // failed('the routes of this machine cannot be read');
@@ -90,7 +91,7 @@ sub find_route {
     return $best;
 }
 
-# Routes to a network that is reached without a gateway. 127.0.0.0/8 is in a table of its own.
+# True for a route to a directly connected network. 127.0.0.0/8 is in the local routing table.
 sub is_candidate {
     my ($route, $address) = @_;
     return 0 if $route->{gateway} || !$route->{index};
@@ -99,7 +100,8 @@ sub is_candidate {
     return $route->{table} == $TABLE_MAIN && $route->{type} == $UNICAST;
 }
 
-# Unless it is given, it is that of the machine's own address in that network, if that has one.
+# Returns the configured broadcast address, or else that of the machine's own address in the
+# network.
 sub find_broadcast {
     my ($wanted, $place, $route) = @_;
     my ($address, $bits) = @{$place}{qw(address bits)};
@@ -114,7 +116,7 @@ sub find_broadcast {
     return $own ? $own->{broadcast} : undef;
 }
 
-# For what the system refused: the reason is in $!.
+# Exits after a failed system call, with the reason from $!.
 sub failed {
     my ($what) = @_;
     finish($OCF_ERR_GENERIC, "$what: $!");

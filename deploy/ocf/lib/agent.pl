@@ -1,17 +1,17 @@
-# What resource agents in Perl have in common. Licence: Apache-2.0.
+# Shared framework for the resource agents written in Perl. Licence: Apache-2.0.
 #
-# Follows the OCF Resource Agent API 1.1. Needs only what Debian's Essential package perl-base has,
-# and loads no module: an agent stands in the path of a failover.
+# Follows the OCF Resource Agent API 1.1. Needs only Debian's Essential package perl-base, and loads
+# no modules, because agent startup time delays a failover.
 #
 # An agent describes itself in one hash, and calls `serve` with it:
 #   name, version, short, long    texts of its meta-data
 #   parameters                    [{ name, short, long, type => 'string'|'integer'|'boolean',
 #                                    default, required, unique }]
 #   actions                       [{ name, timeout, interval, depth, run => sub { ... } }]
-# `run` gives the result, or ends early with `finish`. An action with several depths stands once for
-# each; the first one is run.
+# `run` returns the exit code, or exits early with `finish`. An action with several depths has one
+# entry per depth; the first entry is run.
 use strict;
-$^W = 1; # as `use warnings` does, which takes longer to load than an agent
+$^W = 1; # like `use warnings`, which takes longer to load than the agent
 
 our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_ARGS, $OCF_ERR_UNIMPLEMENTED) = (0, 1, 2, 3);
 our ($OCF_ERR_PERM, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $OCF_NOT_RUNNING) = (4, 5, 6, 7);
@@ -20,7 +20,7 @@ my $WNOHANG = 1;
 my $OUTPUT_MAX = 65_536;
 my $LOOK_MS = 20;
 my $TIMEOUT_MS_DEFAULT = 20_000;
-# Kept back of an action's time, so that it can say why it failed before the manager kills it.
+# Time reserved from the action's timeout, to report a failure before the executor kills the agent.
 my $ANSWER_MS = 500;
 my $LEFT_MS_MIN = 100;
 
@@ -46,12 +46,12 @@ sub serve {
         print STDERR $usage;
         exit $OCF_ERR_UNIMPLEMENTED;
     }
-    # What dies would end with the number of the last error, and that may be $OCF_NOT_RUNNING.
+    # Catch `die`, which would exit with errno, and that could equal $OCF_NOT_RUNNING.
     my $code = eval { $action->{run}->() } // finish($OCF_ERR_GENERIC, "the agent failed: $@");
     exit $code;
 }
 
-# A parameter, or its default. An empty value counts as none given.
+# Returns a parameter, or its default if it is unset or empty.
 sub parameter {
     my ($name) = @_;
     my $value = $ENV{"OCF_RESKEY_$name"} // '';
@@ -59,7 +59,7 @@ sub parameter {
     return $default{$name} // die "this agent has no parameter $name\n";
 }
 
-# What the cluster manager says of the resource: timeout, interval, clone, on_node ...
+# Returns a meta attribute from the cluster manager, such as timeout, interval, clone or on_node.
 sub manager_says {
     my ($name) = @_;
     return $ENV{"OCF_RESKEY_CRM_meta_$name"} // '';
@@ -70,7 +70,7 @@ sub is_true {
     return $text =~ /^(?:yes|true|1|ja|on)\z/i;
 }
 
-# Ends the action. The reason is what `quorate status` shows.
+# Exits with $code. `quorate status` shows the reason.
 sub finish {
     my ($code, $reason) = @_;
     print STDERR "ocf-exit-reason:$reason\n" if defined $reason;
@@ -83,14 +83,14 @@ sub log_line {
     print STDERR "$name(" . ($ENV{OCF_RESOURCE_INSTANCE} // '?') . "): $text\n";
 }
 
-# Since boot; a set clock does not move it.
+# Returns the milliseconds since boot, which clock changes do not affect.
 sub uptime_ms {
     open(my $file, '<', '/proc/uptime') or return time() * 1000;
     my ($seconds) = split ' ', <$file>;
     return int($seconds * 1000);
 }
 
-# What is left of this action's time.
+# Returns the time left before this action's timeout.
 sub left_ms {
     my $given_ms = manager_says('timeout');
     $given_ms = $TIMEOUT_MS_DEFAULT if $given_ms !~ /^\d+\z/;
@@ -103,24 +103,24 @@ sub pause_ms {
     select(undef, undef, undef, $milliseconds / 1000);
 }
 
-# Runs a program, without a shell. Gives its exit code (128 + n after signal n, 127 when it cannot
-# be run), undef when it did not end in time, and what it wrote. What did not end is killed, and not
-# waited for: a process that hangs in the kernel ends when its device answers.
+# Runs a program without a shell, and returns its exit code and output. The code is 128 + n after
+# signal n, 127 if the program cannot be run, and undef on timeout. After a timeout the program is
+# killed but not waited for, since it may be stuck in the kernel until its device responds.
 sub run_program {
     my ($limit_ms, @words) = @_;
     return in_child($limit_ms, sub { become(@words) });
 }
 
-# For the end of a child's code: its process goes on as a program.
+# Replaces the current child process with a program (exec).
 sub become {
     my (@words) = @_;
-    local $^W = 0; # the reason is given below
+    local $^W = 0; # the error is printed below
     exec { $words[0] } @words;
     print STDERR "$words[0]: $!\n";
     return 127;
 }
 
-# Performs code in a process of its own, with the same promise. The code's value is the exit code.
+# Runs a sub in a child process, like `run_program`. The sub's return value is the exit code.
 sub in_child {
     my ($limit_ms, $code) = @_;
     my $until_ms = uptime_ms() + $limit_ms;
@@ -138,7 +138,7 @@ sub in_child {
     close $in;
     my $text = '';
     while ((my $left_ms = $until_ms - uptime_ms()) > 0) {
-        # The end of the child counts, not that of its output: what it leaves running may hold that.
+        # Wait for the child to exit, not for EOF: a daemon that it started may keep the pipe open.
         my $more = read_more($out, \$text, least($left_ms, $LOOK_MS));
         next if $more;
         if (waitpid($pid, $WNOHANG) == $pid) {
@@ -152,7 +152,7 @@ sub in_child {
     return (undef, $text);
 }
 
-# Gives the number of bytes read: 0 at the end of the output, undef when nothing came in time.
+# Returns the number of bytes read, 0 at EOF, or undef on timeout.
 sub read_more {
     my ($out, $text, $wait_ms) = @_;
     my $wait = '';

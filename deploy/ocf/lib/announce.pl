@@ -1,9 +1,8 @@
-# Tells the neighbours on a card's network that an address is at this machine now: IPv4 by
-# gratuitous ARP, IPv6 by unsolicited neighbour advertisements (RFC 4861, 7.2.6).
-# Licence: Apache-2.0.
+# Announces an address to the neighbours on an interface: IPv4 by gratuitous ARP, IPv6 by
+# unsolicited neighbour advertisements (RFC 4861, 7.2.6). Licence: Apache-2.0.
 #
-# Needs no module: every millisecond spent on loading is one that clients spend
-# with the wrong neighbour. What fails dies with a line that says why.
+# Loads no modules, because clients keep sending to the old node until the announcement goes out.
+# Functions die with a one-line reason on failure.
 use strict;
 
 require(__FILE__ =~ s{[^/]*\z}{network.pl}r);
@@ -18,12 +17,12 @@ my ($ADVERTISEMENT, $ROUTER, $OVERRIDE, $TARGET_LINK_ADDRESS) = (136, 0x80, 0x20
 my $ALL_NODES = "\xff\x02" . "\0" x 13 . "\x01";
 
 my $POLL_MS = 50;
-# A card that was switched on a moment ago has no carrier yet: what is sent then is lost, and no
-# error says so.
+# Timeout for the carrier. An interface that was just brought up has none yet, and silently drops
+# packets.
 my $CARRIER_MS = 5_000;
 
-# The card, once something that is sent there leaves the machine; undef when it has no neighbours
-# (lo, a tunnel): then there is nobody to be told, which is no failure.
+# Waits until the interface has a carrier, and returns it. Returns undef, which is not an error, if
+# it has no neighbours (loopback or a tunnel).
 sub ready_card {
     my ($name) = @_;
     for (my $left_ms = $CARRIER_MS; ; $left_ms -= $POLL_MS) {
@@ -40,8 +39,8 @@ sub has_neighbours {
     return !$card->{alone} && $card->{address} ne '';
 }
 
-# What `announce` sends. The hardware address is that of the card unless another one is given. An
-# IPv6 address must be usable: it is the sender.
+# Builds the packets for `announce`. $mac defaults to the interface's address. An IPv6 address must
+# already be usable, because it is the source address.
 sub prepare_announcement {
     my ($card, $address, $mac) = @_;
     $mac //= $card->{address};
@@ -49,7 +48,7 @@ sub prepare_announcement {
         : prepare_advertisement($card, $address, $mac);
 }
 
-# Sends it once. Gives the reason when not all of it could be sent.
+# Sends the announcement once. Returns the error if any packet could not be sent.
 sub announce {
     my ($announcement) = @_;
     my $trouble;
@@ -59,7 +58,7 @@ sub announce {
     return $trouble;
 }
 
-# A request and a reply, because some systems listen to one of them only.
+# Builds both an ARP request and a reply, because some systems accept only one of them.
 sub prepare_arp {
     my ($card, $address, $mac) = @_;
     socket(my $socket, $AF_PACKET, $SOCK_DGRAM, 0) or die "no packet can be sent: $!\n";
@@ -71,7 +70,8 @@ sub prepare_arp {
     return { socket => $socket, to => link_layer_address($card), packets => \@packets };
 }
 
-# struct sockaddr_ll; the kernel wants room for eight bytes, and takes the 20 of InfiniBand.
+# Builds a struct sockaddr_ll. The kernel needs at least 8 address bytes, and accepts InfiniBand's
+# 20.
 sub link_layer_address {
     my ($card) = @_;
     my $to = $card->{broadcast};
@@ -79,7 +79,7 @@ sub link_layer_address {
     return $head . $to . "\0" x (length $to < 8 ? 8 - length $to : 0);
 }
 
-# It is sent from the address that is announced. The kernel computes the checksum.
+# Builds a neighbour advertisement from the announced address. The kernel computes the checksum.
 sub prepare_advertisement {
     my ($card, $address, $mac) = @_;
     my $socket;
@@ -100,15 +100,16 @@ sub internet_address {
     return pack('S n N a16 L', $AF_INET6, 0, 0, $address, $card->{index});
 }
 
-# A router that does not say that it is one is taken off the others' lists of routers.
+# True if the interface forwards. A router must set the router flag, or its neighbours drop it from
+# their router lists.
 sub is_router {
     my ($card) = @_;
     open(my $in, '<', "/proc/sys/net/ipv6/conf/$card->{name}/forwarding") or return 0;
     return (<$in> // 0) > 0;
 }
 
-# Its length is counted in units of eight bytes. The addresses of InfiniBand do not fill them: zeros
-# come first there (RFC 4391, 9.3).
+# Builds the link-layer address option, whose length is in units of 8 bytes. InfiniBand addresses
+# are padded with leading zeros (RFC 4391, 9.3).
 sub link_address_option {
     my ($to) = @_;
     my $value = "\0" x (-(2 + length $to) % 8) . $to;

@@ -1,12 +1,11 @@
-# What the programs send_arp and send_ua have in common: their command line and how they end.
-# Licence: Apache-2.0.
+# Option parsing and exit handling shared by send_arp and send_ua. Licence: Apache-2.0.
 use strict;
-$^W = 1; # as `use warnings` does, which takes longer to load than all the rest
+$^W = 1; # like `use warnings`, which takes longer to load than everything else
 
 my ($program) = $0 =~ m{([^/]+)\z};
 my $usage = '';
 
-# Performs the code, with what it needs to read its arguments. Does not return.
+# Runs $code and exits: with 0 on success, or with 1 if it dies. $text is the usage message.
 sub run_announcer {
     my ($text, $code) = @_;
     $usage = $text;
@@ -21,7 +20,8 @@ sub misused {
     exit 2;
 }
 
-# Takes the options from @ARGV and gives them by letter. $numbers and $texts: the letters there are.
+# Removes the options from @ARGV and returns them by letter. $numbers and $texts list the letters of
+# the numeric and string options.
 sub read_options {
     my ($numbers, $texts, %option) = @_;
     while (@ARGV && $ARGV[0] =~ /^-(.)(.*)\z/s) {
@@ -40,7 +40,7 @@ sub read_options {
     return %option;
 }
 
-# Announces so many times; once is enough for a success.
+# Sends the announcement $count times. Succeeds if at least one was sent.
 sub announce_often {
     my ($announcement, $count, $interval_ms) = @_;
     my ($sent, $trouble) = (0, '');

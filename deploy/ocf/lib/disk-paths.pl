@@ -1,15 +1,15 @@
-# By which paths the kernel reaches a disk (dm-multipath). Licence: Apache-2.0.
+# Reads the state of a disk's dm-multipath paths. Licence: Apache-2.0.
 #
-# /sys and `dmsetup` tell it: no device is touched, and no daemon has to run. Needs agent.pl and
+# Uses /sys and `dmsetup`, so it touches no device and needs no daemon. Needs agent.pl and
 # mounts.pl.
 use strict;
 
-# Linux: drivers/scsi/scsi_sysfs.c, drivers/nvme/host/sysfs.c. What is only "blocked" or "connecting"
-# may come back, and counts as there.
+# Linux: drivers/scsi/scsi_sysfs.c, drivers/nvme/host/sysfs.c. A path that is "blocked" or
+# "connecting" may recover, so it does not count as gone.
 my %IS_GONE = map { $_ => 1 } qw(cancel dead deleted deleting offline transport-offline);
 
-# The folder in /sys of the device that is mounted. Some file systems have a device number of their
-# own, which is none of a disk.
+# Returns the /sys directory of the mounted device. Some file systems report a virtual device
+# number, so fall back to the mount source.
 sub block_device {
     my ($mount) = @_;
     my $folder = "/sys/dev/block/$mount->{device}";
@@ -20,7 +20,7 @@ sub block_device {
     return "/sys/dev/block/$major:$minor";
 }
 
-# The folders of the multipath devices that a device lies on, also below partitions and volumes.
+# Returns the /sys directories of the multipath devices underlying a device, partition or volume.
 sub multipath_disks {
     my ($folder) = @_;
     return $folder if (read_file("$folder/dm/uuid") // '') =~ /^mpath-/;
@@ -28,8 +28,8 @@ sub multipath_disks {
     return map { $by_number{$_} } sort keys %by_number;
 }
 
-# The paths of a multipath device; undef when nobody can tell. Each has name, state, and whether it
-# works.
+# Returns the paths of a multipath device as { name, state, works }, or undef if their state is
+# unknown.
 sub paths_of {
     my ($folder, $limit_ms) = @_;
     my %name = map { device_number($_) => $_ } parts_of($folder);

@@ -1,10 +1,9 @@
-# What agents for file systems have in common: parameters, actions, and how they are done.
-# Licence: Apache-2.0.
+# Parameters and actions shared by the file system agents. Licence: Apache-2.0.
 #
-# A disk that does not answer must neither hold up an action nor pass for one that is not mounted.
-# So the table of mounts in /proc decides, and whatever touches a device, or what is mounted, is
-# done by a child with a time limit. Only `start` and `validate-all` judge the parameters: what can
-# never start can be stopped.
+# An unresponsive disk must neither block an action nor be mistaken for an unmounted one. So the
+# mount table in /proc is authoritative, and all access to a device or mount runs in a child process
+# with a timeout. Only `start` and `validate-all` validate the parameters, so that a misconfigured
+# resource can still be stopped.
 use strict;
 
 our ($OCF_SUCCESS, $OCF_ERR_GENERIC, $OCF_ERR_INSTALLED, $OCF_ERR_CONFIGURED, $OCF_NOT_RUNNING);
@@ -18,12 +17,12 @@ BEGIN {
 my %FOR_ALL_NODES = map { $_ => 1 } qw(
     ceph cifs cvfs efs gfs2 glusterfs lustre nfs nfs4 none ocfs2 overlay overlayfs smbfs tmpfs
 );
-# These write to their disk also when they are mounted read-only.
+# File systems that write to the disk even when mounted read-only.
 my %REPLAYS_JOURNAL = map { $_ => 1 } qw(ext3 ext4 ext4dev jfs reiser4 reiserfs xfs);
 my %HAS_NO_DISK = map { $_ => 1 } qw(
     ceph cifs cvfs efs glusterfs lustre nfs nfs4 none overlay overlayfs rozofs smbfs tmpfs zfs
 );
-# The kernel brings these in order as it mounts them, or several nodes use them.
+# File systems that recover on mount, or that several nodes share, and so need no fsck.
 my %NEEDS_NO_FSCK = map { $_ => 1 } keys %HAS_NO_DISK, keys %REPLAYS_JOURNAL,
     qw(fat gfs2 nss ocfs2 vfat);
 my %IS_REMOTE = map { $_ => 1 } qw(cifs efs nfs nfs4 smbfs);
@@ -39,19 +38,19 @@ my $RELEASE_MS_MAX = 3_000;
 my ($PAUSE_MS_FIRST, $PAUSE_MS_MAX, $LAST_MS) = (5, 250, 200);
 # Linux: errno(3), fsck(8).
 my ($EACCES, $EBUSY, $FSCK_FAILED) = (13, 16, 4);
-# Exit codes of children here that no program gives.
+# Private exit codes of child processes, chosen not to clash with those of any program.
 my ($IS_DIRECTORY, $IS_MISSING, $NO_DIRECTORY) = (100, 101, 102);
 
-# Checks of the agent that is served; see file_system_agent.
+# The current agent's extra checks; see file_system_agent.
 my ($validate_more, @monitor_more);
 
-# The agent as `serve` takes it. Of its own it has name, short, long, and where it needs them:
-#   parameters    beside those that all have
-#   validate      sub: ends the action when this node can never run it
-#   monitor       sub with the mount: ends the action when the file system has failed
+# Builds the agent definition for `serve`. $own has name, short, long and optionally:
+#   parameters    additional parameters
+#   validate      sub that fails the action if this node can never run the resource
+#   monitor       sub that takes the mount and fails the action if the file system has failed
 sub file_system_agent {
     my ($own) = @_;
-    chdir '/'; # nobody keeps a mount busy by being in it, least of all this process
+    chdir '/'; # so that this process does not keep a mount busy
     $validate_more = $own->{validate};
     @monitor_more = grep { defined } $own->{monitor};
     return {
@@ -68,7 +67,7 @@ sub parameters {
             name => 'device',
             type => 'string',
             required => 1,
-            short => 'what is mounted',
+            short => 'device to mount',
             long => 'A block device, -L LABEL, -U UUID, LABEL=, UUID=, PARTLABEL=, PARTUUID=, the '
                 . 'address of a network file system, or the directory of a bind mount.',
         },
@@ -77,7 +76,7 @@ sub parameters {
             type => 'string',
             required => 1,
             short => 'mount point',
-            long => 'The mount point. It is made when it is missing.',
+            long => 'The mount point. It is created if it is missing.',
         },
         {
             name => 'fstype',
@@ -216,11 +215,11 @@ sub monitor {
     return $OCF_SUCCESS;
 }
 
-# Each ends the action when the file system has failed.
+# Returns the extra monitor checks. Each exits with an error if the file system has failed.
 sub wanted_checks {
     my %of_level = (0 => [], 10 => [\&read_disk], 20 => [\&write_status_file]);
     my $of_level = $of_level{check_level()};
-    finish($OCF_ERR_CONFIGURED, 'OCF_CHECK_LEVEL is none of 0, 10 and 20: ' . check_level())
+    finish($OCF_ERR_CONFIGURED, 'OCF_CHECK_LEVEL must be 0, 10 or 20: ' . check_level())
         if !defined $of_level;
     my @of_san = is_true(parameter('san_check')) ? \&check_san : ();
     return (@monitor_more, @of_san, @$of_level);
@@ -242,13 +241,13 @@ sub validate {
         finish($OCF_ERR_CONFIGURED, "there is no signal $signal")
             if $signal !~ /^\d+\z/ && !exists $SIG{$signal =~ s/^SIG//r};
     }
-    finish($OCF_ERR_CONFIGURED, 'signal_delay is no number of seconds')
+    finish($OCF_ERR_CONFIGURED, 'signal_delay is not a number of seconds')
         if parameter('signal_delay') !~ /^\d+(?:\.\d+)?\z/;
     $validate_more->() if defined $validate_more;
     return $OCF_SUCCESS;
 }
 
-# Without a directory nothing can be mounted; and / is not the cluster's.
+# True if `directory` is set and is not /, which the cluster must never manage.
 sub has_place {
     return parameter('directory') =~ m{[^/]};
 }
@@ -275,22 +274,22 @@ sub refuse_clone {
     finish($OCF_ERR_CONFIGURED, "no clone of $what: it is destroyed when several nodes mount it");
 }
 
-# The directory with all links resolved, as the table of mounts has it.
+# Returns the directory with symlinks resolved, as it appears in the mount table.
 sub mount_point {
     my $path = parameter('directory') =~ s{/+\z}{}r;
-    # One that is in the table is no link. To follow its path could mean to wait for a disk.
+    # A path in the mount table is already resolved. Resolving it again could block on the disk.
     return $path if mounted_at($path);
     my ($code, $text) = in_time("the path $path", 'readlink', '-m', '--', $path);
     return $code == 0 ? $text =~ s/\n\z//r : $path;
 }
 
-# The topmost is the last.
+# Returns the mounts on a directory, with the topmost last.
 sub mounted_at {
     my ($directory) = @_;
     return grep { $_->{directory} eq $directory } read_mounts();
 }
 
-# Runs a program, or code in a child. That it does not end in time is a failure of the action.
+# Runs a program or a sub in a child process. Fails the action on timeout.
 sub in_time {
     my ($subject, @work) = @_;
     my $limit_ms = left_ms();
@@ -303,7 +302,7 @@ sub own_variable {
     return 'OCF_RESKEY_directory=' . parameter('directory');
 }
 
-# Gives whether there was any.
+# Waits for leftover mount, umount and fsck processes. Returns true if there were any.
 sub wait_for_unfinished {
     my ($until_ms) = @_;
     my $waited = 0;
@@ -316,14 +315,14 @@ sub wait_for_unfinished {
     return $waited;
 }
 
-# Whether the mount can be used, as far as the kernel knows without the disk.
+# Checks that the mount is usable, as far as the kernel knows without disk access.
 sub examine {
     my ($mount) = @_;
     my $directory = $mount->{directory};
     finish($OCF_ERR_GENERIC, "errors made the file system on $directory read-only")
         if is_broken($mount);
     my ($errno) = in_time("the file system on $directory", sub { stat($directory) ? 0 : $! + 0 });
-    # Some file systems refuse root, and answer for all that.
+    # EACCES is fine: some file systems deny access to root, but they did respond.
     return $OCF_SUCCESS if $errno == 0 || $errno == $EACCES;
     $! = $errno;
     finish($OCF_ERR_GENERIC, "the file system on $directory cannot be used: $!");
@@ -333,11 +332,12 @@ sub is_broken {
     my ($mount) = @_;
     my %now = map { $_ => 1 } split /,/, $mount->{fs_options};
     return 1 if $now{emergency_ro} || $now{shutdown};
-    # Who mounts read-only has the mount so as well; after an error only the file system is.
+    # A deliberate read-only mount has `ro` in the mount options too; after an error only the file
+    # system options have it.
     return $TURNS_READ_ONLY{$mount->{fstype}} && $now{ro} && $mount->{options} !~ /^ro\b/;
 }
 
-# The device as mount and fsck take it.
+# Resolves the `device` parameter to the form that mount and fsck accept.
 sub find_device {
     my $device = parameter('device');
     return $device if $HAS_NO_DISK{parameter('fstype')};
@@ -351,7 +351,8 @@ sub find_device {
     finish($OCF_ERR_GENERIC, "no disk of this node has $tag=$value");
 }
 
-# Also empties the kernel's buffers of the disk: another node may have written to it since.
+# True if the device is a block device. Also flushes its buffers, since another node may have
+# written to it.
 sub is_disk {
     my ($device) = @_;
     my $fstype = parameter('fstype');
@@ -363,7 +364,7 @@ sub is_disk {
     };
     my ($code) = in_time("device $device", $look);
     if ($code == $IS_MISSING) {
-        # Another node may have made it, so that this one has not noticed.
+        # Rescan, in case another node created the partition.
         run_program($NOTICE_MS, 'partprobe');
         run_program($NOTICE_MS, 'udevadm', 'settle', "--exit-if-exists=$device");
         ($code) = in_time("device $device", $look);
@@ -393,7 +394,7 @@ sub mount_device {
     my @words = ('mount');
     push @words, '-t', $fstype if $fstype ne '' && $fstype ne 'none';
     push @words, '-o', $options if $options ne '';
-    my ($code, $text) = in_time("$device, or what $directory is on,", sub {
+    my ($code, $text) = in_time("$device, or the file system that holds $directory,", sub {
         return $NO_DIRECTORY if !make_directory($directory);
         return become(@words, '--', $device, $directory);
     });
@@ -426,8 +427,8 @@ sub is_supported {
     return (read_file('/proc/filesystems') // '') =~ /^\w*\t\Q$name\E$/m;
 }
 
-# Unmounts what is on the directory, also what is mounted on that, and, as the disk has to be free
-# for another node, what shows the same file system elsewhere.
+# Unmounts the directory and everything mounted below it. Also unmounts other mounts of the same
+# file system, because the disk must be free for another node.
 sub unmount_all {
     my ($directory, $until_ms) = @_;
     my @mounts = mounted_at($directory) or return;
@@ -450,8 +451,8 @@ sub unmount_all {
     wait_for_release($_, $until_ms) for @mounts;
 }
 
-# One that has no other on it; undef when all are gone. The mount point itself comes last, so that it
-# is still there when a stop fails for a copy elsewhere.
+# Returns a mount that has no submounts, or undef when all are gone. The mount point itself comes
+# last, so that it is still mounted if the stop fails on another mount.
 sub next_to_unmount {
     my ($directory, @mounts) = @_;
     my @all = read_mounts();
@@ -465,23 +466,23 @@ sub next_to_unmount {
     return $elsewhere // $free[0];
 }
 
-# Whether a mount shows the files of another, or some of them.
+# True if $mount exposes all or part of the files of the mount $of.
 sub is_copy {
     my ($mount, $of) = @_;
     return $mount->{device} eq $of->{device} && is_within($mount->{root}, $of->{root});
 }
 
-# A bind mount leaves the file system to whoever mounted it first.
+# True if this resource owns the disk. A bind mount does not; the original mount does.
 sub holds_disk {
     my ($mount) = @_;
     return $mount->{source} =~ m{^/dev/} && !is_bind_mount();
 }
 
-# Gives whether it is done. Ends the action when it cannot be done in time.
+# Tries to unmount once, and returns true on success. Fails the action when time runs out.
 sub unmount {
     my ($mount, $killing, $until_ms) = @_;
     my ($directory, $fstype) = @$mount{qw(directory fstype)};
-    # What waits for a server that is away would wait on, and keep the mount busy.
+    # Force the unmount, or processes waiting for an unreachable server would keep the mount busy.
     my $forced = $IS_REMOTE{$fstype} || ($killing && $fstype =~ /^fuse\b/);
     my @words = ('umount', '-c', $forced ? '-f' : (), '--', $directory);
     my ($code, $text) = run_program($until_ms - uptime_ms() + $LAST_MS, @words);
@@ -498,7 +499,7 @@ sub unmount {
 
 sub signal_users {
     my ($mount, $signals) = @_;
-    # The list is good for as much as there is when the time is over.
+    # If the search times out, use the processes found so far.
     my (undef, $text) = in_child($FIND_USERS_MS, sub {
         $| = 1;
         find_users($mount, sub { print "$_[0]\n" });
@@ -513,8 +514,8 @@ sub signal_users {
     }
 }
 
-# The kernel may have the disk in use when nothing shows it here any more: a container that was
-# started meanwhile can have a copy of the mount. Another node must not mount it then.
+# Waits until the kernel releases the disk. A container can hold a copy of the mount that is not
+# visible here, and another node must not mount the disk until that is gone.
 sub wait_for_release {
     my ($mount, $until_ms) = @_;
     return if !holds_disk($mount) || has_option('loop');
@@ -534,15 +535,15 @@ sub in_use {
     my ($disk) = @_;
     my ($code) = in_time("device $disk", sub {
         require Fcntl;
-        # For a disk this does not ask for a new file, but for one that nobody has mounted.
+        # On a block device, O_EXCL fails with EBUSY if the device is mounted.
         return 0 if sysopen(my $file, $disk, Fcntl::O_RDONLY() | Fcntl::O_EXCL());
         return $! == $EBUSY;
     });
     return $code;
 }
 
-# Whether a path to the disk works. While one does, nothing is read: that would wait where the kernel
-# is just changing over to it.
+# Fails the action if no path to the disk works. Skips the test read while a path works, because a
+# read could block during a path failover.
 sub check_san {
     my ($mount) = @_;
     return if $mount->{source} !~ m{^/dev/};
@@ -580,7 +581,7 @@ sub status_file {
 sub write_status_file {
     my ($mount) = @_;
     my $file = status_file();
-    # Past the kernel's memory where that can be: it would take and give the text without the disk.
+    # Bypass the page cache if possible, or the write and read could succeed without the disk.
     my $direct = $mount->{source} =~ m{^/dev/} ? 'direct,' : '';
     my $words = 'written at ' . uptime_ms() . " ms after the start of the system\n";
     my ($code, $text) = in_time("the file system on $mount->{directory}", sub {

@@ -1,7 +1,8 @@
-# A lock that lives as long as a process: it is lost when its owner's node is switched off, like an address or a mount. Sourced by the demo
-# agents. Licence: Apache-2.0.
+# A lock held by a background process, so that it is lost when the owner's node is switched off,
+# like an address or a mount. Sourced by the demo agents. Licence: Apache-2.0.
 #
-# $lock_file holds "OWNER PID" of the process that keeps the lock (flock) open; set it before calling. $owner names this node and resource.
+# Set $lock_file and $owner (this node and resource) before calling. $lock_file contains "OWNER PID"
+# of the process that holds the flock.
 
 HOLDER_SECONDS=2147483647
 
@@ -16,7 +17,7 @@ read_holder() {
 	return 1
 }
 
-# We hold the lock.
+# True if $owner holds the lock.
 is_held() { read_holder && [ "$holder_owner" = "$owner" ]; }
 
 # Takes the lock, unless somebody holds it.
@@ -38,7 +39,7 @@ take_hold() {
 	setsid sleep $HOLDER_SECONDS </dev/null >/dev/null 2>&1 &
 	echo "$owner $!" >"$lock_file"
 	exec 9>&-
-	# The child is known as the holder only when it has become "sleep".
+	# Wait until the child has exec'd "sleep", which is how read_holder recognises it.
 	tries=0
 	until read_holder; do
 		if [ $((tries += 1)) -gt 500 ]; then
@@ -49,7 +50,7 @@ take_hold() {
 	done
 }
 
-# Gives the lock up; nothing when it is not ours.
+# Releases the lock if $owner holds it.
 release_hold() {
 	while is_held; do
 		kill -KILL "$holder_pid" 2>/dev/null

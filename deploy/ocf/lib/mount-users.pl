@@ -1,12 +1,12 @@
-# Which processes keep a mount busy. Licence: Apache-2.0.
+# Finds the processes that keep a mount busy. Licence: Apache-2.0.
 #
-# Reads /proc, and no path of the mounted file system. Memory maps can make it wait, namely those of
-# a process that hangs; run it in a child. Needs mounts.pl.
+# Reads only /proc, never the mounted file system. Reading the memory maps of a hung process can
+# block, so run this in a child process. Needs mounts.pl.
 use strict;
 
-# Hands each process that keeps a mount busy to `found`. Processes of other mount namespaces count
-# when their copy is bound to this one, for then it cannot be unmounted here without theirs. A
-# namespace with an independent copy is not our concern.
+# Calls $found for each process that keeps the mount busy. Includes processes in other mount
+# namespaces if unmounts propagate to their copy, since they block the unmount too. Ignores
+# independent copies.
 sub find_users {
     my ($mount, $found) = @_;
     my %copies;
@@ -21,14 +21,14 @@ sub find_users {
             push @others, [$pid, $copies];
         }
     }
-    # Last, for this is what can hang.
+    # Check memory maps last, because reading them can hang.
     for my $each (@others) {
         my ($pid, $copies) = @$each;
         $found->($pid) if has_mapped($pid, $copies);
     }
 }
 
-# Directory by number of the mount.
+# Returns the mount's linked copies in a namespace, as a map from mount id to directory.
 sub copies_in {
     my ($namespace, $pid, $mount) = @_;
     return { $mount->{id} => $mount->{directory} } if $namespace eq own_namespace();
@@ -59,7 +59,7 @@ sub has_mapped {
     return scalar grep { $maps =~ m{^(?:\S+ +){5}\Q$_\E/}m } values %$copies;
 }
 
-# Names a process in whose mount namespace the file system is mounted, other than this; or undef.
+# Returns the name of a process that has the file system mounted in another namespace, or undef.
 sub find_holder {
     my ($mount) = @_;
     my %seen = (own_namespace() => 1);

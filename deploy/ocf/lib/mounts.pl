@@ -1,24 +1,23 @@
-# What is mounted here. Licence: Apache-2.0.
+# Reads the mount table. Licence: Apache-2.0.
 #
-# All of it comes from /proc: no device and no mounted file system is touched, so none can make this
-# wait.
+# Uses only /proc, so an unresponsive device or file system cannot block it.
 use strict;
 
 my $READS_MAX = 10;
 
-# The mounts of this mount namespace, or of that of a process. Each has:
-#   id, parent      numbers of the mount and of the one that it is mounted on
+# Returns the mounts in this mount namespace, or in that of process $pid. Each has:
+#   id, parent      ids of the mount and of its parent mount
 #   device          MAJOR:MINOR of the file system
-#   root            what of the file system is seen there; other than / for a part of it
+#   root            the mounted subtree of the file system; / for all of it
 #   directory, source, fstype
-#   options         those of the mount
-#   fs_options      those of the file system, which other mounts may share
-#   group, master   the peer groups that it passes mounts on to, and gets them from; or undef
+#   options         per-mount options
+#   fs_options      file system options, which other mounts may share
+#   group, master   peer groups for outgoing and incoming mount propagation, or undef
 sub read_mounts {
     my ($pid) = @_;
     my $file = '/proc/' . ($pid // 'self') . '/mountinfo';
     my ($text, $before) = (read_file($file), undef);
-    # A table that changes while it is read may lack a line.
+    # Read until two reads agree, because a table that changes during a read can lack a line.
     for (my $reads = 1; defined $text && $reads < $READS_MAX; $reads++) {
         ($before, $text) = ($text, read_file($file));
         last if defined $text && $text eq $before;
@@ -48,13 +47,13 @@ sub read_mount {
     };
 }
 
-# The table writes blanks, line ends and backslashes as octal numbers.
+# Decodes the octal escapes that the mount table uses for spaces, newlines and backslashes.
 sub plain {
     my ($text) = @_;
     return $text =~ s/\\([0-7]{3})/chr oct $1/ger;
 }
 
-# Those given, and all that is mounted on them, however deep.
+# Returns the given mounts and all their submounts, recursively.
 sub with_mounts_on {
     my ($all, @mounts) = @_;
     my %taken = map { $_->{id} => $_ } @mounts;
@@ -71,7 +70,7 @@ sub has_parent_in {
     return scalar grep { $_->{id} == $mount->{parent} } @$mounts;
 }
 
-# The mount that hides this one, because it lies over a directory on the way there; or undef.
+# Returns the mount that hides $mount by covering one of its parent directories, or undef.
 sub cover_of {
     my ($all, $mount) = @_;
     my %by_id = map { $_->{id} => $_ } @$all;
@@ -86,16 +85,16 @@ sub cover_of {
     return undef;
 }
 
-# Whether a path is a directory or lies in it.
+# True if $path is $directory or lies below it.
 sub is_within {
     my ($path, $directory) = @_;
     return 1 if $path eq $directory;
     return index($path, $directory eq '/' ? '/' : "$directory/") == 0;
 }
 
-# Programs that mount, unmount or check a file system in this mount namespace, by the environment
-# that an agent gave them. One that was given up, because its device did not answer, still does its
-# work when the device answers again.
+# Lists the mount, umount and fsck processes in this namespace that have $variable in their
+# environment. A process that timed out on an unresponsive device still completes if the device
+# recovers.
 sub unfinished_work {
     my ($variable) = @_;
     my @work;

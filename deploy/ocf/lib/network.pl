@@ -1,9 +1,9 @@
-# Cards, addresses and routes of this network namespace: what the kernel says of them, and how it is
-# told to change them. Licence: Apache-2.0.
+# Reads and changes the interfaces ("cards"), addresses and routes of this network namespace.
+# Licence: Apache-2.0.
 #
-# Linux: netlink(7), rtnetlink(7), netdevice(7). Needs only what Debian's Essential package
-# perl-base has, and no module: a failover waits for it. Addresses are packed, 4 or 16 bytes. What
-# the kernel refuses gives undef, with the reason in $!.
+# Linux: netlink(7), rtnetlink(7), netdevice(7). Needs only Debian's Essential package perl-base,
+# and loads no modules, because load time delays a failover. Addresses are packed (4 or 16 bytes).
+# On a kernel error, functions return undef with the reason in $!.
 use strict;
 
 our ($AF_INET, $AF_INET6) = (2, 10);
@@ -32,7 +32,7 @@ my $ANSWER_BYTES = 65_536;
 
 my ($netlink, $sequence) = (undef, 0);
 
-# A card by its name or its number: read_card(name => 'eth0'), read_card(index => 2).
+# Looks up an interface by name or index: read_card(name => 'eth0'), read_card(index => 2).
 sub read_card {
     my ($by, $card) = @_;
     my $index = $by eq 'index' ? $card : 0;
@@ -59,7 +59,7 @@ sub switch_card_on {
     return request($RTM_NEWLINK, 0, pack('C x3 l L L', 0, $card->{index}, $IFF_UP, $IFF_UP));
 }
 
-# The addresses of this machine that are of the same family as the given one.
+# Returns this machine's addresses in the same address family as $like.
 sub read_addresses {
     my ($like) = @_;
     my $answers = request($RTM_GETADDR, $NLM_F_DUMP, pack('C x7', family($like))) // return undef;
@@ -80,7 +80,8 @@ sub read_addresses {
     return \@found;
 }
 
-# $new: address, bits, index, and where wanted flags, broadcast, label, preferred_seconds.
+# Adds an address. $new has address, bits and index, and optionally flags, broadcast, label and
+# preferred_seconds.
 sub add_address {
     my ($new) = @_;
     my $body = address_message($new) . attribute($IFA_FLAGS, pack('L', $new->{flags} // 0));
@@ -99,13 +100,14 @@ sub delete_address {
 sub address_message {
     my ($of) = @_;
     my ($address, $bits, $index) = @{$of}{qw(address bits index)};
-    # Addresses of the machine alone say so, as the kernel's own 127.0.0.1 does.
+    # Give loopback addresses host scope, like the kernel's own 127.0.0.1.
     my $scope = $address =~ /^\x7f...\z/s ? 254 : 0;
     my $head = pack('C C C C L', family($address), $bits, 0, $scope, $index);
     return $head . attribute($IFA_LOCAL, $address) . attribute($IFA_ADDRESS, $address);
 }
 
-# IPv6: the kernel prefers addresses of the same label for a connection (RFC 6724).
+# Adds or removes an IPv6 address label. The kernel prefers a source address with the same label as
+# the destination (RFC 6724).
 sub set_address_label {
     my ($address, $label, $is_added) = @_;
     my $body = pack('C x C x L L', $AF_INET6, 8 * length $address, 0, 0);
@@ -114,7 +116,7 @@ sub set_address_label {
     return request($RTM_DELADDRLABEL, 0, $body);
 }
 
-# The routes of the same family as the given address.
+# Returns the routes in the same address family as $like.
 sub read_routes {
     my ($like) = @_;
     my $answers = request($RTM_GETROUTE, $NLM_F_DUMP, pack('C x11', family($like))) // return undef;
@@ -147,8 +149,8 @@ sub is_in_network {
     return unpack("B$bits", $address) eq unpack("B$bits", $network);
 }
 
-# The packed address; undef when the text is none. Zeros in front are refused: for some programs
-# they make a number octal.
+# Returns the packed address, or undef if $text is invalid. Rejects leading zeros, which some
+# programs read as octal.
 sub parse_address {
     my ($text) = @_;
     if (index($text, ':') < 0) {
@@ -165,7 +167,7 @@ sub parse_address {
     return pack('n8', map { hex } @groups);
 }
 
-# Gives the bodies of the kernel's answers, once it has said that all is done.
+# Sends a netlink request. Returns the reply bodies once the kernel has acknowledged it.
 sub request {
     my ($type, $flags, $body) = @_;
     if (!$netlink) {
@@ -183,7 +185,8 @@ sub request {
     return undef;
 }
 
-# Says also whether the list changed while it was read: then some of it may be missing.
+# Returns the replies, and a flag that is set if the list changed during the dump and may be
+# incomplete.
 sub read_answers {
     my (@answers, $changed);
     while (1) {

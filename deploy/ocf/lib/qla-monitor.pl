@@ -1,11 +1,11 @@
-# By which paths EMC PowerPath reaches a disk. Licence: Apache-2.0.
+# Checks a disk's paths with EMC PowerPath. Licence: Apache-2.0.
 #
-# Needs agent.pl, and the parameter `powermt` of the agent: the program that tells it.
+# Needs agent.pl, and the agent's `powermt` parameter, which names the PowerPath command.
 use strict;
 
 our ($OCF_ERR_GENERIC, $OCF_ERR_INSTALLED);
 
-# PowerPath names the driver (qla2xxx, lpfc) or the adapter, as its release has it.
+# Depending on its release, PowerPath prints the driver name (qla2xxx, lpfc) or the adapter name.
 my $ADAPTER = qr/\b(?:qla|qlogic|lpfc|emulex)/i;
 my $CANNOT_RUN = 127;
 
@@ -15,7 +15,7 @@ sub require_powermt {
     finish($OCF_ERR_INSTALLED, "$powermt is not installed") if !grep { -f $_ && -x _ } @places;
 }
 
-# Ends the action when no path to the disk of a mount is alive.
+# Fails the action if no path to the mount's disk is alive.
 sub check_power_paths {
     my ($mount) = @_;
     my $powermt = parameter('powermt');

@@ -1,22 +1,22 @@
-# Wakes the TCP clients of an address that has come to this machine. Licence: Apache-2.0.
+# Makes the TCP clients of an address reconnect after it moves to this machine. Licence: Apache-2.0.
 #
-# A client that waits for an answer from a machine without power waits until its own time-outs. An
-# ACK that fits no connection makes it repeat its own, and the kernel here, which knows nothing of
-# that, answers with RST: then the client connects again. Who was connected the executors tell each
-# other (services/executor/src/clients/address-clients.ts).
+# A client waiting for a reply from a dead machine would wait until its own timeout. An invalid ACK
+# (a "tickle ACK") makes it send an ACK back. This kernel does not know the connection and answers
+# with RST, so the client reconnects. The executors exchange the client lists
+# (services/executor/src/clients/address-clients.ts).
 use strict;
 
 # Linux: raw(7), proc(5); RFC 791, RFC 9293, RFC 8200.
 my ($AF_INET, $AF_INET6, $SOCK_RAW, $IPPROTO_RAW, $IPPROTO_TCP) = (2, 10, 3, 255, 6);
 my ($TCP_ACK, $WINDOW, $HOPS) = (0x10, 1_024, 64);
 
-# Its server may take a while to start: until then a client would be refused.
+# How long to wait for the server to listen. A client woken earlier would be refused.
 my $SERVER_MS = 60_000;
 my $LOOK_MS = 50;
-# A packet can be lost, and the neighbours may learn late where the address is.
+# Repeat the ACK, because packets can be lost and neighbours may learn the new MAC address late.
 my @REPEAT_MS = (300, 1_000, 2_000);
 
-# Each as soon as its server listens here.
+# Wakes each client as soon as its server port is listening on this machine.
 sub wake_clients {
     my ($address, @waiting) = @_;
     my $socket;
@@ -39,7 +39,7 @@ sub wake_clients {
     }
 }
 
-# Ports on which somebody listens at this address, or at all.
+# Returns the TCP ports that are listening on this address or on the wildcard address.
 sub served_ports {
     my ($address) = @_;
     my @places = ('0' x 8, '0' x 32, join '', map { sprintf '%08X', $_ } unpack('L*', $address));

@@ -236,9 +236,9 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
       return queries.filter((_, at) => answers[at]?.length === 0).map(({ title }) => title);
     };
     // // A single node has no peers, fence devices or failovers.
-    const needPeers = ["Last failover of each group", "Way to fence each node: last proven"];
+    const needPeers = ["Last failover of each group", "Last successful fence device check"];
     await expect
       .poll(empty, PATIENCE)
-      .toEqual([...needPeers, "Beats lost", "Longest silence of each node"]);
+      .toEqual([...needPeers, "Heartbeats lost", "Longest silence of each node"]);
   });
 });

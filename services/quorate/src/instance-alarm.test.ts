@@ -94,7 +94,7 @@ test.each([
   { name: "a missing message", args: ["--ce", "node1"], says: "--msg is missing" },
   { name: "an option without its value", args: ["--msg"], says: "--msg needs a value" },
   { name: "an unknown option", args: ["--mail", "a"], says: "there is no option --mail" },
-  { name: "a positional argument", args: ["m"], says: "this is no option: m" },
+  { name: "a positional argument", args: ["m"], says: "not an option: m" },
   { name: "an invalid --wait value", args: ["--msg", "m", "--wait", "1h"], says: "needs a number" },
 ])("rejects $name", async ({ args, says }) => {
   const { code, stderr } = await alarm(...args);

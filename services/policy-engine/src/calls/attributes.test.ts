@@ -221,7 +221,7 @@ test.each([
   {
     name: "a time that is none",
     calls: ["attrd_updater -n x -U 1 -d soon"],
-    want: "exit 64: attrd_updater: soon is no time",
+    want: "exit 64: attrd_updater: soon is not a valid time",
   },
 ])("$name", async ({ calls, want }) => {
   let last = "";

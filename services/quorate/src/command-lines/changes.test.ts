@@ -654,7 +654,7 @@ describe("--dry-run", () => {
 describe("remaining move constraints are shown until cleared", () => {
   const LINES = `Moves in Force:
   * server0 is kept on node3 until 15:05: quorate resource clear server0
-  * mail was kept away from node1 until 13:05, which is over: quorate resource clear mail
+  * mail was kept away from node1 until 13:05 (expired): quorate resource clear mail
 `;
 
   test.each([

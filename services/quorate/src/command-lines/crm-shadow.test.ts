@@ -53,7 +53,7 @@ test("refuses to commit over a concurrent change", async () => {
   expect(await run("configure primitive mine Dummy op monitor 9s", shadow)).toBe(0);
   expect(await run("configure primitive theirs Dummy op monitor 9s")).toBe(0);
   expect(await run("crm cib commit try")).toBe(103);
-  expect(errors).toContain("the cluster was changed since try was made");
+  expect(errors).toContain("the cluster was changed since try was created");
   expect(live()).toMatch(/id="theirs"/);
 });
 
