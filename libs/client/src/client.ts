@@ -268,10 +268,10 @@ function policyCalls(client: PolicyServiceClient, limits: CallLimits): PolicyCal
     async fenceNode({ node, action, by, unlessFenced = null }) {
       const request = { node, action: fenceActionToProto(action), by, unlessFenced };
       const answer = await unaryCall(client, "fenceNode", request, limits.fence);
-      const said = { outcome: fenceOutcomeFromProto(answer.outcome), detail: answer.detail };
+      const result = { outcome: fenceOutcomeFromProto(answer.outcome), detail: answer.detail };
       const { action: done } = answer;
-      if (done === undefined || done === null) return said;
-      return { ...said, action: fenceActionFromProto(done) };
+      if (done === undefined || done === null) return result;
+      return { ...result, action: fenceActionFromProto(done) };
     },
     async changeNode({ change, node, by }) {
       await unaryCall(

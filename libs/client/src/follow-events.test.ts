@@ -63,7 +63,7 @@ function follow(options: {
   });
 }
 
-const wire = (place: number): Wire => wires[place]!;
+const wire = (position: number): Wire => wires[position]!;
 
 test("resumes from the last event after a disconnect, and drops duplicates", () => {
   follow({ live: true });
@@ -87,12 +87,12 @@ test("starts after the caller's position", () => {
 test("the retry delay doubles up to 5 s, and resets after an event", () => {
   follow({ live: true });
   const waits = [200, 400, 800, 1_600, 3_200, 5_000, 5_000];
-  for (const [place, wait] of waits.entries()) {
-    wire(place).fail("QUORATE_DISCONNECTED");
+  for (const [position, wait] of waits.entries()) {
+    wire(position).fail("QUORATE_DISCONNECTED");
     vi.advanceTimersByTime(wait - 1);
-    expect(wires).toHaveLength(place + 1);
+    expect(wires).toHaveLength(position + 1);
     vi.advanceTimersByTime(1);
-    expect(wires).toHaveLength(place + 2);
+    expect(wires).toHaveLength(position + 2);
   }
   wire(waits.length).send("1.0");
   wire(waits.length).fail("QUORATE_NO_QUORUM");

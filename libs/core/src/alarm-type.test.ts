@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { flawOfAlarmType } from "./alarm-type.ts";
+import { alarmTypeError } from "./alarm-type.ts";
 
 test.each([
   "resource.alarm",
@@ -10,7 +10,7 @@ test.each([
   "fs-instance-alarm",
   "Störung.platte",
   "x:y_z.1",
-])("%s may be raised by users", (type) => expect(flawOfAlarmType(type)).toBeNull());
+])("%s may be raised by users", (type) => expect(alarmTypeError(type)).toBeNull());
 
 test.each([
   "fencing.succeeded",
@@ -29,7 +29,7 @@ test.each([
   "notifier.dead-letter",
   "policy.undecided",
 ])("%s is reserved for the cluster", (type) =>
-  expect(flawOfAlarmType(type)).toMatch(/reserved for the cluster: use resource\.alarm/),
+  expect(alarmTypeError(type)).toMatch(/reserved for the cluster: use resource\.alarm/),
 );
 
 test.each([
@@ -45,5 +45,5 @@ test.each([
     want: /^.{0,90}… *" has 700000 characters; the limit is 200$/,
   },
 ])("rejects an invalid type: $name", ({ type, want }) =>
-  expect(flawOfAlarmType(type)).toMatch(want),
+  expect(alarmTypeError(type)).toMatch(want),
 );

@@ -5,7 +5,7 @@
 import { EVENT_CATALOGUE } from "./event-catalogue.ts";
 
 /** Event families that are reserved entirely. */
-const OWN_FAMILIES: ReadonlySet<string> = new Set([
+const RESERVED_FAMILIES: ReadonlySet<string> = new Set([
   "cib",
   "dc",
   "fencing",
@@ -16,13 +16,13 @@ const OWN_FAMILIES: ReadonlySet<string> = new Set([
 ]);
 
 /** In other families only the catalogued types are reserved: `node.too-hot` is allowed. */
-const OWN_TYPES: ReadonlySet<string> = new Set(Object.keys(EVENT_CATALOGUE));
+const RESERVED_TYPES: ReadonlySet<string> = new Set(Object.keys(EVENT_CATALOGUE));
 
 const ALARM_TYPE_LENGTH_MAX = 200;
 const SHOWN_MAX = 60;
 
 /** Returns the reason why users may not raise this event type, or null if they may. */
-export function flawOfAlarmType(type: string): string | null {
+export function alarmTypeError(type: string): string | null {
   const shown = JSON.stringify(type.length > SHOWN_MAX ? `${type.slice(0, SHOWN_MAX)}…` : type);
   // The type becomes part of a NATS subject.
   const parts = type.split(".");
@@ -32,12 +32,12 @@ export function flawOfAlarmType(type: string): string | null {
   if (type.length > ALARM_TYPE_LENGTH_MAX) {
     return `the type ${shown} has ${type.length} characters; the limit is ${ALARM_TYPE_LENGTH_MAX}`;
   }
-  if (!isOwnEventType(type)) return null;
+  if (!isReservedEventType(type)) return null;
   return `${type} is reserved for the cluster: use resource.alarm, or a type of your own such as storage.disk-full`;
 }
 
 /** True if the type is reserved for the cluster. Ignores case, as a human reader would. */
-export function isOwnEventType(type: string): boolean {
+export function isReservedEventType(type: string): boolean {
   const known = type.toLowerCase();
-  return OWN_FAMILIES.has(known.split(".")[0] ?? "") || OWN_TYPES.has(known);
+  return RESERVED_FAMILIES.has(known.split(".")[0] ?? "") || RESERVED_TYPES.has(known);
 }

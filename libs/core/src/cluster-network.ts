@@ -15,7 +15,7 @@ import {
   isNodeName,
   linkFlaws,
   nodeFlaws,
-  strangerFlaws,
+  unknownNodeFlaws,
 } from "./network-rules.ts";
 import { NODE_NAME_TEXT } from "./node-name.ts";
 import { type Result, err, ok } from "./result.ts";
@@ -104,7 +104,7 @@ export function checkNetwork(value: unknown): Result<ClusterNetwork, readonly st
   if (reader.problems.length > 0) return err(reader.problems);
   reader.flaws("nodes", nodeFlaws(network.nodes));
   reader.flaws("links", linkFlaws(network.links));
-  reader.flaws("links", strangerFlaws(network.links, network.nodes));
+  reader.flaws("links", unknownNodeFlaws(network.links, network.nodes));
   for (const name of network.former ?? []) {
     const isKnown = network.nodes.some((node) => node.name === name);
     reader.expect(isKnown, ["former"], "names of nodes", name);

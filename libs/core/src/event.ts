@@ -52,12 +52,12 @@ export interface ClusterEvent {
   readonly original?: ClusterEvent;
 }
 
-type EventPlace = Pick<ClusterEvent, "index" | "ordinal">;
+type EventPosition = Pick<ClusterEvent, "index" | "ordinal">;
 
 /** Returns `<index>.<ordinal>-<bootstrap id>`, which is unique and the same on every delivery. */
-export function eventId(event: EventPlace & Pick<ClusterEvent, "founding">): string {
-  const place = eventPlace(event);
-  return event.founding === undefined ? place : `${place}-${event.founding}`;
+export function eventId(event: EventPosition & Pick<ClusterEvent, "founding">): string {
+  const position = eventPosition(event);
+  return event.founding === undefined ? position : `${position}-${event.founding}`;
 }
 
 /** Returns the id of the first event of this event's incident, or null if there is no incident. */
@@ -67,7 +67,7 @@ export function incidentId({ incident, founding }: ClusterEvent): string | null 
 }
 
 /** Returns the event's position in the log, which is unique within one cluster. */
-export function eventPlace({ index, ordinal }: EventPlace): string {
+export function eventPosition({ index, ordinal }: EventPosition): string {
   return `${index}.${ordinal}`;
 }
 

@@ -25,7 +25,7 @@ export const FEATURE_LEVEL = 5;
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
 export const UNFENCING_LEVEL = 2;
-export const DOUBT_LEVEL = 3;
+export const STALE_STORE_LEVEL = 3;
 export const DOCUMENTS_LEVEL = 4;
 export const OUTAGE_EVENTS_LEVEL = 5;
 /** From this level on every node refuses join tokens that were revoked or used up. */

@@ -1,7 +1,7 @@
-export { flawOfAlarmType, isOwnEventType } from "./alarm-type.ts";
+export { alarmTypeError, isReservedEventType } from "./alarm-type.ts";
 export { AssertionError, assert } from "./assert.ts";
-export { parseEnvironment } from "./environment-text.ts";
-export type { Variables } from "./environment-text.ts";
+export { parseEnvironment } from "./environment-file.ts";
+export type { Variables } from "./environment-file.ts";
 export { ANY_NAME, SUBJECT_WILDCARD, busSubjects, eventStreamName } from "./bus-subjects.ts";
 export type { BusSubjects } from "./bus-subjects.ts";
 export { DEFAULT_PORTS, checkNetwork, networkText, parseNetwork } from "./cluster-network.ts";
@@ -33,7 +33,7 @@ export {
   TIME_RANGES,
   linkFlaws,
   nodeFlaws,
-  strangerFlaws,
+  unknownNodeFlaws,
 } from "./network-rules.ts";
 export type { NetworkFlaw } from "./network-rules.ts";
 export { CoreLoop } from "./core-loop.ts";
@@ -44,7 +44,7 @@ export { editDistance } from "./edit-distance.ts";
 export {
   CLEANED_HISTORY_LEVEL,
   DOCUMENTS_LEVEL,
-  DOUBT_LEVEL,
+  STALE_STORE_LEVEL,
   EXPECTED_PAUSE_LEVEL,
   FEATURE_LEVEL,
   FIRST_LEVEL,
@@ -64,7 +64,7 @@ export {
   EVENT_SEVERITIES,
   compareEvents,
   eventId,
-  eventPlace,
+  eventPosition,
   incidentId,
 } from "./event.ts";
 export type { ClusterEvent, EventFamily, EventSeverity } from "./event.ts";

@@ -24,8 +24,8 @@ export function withNode(
 ): NetworkChange {
   const known = network.nodes.find(({ name }) => isSameNode(name, node.name));
   if (known !== undefined) return err(`${known.name} is already a node of this cluster`);
-  const stranger = Object.keys(addresses).find((link) => findLink(network, link) === null);
-  if (stranger !== undefined) return err(noSuchLink(network, stranger));
+  const unknownLink = Object.keys(addresses).find((link) => findLink(network, link) === null);
+  if (unknownLink !== undefined) return err(noSuchLink(network, unknownLink));
   const taken = [node.address, ...Object.values(addresses)].flatMap((address) =>
     takenBy(network, address, node.name),
   );

@@ -74,7 +74,7 @@ export function linkFlaws(links: readonly NamedLink[]): NetworkFlaw[] {
 }
 
 /** Reports link addresses of nodes that are not in the node list. */
-export function strangerFlaws(
+export function unknownNodeFlaws(
   links: readonly NamedLink[],
   nodes: readonly NamedNode[],
 ): NetworkFlaw[] {

@@ -6,7 +6,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 /** Returns the times at which the timer fired, relative to the start. */
-function woken(use: (timer: WakeTimer, clock: { nowMs(): number }) => void): number[] {
+function wakeTimes(use: (timer: WakeTimer, clock: { nowMs(): number }) => void): number[] {
   const startMs = Date.now();
   const nowMs = (): number => Date.now() - startMs;
   const after: Timers["after"] = (delayMs, act) => {
@@ -26,11 +26,11 @@ test.each([
   { name: "the latest deadline wins", set: [500, 900], want: [901] },
   { name: "null cancels the timer", set: [500, null], want: [] },
 ])("$name", ({ set, want }) => {
-  expect(woken((timer) => set.forEach((wakeMs) => timer.set(wakeMs)))).toEqual(want);
+  expect(wakeTimes((timer) => set.forEach((wakeMs) => timer.set(wakeMs)))).toEqual(want);
 });
 
 test("does not fire after stop()", () => {
-  const times = woken((timer) => {
+  const times = wakeTimes((timer) => {
     timer.set(500);
     timer.stop();
   });

@@ -13,7 +13,7 @@ import {
   isInNetwork,
   isSameAddress,
 } from "@quorate/preflight";
-import type { Looker } from "./looker.ts";
+import type { Inspector } from "./inspector.ts";
 
 /** Includes interfaces without an IP address, whose `mac` is empty. Source: proc_pid_net(5). */
 export async function interfaceFacts(): Promise<readonly InterfaceFacts[]> {
@@ -34,11 +34,11 @@ export async function interfaceFacts(): Promise<readonly InterfaceFacts[]> {
 const DISCARD_PORT = 9;
 const ASK_MS = 500;
 /** The kernel uses a cached entry for 5 s, and then probes three times, a second apart. */
-const PATIENCE_MS = 9_000;
+const TIMEOUT_MS = 9_000;
 
 /** Skips addresses that this machine has itself or reaches only through a router. */
 export async function addressFacts(
-  looker: Looker,
+  inspector: Inspector,
   addresses: readonly string[],
   interfaces: readonly InterfaceFacts[],
 ): Promise<readonly AddressFacts[]> {
@@ -49,14 +49,14 @@ export async function addressFacts(
       !own.some((one) => isSameAddress(address, one.address)),
   );
   const found = new Map<string, string | null>();
-  const untilMs = performance.now() + PATIENCE_MS;
-  while (found.size < near.length && performance.now() < untilMs && !looker.isLate()) {
+  const untilMs = performance.now() + TIMEOUT_MS;
+  while (found.size < near.length && performance.now() < untilMs && !inspector.isLate()) {
     const open = near.filter((address) => !found.has(address));
     await Promise.all(open.map(wake));
     await sleep(ASK_MS);
-    const { code, stdout } = await looker.call("ip", ["neigh", "show"]);
+    const { code, stdout } = await inspector.call("ip", ["neigh", "show"]);
     if (code !== 0) {
-      looker.note(
+      inspector.note(
         "addresses",
         "cannot check whether the addresses are in use: `ip neigh show` failed",
       );
@@ -67,7 +67,7 @@ export async function addressFacts(
       if (answer !== undefined) found.set(address, answer);
     }
   }
-  const routers = near.length === 0 ? [] : await routersOf(looker);
+  const routers = near.length === 0 ? [] : await routersOf(inspector);
   return near.map((address) => {
     const answeredBy = found.get(address) ?? null;
     return { address, answeredBy, isRouter: answeredBy !== null && routers.includes(answeredBy) };
@@ -75,14 +75,14 @@ export async function addressFacts(
 }
 
 /** Hardware addresses of the default routers. */
-async function routersOf(looker: Looker): Promise<readonly string[]> {
+async function routersOf(inspector: Inspector): Promise<readonly string[]> {
   const routes = await Promise.all(
-    ["-4", "-6"].map((family) => looker.call("ip", [family, "route", "show", "default"])),
+    ["-4", "-6"].map((family) => inspector.call("ip", [family, "route", "show", "default"])),
   );
   const addresses = routes.flatMap(({ stdout }) =>
     [...stdout.matchAll(/\bvia (\S+)/g)].map(([, address = ""]) => address),
   );
-  const { stdout } = await looker.call("ip", ["neigh", "show"]);
+  const { stdout } = await inspector.call("ip", ["neigh", "show"]);
   return stdout.split("\n").flatMap((line) => {
     const words = line.trim().split(/\s+/);
     const isRouter = addresses.some((address) => isSameAddress(address, words[0] ?? ""));

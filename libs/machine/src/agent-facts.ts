@@ -28,7 +28,7 @@ import {
   ocfEnvironment,
 } from "./agents.ts";
 import { enabledUnits } from "./enabled-units.ts";
-import { type Looker, failureOf } from "./looker.ts";
+import { type Inspector, failureOf } from "./inspector.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
 /** Maximum number of resources to check. Further resources usually use the same agents. */
@@ -38,7 +38,7 @@ const PLUGINS = "/usr/lib/stonith/plugins";
 
 /** Returns one entry per agent, with the programs that any of its resources is missing. */
 export async function agentFacts(
-  looker: Looker,
+  inspector: Inspector,
   needs: readonly AgentNeed[],
   places: AgentPlaces,
 ): Promise<readonly AgentFacts[]> {
@@ -47,11 +47,11 @@ export async function agentFacts(
   const once = needs.filter((need) => first.get(need.name) === need);
   const again = needs.filter((need) => first.get(need.name) !== need);
   if (once.length > RESOURCES_MAX) {
-    looker.note("programs", `only ${RESOURCES_MAX} of ${once.length} agents were checked`);
+    inspector.note("programs", `only ${RESOURCES_MAX} of ${once.length} agents were checked`);
   }
   const asked = [...once, ...again].slice(0, RESOURCES_MAX);
-  const answers = await looker.each(asked, async (need) => {
-    return { agent: need.name, missing: await missingFor(looker, need, places) };
+  const answers = await inspector.each(asked, async (need) => {
+    return { agent: need.name, missing: await missingFor(inspector, need, places) };
   });
   const found = new Map<string, AgentFacts>();
   for (const answer of answers) {
@@ -67,19 +67,19 @@ export async function agentFacts(
 
 /** Returns null if the agent itself is not installed. */
 async function missingFor(
-  looker: Looker,
+  inspector: Inspector,
   need: AgentNeed,
   places: AgentPlaces,
 ): Promise<readonly MissingProgram[] | null> {
   const { standard, type } = need;
   switch (standard) {
     case "ocf":
-      return missingOfOcf(looker, need, places);
+      return missingOfOcf(inspector, need, places);
     case "lsb":
       return (await isExecutable(`/etc/init.d/${type}`)) ? [] : null;
     case "systemd":
     case "service":
-      return (await hasUnit(looker, type)) || (await isScript(standard, type)) ? [] : null;
+      return (await hasUnit(inspector, type)) || (await isScript(standard, type)) ? [] : null;
     default:
       return [];
   }
@@ -90,14 +90,14 @@ async function isScript(standard: string, type: string): Promise<boolean> {
 }
 
 /** Also true if systemd does not answer, since the result is then unknown. */
-async function hasUnit(looker: Looker, type: string): Promise<boolean> {
+async function hasUnit(inspector: Inspector, type: string): Promise<boolean> {
   const args = ["show", "--property=LoadState", "--value", "--", type];
-  const { code, stdout } = await looker.call("systemctl", args);
+  const { code, stdout } = await inspector.call("systemctl", args);
   return code !== 0 || stdout.trim() !== "not-found";
 }
 
 async function missingOfOcf(
-  looker: Looker,
+  inspector: Inspector,
   need: AgentNeed,
   places: AgentPlaces,
 ): Promise<readonly MissingProgram[] | null> {
@@ -105,12 +105,12 @@ async function missingOfOcf(
   const command = await findOcfAgent({ provider, type }, places.resourceAgents);
   if (command === null) return null;
   const agent = { provider: provider ?? "heartbeat", type };
-  const ask = async (task: string): ReturnType<Looker["call"]> => {
+  const ask = async (task: string): ReturnType<Inspector["call"]> => {
     const call = { resource, agent, task, intervalMs: 0, timeoutMs: 5_000, parameters, meta: {} };
     const env = ocfEnvironment(call, places);
-    const result = await looker.call(command, [task], { env });
+    const result = await inspector.call(command, [task], { env });
     if (result.timedOut) {
-      looker.note("programs", `${need.name} (${resource}) did not finish ${task} in time`);
+      inspector.note("programs", `${need.name} (${resource}) did not finish ${task} in time`);
     }
     return result;
   };
@@ -127,18 +127,18 @@ async function missingOfOcf(
 }
 
 export async function fenceAgentFacts(
-  looker: Looker,
+  inspector: Inspector,
   agents: readonly string[],
   places: AgentPlaces,
 ): Promise<readonly FenceAgentFacts[]> {
   const known = agents.filter((agent) => FENCE_AGENT.test(agent));
-  const found = await looker.each(known, async (agent): Promise<FenceAgentFacts> => {
+  const found = await inspector.each(known, async (agent): Promise<FenceAgentFacts> => {
     const command = await findExecutable(agent, [...places.fenceAgents, PLUGINS]);
     if (command === null) return { agent, isThere: false, failure: null, missing: [] };
     const is = { agent, isThere: true, failure: null, missing: [] };
     if (agent.startsWith("external/")) return is;
     const env = fenceEnvironment(places);
-    const result = await looker.call(command, ["-o", "metadata"], { env });
+    const result = await inspector.call(command, ["-o", "metadata"], { env });
     const metaData = result.code === 0 ? parseMetaData(result.stdout) : null;
     if (metaData?.ok !== true) return { ...is, failure: failureOf(result) };
     const programs = metaData.value.parameters.filter(({ name }) => ALWAYS.test(name));

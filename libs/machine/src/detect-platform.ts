@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { DMI_FIELDS, type DmiData, type Platform, classifyPlatform } from "@quorate/preflight";
 import { readText } from "@quorate/runtime";
-import { type Run, createLooker } from "./looker.ts";
+import { type Run, createInspector } from "./inspector.ts";
 
 const TIMEOUT_MS = 3_000;
 const IDENTIFIER = /^[a-z][a-z0-9_-]{0,31}$/;
@@ -21,7 +21,7 @@ export async function detectPlatform(run: Run, root = "/"): Promise<Platform> {
 
 /** The exit code is ignored: on physical hardware the program prints `none` and exits with 1. */
 async function askSystemd(run: Run): Promise<string | null> {
-  const { call } = createLooker(run, TIMEOUT_MS);
+  const { call } = createInspector(run, TIMEOUT_MS);
   const { stdout, timedOut } = await call("systemd-detect-virt", [], { timeoutMs: TIMEOUT_MS });
   const answer = stdout.trim();
   return !timedOut && IDENTIFIER.test(answer) ? answer : null;

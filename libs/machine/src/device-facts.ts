@@ -7,7 +7,7 @@ import { readFile, realpath, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ContentFacts, DefinitionFacts, DeviceFacts } from "@quorate/preflight";
 import type { RunResult } from "@quorate/runtime";
-import { type Looker, failureOf } from "./looker.ts";
+import { type Inspector, failureOf } from "./inspector.ts";
 
 const SECTOR_BYTES = 512;
 /** A DRBD device cannot be read on a secondary node. */
@@ -21,22 +21,22 @@ const BY: ReadonlyMap<string, string> = new Map([
 ]);
 
 export async function deviceFacts(
-  looker: Looker,
+  inspector: Inspector,
   names: readonly string[],
 ): Promise<readonly DeviceFacts[]> {
-  const found = await looker.each(names, async (name): Promise<DeviceFacts> => {
+  const found = await inspector.each(names, async (name): Promise<DeviceFacts> => {
     const path = await realpath(pathOf(name)).catch(() => null);
     const number = path === null ? null : await deviceNumber(path);
     const absent = { name, path: null, bytes: null, disk: null, content: null };
     if (path === null || number === null) return absent;
-    const place = await realpath(`/sys/dev/block/${number}`).catch(() => "");
-    const sectors = Number((await textOf(join(place, "size"))) ?? Number.NaN);
+    const sysfsPath = await realpath(`/sys/dev/block/${number}`).catch(() => "");
+    const sectors = Number((await textOf(join(sysfsPath, "size"))) ?? Number.NaN);
     return {
       name,
       path,
       bytes: Number.isFinite(sectors) ? sectors * SECTOR_BYTES : null,
-      disk: await diskOf(place),
-      content: DRBD.test(path) ? null : await contentOf(looker, path),
+      disk: await diskOf(sysfsPath),
+      content: DRBD.test(path) ? null : await contentOf(inspector, path),
     };
   });
   return found.filter((one) => one !== null);
@@ -45,13 +45,13 @@ export async function deviceFacts(
 /** Resolves `UUID=...` and similar tags to udev's symlinks, as mount(8) does. */
 function pathOf(name: string): string {
   const [, tag = "", value = ""] = /^([A-Z]+)="?([^"]*)"?$/.exec(name) ?? [];
-  const folder = BY.get(tag);
-  if (folder === undefined) return name;
+  const directory = BY.get(tag);
+  if (directory === undefined) return name;
   // udev escapes other characters, for example a space as \x20.
   const escaped = value.replaceAll(/[^\w#+.:=@-]/g, (one) =>
     [...Buffer.from(one)].map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join(""),
   );
-  return `/dev/disk/${folder}/${escaped}`;
+  return `/dev/disk/${directory}/${escaped}`;
 }
 
 /** Returns `major:minor`, or null if the path is not a block device. */
@@ -68,10 +68,10 @@ async function deviceNumber(path: string): Promise<string | null> {
 /** The sysfs files that identify SCSI, NVMe, device-mapper and virtual disks. */
 const IDENTITIES = ["device/wwid", "wwid", "dm/uuid", "device/serial", "serial"];
 
-async function diskOf(place: string): Promise<string | null> {
-  if (place === "") return null;
-  const partition = await textOf(join(place, "partition"));
-  const disk = partition === null ? place : dirname(place);
+async function diskOf(sysfsPath: string): Promise<string | null> {
+  if (sysfsPath === "") return null;
+  const partition = await textOf(join(sysfsPath, "partition"));
+  const disk = partition === null ? sysfsPath : dirname(sysfsPath);
   for (const name of IDENTITIES) {
     const identity = await textOf(join(disk, name));
     if (identity === null) continue;
@@ -90,15 +90,15 @@ async function textOf(file: string): Promise<string | null> {
 const NOTHING = 2;
 
 /** Returns null, and records a problem, if the device cannot be read. */
-export async function contentOf(looker: Looker, path: string): Promise<ContentFacts | null> {
-  let result = await looker.call("blkid", ["-p", "-o", "export", path]);
+export async function contentOf(inspector: Inspector, path: string): Promise<ContentFacts | null> {
+  let result = await inspector.call("blkid", ["-p", "-o", "export", path]);
   if (result.code === NOTHING) {
-    result = await looker.call("dd", [`if=${path}`, "of=/dev/null", "bs=4096", "count=1"]);
+    result = await inspector.call("dd", [`if=${path}`, "of=/dev/null", "bs=4096", "count=1"]);
     if (result.code === 0) return { type: "", id: "", label: "" };
   }
   const { code, stdout } = result;
   if (code !== 0) {
-    looker.note("devices", `${path} could not be read: ${failureOf(result)}`);
+    inspector.note("devices", `${path} could not be read: ${failureOf(result)}`);
     return null;
   }
   const values = new Map(
@@ -113,12 +113,12 @@ export async function contentOf(looker: Looker, path: string): Promise<ContentFa
 
 /** Reads LVM metadata without locks, even if another node is using the volume group. */
 export function volumeGroupFacts(
-  looker: Looker,
+  inspector: Inspector,
   names: readonly string[],
 ): Promise<readonly DefinitionFacts[]> {
   const args = ["--readonly", "--foreign", "--shared", "--noheadings", "-o", "vg_uuid"];
-  return definitions(looker, names, async (name) => {
-    const result = await looker.call("vgs", [...args, "--", name]);
+  return definitions(inspector, names, async (name) => {
+    const result = await inspector.call("vgs", [...args, "--", name]);
     return { result, id: result.stdout.trim() };
   });
 }
@@ -128,11 +128,11 @@ export function volumeGroupFacts(
  * guessed.
  */
 export function drbdFacts(
-  looker: Looker,
+  inspector: Inspector,
   names: readonly string[],
 ): Promise<readonly DefinitionFacts[]> {
-  return definitions(looker, names, async (name) => {
-    const result = await looker.call("drbdadm", ["dump", name]);
+  return definitions(inspector, names, async (name) => {
+    const result = await inspector.call("drbdadm", ["dump", name]);
     const { createHash } = await import("node:crypto");
     // Strip comments, which name the node and the file.
     const plain = result.stdout
@@ -151,14 +151,14 @@ interface Definition {
 
 /** If a query times out, records a problem and omits the name, since it may well exist. */
 async function definitions(
-  looker: Looker,
+  inspector: Inspector,
   names: readonly string[],
   ask: (name: string) => Promise<Definition>,
 ): Promise<readonly DefinitionFacts[]> {
-  const found = await looker.each(names, async (name): Promise<readonly DefinitionFacts[]> => {
+  const found = await inspector.each(names, async (name): Promise<readonly DefinitionFacts[]> => {
     const { result, id } = await ask(name);
     if (result.timedOut) {
-      looker.note("devices", `timed out checking whether ${name} exists`);
+      inspector.note("devices", `timed out checking whether ${name} exists`);
       return [];
     }
     return [{ name, id: result.code === 0 && id !== "" ? id : null }];

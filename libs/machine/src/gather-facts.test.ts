@@ -10,7 +10,7 @@ import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { readNeighbour } from "./address-facts.ts";
 import { contentOf, drbdFacts } from "./device-facts.ts";
 import { gatherFacts } from "./gather-facts.ts";
-import { createLooker } from "./looker.ts";
+import { createInspector } from "./inspector.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-machine-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
@@ -120,8 +120,8 @@ test("identifies a DRBD resource by its definition, ignoring comments and the se
   const ask = async (text: string, code = 0): Promise<string | null> => {
     script("bin", "drbdadm", `cat <<'E'\n${text}\nE\nexit ${code}`);
     const env = { PATH: `${join(dir, "bin")}:/usr/bin:/bin` };
-    const looker = createLooker((options) => run({ ...options, env }), 10_000);
-    return (await drbdFacts(looker, ["r0"]))[0]!.id;
+    const inspector = createInspector((options) => run({ ...options, env }), 10_000);
+    return (await drbdFacts(inspector, ["r0"]))[0]!.id;
   };
   const known = await ask(path("node1", "one"));
   expect(known).toMatch(/^[0-9a-f]{16}$/);
@@ -146,31 +146,33 @@ test("fence agents are only asked for their metadata", async () => {
 test.runIf(spawnSync("mkfs.ext4", ["-V"]).status === 0)(
   "identifies the content of a disk",
   async () => {
-    const looker = createLooker(run, 10_000);
+    const inspector = createInspector(run, 10_000);
     const image = join(dir, "disk");
     writeFileSync(image, Buffer.alloc(4_194_304));
-    expect(await contentOf(looker, image)).toEqual({ type: "", id: "", label: "" });
+    expect(await contentOf(inspector, image)).toEqual({ type: "", id: "", label: "" });
     const id = "0b5ea2a4-7e5e-4d8c-9d5e-1f2a3b4c5d6e";
     spawnSync("mkfs.ext4", ["-q", "-U", id, "-L", "my data", image]);
-    expect(await contentOf(looker, image)).toEqual({ type: "ext4", id, label: "my data" });
-    expect(looker.problems).toEqual([]);
-    expect(await contentOf(looker, join(dir, "none"))).toBeNull();
-    expect(looker.problems).toMatchObject([
+    expect(await contentOf(inspector, image)).toEqual({ type: "ext4", id, label: "my data" });
+    expect(inspector.problems).toEqual([]);
+    expect(await contentOf(inspector, join(dir, "none"))).toBeNull();
+    expect(inspector.problems).toMatchObject([
       { check: "devices", text: expect.stringMatching(/none could not be read: .*No such file/) },
     ]);
   },
 );
 
 test("a program that hangs times out", async () => {
-  const looker = createLooker(runProcess, 10_000);
-  expect(await looker.call("sleep", ["30"], { timeoutMs: 50 })).toMatchObject({ timedOut: true });
+  const inspector = createInspector(runProcess, 10_000);
+  expect(await inspector.call("sleep", ["30"], { timeoutMs: 50 })).toMatchObject({
+    timedOut: true,
+  });
 });
 
 test("starts no more work after the deadline", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   onTestFinished(() => void vi.useRealTimers());
-  const looker = createLooker(runProcess, 200);
-  const seen = await looker.each([1, 2, 3, 4, 5], async (item) => {
+  const inspector = createInspector(runProcess, 200);
+  const seen = await inspector.each([1, 2, 3, 4, 5], async (item) => {
     await sleep(1);
     vi.advanceTimersByTime(201);
     return item;

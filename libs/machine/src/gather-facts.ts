@@ -11,7 +11,7 @@ import { addressFacts, interfaceFacts } from "./address-facts.ts";
 import { agentFacts, alertAgentFacts, enabledUnitFacts, fenceAgentFacts } from "./agent-facts.ts";
 import { detectPlatform } from "./detect-platform.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./device-facts.ts";
-import { type Run, createLooker } from "./looker.ts";
+import { type Run, createInspector } from "./inspector.ts";
 import { nameFacts } from "./name-facts.ts";
 
 /** No check starts after this time. Checks in progress have their own timeouts. */
@@ -32,7 +32,7 @@ export interface FactsOptions {
 
 export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
   const { node, version, needs, paths, run, peers } = options;
-  const looker = createLooker(run, GATHER_MS);
+  const inspector = createInspector(run, GATHER_MS);
   const host = { node, ocfRoot: paths.ocfRoot, stateDirectory: join(paths.run, "agents") };
   const places = {
     host,
@@ -43,15 +43,15 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
   const names = needs.nodes.map(({ name }) => name);
   const [interfaces, platform] = await Promise.all([interfaceFacts(), detectPlatform(run)]);
   const [found, devices, volumeGroups, drbd, addresses, agents, fenceAgents] = await Promise.all([
-    nameFacts(looker, unique([...names, node])),
-    deviceFacts(looker, namesOf(needs.devices)),
-    volumeGroupFacts(looker, namesOf(needs.volumeGroups)),
-    drbdFacts(looker, namesOf(needs.drbd)),
-    addressFacts(looker, namesOf(needs.addresses), interfaces),
-    agentFacts(looker, needs.agents, places),
-    fenceAgentFacts(looker, needs.fenceAgents, places),
+    nameFacts(inspector, unique([...names, node])),
+    deviceFacts(inspector, namesOf(needs.devices)),
+    volumeGroupFacts(inspector, namesOf(needs.volumeGroups)),
+    drbdFacts(inspector, namesOf(needs.drbd)),
+    addressFacts(inspector, namesOf(needs.addresses), interfaces),
+    agentFacts(inspector, needs.agents, places),
+    fenceAgentFacts(inspector, needs.fenceAgents, places),
   ]);
-  if (looker.isLate()) looker.note("answers", "timed out before all checks could run");
+  if (inspector.isLate()) inspector.note("answers", "timed out before all checks could run");
   return {
     node,
     version,
@@ -71,7 +71,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     enabledUnits: await enabledUnitFacts(needs.agents, options.etcDirectory),
     fenceAgents,
     alertAgents: await alertAgentFacts(needs.alertAgents ?? []),
-    problems: looker.problems,
+    problems: inspector.problems,
   };
 }
 

@@ -1,16 +1,16 @@
 /** Resolves host names as other programs do, through nsswitch.conf (/etc/hosts, DNS and so on). */
 import type { NameFacts } from "@quorate/preflight";
-import type { Looker } from "./looker.ts";
+import type { Inspector } from "./inspector.ts";
 
 /** getent(1) exit code: name not found. */
 const NOT_FOUND = 2;
 
 export async function nameFacts(
-  looker: Looker,
+  inspector: Inspector,
   names: readonly string[],
 ): Promise<readonly NameFacts[]> {
-  const found = await looker.each(names, async (name): Promise<NameFacts> => {
-    const { code, stdout, timedOut } = await looker.call("getent", ["ahosts", name]);
+  const found = await inspector.each(names, async (name): Promise<NameFacts> => {
+    const { code, stdout, timedOut } = await inspector.call("getent", ["ahosts", name]);
     if (code !== 0 && code !== NOT_FOUND && !timedOut) return { name, addresses: [] };
     const addresses = stdout.split("\n").flatMap((line) => /^\S+/.exec(line)?.[0] ?? []);
     return { name, addresses: timedOut ? null : [...new Set(addresses)] };

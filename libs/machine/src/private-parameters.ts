@@ -11,7 +11,7 @@ import {
   findOcfAgent,
   ocfEnvironment,
 } from "./agents.ts";
-import { type Looker, type Run, createLooker } from "./looker.ts";
+import { type Inspector, type Run, createInspector } from "./inspector.ts";
 
 /** A primitive or template of the CIB. Its `class`, `provider` and `type` name the agent. */
 export interface AgentDefinition {
@@ -62,7 +62,7 @@ export function createPrivateParameterReader(
   };
   const answers = new Map<string, Answer>();
 
-  async function namesOf(agent: AgentDefinition, looker: Looker): Promise<PrivateNames> {
+  async function namesOf(agent: AgentDefinition, inspector: Inspector): Promise<PrivateNames> {
     const { class: standard, provider = "heartbeat", type = "" } = agent.attributes;
     const isFenceAgent = standard === "stonith" && AGENT_FILE.test(type) && !isBuiltIn(type);
     if (standard !== "ocf" && !isFenceAgent) return NONE;
@@ -75,7 +75,7 @@ export function createPrivateParameterReader(
     const stamp = `${status.ino} ${status.size} ${status.mtimeMs}`;
     const known = answers.get(file);
     if (known?.stamp === stamp && performance.now() < known.retryAtMs) return known.names;
-    const names = ask(looker, file, isFenceAgent ? null : name);
+    const names = ask(inspector, file, isFenceAgent ? null : name);
     const answer = { stamp, names, retryAtMs: Infinity };
     answers.set(file, answer);
     if ((await names) === "unknown") answer.retryAtMs = performance.now() + RETRY_MS;
@@ -84,7 +84,7 @@ export function createPrivateParameterReader(
 
   /** `ocf` is null for a fence agent. */
   async function ask(
-    looker: Looker,
+    inspector: Inspector,
     file: string,
     ocf: CandidateName | null,
   ): Promise<PrivateNames> {
@@ -96,14 +96,14 @@ export function createPrivateParameterReader(
         : ocfEnvironment({ ...call, agent: ocf, meta: {} }, places);
     const args = ocf === null ? ["-o", "metadata"] : ["meta-data"];
     const limits = { timeoutMs, outputLimit: METADATA_LENGTH_MAX };
-    const { stdout } = await looker.call(file, args, { env, ...limits });
+    const { stdout } = await inspector.call(file, args, { env, ...limits });
     return privateParameterNames(stdout) ?? "unknown";
   }
 
   return async (agents) => {
-    const looker = createLooker(run, START_LIMIT_MS);
+    const inspector = createInspector(run, START_LIMIT_MS);
     const distinct = [...new Map(agents.map((agent) => [keyOf(agent), agent])).values()];
-    const found = await looker.each(distinct, (agent) => namesOf(agent, looker));
+    const found = await inspector.each(distinct, (agent) => namesOf(agent, inspector));
     const byKey = new Map(distinct.map((agent, at) => [keyOf(agent), found[at]]));
     return (agent) => byKey.get(keyOf(agent)) ?? "unknown";
   };

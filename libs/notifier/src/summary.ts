@@ -6,7 +6,7 @@ import {
   EVENT_SEVERITIES,
   type EventSeverity,
   type WallMs,
-  eventPlace,
+  eventPosition,
 } from "@quorate/core";
 import type { Alarm } from "./alarm.ts";
 import { type Position, comparePositions, positionOf } from "./position.ts";
@@ -81,7 +81,7 @@ export class Gathered {
         to: new Date(this.#lastAtMs).toISOString(),
         events: [...lines, ...rest].join("\n"),
         period,
-        last: this.#last === null ? "" : eventPlace(this.#last),
+        last: this.#last === null ? "" : eventPosition(this.#last),
       },
     };
   }

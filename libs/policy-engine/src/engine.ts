@@ -10,7 +10,7 @@
  */
 import { type Cib, clusterValue, serializeCib } from "@quorate/cib";
 import {
-  DOUBT_LEVEL,
+  STALE_STORE_LEVEL,
   FEATURE_LEVEL,
   type LogIndex,
   type NodeName,
@@ -522,7 +522,7 @@ export class Engine {
   /** A program that does not know of doubts would count the answer of this node. */
   #send(message: Message): void {
     const isInDoubt = "doubt" in message && message.doubt !== undefined;
-    if (isInDoubt && (this.#levels.of(message.to) ?? DOUBT_LEVEL) < DOUBT_LEVEL) return;
+    if (isInDoubt && (this.#levels.of(message.to) ?? STALE_STORE_LEVEL) < STALE_STORE_LEVEL) return;
     const head = this.#store.head(this.clusterUuid!, message.to);
     this.#out.send(message.to, { ...head, kind: "raft", message });
   }

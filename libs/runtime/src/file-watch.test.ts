@@ -24,24 +24,24 @@ function watched({ quietMs = HOUR_MS, afterRead = () => {} } = {}) {
     watch.close();
     rmSync(dir, { recursive: true });
   });
-  const look = () => watch.look();
-  const lookOften = async () => {
-    for (let count = 0; count < 10; count++) await look();
+  const poll = () => watch.poll();
+  const pollOften = async () => {
+    for (let count = 0; count < 10; count++) await poll();
   };
-  return { dir, file, counted, look, lookOften };
+  return { dir, file, counted, poll, pollOften };
 }
 
 test("an unchanged or missing file is read only twice", async () => {
   for (const isThere of [true, false]) {
-    const { file, counted, look, lookOften } = watched();
+    const { file, counted, poll, pollOften } = watched();
     if (isThere) writeFileSync(file, "one");
-    await lookOften();
-    expect([await look(), counted.reads]).toEqual([isThere ? "one" : "none", 2]);
+    await pollOften();
+    expect([await poll(), counted.reads]).toEqual([isThere ? "one" : "none", 2]);
   }
 });
 
 test("detects that a file is created, written, replaced and removed", async () => {
-  const { dir, file, look, lookOften } = watched();
+  const { dir, file, poll, pollOften } = watched();
   const replace = () => {
     writeFileSync(join(dir, "next"), "three");
     renameSync(join(dir, "next"), file);
@@ -53,34 +53,34 @@ test("detects that a file is created, written, replaced and removed", async () =
     ["none", () => rmSync(file)],
   ] as const;
   for (const [text, change] of changes) {
-    await lookOften();
+    await pollOften();
     change();
-    await expect.poll(look).toBe(text);
+    await expect.poll(poll).toBe(text);
   }
 });
 
 test("detects a change to a symlink's target", async () => {
-  const { dir, file, look, lookOften } = watched();
+  const { dir, file, poll, pollOften } = watched();
   writeFileSync(join(dir, "real"), "one");
   symlinkSync(join(dir, "real"), file);
-  await lookOften();
+  await pollOften();
   writeFileSync(join(dir, "real"), "two");
-  await expect.poll(look).toBe("two");
+  await expect.poll(poll).toBe("two");
 });
 
 test("a change between the read and the watch is detected by the next poll", async () => {
-  const { file, look } = watched({ afterRead: () => writeFileSync(file, "late") });
-  expect([await look(), await look()]).toEqual(["none", "late"]);
+  const { file, poll } = watched({ afterRead: () => writeFileSync(file, "late") });
+  expect([await poll(), await poll()]).toEqual(["none", "late"]);
 });
 
 test("reads on every poll if the directory does not exist", async () => {
-  const { dir, counted, lookOften } = watched();
+  const { dir, counted, pollOften } = watched();
   rmSync(join(dir, "etc"), { recursive: true });
-  await lookOften();
+  await pollOften();
   expect(counted.reads).toBe(10);
 });
 
 test("rereads periodically, because inotify can miss changes", async () => {
-  const { counted, look } = watched({ quietMs: 20 });
-  await expect.poll(() => look().then(() => counted.reads)).toBeGreaterThan(3);
+  const { counted, poll } = watched({ quietMs: 20 });
+  await expect.poll(() => poll().then(() => counted.reads)).toBeGreaterThan(3);
 });

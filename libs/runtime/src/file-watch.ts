@@ -28,7 +28,7 @@ export class FileWatch<T> {
    * Calls `read`, or returns its cached result if no change was reported since. Change events
    * arrive asynchronously, so a caller that has just written the file must read it directly.
    */
-  async look(): Promise<T> {
+  async poll(): Promise<T> {
     const known = this.#known;
     if (known !== null && performance.now() < known.untilMs) return known.value;
     this.#known = null;

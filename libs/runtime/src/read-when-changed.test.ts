@@ -48,6 +48,6 @@ test("caches an unchanged file, but retries a missing one", async () => {
   expect(one.count).toBe(2);
   writeFileSync(one.file, "there");
   await sleep(1_100);
-  for (let look = 0; look < 5; look++) expect(await one.ask()).toBe("there");
+  for (let poll = 0; poll < 5; poll++) expect(await one.ask()).toBe("there");
   expect(one.count).toBe(3);
 });

@@ -2,5 +2,5 @@
 export { createRpcClient, unaryCall } from "./rpc/rpc-client.ts";
 export type { RpcCertificates, RpcClientConstructor } from "./rpc/rpc-client.ts";
 export { quorateErrorOf } from "./rpc/rpc-status.ts";
-export { proofInterceptor } from "./rpc/rpc-proof.ts";
-export type { RpcProof } from "./rpc/rpc-proof.ts";
+export { proofInterceptor } from "./rpc/rpc-identity-proof.ts";
+export type { RpcProof } from "./rpc/rpc-identity-proof.ts";

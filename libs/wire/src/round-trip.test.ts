@@ -25,7 +25,7 @@ import { MembershipReportProto } from "./gen/quorate/membership/v1/membership.ts
 import { ClusterStatusProto } from "./gen/quorate/policy/v1/status.ts";
 import { MessageProto } from "./gen/quorate/raft/v1/raft.ts";
 import {
-  decodeBeat,
+  decodeHeartbeat,
   decodeCommand,
   decodeEntry,
   decodeExecutorReply,
@@ -35,7 +35,7 @@ import {
   decodeFenceRequest,
   decodeHardState,
   decodeRaftPacket,
-  encodeBeat,
+  encodeHeartbeat,
   encodeCommand,
   encodeEntry,
   decodeAddressClients,
@@ -269,7 +269,7 @@ const beatWithoutDelay: Arbitrary<Beat> = record({
 const beat: Arbitrary<Beat> = fc
   .tuple(beatWithoutDelay, fc.option(record({ durationMs: nat, cause })))
   .map(([rest, delay]) => (delay === null ? rest : { ...rest, delay }));
-const reportWithoutStrangers: Arbitrary<MembershipReport> = record({
+const baseReport: Arbitrary<MembershipReport> = record({
   node: name,
   bootId: name,
   session: name,
@@ -297,7 +297,7 @@ const reportWithoutStrangers: Arbitrary<MembershipReport> = record({
 }).chain(maybeWithVersion);
 const membershipReport: Arbitrary<MembershipReport> = fc
   .tuple(
-    reportWithoutStrangers,
+    baseReport,
     names,
     fc.option(record({ id: name, formerMs: maybeNat, lacking: names, foreign: names })),
     few(record({ node: name, durationMs: nat, cause, ageMs: nat })),
@@ -728,7 +728,7 @@ const TYPES: readonly WireType[] = [
   wireType("HardState", hardState, encodeHardState, decodeHardState),
   part("Message", message, { codec: MessageProto, to: messageToProto, from: messageFromProto }),
   wireType("RaftPacket", raftPacket, encodeRaftPacket, decodeRaftPacket),
-  wireType("Beat", beat, encodeBeat, decodeBeat),
+  wireType("Beat", beat, encodeHeartbeat, decodeHeartbeat),
   part("MembershipReport", membershipReport, {
     codec: MembershipReportProto,
     to: membershipReportToProto,

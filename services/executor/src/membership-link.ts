@@ -1,7 +1,7 @@
 /** Client of the local membership service. Receives quorum updates and sends progress reports. */
 import { reasonOf } from "@quorate/core";
 import {
-  type LifeSigns,
+  type LivenessSignals,
   type Logger,
   createRpcClient,
   followStream,
@@ -38,7 +38,7 @@ export function followMembership({
   run: string;
   log: Logger;
   /** Shared counters if membership runs in the same process, or null to report over gRPC. */
-  signs: LifeSigns | null;
+  signs: LivenessSignals | null;
   onQuorum: (connected: boolean) => void;
   onState: (open: boolean) => void;
 }): MembershipLink {
@@ -62,7 +62,7 @@ export function followMembership({
     progress(diskWaitMs) {
       if (isClosed || performance.now() - toldAtMs < PROGRESS_MS) return;
       toldAtMs = performance.now();
-      if (signs !== null) return signs.give("executor", diskWaitMs);
+      if (signs !== null) return signs.signal("executor", diskWaitMs);
       const request = { part: partToProto("executor"), diskWaitMs };
       unaryCall(client, "reportProgress", request, CALL_TIMEOUT_MS).catch((error: unknown) => {
         log.debug({ why: reasonOf(error) }, "could not report progress to membership");

@@ -4,7 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type MembershipInput, NearMissDetector } from "@quorate/membership";
-import { LifeSigns, createRpcClient, serveRpc, silentLogger, systemClock } from "@quorate/runtime";
+import {
+  LivenessSignals,
+  createRpcClient,
+  serveRpc,
+  silentLogger,
+  systemClock,
+} from "@quorate/runtime";
 import { MembershipServiceClient, partToProto } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { BeatDesk } from "./beat-desk.ts";
@@ -14,7 +20,7 @@ const TICK_MS = 250;
 
 test("a part that has ended is not taken for alive because of its last sign", async () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-beat-desk-"));
-  const signs = new LifeSigns();
+  const signs = new LivenessSignals();
   const heard: string[] = [];
   const core = {
     get nextTickMs() {
@@ -50,9 +56,9 @@ test("a part that has ended is not taken for alive because of its last sign", as
     const stream = client.watch({ signIntervalMs: 50, part: partToProto("policyEngine") });
     stream.on("error", () => {}); // it is cancelled
     await new Promise((resolve) => stream.once("data", resolve));
-    signs.give("policyEngine");
+    signs.signal("policyEngine");
     await expect.poll(() => heard).toEqual(["progress policyEngine"]);
-    signs.give("policyEngine");
+    signs.signal("policyEngine");
     stream.cancel();
     await expect.poll(() => heard).toContain("partEnded policyEngine");
     await sleep(2 * TICK_MS);

@@ -12,14 +12,14 @@ import {
 import {
   type Clock,
   type FileWatch,
-  type LifeSigns,
+  type LivenessSignals,
   type Logger,
   type QuorateConfig,
   isMachineStopping,
   systemTimers,
   watchRoster,
 } from "@quorate/runtime";
-import { BeatReader } from "@quorate/wire";
+import { HeartbeatReader } from "@quorate/wire";
 import { DropLog } from "./drop-log.ts";
 import type { KeyDesk } from "./key-desk.ts";
 import type { BeatLink } from "./links.ts";
@@ -38,7 +38,7 @@ export interface BeatDeskOptions {
   readonly log: Logger;
   readonly clock: Clock;
   /** Null: the other services are processes of their own. */
-  readonly signs: LifeSigns | null;
+  readonly signs: LivenessSignals | null;
 }
 
 interface SealedBeat {
@@ -54,7 +54,7 @@ export class BeatDesk {
   readonly #roster: FileWatch<KnownRoster | null>;
   readonly #loop: MembershipLoop;
   readonly #links = new Map<LinkName, BeatLink>();
-  readonly #reader = new BeatReader();
+  readonly #reader = new HeartbeatReader();
   readonly #drops: DropLog;
   readonly #reports: ReportLog;
   /** A beat goes to each peer on each link, and is sealed once. */
@@ -85,7 +85,7 @@ export class BeatDesk {
       },
       progress: (part, diskWaitMs) => loop.progress(part, diskWaitMs),
       partEnded: (part) => {
-        options.signs?.heard(part); // its last one must not bring it back
+        options.signs?.hasSignalled(part); // its last one must not bring it back
         loop.partEnded(part);
       },
       seed: (members) => loop.seed(members),
@@ -148,9 +148,9 @@ export class BeatDesk {
     nearMisses.onTick(clock.nowMs());
     this.#drops.flush(clock.nowMs());
     if (signs === null) return;
-    signs.give("membership");
+    signs.signal("membership");
     for (const part of PARTS)
-      if (signs.heard(part)) this.#loop.progress(part, signs.diskWaitMs(part));
+      if (signs.hasSignalled(part)) this.#loop.progress(part, signs.diskWaitMs(part));
   }
 
   async #flush(): Promise<void> {
@@ -187,7 +187,7 @@ export class BeatDesk {
   async #read(): Promise<KnownRoster | null> {
     const { log } = this.#options;
     try {
-      return await this.#roster.look();
+      return await this.#roster.poll();
     } catch (error) {
       if (!this.#hasWarned) log.warn({ error }, "who votes cannot be read; it is tried again");
       this.#hasWarned = true;

@@ -1,6 +1,6 @@
 /** Membership: who is there. Read next: service.ts, then @quorate/membership. */
 import { setPriority } from "node:os";
-import { Renewable, runUntilSignal, startService, systemClock } from "@quorate/runtime";
+import { RestartableService, runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createMembershipService } from "./service.ts";
 
 const STOP_DEADLINE_MS = 5_000;
@@ -11,7 +11,7 @@ const STOP_DEADLINE_MS = 5_000;
 const PRIORITY = -20;
 
 const { config, log, settings } = startService("membership");
-const membership = new Renewable({
+const membership = new RestartableService({
   config,
   make: (changed) => createMembershipService({ config: changed, log, clock: systemClock }),
   start: (service) => service.start(),

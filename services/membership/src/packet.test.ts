@@ -1,7 +1,7 @@
 import type { Beat } from "@quorate/membership";
 import { createRingSeal } from "@quorate/runtime";
 import { expect, test } from "vitest";
-import { BeatReader } from "@quorate/wire";
+import { HeartbeatReader } from "@quorate/wire";
 import { PACKET_BYTES_MAX, openPacket, sealBeat } from "./packet.ts";
 
 const withKey = (key: string) => createRingSeal({ key, former: null });
@@ -22,7 +22,7 @@ const BEAT: Beat = {
   state: "up",
 };
 test("what is sealed is opened with the same key", () => {
-  expect(openPacket(seal(BEAT), KEY, new BeatReader())).toEqual({
+  expect(openPacket(seal(BEAT), KEY, new HeartbeatReader())).toEqual({
     ok: true,
     beat: BEAT,
     isCurrent: true,
@@ -43,7 +43,7 @@ test.each([
     why: "size",
   },
 ])("refused: $name", ({ packet, why }) =>
-  expect(openPacket(packet, KEY, new BeatReader())).toEqual({ ok: false, why }),
+  expect(openPacket(packet, KEY, new HeartbeatReader())).toEqual({ ok: false, why }),
 );
 
 test("the largest cluster fits, with the longest names and everybody suspected", () => {
@@ -59,7 +59,7 @@ test("the largest cluster fits, with the longest names and everybody suspected",
     echoes: Object.fromEntries(names.map((name) => [name, "0123456789abcdef"])),
     suspectedLives: Object.fromEntries(names.map((name) => [name, bootId])),
   };
-  expect(openPacket(seal(beat), KEY, new BeatReader())).toEqual({
+  expect(openPacket(seal(beat), KEY, new HeartbeatReader())).toEqual({
     ok: true,
     beat,
     isCurrent: true,

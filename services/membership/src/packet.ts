@@ -6,7 +6,7 @@
 import { isQuorateError } from "@quorate/core";
 import type { Beat } from "@quorate/membership";
 import { SEAL_BYTES, type RingSeal } from "@quorate/runtime";
-import { type BeatReader, decodeBeat, encodeBeat } from "@quorate/wire";
+import { type HeartbeatReader, decodeHeartbeat, encodeHeartbeat } from "@quorate/wire";
 
 /**
  * A beat of 64 nodes with names of 63 letters has 17 KiB. A release that takes 8 KiB only hears up
@@ -24,7 +24,7 @@ export type Opened =
  * encoded.
  */
 export function sealBeat(beat: Beat, seal: Pick<RingSeal, "seal">): readonly Uint8Array[] {
-  return seal.seal(encodeBeat(beat));
+  return seal.seal(encodeHeartbeat(beat));
 }
 
 /**
@@ -34,7 +34,7 @@ export function sealBeat(beat: Beat, seal: Pick<RingSeal, "seal">): readonly Uin
 export function openPacket(
   packet: Uint8Array,
   seal: Pick<RingSeal, "open">,
-  reader: Pick<BeatReader, "read">,
+  reader: Pick<HeartbeatReader, "read">,
 ): Opened {
   if (packet.length > PACKET_BYTES_MAX) return { ok: false, why: "size" };
   const opened = seal.open(packet);
@@ -51,7 +51,7 @@ export function openPacket(
 export function claimedSender(packet: Uint8Array): Pick<Beat, "from" | "clusterId"> | null {
   if (packet.length > PACKET_BYTES_MAX || packet.length <= SEAL_BYTES) return null;
   try {
-    return decodeBeat(packet.subarray(SEAL_BYTES));
+    return decodeHeartbeat(packet.subarray(SEAL_BYTES));
   } catch {
     return null;
   }

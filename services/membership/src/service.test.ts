@@ -478,10 +478,10 @@ test("hosted on a thread: it beats while the main thread is busy, and closes", a
     "suspicion of n1",
   );
   const script = `
-    import { LifeSigns, loadConfig, silentLogger } from ${JSON.stringify(join(import.meta.dirname, "../../../libs/runtime/src/index.ts"))};
+    import { LivenessSignals, loadConfig, silentLogger } from ${JSON.stringify(join(import.meta.dirname, "../../../libs/runtime/src/index.ts"))};
     import { startMembershipWorker } from ${JSON.stringify(join(import.meta.dirname, "worker.ts"))};
     const config = loadConfig({ file: process.env.QUORATE_CONFIG, env: {} });
-    const membership = startMembershipWorker({ config, log: silentLogger, signs: new LifeSigns() });
+    const membership = startMembershipWorker({ config, log: silentLogger, signs: new LivenessSignals() });
     await membership.start();
     console.log("started");
     await new Promise((resolve) => process.stdin.once("data", resolve).once("end", resolve));

@@ -9,7 +9,7 @@ import { mkdirSync } from "node:fs";
 import { type LinkName, NearMissDetector, createMembership } from "@quorate/membership";
 import {
   type Clock,
-  type LifeSigns,
+  type LivenessSignals,
   type Logger,
   type QuorateConfig,
   createReadiness,
@@ -42,7 +42,7 @@ export interface MembershipServiceOptions {
   readonly log: Logger;
   readonly clock: Clock;
   /** Of the services in the same process. If absent, they are heard by gRPC. */
-  readonly signs?: LifeSigns;
+  readonly signs?: LivenessSignals;
 }
 
 /** Precision of suspicion. */

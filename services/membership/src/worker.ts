@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError, type QuorateErrorCode, assert } from "@quorate/core";
 import {
-  type LifeSigns,
+  type LivenessSignals,
   type LogLevel,
   type Logger,
   type QuorateConfig,
@@ -22,7 +22,7 @@ export type ThreadRequest =
 
 export interface MembershipThreadData {
   readonly config: QuorateConfig;
-  readonly signs: LifeSigns["counts"];
+  readonly signs: LivenessSignals["counts"];
 }
 
 export type ThreadReply =
@@ -34,7 +34,7 @@ export interface MembershipWorkerOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   /** Of the services in the same process. */
-  readonly signs: LifeSigns;
+  readonly signs: LivenessSignals;
   /**
    * The thread ended by itself after its start. Default: the process crashes, as it would when
    * membership ran in its main thread.

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readConfigTrouble } from "@quorate/runtime";
+import { readConfigProblems } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
 const SERVICES = [
@@ -98,10 +98,10 @@ test.each(["membership", "node"] as const)(
       service,
       problems: [expect.stringContaining("q.yaml:6: membership.deadtme")],
     };
-    expect(readConfigTrouble({ run: join(dir, "run") })).toEqual([trouble]);
+    expect(readConfigProblems({ run: join(dir, "run") })).toEqual([trouble]);
     expect(await next.stop()).toBe(0);
     const mended = start(service, good());
-    await vi.waitUntil(() => readConfigTrouble({ run: join(dir, "run") }).length === 0, PATIENCE);
+    await vi.waitUntil(() => readConfigProblems({ run: join(dir, "run") }).length === 0, PATIENCE);
     await mended.stop();
   },
 );
@@ -147,7 +147,7 @@ test("policy-engine: falls back to the last good configuration after failing to 
   expect(await failed.stop()).toBe(108);
   const next = start("policy-engine", text);
   await saysOf(next, "q.yaml CANNOT BE USED");
-  const [trouble] = readConfigTrouble({ run: join(dir, "run") });
+  const [trouble] = readConfigProblems({ run: join(dir, "run") });
   expect(trouble?.problems).toEqual([expect.stringMatching(/another process listens on this/)]);
   other.close();
   await next.stop();

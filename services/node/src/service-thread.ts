@@ -3,7 +3,12 @@
  * heartbeats.
  */
 import { QuorateError } from "@quorate/core";
-import { type LifeSigns, type LogLevel, type QuorateConfig, startWorker } from "@quorate/runtime";
+import {
+  type LivenessSignals,
+  type LogLevel,
+  type QuorateConfig,
+  startWorker,
+} from "@quorate/runtime";
 import type {
   HostedService,
   ServiceReply,
@@ -32,7 +37,7 @@ const YOUNG_MB = 6;
 export function serviceThread(
   service: HostedService,
   config: QuorateConfig,
-  signs: LifeSigns,
+  signs: LivenessSignals,
 ): ServiceThread {
   const waiting = new Map<ServiceStep, (error: StepError | null) => void>();
   const own = import.meta.url;

@@ -6,7 +6,7 @@ import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { type QuorateErrorCode, isQuorateError, reasonOf } from "@quorate/core";
 import {
-  LifeSigns,
+  LivenessSignals,
   type LogLevel,
   type QuorateConfig,
   createLogger,
@@ -46,7 +46,7 @@ type Hosted = Readonly<Partial<Record<ServiceStep, () => Promise<void>>>> & {
 export interface ServiceThreadData {
   readonly service: HostedService;
   readonly config: QuorateConfig;
-  readonly signs: LifeSigns["counts"];
+  readonly signs: LivenessSignals["counts"];
 }
 
 const { service: name, config, signs } = workerData as ServiceThreadData;
@@ -56,7 +56,7 @@ const context = {
   log,
   clock: systemClock,
   locked: true,
-  signs: new LifeSigns(signs),
+  signs: new LivenessSignals(signs),
 };
 /** Imported dynamically, so that each thread loads only its own service. */
 const service: Hosted =

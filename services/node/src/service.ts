@@ -4,11 +4,11 @@
  */
 import {
   type Clock,
-  LifeSigns,
+  LivenessSignals,
   type Notify,
   type QuorateConfig,
   type ReloadPlan,
-  Renewable,
+  RestartableService,
   type ServiceLock,
   type ServiceLogger,
   changesNetwork,
@@ -62,15 +62,15 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
     logs.set(service, log);
     return log;
   };
-  const signs = new LifeSigns();
-  const membership = new Renewable({
+  const signs = new LivenessSignals();
+  const membership = new RestartableService({
     config,
     make: (changed) => startMembershipWorker({ config: changed, log: logOf("membership"), signs }),
     start: (service) => service.start(),
     end: (service) => service.close(),
     useNetwork: (service, changed) => service.useNetwork(changed),
   });
-  const notifier = new Renewable({
+  const notifier = new RestartableService({
     config,
     make: (changed) => serviceThread("notifier", changed, signs),
     start: (service) => service.run("start"),

@@ -2,13 +2,13 @@
  * Entry point of the notifier, which delivers cluster events to people and programs. See
  * service.ts, then `@quorate/notifier`.
  */
-import { Renewable, runUntilSignal, startService, systemClock } from "@quorate/runtime";
+import { RestartableService, runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createNotifier } from "./service.ts";
 
 const STOP_DEADLINE_MS = 15_000;
 
 const { config, log, settings } = startService("notifier");
-const notifier = new Renewable({
+const notifier = new RestartableService({
   config,
   make: (changed) => createNotifier({ config: changed, log, clock: systemClock }),
   start: (service) => service.start(),

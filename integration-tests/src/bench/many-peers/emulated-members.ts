@@ -6,7 +6,7 @@
 import type { NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName } from "@quorate/membership";
 import { type Bus, type PacketSeal, type UdpSocket, openUdp } from "@quorate/runtime";
-import { decodeBeat, encodeBeat } from "@quorate/wire";
+import { decodeHeartbeat, encodeHeartbeat } from "@quorate/wire";
 import { HEARTBEAT_PORT, type TestNode } from "../../testbed/layout.ts";
 
 export interface MembersOptions {
@@ -85,7 +85,7 @@ export class EmulatedMembers {
   #receive(packet: Uint8Array): void {
     const body = this.#options.seal.open(packet);
     if (body === null) return;
-    const { from, session } = decodeBeat(body);
+    const { from, session } = decodeHeartbeat(body);
     if (from === this.#options.real.name) this.#session = session;
   }
 
@@ -98,7 +98,7 @@ export class EmulatedMembers {
     const content = this.#contentOf(node);
     for (const link of links) {
       const linkSequence = Math.ceil((this.#round + 1) / (link === NATS ? 2 : 1));
-      const packet = seal.seal(encodeBeat({ ...content, link, linkSequence }));
+      const packet = seal.seal(encodeHeartbeat({ ...content, link, linkSequence }));
       if (link === NATS) bus.publish(subject, packet);
       else this.#sockets.get(node)!.send(packet, real.address, HEARTBEAT_PORT);
     }

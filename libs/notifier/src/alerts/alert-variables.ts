@@ -3,7 +3,7 @@
  * result is the same on every retry and on every node. Source: Pacemaker Explained, "Writing an
  * Alert Agent", and the behaviour of version 2.1.5.
  */
-import { type ClusterEvent, eventPlace } from "@quorate/core";
+import { type ClusterEvent, eventPosition } from "@quorate/core";
 import { PACEMAKER_VERSION, nodeNumber, ocfExitName } from "@quorate/ocf";
 import type { AlertKind, AlertRecipient } from "./alert-recipients.ts";
 import { formatTime } from "./format-time.ts";
@@ -103,7 +103,7 @@ function fencingValues(event: ClusterEvent): Values | null {
   const by = type === "fencing.confirmed" ? "a human" : gateway;
   const requester = type === "fencing.confirmed" ? data["by"] : `quorate@${gateway}`;
   const why = rc === "0" || detail === "" ? "" : ` (${detail})`;
-  const reference = data["fenceId"] ?? eventPlace(event);
+  const reference = data["fenceId"] ?? eventPosition(event);
   const whole = `Operation ${action} of ${node ?? ""} by ${by} for ${requester}: ${text}${why}`;
   const desc = `${whole} (ref=${reference})`;
   return { ...aboutNode("fencing", event), task: FENCING_TASK, desc, rc };

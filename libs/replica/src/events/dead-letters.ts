@@ -7,7 +7,7 @@ import {
   DOCUMENTS_LEVEL,
   type LogIndex,
   eventId,
-  eventPlace,
+  eventPosition,
 } from "@quorate/core";
 import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
@@ -31,7 +31,7 @@ export function keepDeadLetter(replica: Replica, id: LogIndex, alarm: Alarm): bo
   if (event !== null) {
     const { deadLetters } = replica;
     const isSame = (letter: DeadLetter): boolean =>
-      letter.recipient === recipient && eventPlace(letter.event) === eventPlace(event);
+      letter.recipient === recipient && eventPosition(letter.event) === eventPosition(event);
     // Another notifier has tried it as well
     const others = deadLetters.filter((letter) => !isSame(letter));
     const letter = { id, sink, recipient, reason, atMs: alarm.atMs, event };
@@ -67,7 +67,7 @@ function redelivery(
 function findEvent(outbox: readonly ClusterEvent[], id: string): ClusterEvent | null {
   const [place] = id.split("-");
   const isMeant = (event: ClusterEvent | undefined): boolean =>
-    event !== undefined && eventPlace(event) === place;
+    event !== undefined && eventPosition(event) === place;
   const found = outbox.findLast((event) => isMeant(event) || isMeant(event.original));
   return found?.original ?? found ?? null;
 }

@@ -8,7 +8,7 @@ import {
   type NodeName,
   type ResourceId,
   type WallMs,
-  eventPlace,
+  eventPosition,
 } from "@quorate/core";
 import type { Incident, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
@@ -55,7 +55,7 @@ function began(
 ): ClusterEvent {
   const present = subjects.map((subject) => openIncident(replica, subject, event.atMs));
   const known = common ?? present.find((incident) => incident !== null);
-  const incident = known ?? { began: eventPlace(event), atMs: event.atMs };
+  const incident = known ?? { began: eventPosition(event), atMs: event.atMs };
   for (const subject of subjects) replica.incidents.set(subject, incident);
   for (const subject of replica.incidents.keys()) {
     if (replica.incidents.size <= INCIDENTS_MAX) break;

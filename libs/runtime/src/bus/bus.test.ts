@@ -132,23 +132,23 @@ test("a request is answered, has no responder, or times out; unsubscribing stops
 
 test("a handler that throws keeps receiving messages", async () => {
   const on = await connectedBus([addresses[0] ?? ""]);
-  const heard: string[] = [];
+  const received: string[] = [];
   const third = new Promise<void>((resolve) => {
     on.subscribe("thrower", (payload) => {
-      heard.push(text(payload));
-      if (heard.length === 3) resolve();
+      received.push(text(payload));
+      if (received.length === 3) resolve();
       throw new Error("handler");
     });
   });
   for (const word of ["a", "b", "c"]) on.publish("thrower", bytes(word));
   await third;
-  expect(heard).toEqual(["a", "b", "c"]);
+  expect(received).toEqual(["a", "b", "c"]);
 });
 
 test("without a server it counts dropped messages and rejects requests, then connects when one starts", async () => {
   const port = ports[6] ?? 0;
   const on = await bus([`nats://127.0.0.1:${port}`]); // must resolve without a server
-  const heard = new Promise<string>((resolve) =>
+  const received = new Promise<string>((resolve) =>
     on.subscribe("late", (payload) => resolve(text(payload))),
   );
   on.publish("late", bytes("lost"));
@@ -172,7 +172,7 @@ test("without a server it counts dropped messages and rejects requests, then con
   open.push({ close: () => late.kill() });
   await connected;
   on.publish("late", bytes("kept"));
-  expect(await heard).toBe("kept");
+  expect(await received).toBe("kept");
   expect(on.dropped()).toBe(1);
 });
 
@@ -181,13 +181,13 @@ test("close delivers what was published", async () => {
     await connectedBus([addresses[0] ?? ""]),
     await connectedBus([addresses[0] ?? ""]),
   ];
-  const heard = new Promise<string>((resolve) =>
+  const received = new Promise<string>((resolve) =>
     to.subscribe("last", (payload) => resolve(text(payload))),
   );
   await to.flush();
   from.publish("last", bytes("word"));
   await from.close();
-  expect(await heard).toBe("word");
+  expect(await received).toBe("word");
 });
 
 test("skips a server that accepts the connection but stays silent", async () => {
@@ -210,8 +210,8 @@ test(
     const on = await connectedBus(addresses, "mover");
     const other = await connectedBus([addresses[2] ?? ""]);
     other.subscribe("slow", (payload, { reply }) => void setTimeout(() => reply?.(payload), 1_000));
-    let heard = 0;
-    on.subscribe("moved", () => void (heard += 1));
+    let received = 0;
+    on.subscribe("moved", () => void (received += 1));
     const lost = statusOf(on, (status) => !status.connected);
     const next = statusOf(on, (status) => status.server === addresses[1]);
     await servers.get("s0")?.kill();
@@ -221,7 +221,7 @@ test(
       .poll(
         () => {
           other.publish("moved", bytes(""));
-          return heard;
+          return received;
         },
         { interval: 20 },
       )
@@ -257,12 +257,12 @@ test(
     expect(repeated).toBeLessThanOrEqual(2);
     expect(missing).toBeLessThanOrEqual(4);
     expect((await Promise.all(answers)).map(text).every((answer) => answer === "x")).toBe(true);
-    heard = 0;
+    received = 0;
     await expect
       .poll(
         () => {
           other.publish("moved", bytes(""));
-          return heard;
+          return received;
         },
         { interval: 20 },
       )
@@ -276,9 +276,9 @@ test(
 test("changing the server list moves requester and responder without losing or repeating a request", async () => {
   const [first = "", second = "", third = ""] = addresses;
   const [answering, asking] = [await connectedBus([first]), await connectedBus([first])];
-  const heard = new Map<string, number>();
+  const received = new Map<string, number>();
   answering.subscribe("work", (payload, { reply }) => {
-    heard.set(text(payload), (heard.get(text(payload)) ?? 0) + 1);
+    received.set(text(payload), (received.get(text(payload)) ?? 0) + 1);
     setTimeout(() => reply?.(payload), 700); // by then the responder has switched servers
   });
   await answering.flush();
@@ -288,7 +288,7 @@ test("changing the server list moves requester and responder without losing or r
     answer.catch(() => {}); // failures are asserted below
     answers.push(answer);
   }, 2);
-  await expect.poll(() => heard.size).toBeGreaterThan(20);
+  await expect.poll(() => received.size).toBeGreaterThan(20);
   const moved = [
     statusOf(answering, ({ server }) => server === third),
     statusOf(asking, ({ server }) => server === second),
@@ -300,7 +300,7 @@ test("changing the server list moves requester and responder without losing or r
   await sleep(600);
   clearInterval(ticker);
   expect(await Promise.all(answers)).toEqual(answers.map((_, index) => String(index)));
-  expect([answers.length > 20, heard.size, Math.max(...heard.values())]).toEqual([
+  expect([answers.length > 20, received.size, Math.max(...received.values())]).toEqual([
     true,
     answers.length,
     1,

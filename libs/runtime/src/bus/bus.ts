@@ -18,13 +18,13 @@ import { deferred } from "../deferred.ts";
 import type { Logger } from "../logger.ts";
 import { type Link, type LinkOptions, inboxPrefix, openFirst, openLink } from "./bus-link.ts";
 import {
-  KeptAnswers,
-  type Piece,
-  PieceJoiner,
-  cutIntoPieces,
-  decodePiece,
-  fetchPieces,
-} from "./bus-pieces.ts";
+  LargeReplyCache,
+  type Chunk,
+  ChunkAssembler,
+  splitIntoChunks,
+  decodeChunk,
+  fetchChunks,
+} from "./message-chunks.ts";
 
 export interface BusContext {
   readonly subject: string;
@@ -98,7 +98,7 @@ interface BusSubscription {
   readonly subject: string;
   readonly handler: BusHandler;
   readonly made: Map<Link, Subscription>;
-  readonly joiner: PieceJoiner;
+  readonly assembler: ChunkAssembler;
   /**
    * Reply subjects of the requests delivered during a switch, when both connections receive them.
    */
@@ -127,7 +127,7 @@ class NatsBus implements Bus {
   readonly #log: Logger;
   readonly #subscriptions = new Set<BusSubscription>();
   readonly #statusHandlers: ((status: BusStatus) => void)[] = [];
-  readonly #answers = new KeptAnswers();
+  readonly #answers = new LargeReplyCache();
   readonly #stop = new AbortController();
   #active: Link | null = null;
   /** Connections that were just replaced, but may still receive requests. */
@@ -167,7 +167,7 @@ class NatsBus implements Bus {
   publish(subject: string, payload: Uint8Array): void {
     const link = this.#active;
     const messages =
-      payload.byteLength > BUS_PAYLOAD_BYTES_MAX ? cutIntoPieces(payload) : [payload];
+      payload.byteLength > BUS_PAYLOAD_BYTES_MAX ? splitIntoChunks(payload) : [payload];
     for (const message of messages) this.#send(link, subject, message);
   }
 
@@ -176,11 +176,11 @@ class NatsBus implements Bus {
       subject,
       handler,
       made: new Map(),
-      joiner: new PieceJoiner(),
+      assembler: new ChunkAssembler(),
       seen: new Set(),
     };
     this.#subscriptions.add(subscription);
-    if (this.#active !== null) this.#make(subscription, this.#active);
+    if (this.#active !== null) this.#subscribeOn(subscription, this.#active);
     return {
       unsubscribe: () => {
         this.#subscriptions.delete(subscription);
@@ -193,9 +193,9 @@ class NatsBus implements Bus {
 
   async request(subject: string, payload: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const answer = await this.#ask(subject, payload, timeoutMs);
-    const first = decodePiece(answer);
+    const first = decodeChunk(answer);
     if (first === null) return answer;
-    const whole = await fetchPieces(first, (ask) => this.#ask(subject, ask, timeoutMs));
+    const whole = await fetchChunks(first, (ask) => this.#ask(subject, ask, timeoutMs));
     if (whole === null)
       throw new QuorateError(
         "QUORATE_DISCONNECTED",
@@ -311,7 +311,7 @@ class NatsBus implements Bus {
 
   #use(link: Link): void {
     for (const subscription of this.#subscriptions)
-      if (!subscription.made.has(link)) this.#make(subscription, link);
+      if (!subscription.made.has(link)) this.#subscribeOn(subscription, link);
     this.#active = link;
     this.#warnedAt = -REPEATED_WARNING_MS;
     this.#log.info({ server: link.server, local: this.#isHome(link) }, "bus connected");
@@ -349,7 +349,7 @@ class NatsBus implements Bus {
       link = await openFirst(goals, this.#linkOptions);
       // the server does not accept the new login yet
       if (link.server === away.server && link.user === away.user) return;
-      for (const subscription of this.#subscriptions) this.#make(subscription, link);
+      for (const subscription of this.#subscriptions) this.#subscribeOn(subscription, link);
       const joined = await this.#joined(link, away);
       if (
         joined &&
@@ -422,11 +422,11 @@ class NatsBus implements Bus {
     void link.connection.close();
   }
 
-  #make(subscription: BusSubscription, link: Link): void {
+  #subscribeOn(subscription: BusSubscription, link: Link): void {
     const callback = (error: Error | null, message: Msg): void => {
       if (error !== null)
         this.#log.error({ error, subject: subscription.subject }, "bus subscription refused");
-      else if (this.#counts(subscription, link, message))
+      else if (this.#shouldDeliver(subscription, link, message))
         this.#deliver(subscription, link, message);
     };
     subscription.made.set(link, link.connection.subscribe(subscription.subject, { callback }));
@@ -436,7 +436,7 @@ class NatsBus implements Bus {
    * Deduplicates during a switch. Accepts each request once from either connection, and other
    * messages only from the active connection.
    */
-  #counts({ seen }: BusSubscription, link: Link, { reply = "" }: Msg): boolean {
+  #shouldDeliver({ seen }: BusSubscription, link: Link, { reply = "" }: Msg): boolean {
     const isActive = link === this.#active;
     if (reply === "" || (!this.#moving && this.#retiring.size === 0)) return isActive;
     if ((!isActive && !this.#retiring.has(link)) || seen.has(reply)) return false;
@@ -451,9 +451,9 @@ class NatsBus implements Bus {
         ? null
         : (payload: Uint8Array): void => this.#answer(link, answerTo, payload);
     try {
-      const piece = decodePiece(message.data);
-      if (piece?.kind === "ask") return this.#answerPiece(piece, reply);
-      const payload = piece === null ? message.data : subscription.joiner.add(piece);
+      const chunk = decodeChunk(message.data);
+      if (chunk?.kind === "ask") return this.#answerChunk(chunk, reply);
+      const payload = chunk === null ? message.data : subscription.assembler.add(chunk);
       if (payload !== null) subscription.handler(payload, { subject: message.subject, reply });
     } catch (error) {
       this.#log.error({ error, subject: message.subject }, "bus message handler failed");
@@ -468,8 +468,8 @@ class NatsBus implements Bus {
   }
 
   /** Stays silent about an unknown chunk, because another subscriber may hold that reply. */
-  #answerPiece(piece: Piece, reply: BusContext["reply"]): void {
-    const found = this.#answers.piece(piece);
+  #answerChunk(chunk: Chunk, reply: BusContext["reply"]): void {
+    const found = this.#answers.chunk(chunk);
     if (found !== null) reply?.(found);
   }
 

@@ -189,7 +189,7 @@ async function createOrUpdate(
   try {
     await save(config.num_replicas);
   } catch (error) {
-    if (hasCode(error, ALONE)) return void (await save(1));
+    if (hasCode(error, NOT_CLUSTERED)) return void (await save(1));
     if (!hasCode(error, UNPLACED)) throw error;
     // Some servers are unavailable, so use fewer replicas for now.
     await save(present?.config.num_replicas ?? Math.min(3, config.num_replicas ?? 1));
@@ -198,7 +198,7 @@ async function createOrUpdate(
 
 /** JetStream error codes: too few servers with room for a replica; server is not clustered. */
 const UNPLACED = [10_005, 10_023];
-const ALONE = [10_074];
+const NOT_CLUSTERED = [10_074];
 
 function hasCode(error: unknown, codes: readonly number[]): boolean {
   return error instanceof Error && "code" in error && codes.includes(Number(error.code));

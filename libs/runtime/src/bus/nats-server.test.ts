@@ -92,14 +92,14 @@ async function connected(role: NatsRole): Promise<Bus> {
 
 /** True if a message that `from` publishes on the subject reaches `to`. */
 async function reaches(from: Bus, to: Bus, subject: string): Promise<boolean> {
-  let heard = false;
-  const subscription = to.subscribe(subject, () => void (heard = true));
+  let received = false;
+  const subscription = to.subscribe(subject, () => void (received = true));
   await to.flush();
   from.publish(subject, empty);
   await from.flush();
   await to.flush();
   subscription.unsubscribe();
-  return heard;
+  return received;
 }
 
 test.each<{ from: NatsRole; to: NatsRole; subject: string; want: boolean }>([

@@ -6,7 +6,7 @@ import { afterAll, expect, test, vi } from "vitest";
 import { parseConfig } from "../config/config.ts";
 import { silentLogger as log } from "../logger.ts";
 import type { Bus, BusOptions } from "./bus.ts";
-import { writeFormerBus } from "./former-bus.ts";
+import { writePreviousBus } from "./previous-bus-settings.ts";
 
 type Given = BusOptions & Required<Pick<BusOptions, "forServer">> & Pick<Bus, "close">;
 const used: (readonly string[])[] = [];
@@ -62,7 +62,7 @@ test.each([
 
 test("during adoption, each server is tried with both the previous and the new settings", async () => {
   writeFileSync(paths.keyFile, "0123456789abcdef0123456789abcdef\n", { mode: 0o600 });
-  await writeFormerBus(paths, { servers, user: "quorate", passwordFile, tls: undefined });
+  await writePreviousBus(paths, { servers, user: "quorate", passwordFile, tls: undefined });
   const now = ["tls://127.0.0.1:4222", "tls://127.0.0.2:4222", "tls://10.0.0.3:4222"];
   const config = { node: "n1", nats: { ...open, servers: now }, secure: true, paths };
   const options = (await connectServiceBus({
@@ -76,7 +76,7 @@ test("during adoption, each server is tried with both the previous and the new s
   expect(options.forServer(0).logins!()).toEqual([{ user: "quorate", password: "secret " }]);
   expect([1, 4].map((index) => options.forServer(index))).toEqual([{}, {}]);
   expect(options.inbox).toBe("executor");
-  await writeFormerBus(paths, null);
+  await writePreviousBus(paths, null);
   await vi.waitFor(() => expect(used).toEqual([now]), { timeout: 60_000 });
   await options.close();
 });

@@ -1,16 +1,16 @@
 /** Connects a service to the bus according to the node's configuration. */
 import type { QuorateConfig } from "../config/config-schema.ts";
-import type { ServiceName } from "../config/named-files.ts";
+import type { ServiceName } from "../config/referenced-files.ts";
 import { readSecret } from "../files.ts";
 import { natsLogin, validKeysOf } from "../keys/derived-keys.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
-import { openKeyRing } from "../keys/ring-seal.ts";
+import { openKeyRing } from "../keys/key-ring-signer.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
 import type { Logger } from "../logger.ts";
-import { connectAlsoTo } from "./both-buses.ts";
+import { connectDuringAdoption } from "./adoption-bus.ts";
 import { type BusLogin, openFirst } from "./bus-link.ts";
 import { type Bus, type BusOptions, connectBus } from "./bus.ts";
-import { readFormerBus } from "./former-bus.ts";
+import { readPreviousBus } from "./previous-bus-settings.ts";
 
 export interface ServiceBusOptions {
   readonly service: ServiceName;
@@ -86,10 +86,10 @@ async function connectSecurely(
   logins = loginsOf(ring.ring);
   const tls = { caFile: tlsFilesOf(paths).caFile };
   const secure = { ...options, logins: () => logins, inbox: service, tls };
-  const former = await readFormerBus(paths);
-  const bus = await (former === null
+  const previous = await readPreviousBus(paths);
+  const bus = await (previous === null
     ? connectBus(secure)
-    : connectAlsoTo(former, { options: secure, paths }));
+    : connectDuringAdoption(previous, { options: secure, paths }));
   const close = bus.close.bind(bus);
   return Object.assign(bus, {
     close: async () => {

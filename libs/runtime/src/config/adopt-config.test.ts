@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { networkText, parseNetwork } from "@quorate/core";
 import { expect, test } from "vitest";
 import { adoptedText, networkOfConfig } from "./adopt-config.ts";
-import { asMeant } from "./config-keys.ts";
+import { normalize } from "./lenient-parsing.ts";
 import { withNetwork } from "./config-network.ts";
 import { configSchema } from "./config-schema.ts";
 import { parseConfigText } from "./config-source.ts";
@@ -33,7 +33,7 @@ log: { level: warn } # less to read
   const after = adoptedText(text);
   const { value, problems } = parseConfigText(after);
   expect(problems).toEqual([]);
-  const whole = JSON.stringify(withNetwork(asMeant(configSchema, value), network).value);
+  const whole = JSON.stringify(withNetwork(normalize(configSchema, value), network).value);
   const { nats, rpc, membership, secure, ...rest } = parseConfig({
     file: "quorate.yaml",
     text: whole,

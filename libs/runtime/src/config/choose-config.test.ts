@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { isQuorateError } from "@quorate/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { chooseConfig } from "./choose-config.ts";
-import { LastGood } from "./last-good.ts";
+import { LastGood } from "./last-good-config.ts";
 
 let dir = "";
 beforeEach(() => {
@@ -44,9 +44,9 @@ function choose(text: string | null, env: Env = {}) {
   const options = { service: "membership", file, env } as const;
   const lastGood = new LastGood(options);
   try {
-    const { config, troubles, source } = chooseConfig(options, lastGood);
-    const said = troubles.map((trouble) => trouble.replaceAll(`${dir}/`, ""));
-    return { config, said, source, lastGood };
+    const { config, fallbackReasons, source } = chooseConfig(options, lastGood);
+    const messages = fallbackReasons.map((reason) => reason.replaceAll(`${dir}/`, ""));
+    return { config, messages, source, lastGood };
   } catch (error) {
     if (!isQuorateError(error)) throw error;
     return { refused: error.message.replaceAll(`${dir}/`, "") };
@@ -84,17 +84,19 @@ test.each([
   },
 ])("$name: falls back to the last good configuration", async ({ broken, why }) => {
   await startWith(good());
-  const { config, said, source } = choose(broken());
+  const { config, messages, source } = choose(broken());
   expect(config).toMatchObject({ node: "n1", membership: { deadTimeMs: 900 } });
-  expect(said?.[0]).toContain(why);
+  expect(messages?.[0]).toContain(why);
   expect(source).toBeNull(); // the invalid file is not saved
 });
 
 test("an invalid environment variable falls back to the saved variables", async () => {
   await startWith(good(), { QUORATE_MEMBERSHIP_DEAD_TIME_MS: "700", HOME: "/root" });
-  const { config, said } = choose(good(), { QUORATE_MEMBERSHIP_DEAD_TIME_MS: "7" });
+  const { config, messages } = choose(good(), { QUORATE_MEMBERSHIP_DEAD_TIME_MS: "7" });
   expect(config).toMatchObject({ membership: { deadTimeMs: 700 } });
-  expect(said?.[0]).toMatch(/^QUORATE_MEMBERSHIP_DEAD_TIME_MS: membership.deadTimeMs: expected/);
+  expect(messages?.[0]).toMatch(
+    /^QUORATE_MEMBERSHIP_DEAD_TIME_MS: membership.deadTimeMs: expected/,
+  );
 });
 
 test.each([
@@ -117,14 +119,14 @@ test.each([
 ])("a cluster key that was $name is replaced by its copy, which is private", async ({ harm }) => {
   await startWith(good());
   harm();
-  const { config, said, source } = choose(good().replace("900", "800"));
+  const { config, messages, source } = choose(good().replace("900", "800"));
   const copy = config?.paths.keyFile ?? "";
   expect(readFileSync(copy, "utf8")).toBe(KEY);
   expect([statSync(copy).mode & 0o777, statSync(join(copy, "..")).mode & 0o777]).toEqual([
     0o600, 0o700,
   ]);
   expect(config).toMatchObject({ membership: { deadTimeMs: 800 } });
-  expect(said).toEqual([expect.stringMatching(/^q.yaml:6: paths.keyFile: key.*copy is used$/)]);
+  expect(messages).toEqual([expect.stringMatching(/^q.yaml:6: paths.keyFile: key.*copy is used$/)]);
   expect(source).toBeNull();
 });
 
@@ -141,7 +143,7 @@ test("a configuration that failed to start is retried on every second start", as
   lastGood.refuse(other, "rpc 127.0.0.1:1: another process listens on this address");
   const next = choose(other.text);
   expect(next.config).toMatchObject({ membership: { deadTimeMs: 900 } });
-  expect(next.said).toEqual([expect.stringMatching(/^q.yaml: .* another process listens/)]);
+  expect(next.messages).toEqual([expect.stringMatching(/^q.yaml: .* another process listens/)]);
   expect(choose(other.text).config).toMatchObject({ membership: { deadTimeMs: 800 } });
 });
 
@@ -152,12 +154,12 @@ test("falls back if paths.data was changed to an empty directory", async () => {
   await startWith(at("data"));
   const typo = choose(at("dota"));
   expect(typo.config?.paths.data).toBe(join(dir, "data"));
-  expect(typo.said).toEqual([
+  expect(typo.messages).toEqual([
     expect.stringMatching(/^q.yaml: paths.data: dota is empty, and this/),
   ]);
   renameSync(join(dir, "data"), join(dir, "dota"));
   expect(choose(at("dota"))).toMatchObject({
-    said: [],
+    messages: [],
     config: { paths: { data: join(dir, "dota") } },
   });
 });
@@ -182,9 +184,9 @@ test.each([
   writeFileSync(join(dir, "network.json"), NETWORK);
   await startWith(short());
   harm();
-  const { config, said, source } = choose(short());
+  const { config, messages, source } = choose(short());
   expect(config?.nodes.map(({ address }) => address)).toEqual(["127.0.0.1", "127.0.0.2"]);
-  expect(said).toEqual([
+  expect(messages).toEqual([
     expect.stringMatching(new RegExp(`^network.json: ${why}; its last good copy is used$`)),
   ]);
   expect(source).toBeNull();
@@ -197,25 +199,25 @@ test("the last good file is combined with the current addresses", async () => {
   writeFileSync(join(dir, "network.json"), NETWORK);
   await startWith(short());
   writeFileSync(join(dir, "network.json"), NETWORK.replace("127.0.0.2", "127.0.0.9"));
-  const { config, said } = choose(`${short()}qourum: 2\n`);
+  const { config, messages } = choose(`${short()}qourum: 2\n`);
   expect(config?.nodes.map(({ address }) => address)).toEqual(["127.0.0.1", "127.0.0.9"]);
-  expect(said?.[0]).toContain("qourum: unknown key");
+  expect(messages?.[0]).toContain("qourum: unknown key");
 });
 
 test("ignores a last good configuration that is from another machine or half written", async () => {
-  const { place } = await startWith(good());
-  const context = join(place, "..", "context.json");
+  const { savedPath } = await startWith(good());
+  const context = join(savedPath, "..", "context.json");
   const whole = readFileSync(context, "utf8");
   writeFileSync(context, whole.replace(/"machine":"[^"]*"/, '"machine":"other"'));
   expect(choose("")).toHaveProperty("refused");
   writeFileSync(context, whole);
   expect(choose("")).toHaveProperty("config");
-  writeFileSync(place, good().replace("900", "800"));
+  writeFileSync(savedPath, good().replace("900", "800"));
   expect(choose("")).toHaveProperty("refused");
 });
 
 test("the copy is stored in the service's systemd state directory", async () => {
   const state = mkdtempSync(join(dir, "state-"));
-  const { place } = await startWith(good(), { STATE_DIRECTORY: state });
-  expect(place).toBe(join(state, "q.yaml.last-good", "membership", "q.yaml"));
+  const { savedPath } = await startWith(good(), { STATE_DIRECTORY: state });
+  expect(savedPath).toBe(join(state, "q.yaml.last-good", "membership", "q.yaml"));
 });

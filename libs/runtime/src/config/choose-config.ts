@@ -4,8 +4,8 @@ import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
 import type { ConfigReading, ConfigSourceText, Environment } from "./config-reading.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import { invalidConfig } from "./config.ts";
-import { type GoodConfig, type LastGood, overridesOf } from "./last-good.ts";
-import type { ServiceName } from "./named-files.ts";
+import { type GoodConfig, type LastGood, overridesOf } from "./last-good-config.ts";
+import type { ServiceName } from "./referenced-files.ts";
 import { verifyConfig, verifyText } from "./verify-config.ts";
 
 export interface Chosen {
@@ -13,13 +13,13 @@ export interface Chosen {
   /** Problems of the current file. */
   readonly problems: readonly ConfigProblem[];
   /** Reasons why the file, or a file that it names, is not used. Empty if there are none. */
-  readonly troubles: readonly string[];
+  readonly fallbackReasons: readonly string[];
   /** The source that `config` was read from. */
   readonly used: ConfigSourceText;
   /** The source to save as last good once the service runs. Null if a fallback was used. */
   readonly source: GoodConfig | null;
   /** Path of the last good configuration if it is in use, otherwise null. */
-  readonly place: string | null;
+  readonly savedPath: string | null;
 }
 
 interface Options {
@@ -36,32 +36,49 @@ export function chooseConfig({ service, file, env }: Options, lastGood: LastGood
   const network = current.reading?.network.source ?? null;
   const source = text === null ? null : { text, env: overridesOf(env), network };
   const refusal = source === null ? null : lastGood.takeRefusal(source);
-  const flaws = [refusal, kept === null || config === null ? null : leftData(config, kept.config)];
-  const troubles = [
+  const flaws = [
+    refusal,
+    kept === null || config === null ? null : abandonedDataError(config, kept.config),
+  ];
+  const fallbackReasons = [
     ...problems.filter(isError).map(problemText),
     ...flaws.filter((flaw) => flaw !== null).map((flaw) => `${file}: ${flaw}`),
   ];
-  if (troubles.length > 0 && kept !== null && isSameNode(current.reading, kept.config)) {
-    const { place } = lastGood;
-    return { config: kept.config, problems, troubles, used: kept.used, source: null, place };
+  if (fallbackReasons.length > 0 && kept !== null && isSameNode(current.reading, kept.config)) {
+    const { savedPath } = lastGood;
+    return {
+      config: kept.config,
+      problems,
+      fallbackReasons,
+      used: kept.used,
+      source: null,
+      savedPath,
+    };
   }
   if (config === null) throw invalidConfig(problems.filter(isError));
   const isWhole = missed.length === 0;
   const used = { file, text: text ?? "", env };
-  return { config, problems, troubles: missed, used, source: isWhole ? source : null, place: null };
+  return {
+    config,
+    problems,
+    fallbackReasons: missed,
+    used,
+    source: isWhole ? source : null,
+    savedPath: null,
+  };
 }
 
 /** Detects a mistyped `paths.data`, which would make the node lose its cluster identity. */
-function leftData(config: QuorateConfig, kept: QuorateConfig): string | null {
+function abandonedDataError(config: QuorateConfig, kept: QuorateConfig): string | null {
   const { data } = config.paths;
   const before = kept.paths.data;
-  if (data === before || !isEmptyFolder(data) || isEmptyFolder(before)) return null;
+  if (data === before || !isEmptyDirectory(data) || isEmptyDirectory(before)) return null;
   return `paths.data: ${data} is empty, and this node has its data in ${before}; move the data first`;
 }
 
-function isEmptyFolder(folder: string): boolean {
+function isEmptyDirectory(directory: string): boolean {
   try {
-    return readdirSync(folder).every((name) => name === "lost+found");
+    return readdirSync(directory).every((name) => name === "lost+found");
   } catch {
     return true; // the directory does not exist
   }
@@ -75,7 +92,7 @@ interface Kept {
 function readKept(service: ServiceName, lastGood: LastGood): Kept | null {
   const good = lastGood.read();
   if (good === null) return null;
-  const used = { file: lastGood.place, text: good.text, env: good.env };
+  const used = { file: lastGood.savedPath, text: good.text, env: good.env };
   const { config } = verifyText({ ...used, service, copies: lastGood });
   return config === null ? null : { config, used };
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type ClusterNetwork, type NetworkNode, checkNetwork, networkText } from "@quorate/core";
 import type { ConfigPath } from "./config-path.ts";
 import type { ConfigProblem } from "./config-problem.ts";
-import { DATA_FOLDER } from "./config-schema.ts";
+import { DATA_DIRECTORY } from "./config-schema.ts";
 import { withValue } from "./config-source.ts";
 import { findNetwork, networkFileOf, networkOf } from "./network-file.ts";
 
@@ -36,8 +36,8 @@ export interface NetworkCopy {
  * Completes a configuration before validation. `copy` replaces a missing or damaged network.json.
  */
 export function useNetwork(value: unknown, copy: NetworkCopy | null): NetworkUse {
-  const folder = valueAt(value, ["paths", "data"]);
-  const paths = { data: typeof folder === "string" ? folder : DATA_FOLDER };
+  const directory = valueAt(value, ["paths", "data"]);
+  const paths = { data: typeof directory === "string" ? directory : DATA_DIRECTORY };
   const file = networkFileOf(paths);
   const { network, flaw } = findNetwork(paths);
   if (network !== null) return filledFrom(network, { value, file, state: "whole", problem: null });
@@ -76,9 +76,9 @@ function wasSetUp(value: unknown): boolean {
   return valueAt(value, ["secure"]) === true && !isListed;
 }
 
-function missingDataAdvice(folder: string): string {
+function missingDataAdvice(directory: string): string {
   return (
-    `the node's other data is missing too. If ${folder} is on a separate disk, mount it and ` +
+    `the node's other data is missing too. If ${directory} is on a separate disk, mount it and ` +
     "run `systemctl restart quorate.target`. If the data is lost, move /etc/quorate away and run " +
     "the command that `quorate token` prints on another node, with --replace"
   );

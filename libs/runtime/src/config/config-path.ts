@@ -8,6 +8,6 @@ export function dottedPath(path: ConfigPath): string {
 }
 
 /** True if the paths are equal or one is a prefix of the other. */
-export function pathsMeet(a: ConfigPath, b: ConfigPath): boolean {
+export function pathsOverlap(a: ConfigPath, b: ConfigPath): boolean {
   return a.slice(0, b.length).every((key, at) => key === b[at]);
 }

@@ -1,8 +1,8 @@
 /** Reads a configuration and collects all its problems in one pass. */
 import type { z } from "zod";
-import { asMeant, envValue, keyAdvice } from "./config-keys.ts";
+import { normalize, envValue, keyAdvice } from "./lenient-parsing.ts";
 import { type NetworkCopy, type NetworkUse, useNetwork } from "./config-network.ts";
-import { type ConfigPath, dottedPath, pathsMeet } from "./config-path.ts";
+import { type ConfigPath, dottedPath, pathsOverlap } from "./config-path.ts";
 import type { ConfigNote, ConfigProblem } from "./config-problem.ts";
 import { type QuorateConfig, configSchema, crossFieldProblems } from "./config-schema.ts";
 import {
@@ -12,7 +12,7 @@ import {
   parseConfigText,
   withValue,
 } from "./config-source.ts";
-import { withPlainSpaces } from "./plain-spaces.ts";
+import { withPlainSpaces } from "./yaml-whitespace.ts";
 
 /** The environment variable that names the configuration file. */
 export const FILE_VARIABLE = "QUORATE_CONFIG";
@@ -61,7 +61,7 @@ export function readConfig(given: ConfigSourceText): ConfigReading {
   const source = parseSource(text);
   const variables = overridesOf(env);
   const named = new Map(variables.known.map(({ name, key }) => [key.path.join("."), name]));
-  let written = asMeant(configSchema, source.guess);
+  let written = normalize(configSchema, source.guess);
   for (const { key, text: value } of variables.known) {
     written = withValue(written, key.path, envValue(key.kind, value));
   }
@@ -71,7 +71,7 @@ export function readConfig(given: ConfigSourceText): ConfigReading {
     const place = { severity, field: dottedPath(path), message };
     if (variable !== undefined) return { ...place, source: variable, line: null };
     const isFilled = network.filled.some(
-      (key) => pathsMeet(key, path) && key.length <= path.length,
+      (key) => pathsOverlap(key, path) && key.length <= path.length,
     );
     if (isFilled) return { ...place, source: network.file, line: null };
     return { ...place, source: file, line: source.lineOf(path) };
@@ -177,7 +177,7 @@ const ROUNDS_MAX = 8;
 function checkValue(value: unknown): Checked {
   const notes: ConfigNote[] = [];
   const removed: ConfigPath[] = [];
-  const holds = (path: ConfigPath): boolean => !removed.some((other) => pathsMeet(path, other));
+  const holds = (path: ConfigPath): boolean => !removed.some((other) => pathsOverlap(path, other));
   let rest = value;
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     const parsed = configSchema.safeParse(rest);
@@ -191,10 +191,10 @@ function checkValue(value: unknown): Checked {
       const found = notesOf(issue);
       if (round === 0) notes.push(...found);
       for (const { path } of found) {
-        const place = placeToRemove(path, removed);
+        const place = pathToRemove(path, removed);
         if (place.length === 0) return { notes, config: null, holds: () => false };
         removed.push(place);
-        rest = replaced(rest, place, STAND_INS[dottedPath(place)]);
+        rest = replaced(rest, place, PLACEHOLDERS[dottedPath(place)]);
       }
     }
   }
@@ -202,7 +202,7 @@ function checkValue(value: unknown): Checked {
 }
 
 /** Placeholders for invalid required keys, so that the other keys can be checked. */
-const STAND_INS: Readonly<Record<string, unknown>> = {
+const PLACEHOLDERS: Readonly<Record<string, unknown>> = {
   cluster: "unknown",
   node: "unknown",
   nodes: [{ name: "unknown", address: "0.0.0.0" }],
@@ -211,7 +211,7 @@ const STAND_INS: Readonly<Record<string, unknown>> = {
 };
 
 /** Removes a list as a whole. If removing a key did not help, removes its section. */
-function placeToRemove(path: ConfigPath, removed: readonly ConfigPath[]): ConfigPath {
+function pathToRemove(path: ConfigPath, removed: readonly ConfigPath[]): ConfigPath {
   const index = path.findIndex((part) => typeof part === "number");
   let place = index < 0 ? path : path.slice(0, index);
   const isRemoved = (): boolean => removed.some((other) => dottedPath(other) === dottedPath(place));

@@ -15,7 +15,7 @@ import {
   checkNetwork,
   linkFlaws,
   nodeFlaws,
-  strangerFlaws,
+  unknownNodeFlaws,
 } from "@quorate/core";
 import { z } from "zod";
 import type { BusTlsFiles, TlsFiles } from "../bus/bus-link.ts";
@@ -30,7 +30,7 @@ import {
   secretFile,
   text,
   word,
-} from "./config-leaves.ts";
+} from "./value-schemas.ts";
 import { type SinkConfig, sinkFlaws, sinkSchema } from "./sinks/kinds.ts";
 
 export type DeepReadonly<T> = T extends readonly (infer E)[]
@@ -146,7 +146,7 @@ const network = z.unknown().transform((value, context): ClusterNetwork => {
   return z.NEVER;
 });
 
-export const DATA_FOLDER = "/var/lib/quorate";
+export const DATA_DIRECTORY = "/var/lib/quorate";
 
 export const configSchema: z.ZodType<QuorateConfig> = z.strictObject({
   cluster: text("name of letters, digits and '-'", /^[A-Za-z0-9][A-Za-z0-9-]{0,31}$/),
@@ -165,7 +165,7 @@ export const configSchema: z.ZodType<QuorateConfig> = z.strictObject({
   initialNetwork: network.optional(),
   paths: z
     .strictObject({
-      data: path().default(DATA_FOLDER),
+      data: path().default(DATA_DIRECTORY),
       run: path().default("/run/quorate"),
       bootId: path().default("/proc/sys/kernel/random/boot_id"),
       keyFile: path().default("/etc/quorate/keys/cluster.key"),
@@ -306,7 +306,7 @@ export function crossFieldProblems(config: QuorateConfig): CrossFieldProblem[] {
   for (const { path, message } of linkFlaws(membership.links)) {
     demand(false, ["membership", "links", ...path], message);
   }
-  for (const { path, message } of strangerFlaws(membership.links, config.nodes)) {
+  for (const { path, message } of unknownNodeFlaws(membership.links, config.nodes)) {
     demand(false, ["membership", "links", ...path], message, ["nodes"]);
   }
   demand(

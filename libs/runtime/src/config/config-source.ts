@@ -10,7 +10,7 @@ import {
   parseDocument,
 } from "yaml";
 import { z } from "zod";
-import type { EnvKind } from "./config-leaves.ts";
+import type { EnvKind } from "./value-schemas.ts";
 import type { ConfigPath } from "./config-path.ts";
 
 export interface ConfigText {
@@ -43,7 +43,7 @@ export function parseConfigText(source: string, schema: YamlSchema = "core"): Co
   const problems = [...document.errors, ...document.warnings].map(
     (error) => `${lines.linePos(error.pos[0]).line}: ${error.message}`,
   );
-  if (document.errors.length > 0) problems.unshift(...strangeSpaces(text));
+  if (document.errors.length > 0) problems.unshift(...whitespaceProblems(text));
   const isYaml = document.errors.every(({ code }) => HARMLESS.has(code));
   const guess = isYaml ? valueOf(document) : guessOf(document);
   return {
@@ -67,7 +67,7 @@ function guessOf(document: Document): unknown {
 }
 
 /** Reports tabs and no-break spaces, for which the parser's own errors are misleading. */
-function strangeSpaces(text: string): string[] {
+function whitespaceProblems(text: string): string[] {
   return text.split("\n").flatMap((line, index) => {
     const at = index + 1;
     if (/^ *\t/.test(line)) return [`${at}: begins with a tab; YAML is indented with spaces only`];

@@ -11,10 +11,12 @@ import type { LinkConfig, QuorateConfig } from "./config-schema.ts";
 export function differenceNote(config: QuorateConfig, network: ClusterNetwork): string | null {
   const differences = networkDifferences(config, network);
   if (differences.length === 0) return null;
-  const told = differences.map(({ path, message }) => `${dottedPath(path)}: ${message}`).join("; ");
+  const details = differences
+    .map(({ path, message }) => `${dottedPath(path)}: ${message}`)
+    .join("; ");
   return (
     `quorate.yaml on ${config.node} overrides the cluster's addresses: ` +
-    `${told}. Remove these keys from the file to use the cluster's values`
+    `${details}. Remove these keys from the file to use the cluster's values`
   );
 }
 
@@ -22,17 +24,17 @@ export function differenceNote(config: QuorateConfig, network: ClusterNetwork): 
 function networkDifferences(config: QuorateConfig, network: ClusterNetwork): ConfigNote[] {
   const { cluster, node, secure } = config;
   const { value } = withNetwork({ cluster, node, secure }, network);
-  const roster = value as QuorateConfig; // safe: the network was validated
+  const shared = value as QuorateConfig; // safe: the network was validated
   return [
-    ...note(["nodes"], addressesOf(config.nodes), addressesOf(roster.nodes)),
-    ...note(["nats", "servers"], serversOf(config), serversOf({ ...roster, node })),
+    ...note(["nodes"], addressesOf(config.nodes), addressesOf(shared.nodes)),
+    ...note(["nats", "servers"], serversOf(config), serversOf({ ...shared, node })),
     ...config.membership.links.flatMap((link, index) => {
       const path = ["membership", "links", index];
-      const common = roster.membership.links.find(({ name }) => name === link.name);
+      const common = shared.membership.links.find(({ name }) => name === link.name);
       if (common === undefined) return [{ path, message: `the cluster has no ${link.name}` }];
       return note(path, linkOf(link), linkOf(common));
     }),
-    ...roster.membership.links
+    ...shared.membership.links
       .filter(({ name }) => config.membership.links.every((link) => link.name !== name))
       .map(({ name }) => ({ path: ["membership", "links"], message: `${name} is missing` })),
   ];

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { parameterSecrets } from "@quorate/core";
 import { readAgentEnvironment } from "../process/agent-environment.ts";
 import type { QuorateConfig } from "./config-schema.ts";
-import { isSecret, namedFiles } from "./named-files.ts";
+import { isSecret, namedFiles } from "./referenced-files.ts";
 
 /** Shorter lines would also match ordinary text. */
 const LINE_LENGTH_MIN = 16;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseConfig } from "./config.ts";
-import type { ServiceName } from "./named-files.ts";
+import type { ServiceName } from "./referenced-files.ts";
 import { planReload } from "./plan-reload.ts";
 
 const BASE = { cluster: "c", node: "n1", nodes: [{ name: "n1", address: "10.0.0.1" }] };

@@ -1,6 +1,6 @@
 /** Determines which configuration changes a running service can apply, and which need a restart. */
 import type { QuorateConfig } from "./config-schema.ts";
-import type { ServiceName } from "./named-files.ts";
+import type { ServiceName } from "./referenced-files.ts";
 
 export interface ReloadPlan {
   /** The running configuration with the reloadable changes applied. */
@@ -15,27 +15,27 @@ interface Use {
   /** Sections or keys that the service reads. */
   readonly reads: readonly string[];
   /** The subset that the service can reload while running. */
-  readonly takes: readonly string[];
+  readonly reloads: readonly string[];
 }
 
 const COMMON = ["cluster", "node", "secure", "nats", "paths.run", "paths.data", "log"];
-const BEATS = ["beatIntervalMs", "deadTimeMs", "links", "natsLink"].map(
+const HEARTBEAT_KEYS = ["beatIntervalMs", "deadTimeMs", "links", "natsLink"].map(
   (key) => `membership.${key}`,
 );
 
 /** Every service can reload these address keys. */
 const NETWORK = ["nodes", "nats.servers", "membership.links"];
 
-const DECIDES = ["nodes", "policyEngine", "rpc", "membership", "fencing", "metrics"];
+const POLICY_ENGINE_KEYS = ["nodes", "policyEngine", "rpc", "membership", "fencing", "metrics"];
 
 const USES: Readonly<Record<ServiceName, Use>> = {
   membership: {
-    reads: [...COMMON, ...BEATS, "nodes", "paths.keyFile", "paths.bootId"],
-    takes: ["log", ...BEATS, ...NETWORK],
+    reads: [...COMMON, ...HEARTBEAT_KEYS, "nodes", "paths.keyFile", "paths.bootId"],
+    reloads: ["log", ...HEARTBEAT_KEYS, ...NETWORK],
   },
   "policy-engine": {
-    reads: [...COMMON, ...DECIDES, "paths.keyFile"],
-    takes: ["log", ...NETWORK],
+    reads: [...COMMON, ...POLICY_ENGINE_KEYS, "paths.keyFile"],
+    reloads: ["log", ...NETWORK],
   },
   executor: {
     reads: [
@@ -46,17 +46,17 @@ const USES: Readonly<Record<ServiceName, Use>> = {
       "paths.ocfAgents",
       "paths.agentEnvironment",
     ],
-    takes: ["log", ...NETWORK],
+    reloads: ["log", ...NETWORK],
   },
   "fencing-gateway": {
     reads: [...COMMON, "paths.fenceAgents", "paths.agentEnvironment"],
-    takes: ["log", ...NETWORK],
+    reloads: ["log", ...NETWORK],
   },
-  notifier: { reads: [...COMMON, "nodes", "notifier"], takes: ["log", "notifier", ...NETWORK] },
-  watchdog: { reads: [...COMMON, "watchdog", "paths.bootId"], takes: ["log", ...NETWORK] },
+  notifier: { reads: [...COMMON, "nodes", "notifier"], reloads: ["log", "notifier", ...NETWORK] },
+  watchdog: { reads: [...COMMON, "watchdog", "paths.bootId"], reloads: ["log", ...NETWORK] },
   node: {
-    reads: [...COMMON, ...DECIDES, "paths", "executor", "notifier"],
-    takes: ["log", ...BEATS, "notifier", ...NETWORK],
+    reads: [...COMMON, ...POLICY_ENGINE_KEYS, "paths", "executor", "notifier"],
+    reloads: ["log", ...HEARTBEAT_KEYS, "notifier", ...NETWORK],
   },
 };
 
@@ -66,9 +66,9 @@ export function planReload(options: {
   readonly next: QuorateConfig;
 }): ReloadPlan {
   const { running, next } = options;
-  const { reads, takes } = USES[options.service];
+  const { reads, reloads } = USES[options.service];
   const changed = changedKeys(running, next).filter((key) => isWithin(key, reads));
-  const taken = changed.filter((key) => isWithin(key, takes));
+  const taken = changed.filter((key) => isWithin(key, reloads));
   return {
     config: taken.reduce((config, key) => withKey(config, key, next), running),
     taken,
@@ -85,10 +85,10 @@ export function planNetwork(options: Parameters<typeof planReload>[0]): ReloadPl
 
 /** True if the reload changed addresses, links or servers. */
 export function changesNetwork({ taken }: Pick<ReloadPlan, "taken">): boolean {
-  return taken.some(isOfNetwork);
+  return taken.some(isNetworkKey);
 }
 
-export function isOfNetwork(key: string): boolean {
+export function isNetworkKey(key: string): boolean {
   return NETWORK.includes(key);
 }
 

@@ -1,12 +1,12 @@
 /** Validates a service's configuration: the file, environment overrides, and the files it names. */
 import { QuorateError, isQuorateError } from "@quorate/core";
-import { configFindings } from "./config-files.ts";
+import { configFindings } from "./config-warnings.ts";
 import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
 import { type ConfigReading, type Environment, readConfig } from "./config-reading.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import { readConfigFile } from "./config.ts";
-import { type FileCopies, withCopies } from "./file-copies.ts";
-import type { ServiceName } from "./named-files.ts";
+import { type FileCopies, withCopies } from "./fallback-copies.ts";
+import type { ServiceName } from "./referenced-files.ts";
 
 export interface VerifiedConfig {
   /** In the order of the file, errors first. */

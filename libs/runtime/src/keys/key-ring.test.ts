@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { keepCommonKey, readKeyRing, replaceKey } from "./key-ring.ts";
-import { createRingSeal } from "./ring-seal.ts";
+import { createRingSeal } from "./key-ring-signer.ts";
 import { closeBox, openBox } from "./secret-box.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-ring-"));
@@ -24,7 +24,7 @@ function nodePaths(name: string) {
 test("all nodes accept each other's packets after every step of a key rotation", async () => {
   const nodes = ["a", "b", "c"].map(nodePaths);
   for (const paths of nodes) await keepCommonKey(paths, OLD);
-  const expectAllHeard = async (): Promise<void> => {
+  const expectAllAccepted = async (): Promise<void> => {
     const seals = await Promise.all(
       nodes.map(async (paths) => createRingSeal(await readKeyRing(paths))),
     );
@@ -36,11 +36,11 @@ test("all nodes accept each other's packets after every step of a key rotation",
   };
   for (const { keyFile } of nodes) {
     writeFileSync(keyFile, `${NEW}\n`);
-    await expectAllHeard();
+    await expectAllAccepted();
   }
   for (const paths of nodes) {
     await keepCommonKey(paths, NEW);
-    await expectAllHeard();
+    await expectAllAccepted();
   }
   const ring = await readKeyRing(nodes[0]!);
   expect(ring).toEqual({ key: NEW, former: null });

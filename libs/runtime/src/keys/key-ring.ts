@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { QuorateError } from "@quorate/core";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { readSecret, writeDurable } from "../files.ts";
-import { createPacketSeal, readKey } from "./sealed-packet.ts";
+import { createPacketSeal, readKey } from "./packet-hmac.ts";
 
 export interface KeyRing {
   /** The content of `paths.keyFile`. */

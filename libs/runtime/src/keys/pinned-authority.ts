@@ -54,7 +54,7 @@ function certificateOf(address: string, timeoutMs: number): Promise<X509Certific
     else resolve(certificate);
     socket.destroy();
   });
-  socket.on("error", (error) => fail("QUORATE_DISCONNECTED", connectionTrouble(error)));
+  socket.on("error", (error) => fail("QUORATE_DISCONNECTED", connectionErrorText(error)));
   socket.on("close", () => {
     clearTimeout(timer);
     fail("QUORATE_DISCONNECTED", "closed the connection");
@@ -62,7 +62,7 @@ function certificateOf(address: string, timeoutMs: number): Promise<X509Certific
   return promise;
 }
 
-function connectionTrouble(error: Error): string {
+function connectionErrorText(error: Error): string {
   const { code = "" } = error as NodeJS.ErrnoException;
   if (code === "ECONNREFUSED") return "nothing listens there (ECONNREFUSED)";
   if (code === "ENOTFOUND" || code === "EAI_AGAIN") return `the name does not resolve (${code})`;

@@ -34,7 +34,7 @@ function filesOf(node: string) {
 }
 
 /** Performs a mutual TLS handshake. Returns null on success, otherwise the error. */
-async function greeting(client: string, server: string): Promise<string | null> {
+async function handshake(client: string, server: string): Promise<string | null> {
   const [one, other] = [filesOf(client), filesOf(server)];
   const tls = { requestCert: true, rejectUnauthorized: true };
   const listener = createServer({ ...tls, ca: other.ca, cert: other.own, key: other.own });
@@ -97,11 +97,11 @@ test("nodes accept each other at every step of a key rotation, and reject other 
   for (const [one, other] of steps) {
     await write("a", one!);
     await write("b", other!);
-    expect([await greeting("a", "b"), await greeting("b", "a")]).toEqual([null, null]);
+    expect([await handshake("a", "b"), await handshake("b", "a")]).toEqual([null, null]);
   }
   await write("stranger", { key: OLD, former: null });
   const refused = "self-signed certificate in certificate chain";
-  expect([await greeting("stranger", "a"), await greeting("a", "stranger")]).toEqual([
+  expect([await handshake("stranger", "a"), await handshake("a", "stranger")]).toEqual([
     refused,
     refused,
   ]);

@@ -27,7 +27,7 @@ export interface TlsFilesOptions {
 }
 
 const DAY_MS = 86_400_000;
-const LIFE_MS = 365 * DAY_MS;
+const VALIDITY_MS = 365 * DAY_MS;
 /** Fixed, like the CA's. A start time taken from a wrong clock could be in the future. */
 const VALID_FROM_MS = Date.UTC(2020, 0, 1);
 const LOCAL = ["localhost", "127.0.0.1", "::1"];
@@ -88,7 +88,9 @@ async function renewNode(file: string, options: TlsFilesOptions): Promise<boolea
     name: node,
     hosts,
     notBefore: new Date(VALID_FROM_MS),
-    notAfter: new Date(Math.max(Math.max(now.getTime(), VALID_FROM_MS) + LIFE_MS, presentUntilMs)),
+    notAfter: new Date(
+      Math.max(Math.max(now.getTime(), VALID_FROM_MS) + VALIDITY_MS, presentUntilMs),
+    ),
   });
   await writeDurable(file, certificate + (await authorityCertificate(authority)) + key, 0o600);
   return true;
@@ -124,7 +126,8 @@ function isGood(text: string, { issuer, hosts, now }: Wanted): boolean {
   const certificate = certificatesIn(text)[0]?.certificate;
   if (certificate === undefined || !certificate.verify(issuer)) return false;
   const isTooEarly = Math.max(now.getTime(), VALID_FROM_MS) < certificate.validFromDate.getTime();
-  if (isTooEarly || now.getTime() > certificate.validToDate.getTime() - LIFE_MS / 2) return false;
+  if (isTooEarly || now.getTime() > certificate.validToDate.getTime() - VALIDITY_MS / 2)
+    return false;
   const named = certificate.subjectAltName?.split(", ").length ?? 0;
   return (
     named === hosts.names.length + hosts.addresses.length &&

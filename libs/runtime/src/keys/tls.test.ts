@@ -156,12 +156,12 @@ describe.runIf(hasOpenssl)("mutual TLS", () => {
       });
     const buses = [await bus(0, files), await bus(1, files), await bus(0), await bus(0, strange)];
     const [first, second, none, stranger] = buses;
-    let heard = 0;
-    second?.subscribe("x", () => void (heard += 1));
+    let received = 0;
+    second?.subscribe("x", () => void (received += 1));
     await expect
       .poll(() => {
         first?.publish("x", new Uint8Array());
-        return heard;
+        return received;
       })
       .toBeGreaterThan(0);
     expect([none?.connected(), stranger?.connected()]).toEqual([false, false]);
@@ -228,7 +228,7 @@ test("bus: accepts a certificate for the server's IP address, and rejects one fo
 /** Starts a plaintext server that records the bytes it receives. */
 async function listenPlainly(
   info: object,
-): Promise<{ port: number; heard: () => string; close: () => void }> {
+): Promise<{ port: number; received: () => string; close: () => void }> {
   let text = "";
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -243,7 +243,7 @@ async function listenPlainly(
     for (const socket of sockets) socket.destroy();
     server.close();
   };
-  return { port, heard: () => text, close };
+  return { port, received: () => text, close };
 }
 
 const INFO = { server_id: "x", version: "2.10.0", proto: 1, headers: true, max_payload: 1_048_576 };
@@ -259,10 +259,10 @@ test.each([
   const warn = (fields: object): void => void refused.push(JSON.stringify(fields));
   const log = { ...silentLogger, warn };
   const bus = await connectBus({ servers, name: "t", log, ...login });
-  const told = (): number => refused.length + server.heard().length;
-  await expect.poll(() => server.heard().startsWith(answer) && told() > 0).toBe(true);
+  const told = (): number => refused.length + server.received().length;
+  await expect.poll(() => server.received().startsWith(answer) && told() > 0).toBe(true);
   const secret = expect.not.stringContaining("geheim");
-  expect([bus.connected(), server.heard()]).toEqual([false, secret]);
+  expect([bus.connected(), server.received()]).toEqual([false, secret]);
   await bus.close();
   server.close();
 });

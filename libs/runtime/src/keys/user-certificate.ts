@@ -7,7 +7,7 @@ import type { IssuedCertificate } from "./certificates.ts";
 
 const DAY_MS = 86_400_000;
 /** Effectively no expiry: access ends when the user is removed from the cluster. */
-const LIFE_MS = 100 * 365 * DAY_MS;
+const VALIDITY_MS = 100 * 365 * DAY_MS;
 /** RFC 5280, A.1: ub-common-name. The name is only a label: the key identifies the user. */
 const NAME_LENGTH_MAX = 64;
 
@@ -21,7 +21,7 @@ export async function makeUserCertificate(name: string): Promise<IssuedCertifica
       name: name.slice(0, NAME_LENGTH_MAX),
       hosts: { names: [], addresses: [] },
       notBefore: new Date(nowMs - DAY_MS),
-      notAfter: new Date(nowMs + LIFE_MS),
+      notAfter: new Date(nowMs + VALIDITY_MS),
     },
   );
 }

@@ -22,9 +22,9 @@ const next = (on: UdpSocket) =>
 
 test.each(["127.0.0.1:0", "[::1]:0"])("datagrams between two sockets on %s", async (bind) => {
   const [a, b] = [await socket({ bind }), await socket({ bind })];
-  const heard = next(b);
+  const received = next(b);
   a.send(Buffer.from("beat"), b.address.host, b.address.port);
-  expect(await heard).toEqual({ text: "beat", port: a.address.port });
+  expect(await received).toEqual({ text: "beat", port: a.address.port });
 });
 
 test("a link-local address has a zone", () => {
@@ -35,9 +35,9 @@ test("a multicast group reaches every member of the host", async () => {
   const multicast = { group: "239.255.76.94", interfaceAddress: "127.0.0.1" };
   const first = await socket({ bind: "0.0.0.0:0", multicast });
   const second = await socket({ bind: `0.0.0.0:${first.address.port}`, multicast });
-  const heard = Promise.all([next(first), next(second)]);
+  const received = Promise.all([next(first), next(second)]);
   second.send(Buffer.from("all"), multicast.group, first.address.port);
-  expect((await heard).map(({ text }) => text)).toEqual(["all", "all"]);
+  expect((await received).map(({ text }) => text)).toEqual(["all", "all"]);
 });
 
 test("leaks no socket if the interface does not exist yet", async () => {

@@ -12,7 +12,7 @@ import { deferred } from "../deferred.ts";
 import type { Logger } from "../logger.ts";
 import { killGroup } from "./process-group.ts";
 import { runProcess } from "./spawn.ts";
-import { STARTER_PROGRAM } from "./starter-program.ts";
+import { STARTER_PROGRAM } from "./spawn-helper-script.ts";
 import {
   type Exit,
   type RunOptions,
@@ -148,16 +148,16 @@ class Starter {
       stdio: ["pipe", "pipe", "inherit"],
       detached: true,
     });
-    let heard = false;
+    let hasReplied = false;
     let received: Buffer = Buffer.alloc(0);
     helper.stdout.on("data", (part: Buffer) => {
-      heard = true;
+      hasReplied = true;
       received = this.#take(received.length === 0 ? part : Buffer.concat([received, part]));
     });
     helper.stdin.on("error", () => {}); // handled by the close event
-    helper.on("error", (error) => this.#onEnd(helper, error.message, heard));
+    helper.on("error", (error) => this.#onEnd(helper, error.message, hasReplied));
     helper.on("close", (code, signal) => {
-      this.#onEnd(helper, `it exited with ${signal ?? `code ${code}`}`, heard);
+      this.#onEnd(helper, `it exited with ${signal ?? `code ${code}`}`, hasReplied);
     });
     return helper;
   }
@@ -179,11 +179,11 @@ class Starter {
   #onMessage(letter: string, id: number, data: Buffer): void {
     const run = this.#runs.get(id);
     if (run === undefined) return;
-    this.#tell(run, { letter, id, data });
+    this.#dispatch(run, { letter, id, data });
     if (run.over) this.#runs.delete(id);
   }
 
-  #tell(run: Run, { letter, id, data }: Message): void {
+  #dispatch(run: Run, { letter, id, data }: Message): void {
     switch (letter) {
       case "P":
         if (run.begin(Number(data.toString()))) this.#send("G", id, "");
@@ -216,10 +216,10 @@ class Starter {
    * Kills the dead helper's children, whose exits would go unreported. The next run launches a new
    * helper.
    */
-  #onEnd(helper: ChildProcess, why: string, heard: boolean): void {
+  #onEnd(helper: ChildProcess, why: string, hasReplied: boolean): void {
     if (this.#helper !== helper) return;
     this.#helper = null;
-    this.#isUnusable = !heard;
+    this.#isUnusable = !hasReplied;
     if (!this.#isClosed)
       this.#log.warn({ why }, "the helper process that starts agents has exited");
     for (const run of this.#runs.values()) void run.abandon();

@@ -106,11 +106,11 @@ export function neverStarted(error: unknown, startedAt: number): RunningProcess 
 
 export function supervise(child: Spawned, options: RunOptions, startedAt: number): RunningProcess {
   const { promise: unkillable, resolve: giveUp } = deferred<Exit>();
-  let patience: NodeJS.Timeout | null = null;
+  let killTimer: NodeJS.Timeout | null = null;
   let timedOut = false;
   const kill = (): void => {
     child.kill();
-    patience ??= setTimeout(() => giveUp({ code: null, signal: null }), GROUP_GONE_MS);
+    killTimer ??= setTimeout(() => giveUp({ code: null, signal: null }), GROUP_GONE_MS);
   };
   const stdout = keepTail(child.stdout, options.outputLimit ?? OUTPUT_LENGTH_MAX);
   const stderr = keepTail(child.stderr, options.outputLimit ?? OUTPUT_LENGTH_MAX);
@@ -128,8 +128,8 @@ export function supervise(child: Spawned, options: RunOptions, startedAt: number
     cancelLimit();
     options.signal?.removeEventListener("abort", kill);
     for (let round = 0; round < DRAIN_ROUNDS; round += 1) await nextRound();
-    if (patience !== null && (code !== null || signal !== null)) await groupGone(child.pid());
-    if (patience !== null) clearTimeout(patience);
+    if (killTimer !== null && (code !== null || signal !== null)) await groupGone(child.pid());
+    if (killTimer !== null) clearTimeout(killTimer);
     const result = {
       code,
       signal,

@@ -37,12 +37,18 @@ export function startWorker<Request, Reply>(options: {
     ...(youngMb !== undefined && { maxYoungGenerationSizeMb: youngMb }),
     ...(oldMb !== undefined && { maxOldGenerationSizeMb: oldMb }),
   };
-  const isHeard = onOutput !== undefined;
-  const own = { name, workerData: data, resourceLimits, stdout: isHeard, stderr: isHeard };
+  const capturesOutput = onOutput !== undefined;
+  const own = {
+    name,
+    workerData: data,
+    resourceLimits,
+    stdout: capturesOutput,
+    stderr: capturesOutput,
+  };
   // Reset the process's command-line flag, which would override the thread's resource limits.
   setFlagsFromString("--max-semi-space-size=0");
   const worker = new Worker(options.url, own);
-  if (isHeard) {
+  if (capturesOutput) {
     worker.stdout.setEncoding("utf8").on("data", onOutput);
     worker.stderr.setEncoding("utf8").on("data", onOutput);
   }

@@ -35,7 +35,7 @@ export async function serveLines({
   const open = new Set<Socket>();
   const server = createServer((socket) => {
     open.add(socket);
-    let heard = "";
+    let received = "";
     socket.setEncoding("utf8");
     const limit = new TimeLimit(CONNECTION_MS, { onExpiry: () => socket.destroy() });
     socket.on("close", () => limit.cancel());
@@ -44,12 +44,12 @@ export async function serveLines({
     );
     socket.on("close", () => open.delete(socket));
     socket.on("data", (part: string) => {
-      heard += part;
-      const end = heard.indexOf("\n");
-      if (end < 0 && heard.length > LINE_MAX) socket.destroy();
+      received += part;
+      const end = received.indexOf("\n");
+      if (end < 0 && received.length > LINE_MAX) socket.destroy();
       if (end < 0) return;
       socket.pause();
-      void answer(heard.slice(0, end))
+      void answer(received.slice(0, end))
         .then((text) => socket.end(`${text}\n`))
         .catch((error: unknown) => {
           log.error({ error }, "failed to answer a socket request");

@@ -52,9 +52,9 @@ export interface TlsRpcServer {
 const CONNECTIONS_MAX = 1_000;
 const HANDSHAKE_MS = 10_000;
 /** Limits for unknown peers, which only need to send one short request right away. */
-const STRANGER_MS = 60_000;
-const STRANGERS_MAX = 100;
-const STRANGER_BYTES_MAX = 65_536;
+const UNKNOWN_PEER_MS = 60_000;
+const UNKNOWN_PEERS_MAX = 100;
+const UNKNOWN_PEER_BYTES_MAX = 65_536;
 
 interface Connection {
   readonly socket: TLSSocket;
@@ -76,7 +76,7 @@ export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer>
     return options.guard(call, connection.certificate);
   };
   const guarded = guardServices(services, guard);
-  const entrance = (
+  const createEndpoint = (
     bytesMax: number | null,
   ): { server: Server; take: (socket: TLSSocket) => void } => {
     const limits = bytesMax === null ? {} : { "grpc.max_receive_message_length": bytesMax };
@@ -86,8 +86,8 @@ export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer>
     const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
     return { server, take: (socket) => injector.injectConnection(socket) };
   };
-  const known = entrance(null);
-  const strangers = entrance(STRANGER_BYTES_MAX);
+  const known = createEndpoint(null);
+  const unknownPeers = createEndpoint(UNKNOWN_PEER_BYTES_MAX);
 
   const listener = createServer({
     ...(await contextOf(files)),
@@ -110,14 +110,14 @@ export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer>
     };
     const peer = `${socket.remoteAddress}:${socket.remotePort}`;
     const others = [...connections.values()].filter((one) => !one.isKnown).length;
-    if (!connection.isKnown && others >= STRANGERS_MAX) return void socket.destroy();
+    if (!connection.isKnown && others >= UNKNOWN_PEERS_MAX) return void socket.destroy();
     connections.set(peer, connection);
-    const limit = connection.isKnown ? null : setTimeout(() => socket.destroy(), STRANGER_MS);
+    const limit = connection.isKnown ? null : setTimeout(() => socket.destroy(), UNKNOWN_PEER_MS);
     socket.on("close", () => {
       if (limit !== null) clearTimeout(limit);
       if (connections.get(peer) === connection) connections.delete(peer);
     });
-    (connection.isKnown ? known : strangers).take(socket);
+    (connection.isKnown ? known : unknownPeers).take(socket);
   });
 
   const listening = deferred<void>();
@@ -143,7 +143,7 @@ export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer>
     async close(deadlineMs) {
       listener.close();
       const stop = new AbortController();
-      const ended = [known, strangers].map(
+      const ended = [known, unknownPeers].map(
         ({ server }) => new Promise<void>((resolve) => server.tryShutdown(() => resolve())),
       );
       await Promise.race([
@@ -151,7 +151,7 @@ export async function serveTlsRpc(options: TlsRpcOptions): Promise<TlsRpcServer>
         sleep(deadlineMs, undefined, { signal: stop.signal }),
       ]);
       stop.abort();
-      for (const { server } of [known, strangers]) server.forceShutdown();
+      for (const { server } of [known, unknownPeers]) server.forceShutdown();
       for (const { socket } of connections.values()) socket.destroy();
     },
   };

@@ -26,13 +26,13 @@ export interface ReadinessOptions {
   /** Defaults to notifying systemd. */
   readonly notify?: Notify;
   /** How long startup waits for the `others` conditions. */
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
   /** How long a change must persist before it is reported. */
   readonly settleMs?: number;
 }
 
 /** Longer than it takes a sibling service to start, or an election to finish. */
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 const SETTLE_MS = 1_000;
 const NOT_YET = "not yet";
 
@@ -48,15 +48,15 @@ export function createReadiness(
   options: ReadinessOptions = {},
 ): Readiness {
   const { others = [], notify = notifySystemd } = options;
-  const { patienceMs = PATIENCE_MS, settleMs = SETTLE_MS } = options;
+  const { timeoutMs = TIMEOUT_MS, settleMs = SETTLE_MS } = options;
   const conditions = new Map<string, string | null>(
     [...own, ...others].map((name) => [name, NOT_YET]),
   );
   let isAnnounced = false;
-  let isPatient = others.length > 0;
+  let waitsForOthers = others.length > 0;
   /** The last status sent. Initially null, since systemd may still show a previous process's. */
-  let told: string | null = null;
-  let telling: NodeJS.Timeout | null = null;
+  let notified: string | null = null;
+  let notifyTimer: NodeJS.Timeout | null = null;
 
   const holds = (names: readonly string[]): boolean =>
     names.every((name) => conditions.get(name) === null);
@@ -69,24 +69,24 @@ export function createReadiness(
     return missing.length === 0 ? "" : `Waiting: ${missing.join("; ")}`;
   };
   /** Returns the STATUS assignment, or null if the status has not changed. */
-  const news = (): string | null => {
+  const statusUpdate = (): string | null => {
     const text = statusText();
-    if (text === told) return null;
-    told = text;
+    if (text === notified) return null;
+    notified = text;
     return `STATUS=${text.replaceAll(/\s+/g, " ")}`; // a newline would start another assignment
   };
   const announce = (): void => {
-    if (isAnnounced || !holds(own) || (isPatient && !holds(others))) return;
+    if (isAnnounced || !holds(own) || (waitsForOthers && !holds(others))) return;
     isAnnounced = true;
-    clearTimeout(patience);
-    const status = news();
+    clearTimeout(timeout);
+    const status = statusUpdate();
     notify(["READY=1", ...(status === null ? [] : [status])]);
   };
   const waitNoLonger = (): void => {
-    isPatient = false;
+    waitsForOthers = false;
     announce();
   };
-  const patience = setTimeout(waitNoLonger, patienceMs).unref();
+  const timeout = setTimeout(waitNoLonger, timeoutMs).unref();
 
   return {
     set(name, ok, why) {
@@ -94,9 +94,9 @@ export function createReadiness(
       if (conditions.get(name) === now) return;
       conditions.set(name, now);
       announce();
-      telling ??= setTimeout(() => {
-        telling = null;
-        const status = news();
+      notifyTimer ??= setTimeout(() => {
+        notifyTimer = null;
+        const status = statusUpdate();
         if (status !== null) notify([status]);
       }, settleMs).unref();
     },
@@ -109,8 +109,8 @@ export function createReadiness(
     },
     stopping() {
       conditions.set("stopping", "asked to stop");
-      clearTimeout(patience);
-      clearTimeout(telling ?? undefined);
+      clearTimeout(timeout);
+      clearTimeout(notifyTimer ?? undefined);
       isAnnounced = true;
       notify(["STOPPING=1"]);
     },

@@ -8,7 +8,7 @@ import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { every } from "../timers.ts";
 
 /** Must be well below the dead time: until all nodes switch, they may use different links. */
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 export class Reloads {
   readonly #settings: ServiceSettings;
@@ -17,16 +17,16 @@ export class Reloads {
   #isRunning = false;
   /** True if a reload was requested since the last one began. */
   #isWanted = false;
-  #underWay: Promise<void> = Promise.resolve();
-  #stopLooking = (): void => {};
-  #isLooking = false;
+  #inProgress: Promise<void> = Promise.resolve();
+  #stopPolling = (): void => {};
+  #isPolling = false;
 
   constructor(settings: ServiceSettings, take: TakeSettings) {
     this.#settings = settings;
     this.#take = take;
     const file = networkFileOf(settings.config.paths);
     this.#network = new FileWatch([file], () => settings.takeNetwork(take));
-    process.on("SIGHUP", () => this.#ask());
+    process.on("SIGHUP", () => this.#requestReload());
   }
 
   /** Starts handling reloads, including any that was requested during startup. */
@@ -34,30 +34,30 @@ export class Reloads {
     const wasWanted = this.#isWanted;
     this.#isRunning = true;
     this.#isWanted = false;
-    if (wasWanted) this.#ask();
-    this.#stopLooking = every(LOOK_MS, () => this.#lookAtNetwork());
+    if (wasWanted) this.#requestReload();
+    this.#stopPolling = every(POLL_MS, () => this.#pollNetwork());
   }
 
   /** Stops handling reloads, and waits for the one in progress. */
   async end(): Promise<void> {
     this.#isRunning = false;
-    this.#stopLooking();
+    this.#stopPolling();
     this.#network.close();
-    await this.#underWay;
+    await this.#inProgress;
   }
 
-  #lookAtNetwork(): void {
-    if (this.#isLooking) return; // the disk may be hung
-    this.#isLooking = true;
-    this.#underWay = this.#underWay
-      .then(() => (this.#isRunning ? this.#network.look() : undefined))
-      .finally(() => void (this.#isLooking = false));
+  #pollNetwork(): void {
+    if (this.#isPolling) return; // the disk may be hung
+    this.#isPolling = true;
+    this.#inProgress = this.#inProgress
+      .then(() => (this.#isRunning ? this.#network.poll() : undefined))
+      .finally(() => void (this.#isPolling = false));
   }
 
-  #ask(): void {
-    const isAlone = this.#isRunning && !this.#isWanted;
+  #requestReload(): void {
+    const isFirstRequest = this.#isRunning && !this.#isWanted;
     this.#isWanted = true;
-    if (isAlone) this.#underWay = this.#underWay.then(() => this.#reload());
+    if (isFirstRequest) this.#inProgress = this.#inProgress.then(() => this.#reload());
   }
 
   async #reload(): Promise<void> {

@@ -3,7 +3,7 @@ import { QUORATE_ERRORS, type QuorateError } from "@quorate/core";
 import type { Logger } from "../logger.ts";
 import { TimeLimit } from "../time-limit.ts";
 import { createMemoryLock } from "./memory-lock.ts";
-import { honourNice } from "./nice.ts";
+import { honourNice } from "./cpu-priority.ts";
 import { Reloads } from "./reloads.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { startFailure } from "./start-service.ts";

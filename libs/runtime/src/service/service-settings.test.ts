@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterNetwork, networkText, withAddress, withLink } from "@quorate/core";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { LastGood } from "../config/last-good.ts";
+import { LastGood } from "../config/last-good-config.ts";
 import type { ReloadPlan } from "../config/plan-reload.ts";
 import { ServiceSettings } from "./service-settings.ts";
 
@@ -51,25 +51,25 @@ test("applies each network change once, without applying other edits to quorate.
   const settings = new ServiceSettings(options);
   await settings.started();
   const plans: ReloadPlan[] = [];
-  const look = async (): Promise<readonly string[] | undefined> => {
+  const poll = async (): Promise<readonly string[] | undefined> => {
     const before = plans.length;
     await settings.takeNetwork(async (plan) => void plans.push(plan));
     return plans.at(before)?.taken;
   };
-  expect(await look()).toBeUndefined();
+  expect(await poll()).toBeUndefined();
   configure("membership: { deadTimeMs: 900 }\n"); // an edit that was not reloaded
   const addresses = { n1: "127.0.1.1", n2: "127.0.1.2" };
   const more = changed(withLink(NETWORK, { name: "san", port: 7_694, addresses }));
-  expect(await look()).toEqual(["membership.links"]);
+  expect(await poll()).toEqual(["membership.links"]);
   expect(settings.config.membership).toMatchObject({ deadTimeMs: 600, links: [{ name: "san" }] });
   changed(withAddress(more, { node: "n2", address: "127.0.0.9", link: null }));
-  expect([await look(), await look()]).toEqual([["nodes", "nats.servers"], undefined]);
+  expect([await poll(), await poll()]).toEqual([["nodes", "nats.servers"], undefined]);
   expect(settings.config.nats.servers).toContain("nats://127.0.0.9:4222");
   expect(new LastGood(options).network?.text).toContain("127.0.0.9");
   // A truncated file, and a file without this node.
   for (const text of ["{", networkText(NETWORK).replace('"n1"', '"n7"')]) {
     writeFileSync(join(dir, "network.json"), text);
-    expect(await look()).toBeUndefined();
+    expect(await poll()).toBeUndefined();
   }
   expect(settings.config.nodes).toHaveLength(2);
 });

@@ -8,10 +8,10 @@ import { type Chosen, chooseConfig } from "../config/choose-config.ts";
 import { isError, problemText } from "../config/config-problem.ts";
 import { type ConfigSourceText, type Environment, readConfig } from "../config/config-reading.ts";
 import type { QuorateConfig } from "../config/config-schema.ts";
-import { tellConfigTrouble } from "../config/config-trouble.ts";
+import { recordConfigProblems } from "../config/config-problem-records.ts";
 import { deepFreeze } from "../config/config.ts";
-import { type GoodConfig, LastGood, overridesOf } from "../config/last-good.ts";
-import { type ServiceName, namedFiles } from "../config/named-files.ts";
+import { type GoodConfig, LastGood, overridesOf } from "../config/last-good-config.ts";
+import { type ServiceName, namedFiles } from "../config/referenced-files.ts";
 import { networkState } from "../config/network-file.ts";
 import { type ReloadPlan, planNetwork, planReload } from "../config/plan-reload.ts";
 import { verifyConfig } from "../config/verify-config.ts";
@@ -47,7 +47,7 @@ export class ServiceSettings {
     this.#source = chosen.source;
     const { node, log } = chosen.config;
     this.log = createLogger({ service: options.service, node, level: log.level });
-    this.#tellStart(chosen);
+    this.#logStart(chosen);
   }
 
   get config(): QuorateConfig {
@@ -102,10 +102,10 @@ export class ServiceSettings {
     const { file, service } = this.#options;
     const { problems, config, text, reading } = verifyConfig(this.#options);
     if (config === null || text === null) {
-      const told = problems.filter(isError).map(problemText);
-      for (const problem of told) this.log.error({}, problem);
+      const errors = problems.filter(isError).map(problemText);
+      for (const problem of errors) this.log.error({}, problem);
       this.log.error({}, `${file} was not applied; keeping the current settings`);
-      return this.#tellTrouble(told);
+      return this.#recordProblems(errors);
     }
     for (const problem of problems) this.log.warn({}, problemText(problem));
     const plan = planReload({ service, running: this.#config, next: config });
@@ -116,9 +116,9 @@ export class ServiceSettings {
       return;
     }
     this.#config = deepFreeze(plan.config);
-    this.#tellTrouble([]);
+    this.#recordProblems([]);
     this.log.setLevel("info"); // log the reload even at a quieter log level
-    this.#tellPlan(plan);
+    this.#logPlan(plan);
     this.log.setLevel(plan.config.log.level);
     const network = reading?.network.source ?? null;
     const source = { text, env: overridesOf(this.#options.env), network };
@@ -126,7 +126,7 @@ export class ServiceSettings {
     if (plan.waiting.length === 0) await this.#keep(source);
   }
 
-  #tellPlan({ taken, waiting }: ReloadPlan): void {
+  #logPlan({ taken, waiting }: ReloadPlan): void {
     const { file, service } = this.#options;
     const changes = taken.length === 0 ? "nothing to apply" : `applied: ${taken.join(", ")}`;
     this.log.info({}, `${file} was reloaded; ${changes}`);
@@ -135,25 +135,25 @@ export class ServiceSettings {
     this.log.warn({}, `some changes need a restart: ${advice}`);
   }
 
-  #tellStart({ problems, place, troubles }: Chosen): void {
+  #logStart({ problems, savedPath, fallbackReasons }: Chosen): void {
     for (const problem of problems) {
       this.log[isError(problem) ? "error" : "warn"]({}, problemText(problem));
     }
-    if (troubles.length > 0) {
+    if (fallbackReasons.length > 0) {
       const { file } = this.#options;
       const used =
-        place === null
+        savedPath === null
           ? "saved copies of the files that it names"
-          : `the last good configuration, ${place}`;
+          : `the last good configuration, ${savedPath}`;
       const advice = "correct it, check it with `quorate config verify`, and restart this service";
       this.log.error({}, `${file} CANNOT BE USED: this service continues with ${used}; ${advice}`);
     }
-    this.#tellTrouble(troubles);
+    this.#recordProblems(fallbackReasons);
   }
 
-  #tellTrouble(problems: readonly string[]): void {
+  #recordProblems(problems: readonly string[]): void {
     try {
-      tellConfigTrouble(this.#config.paths, this.#options.service, problems);
+      recordConfigProblems(this.#config.paths, this.#options.service, problems);
     } catch (error) {
       this.log.warn(
         { why: reasonOf(error) },

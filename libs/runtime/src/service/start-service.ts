@@ -1,10 +1,10 @@
 /** Service startup: loads the configuration and creates the logger, or exits with one message. */
 import { QUORATE_ERRORS, QuorateError, isQuorateError } from "@quorate/core";
-import type { LifeSigns } from "./life-signs.ts";
+import type { LivenessSignals } from "./liveness-signals.ts";
 import type { Clock } from "../clock.ts";
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { configFileOf } from "../config/config.ts";
-import type { ServiceName } from "../config/named-files.ts";
+import type { ServiceName } from "../config/referenced-files.ts";
 import type { Logger, ServiceLogger } from "../logger.ts";
 import { programVersion } from "../program-version.ts";
 import { ServiceSettings } from "./service-settings.ts";
@@ -20,7 +20,7 @@ export interface ServiceOptions extends ServiceStart {
   /** True if the host process already holds this service's lock. Otherwise it is taken on start. */
   readonly locked?: boolean;
   /** Liveness signals shared with services in the same process. If absent, gRPC is used. */
-  readonly signs?: LifeSigns;
+  readonly signs?: LivenessSignals;
 }
 
 export interface StartedService {

@@ -20,7 +20,7 @@ const NEARLY_FULL_BYTES = 4 * 1_048_576;
 const PERMISSION = "Make the service's user the owner of the directory and its contents";
 const DISK =
   "Check the kernel log, and copy the directory to a healthy disk while the service is stopped";
-const PLACE = "Configure a directory, or move the conflicting file away";
+const PATH_CONFLICT = "Configure a directory, or move the conflicting file away";
 
 const KNOWN: Readonly<Record<string, readonly [reason: string, advice: string]>> = {
   ENOSPC: [FULL_DISK.reason, FULL_DISK.advice],
@@ -31,8 +31,8 @@ const KNOWN: Readonly<Record<string, readonly [reason: string, advice: string]>>
   EROFS: ["the file system is read-only", "Find out why, and remount it read-write"],
   EIO: ["the disk reports an I/O error", DISK],
   ENOENT: ["no such directory", "Create the parent directory, or mount its file system"],
-  ENOTDIR: ["part of the path is not a directory", PLACE],
-  EEXIST: ["the path exists but is not a directory", PLACE],
+  ENOTDIR: ["part of the path is not a directory", PATH_CONFLICT],
+  EEXIST: ["the path exists but is not a directory", PATH_CONFLICT],
 };
 
 /** Node reports errno names, but lmdb reports numbers. */

@@ -61,7 +61,7 @@ const OPENER = `
   }`;
 
 /** Opens a store with the given reserve, and writes the given number of records. */
-const KEEPER = `
+const RESERVE_WRITER = `
   import { openStore } from ${STORE};
   const [path, bytes, count] = process.argv.slice(1);
   const store = openStore(path, { reserveBytes: Number(bytes) });
@@ -86,7 +86,7 @@ const program = (script: string): string =>
     .join(" ");
 const write = program(WRITER);
 const open = program(OPENER);
-const keep = program(KEEPER);
+const keep = program(RESERVE_WRITER);
 
 function shell(...words: readonly string[]): { status: number | null; lines: readonly string[] } {
   const [command = "", ...args] = words;

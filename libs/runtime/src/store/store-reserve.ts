@@ -15,7 +15,7 @@ const FULL_BYTES = 4 * 1_048_576;
 /** Overhead of a commit: branch pages and the free list. */
 const COMMIT_BYTES = 256 * 1024;
 const RECORD_COST = 4;
-const LOOK_AFTER_WRITES = 100;
+const CHECK_AFTER_WRITES = 100;
 const EXTEND_TIMEOUT_MS = 10_000;
 const ZEROS = Buffer.alloc(1_048_576);
 
@@ -53,7 +53,7 @@ export function keepReserve(options: ReserveOptions): StoreReserve {
   return {
     hasRoom(more) {
       writes += 1;
-      if (writes % LOOK_AFTER_WRITES === 0) extend();
+      if (writes % CHECK_AFTER_WRITES === 0) extend();
       const needed = RECORD_COST * more + COMMIT_BYTES;
       return (freeDiskBytes(path) ?? Infinity) > FULL_BYTES + needed || unused() > needed;
     },

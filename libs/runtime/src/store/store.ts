@@ -53,7 +53,7 @@ const CHECKSUM_BYTES = 4;
 /** LMDB's limit for keys is 1978 bytes with the default page size. */
 const KEY_BYTES_MAX = 1024;
 /** lmdb rejects a failed commit first, and reports the cause a moment later. */
-const CAUSE_PATIENCE_MS = 1_000;
+const CAUSE_TIMEOUT_MS = 1_000;
 
 function checksum(key: string, value: Uint8Array): number {
   return crc32(value, crc32(key));
@@ -233,7 +233,7 @@ async function causeOf(error: unknown): Promise<unknown> {
     () => error,
     (reason: unknown) => reason,
   );
-  return Promise.race([told, sleep(CAUSE_PATIENCE_MS, error, { ref: false })]);
+  return Promise.race([told, sleep(CAUSE_TIMEOUT_MS, error, { ref: false })]);
 }
 
 function storeError(

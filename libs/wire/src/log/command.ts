@@ -15,7 +15,7 @@ import {
   fenceStartedToProto,
 } from "./command-fencing.ts";
 import { documentFromProto, documentToProto } from "./command-document.ts";
-import { lettersFromProto, lettersToProto } from "./command-letters.ts";
+import { lettersFromProto, lettersToProto } from "./command-dead-letters.ts";
 import { membersFromProto, membersToProto } from "./command-members.ts";
 import {
   joinedFromProto,

@@ -7,7 +7,7 @@ import {
   type PeerReportProto,
 } from "../gen/quorate/membership/v1/membership.ts";
 import { PartProto } from "../gen/quorate/membership/v1/membership_service.ts";
-import { progressFromProto, progressToProto } from "./beat.ts";
+import { progressFromProto, progressToProto } from "./heartbeat.ts";
 import { nearMissFromProto, nearMissToProto } from "./near-miss.ts";
 import { count, enumTable, fieldsOf, optionalMilliseconds, present, text } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";

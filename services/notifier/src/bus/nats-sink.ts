@@ -1,7 +1,12 @@
 /** Publishes events as CloudEvents 1.0 JSON to NATS servers outside the cluster. */
 import { type ClusterEvent, isQuorateError, reasonOf } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
-import { type NatsSinkConfig, type OtherNats, createOtherNats, readSecret } from "@quorate/runtime";
+import {
+  type NatsSinkConfig,
+  type ExternalNats,
+  createExternalNats,
+  readSecret,
+} from "@quorate/runtime";
 import { eventToCloudEvent } from "@quorate/wire";
 import type { SinkContext } from "../recipients/recipient.ts";
 
@@ -10,7 +15,7 @@ export interface NatsOptions extends Pick<SinkContext, "cluster" | "timeoutMs"> 
 }
 
 export function createNatsSink({ config, cluster, timeoutMs }: NatsOptions): EventSink {
-  let nats: OtherNats | null = null;
+  let nats: ExternalNats | null = null;
   return {
     async deliver({ event, id }) {
       try {
@@ -33,10 +38,10 @@ export function createNatsSink({ config, cluster, timeoutMs }: NatsOptions): Eve
   };
 }
 
-async function connect(config: NatsSinkConfig): Promise<OtherNats> {
+async function connect(config: NatsSinkConfig): Promise<ExternalNats> {
   const { name, servers, stream, user, passwordFile, credsFile, tls } = config;
   const password = passwordFile === null ? "" : await readSecret(passwordFile);
-  return createOtherNats({
+  return createExternalNats({
     name: `quorate notifier, ${name}`,
     servers,
     isStored: stream,

@@ -10,9 +10,9 @@ import {
   type BusChange,
   type BusProbe,
   type KeyRing,
-  readFormerBus,
+  readPreviousBus,
   silentLogger,
-  writeFormerBus,
+  writePreviousBus,
   writeNetwork,
 } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -85,7 +85,7 @@ test("a nats-server from before `init --adopt` is left alone until all nodes are
   const paths = { data: join(folder, "data") };
   const old = join(folder, "nats-server.conf");
   writeFileSync(old, "listen: 4222");
-  await writeFormerBus(paths, { servers: [], user: "", passwordFile: null, tls: undefined });
+  await writePreviousBus(paths, { servers: [], user: "", passwordFile: null, tls: undefined });
   await writeNetwork(paths, { ...network, former: ["n1"] });
   await keeper.look();
   expect([changes, existsSync(old), users()]).toEqual([[], true, 1]);
@@ -95,13 +95,13 @@ test("a nats-server from before `init --adopt` is left alone until all nodes are
   nowMs += 3_000; // by now the others know it too
   isDeaf = true;
   await keeper.look();
-  expect(await readFormerBus(paths)).not.toBeNull();
+  expect(await readPreviousBus(paths)).not.toBeNull();
   isDeaf = false;
   nowMs += 10_000;
   await keeper.look();
   expect([changes, existsSync(old)]).toEqual([["restart", "restart"], false]);
   expect(readFileSync(`${old}.before-adopt`, "utf8")).toBe("listen: 4222");
-  expect(await readFormerBus(paths)).toBeNull();
+  expect(await readPreviousBus(paths)).toBeNull();
 });
 
 test("a former key counts while there is one, and half a minute longer", async () => {

@@ -9,8 +9,8 @@ import {
   type Logger,
   type QuorateConfig,
   readNetwork,
-  readFormerBus,
-  writeFormerBus,
+  readPreviousBus,
+  writePreviousBus,
 } from "@quorate/runtime";
 
 /** `former`: it goes on as it is. `leaving`: it is to restart, and then `end` is called. */
@@ -58,7 +58,7 @@ export function createBusTakeover(options: BusTakeoverOptions): BusTakeover {
 
   return {
     async stage() {
-      isOwn ||= (await readFormerBus(paths)) === null;
+      isOwn ||= (await readPreviousBus(paths)) === null;
       if (isOwn) return "own";
       if (!(await isReady()) && !(await isAlone())) return "former";
       await rename(configFile, `${configFile}.before-adopt`).catch((error: unknown) => {
@@ -67,7 +67,7 @@ export function createBusTakeover(options: BusTakeoverOptions): BusTakeover {
       return "leaving";
     },
     async end() {
-      await writeFormerBus(paths, null);
+      await writePreviousBus(paths, null);
       log.info({}, "all nodes are ready for the cluster's own bus: nats-server restarts");
     },
   };

@@ -4,7 +4,7 @@
  */
 import type { Replica } from "@quorate/replica";
 import type { RequestCommand } from "@quorate/policy-engine";
-import { DOCUMENTS_LEVEL, QuorateError, flawOfAlarmType, isOwnEventType } from "@quorate/core";
+import { DOCUMENTS_LEVEL, QuorateError, alarmTypeError, isReservedEventType } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
 import {
   type RaiseAlarmRequestProto,
@@ -49,7 +49,7 @@ export function alarmCall(
 }
 
 function flawOf(event: Omit<AlarmCommand, "kind" | "requestId">, cluster: string): string | null {
-  const flaw = isOfNotifier(event) ? null : flawOfAlarmType(event.type);
+  const flaw = isOfNotifier(event) ? null : alarmTypeError(event.type);
   if (flaw !== null) return flaw;
   const text = JSON.stringify(eventToCloudEvent({ index: 0, ordinal: 0, ...event }, cluster));
   const size = Buffer.byteLength(text);
@@ -58,7 +58,9 @@ function flawOf(event: Omit<AlarmCommand, "kind" | "requestId">, cluster: string
 
 /** The notifier tells of its recipients by this call too, and names the one that it means. */
 function isOfNotifier({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {
-  return /^notifier\.[a-z-]+$/.test(type) && data["sink"] !== undefined && isOwnEventType(type);
+  return (
+    /^notifier\.[a-z-]+$/.test(type) && data["sink"] !== undefined && isReservedEventType(type)
+  );
 }
 
 function isGivenUpNews({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {

@@ -1,14 +1,14 @@
 /** What `quorate status` notes of this node's configuration; nothing that is wrong. */
 import { parseNetwork } from "@quorate/core";
-import { type QuorateConfig, differenceNote, plainBusNote } from "@quorate/runtime";
+import { type QuorateConfig, differenceNote, unencryptedBusWarning } from "@quorate/runtime";
 
 /** `network`: text of the cluster's document; null: it has none. */
 export function configNotes(config: QuorateConfig, network: string | null): readonly string[] {
   const common = network === null ? null : parseNetwork(network);
-  if (common?.ok !== true) return present([plainBusNote(config)]);
+  if (common?.ok !== true) return present([unencryptedBusWarning(config)]);
   const { former = [] } = common.value;
   if (former.length > 0) return [formerNote(former)];
-  return present([plainBusNote(config), differenceNote(config, common.value)]);
+  return present([unencryptedBusWarning(config), differenceNote(config, common.value)]);
 }
 
 function present(notes: readonly (string | null)[]): readonly string[] {

@@ -1,7 +1,7 @@
 /** What `quorate status` says while services of a node cannot use its configuration. */
-import type { ConfigTrouble } from "@quorate/runtime";
+import type { ServiceConfigProblems } from "@quorate/runtime";
 
-export function configWarnings(node: string, troubles: readonly ConfigTrouble[]): string[] {
+export function configWarnings(node: string, troubles: readonly ServiceConfigProblems[]): string[] {
   if (troubles.length === 0) return [];
   const problems = [...new Set(troubles.flatMap((trouble) => trouble.problems))];
   const services = troubles.map(({ service }) => service).join(", ");

@@ -7,7 +7,7 @@ import { type NodeName, reasonOf } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import {
-  type LifeSigns,
+  type LivenessSignals,
   type Logger,
   type QuorateConfig,
   createRpcClient,
@@ -43,7 +43,7 @@ export interface NeighboursOptions {
   readonly log: Logger;
   readonly proxy: ProxyHeartbeats;
   /** Of the services in the same process; null: they are told by gRPC. */
-  readonly signs: LifeSigns | null;
+  readonly signs: LivenessSignals | null;
   /** Called before the engine hears of it. */
   readonly onReport: (report: MembershipReport) => void;
   readonly post: (input: EngineInput) => void;
@@ -116,7 +116,7 @@ export function createNeighbours({
       retryMs: RETRY_MS,
     });
     const stopProgress = every(PROGRESS_MS, () => {
-      if (signs !== null) return signs.give("policyEngine", diskWaitMs());
+      if (signs !== null) return signs.signal("policyEngine", diskWaitMs());
       const request = { part: partToProto("policyEngine"), diskWaitMs: diskWaitMs() };
       tell("progress", unaryCall(membership, "reportProgress", request, CALL_TIMEOUT_MS));
     });

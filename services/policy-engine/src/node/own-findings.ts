@@ -9,7 +9,7 @@ import {
   oldStoreText,
 } from "@quorate/policy-engine";
 import type { Finding, NodeName } from "@quorate/core";
-import type { ConfigTrouble } from "@quorate/runtime";
+import type { ServiceConfigProblems } from "@quorate/runtime";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import type { BusState } from "../status/status-warnings.ts";
 
@@ -22,7 +22,7 @@ export interface OwnSource {
   readonly disk: Pick<DiskWatch, "finding">;
   /** The nodes that wait for their data disks. */
   readonly stalls: () => readonly DiskStall[];
-  readonly configTrouble: () => readonly ConfigTrouble[];
+  readonly configTrouble: () => readonly ServiceConfigProblems[];
 }
 
 export function ownFindings({

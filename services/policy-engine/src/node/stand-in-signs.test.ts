@@ -1,5 +1,5 @@
 /** Membership is a thread of the same process here: its signs of life are in shared memory. */
-import { LifeSigns, createRingSeal, loadConfig, silentLogger } from "@quorate/runtime";
+import { LivenessSignals, createRingSeal, loadConfig, silentLogger } from "@quorate/runtime";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ test("beats leave while a thread hangs, and no longer", () => {
   const nats = { servers: ["nats://127.0.0.1:1"] };
   writeFileSync(file, JSON.stringify({ cluster: "t", node: "n1", nodes, nats }));
   vi.useFakeTimers();
-  const signs = new LifeSigns();
+  const signs = new LivenessSignals();
   let sent = 0;
   const standIn = startProxyHeartbeats({
     config: loadConfig({ file, env: {} }),
@@ -40,7 +40,7 @@ test("beats leave while a thread hangs, and no longer", () => {
   const pass = (ms: number, isAlive: boolean): number => {
     const before = sent;
     for (let at = 0; at < ms; at += 20) {
-      if (isAlive) signs.give("membership");
+      if (isAlive) signs.signal("membership");
       vi.advanceTimersByTime(20);
     }
     return sent - before;

@@ -5,13 +5,13 @@ import { ProxyHeartbeats } from "@quorate/policy-engine";
 import {
   type Bus,
   type Clock,
-  type LifeSigns,
+  type LivenessSignals,
   type Logger,
   type QuorateConfig,
   type RingSeal,
   systemTimers,
 } from "@quorate/runtime";
-import { encodeBeat } from "@quorate/wire";
+import { encodeHeartbeat } from "@quorate/wire";
 
 export interface ProxyOptions {
   readonly config: QuorateConfig;
@@ -20,7 +20,7 @@ export interface ProxyOptions {
   readonly clock: Clock;
   readonly log: Logger;
   /** Null if membership runs in another process: its stream then carries the liveness signals. */
-  readonly signs: LifeSigns | null;
+  readonly signs: LivenessSignals | null;
 }
 
 export function startProxyHeartbeats(options: ProxyOptions): ProxyHeartbeats {
@@ -34,9 +34,9 @@ export function startProxyHeartbeats(options: ProxyOptions): ProxyHeartbeats {
       timers: systemTimers(clock),
       log,
       send(heartbeat) {
-        for (const packet of seal.seal(encodeBeat(heartbeat))) bus.publish(subject, packet);
+        for (const packet of seal.seal(encodeHeartbeat(heartbeat))) bus.publish(subject, packet);
       },
-      pollLiveness: () => signs?.heard("membership") === true,
+      pollLiveness: () => signs?.hasSignalled("membership") === true,
     },
   );
 }

@@ -1,7 +1,7 @@
 /** Startup, step 1: opens the store and restores the engine from it. */
 import { join } from "node:path";
 import { type EngineStored, type Engine, RosterKeeper } from "@quorate/policy-engine";
-import { openStore, storePlace, systemTimers, writeRoster } from "@quorate/runtime";
+import { openStore, storeFileIdentity, systemTimers, writeRoster } from "@quorate/runtime";
 import { createEngine } from "../create-engine.ts";
 import { readInitialCib } from "../store/initial-cib.ts";
 import { createLogStore } from "../store/log-store.ts";
@@ -26,7 +26,7 @@ export async function openStorage(options: StartOptions): Promise<Storage> {
     lockDirectory: join(config.paths.run, "policy-engine.store"),
   });
   shutdown.on("database", () => store.close());
-  const logStore = createLogStore(store, () => storePlace(directory));
+  const logStore = createLogStore(store, () => storeFileIdentity(directory));
   shutdown.on("log store", () => logStore.close());
   // Before anything is stored; only a store without history needs it
   const initialCib = logStore.hasHistory()

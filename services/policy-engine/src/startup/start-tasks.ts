@@ -1,7 +1,7 @@
 /** Startup, step 4: starts the background tasks, and builds the status from their results. */
 import { randomUUID } from "node:crypto";
 import { type DiskStall, BackgroundTasks, PolicyLoop, diskStalls } from "@quorate/policy-engine";
-import { readConfigTrouble, systemTimers, witnessesOf, runProcess } from "@quorate/runtime";
+import { readConfigProblems, systemTimers, witnessesOf, runProcess } from "@quorate/runtime";
 import { detectPlatform } from "@quorate/machine";
 import { createDiskWatch } from "../store/disk-watch.ts";
 import { configNotes } from "../node/config-notes.ts";
@@ -50,7 +50,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
           stalls,
           bus: busState,
           busProblems: () => busKeeper?.problems() ?? [],
-          configTrouble: () => readConfigTrouble(config.paths),
+          configTrouble: () => readConfigProblems(config.paths),
         }),
       deviceChecks: {
         intervalMs: config.fencing.rehearsalMinutes * 60_000,

@@ -1,6 +1,6 @@
 /** The state of the cluster as this node knows it, whenever somebody asks. */
 import type { Clock, QuorateConfig } from "@quorate/runtime";
-import { detectionTimers, readConfigTrouble, rpcListen } from "@quorate/runtime";
+import { detectionTimers, readConfigProblems, rpcListen } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
 import { type StatusSource, briefStatus, clusterStatus } from "./status-view.ts";
 
@@ -27,7 +27,7 @@ export function createStatusReader({ config, clock, ...parts }: StatusReaderPart
     node: config.node,
     initialDeadTimeMs: config.policyEngine.initialDeadTimeMs,
     startedAtMs: clock.nowMs(),
-    configTrouble: () => readConfigTrouble(config.paths),
+    configTrouble: () => readConfigProblems(config.paths),
     proofIntervalMs: config.fencing.rehearsalMinutes * 60_000,
   };
   const timers = detectionTimers(config);

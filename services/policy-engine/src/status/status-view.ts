@@ -32,7 +32,7 @@ import {
   type ResourceStatus,
   WITNESS_STATES,
 } from "@quorate/wire";
-import type { ConfigTrouble } from "@quorate/runtime";
+import type { ServiceConfigProblems } from "@quorate/runtime";
 import { configWarnings } from "../node/config-warning.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import { type BusState, problemLines, statusWarnings } from "./status-warnings.ts";
@@ -61,7 +61,7 @@ export interface StatusSource {
   /** What could be better. If absent, nothing. */
   readonly notes?: () => readonly string[];
   /** What services of this node say of its configuration. If absent, nothing. */
-  readonly configTrouble?: () => readonly ConfigTrouble[];
+  readonly configTrouble?: () => readonly ServiceConfigProblems[];
   /** How often the way to fence each node is proven; 0: never by itself. */
   readonly proofIntervalMs: number;
 }

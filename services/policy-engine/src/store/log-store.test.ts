@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PersistEffect } from "@quorate/policy-engine";
 import type { Entry, Snapshot } from "@quorate/raft";
-import { type Store, openStore, storePlace } from "@quorate/runtime";
+import { type Store, openStore, storeFileIdentity } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type OpenLogStore, createLogStore } from "./log-store.ts";
 
@@ -31,7 +31,7 @@ afterEach(async () => {
 
 async function open(): Promise<Awaited<ReturnType<OpenLogStore["load"]>>> {
   store = openStore(dir);
-  log = createLogStore(store, () => storePlace(dir));
+  log = createLogStore(store, () => storeFileIdentity(dir));
   return log.load();
 }
 

@@ -25,7 +25,7 @@ const codec = {
   decodeText: (record: Uint8Array) => new TextDecoder().decode(record),
 };
 
-/** `place`: what tells its file from a copy, `storePlace` of @quorate/runtime. */
+/** `place`: what tells its file from a copy, `storeFileIdentity` of @quorate/runtime. */
 export function createLogStore(
   store: Store,
   place: () => string | null = () => null,

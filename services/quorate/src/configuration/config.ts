@@ -36,7 +36,7 @@ async function verify(
   given: string | undefined,
   { outputAs, quiet = false, strict = false }: VerifyOptions,
 ): Promise<number> {
-  const { configFileOf, differenceNote, findNetwork, plainBusNote, verifyConfig } =
+  const { configFileOf, differenceNote, findNetwork, unencryptedBusWarning, verifyConfig } =
     await import("@quorate/runtime"); // slow to load
   const { environment } = cli;
   const { env } = environment;
@@ -56,7 +56,7 @@ async function verify(
   const { config } = checked;
   const { network } = config === null ? { network: null } : findNetwork(config.paths);
   const notes = [
-    config === null ? null : plainBusNote(config),
+    config === null ? null : unencryptedBusWarning(config),
     config === null || network === null ? null : differenceNote(config, network),
   ].filter((note) => note !== null);
   if (outputAs === "json") cli.printJson({ file, isValid, problems, notes });

@@ -44,7 +44,7 @@ const READY_SECONDS = 60;
 /** Safe to repeat: resumes where it was interrupted. */
 export async function adoptCluster(cli: Cli, machine: FoundingMachine): Promise<Adopted> {
   const say = (text: string): void => cli.environment.writeError(`${text} ...\n`);
-  const { loadConfig, readFormerBus } = await import("@quorate/runtime");
+  const { loadConfig, readPreviousBus } = await import("@quorate/runtime");
   const present = await findNode();
   if (present === null) {
     const message =
@@ -60,7 +60,7 @@ export async function adoptCluster(cli: Cli, machine: FoundingMachine): Promise<
     const network = await commonNetwork(adoption);
     say(`Writing the addresses and keys of cluster ${cluster} on ${node}`);
     await writeFiles(config, network);
-  } else if ((await readFormerBus(paths)) === null) return { cluster, node, left: [] };
+  } else if ((await readPreviousBus(paths)) === null) return { cluster, node, left: [] };
   await machine.restartServices(say);
   const left = await leaveFormer(client, node);
   if (left.length === 0) {
@@ -163,7 +163,7 @@ async function writeFiles(config: QuorateConfig, network: ClusterNetwork): Promi
   const runtime = await import("@quorate/runtime");
   const { cluster, node, paths, nats } = config;
   const text = await runtime.readText(CONFIG_FILE);
-  await runtime.writeFormerBus(paths, nats);
+  await runtime.writePreviousBus(paths, nats);
   await runtime.writeNetwork(paths, network);
   const ring = await runtime.readKeyRing(paths);
   await runtime.writeBusFiles({ cluster, node, network, paths, ring, now: new Date() });
@@ -205,10 +205,10 @@ async function leaveFormer(client: QuorateClient, node: string): Promise<readonl
 }
 
 async function waitForBus(client: QuorateClient, { node, paths }: QuorateConfig): Promise<void> {
-  const { readFormerBus } = await import("@quorate/runtime");
+  const { readPreviousBus } = await import("@quorate/runtime");
   const isReady = await pollUntil(
     async () => {
-      if ((await readFormerBus(paths)) !== null) return null;
+      if ((await readPreviousBus(paths)) !== null) return null;
       const { haveQuorum, nodes } = await client.status();
       const isOnline = nodes.some((one) => one.name === node && isParticipating(one));
       return haveQuorum && isOnline ? true : null;

@@ -63,7 +63,7 @@ async function lookup(name: string): Promise<readonly string[]> {
 
 async function dataBeside(folder: string): Promise<string | null> {
   if (folder !== CONFIG_FOLDER) return null;
-  const { DATA_FOLDER, findNetwork } = await import("@quorate/runtime");
-  const { network, flaw } = findNetwork({ data: DATA_FOLDER });
-  return network === null && flaw === null ? null : DATA_FOLDER;
+  const { DATA_DIRECTORY, findNetwork } = await import("@quorate/runtime");
+  const { network, flaw } = findNetwork({ data: DATA_DIRECTORY });
+  return network === null && flaw === null ? null : DATA_DIRECTORY;
 }

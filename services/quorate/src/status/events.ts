@@ -6,8 +6,8 @@ import {
   type ClusterEvent,
   type EventSeverity,
   QuorateError,
-  eventPlace,
-  flawOfAlarmType,
+  eventPosition,
+  alarmTypeError,
 } from "@quorate/core";
 import type { EventPosition, QuorateClient } from "@quorate/client";
 import { type Command, InvalidArgumentError, Option } from "commander";
@@ -58,7 +58,7 @@ export function addEventCommands(program: Command, cli: Cli): void {
 
 async function raiseAlarm(cli: Cli, options: AlarmOptions): Promise<number> {
   const { type, severity, message, data, node, resource } = options;
-  const flaw = flawOfAlarmType(type);
+  const flaw = alarmTypeError(type);
   if (flaw !== null) throw new QuorateError("QUORATE_USAGE", `no alarm was raised: ${flaw}`);
   const place = {
     ...(node === undefined ? {} : { node }),
@@ -106,7 +106,7 @@ async function printEvents(
       if (isWanted(event, filter)) cli.print(lineOf(event));
     },
     onGap(next) {
-      const since = `before ${eventPlace(next)}`;
+      const since = `before ${eventPosition(next)}`;
       cli.environment.writeError(`quorate: some events ${since} may no longer be stored\n`);
     },
     onError(error, willRetry) {
@@ -130,7 +130,7 @@ async function cloudEventLine(client: QuorateClient): Promise<(event: ClusterEve
 /** Formats an event as `ID  time  SEVERITY type: message`. */
 export function eventLine(event: ClusterEvent): string {
   const severity = event.severity === "info" ? "" : `${event.severity.toUpperCase()} `;
-  const head = `${eventPlace(event)}  ${localTimeText(event.atMs)}  ${severity}`;
+  const head = `${eventPosition(event)}  ${localTimeText(event.atMs)}  ${severity}`;
   return visibleLine(`${head}${event.type}: ${event.message}`);
 }
 

@@ -3,7 +3,7 @@
  */
 import { LINK_NAME } from "@quorate/core";
 import { z } from "zod";
-import { list, text } from "../config-leaves.ts";
+import { list, text } from "../value-schemas.ts";
 import { type FilterKeys, type SinkFilters, filterKeys } from "./filters.ts";
 
 export interface CommonSinkConfig extends SinkFilters {

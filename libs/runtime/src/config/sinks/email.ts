@@ -2,7 +2,7 @@
 import { NETWORK_ADDRESS as HOST } from "@quorate/core";
 import { z } from "zod";
 import { isLoopback } from "../../host-port.ts";
-import { flag, integer, list, path, secretFile, text, word } from "../config-leaves.ts";
+import { flag, integer, list, path, secretFile, text, word } from "../value-schemas.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
 
 export type TlsPolicy = "required" | "opportunistic" | "none";

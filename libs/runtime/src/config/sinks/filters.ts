@@ -1,7 +1,7 @@
 /** The sink keys, besides `match`, that filter out or delay events. */
 import { EVENT_SEVERITIES, type EventSeverity } from "@quorate/core";
 import { z } from "zod";
-import { integer, leaf, list, word } from "../config-leaves.ts";
+import { integer, leaf, list, word } from "../value-schemas.ts";
 
 export interface SinkFilters {
   /** Minimum severity. Defaults to info. */

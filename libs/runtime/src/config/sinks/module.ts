@@ -1,6 +1,6 @@
 /** Configuration of the module sink, which calls a user-supplied ES module. */
 import { z } from "zod";
-import { integer, path, text } from "../config-leaves.ts";
+import { integer, path, text } from "../value-schemas.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
 
 export interface ModuleSinkConfig extends CommonSinkConfig {

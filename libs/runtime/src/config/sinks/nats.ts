@@ -1,6 +1,6 @@
 /** Configuration of the NATS sink, which publishes to external nats-servers. */
 import { z } from "zod";
-import { flag, list, path, secretFile, text } from "../config-leaves.ts";
+import { flag, list, path, secretFile, text } from "../value-schemas.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
 
 export interface NatsSinkConfig extends CommonSinkConfig {

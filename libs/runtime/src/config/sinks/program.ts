@@ -1,6 +1,6 @@
 /** Configuration of the program sink, which runs a user-supplied program. */
 import { z } from "zod";
-import { integer, list, text, word } from "../config-leaves.ts";
+import { integer, list, text, word } from "../value-schemas.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
 
 const PROGRAM_STYLES = ["json", "pacemaker", "fs-instance-alarm"] as const;

@@ -1,7 +1,7 @@
 /** Configuration of the SNMP sink. */
 import { NETWORK_ADDRESS as HOST } from "@quorate/core";
 import { z } from "zod";
-import { flag, integer, secretFile, text, word } from "../config-leaves.ts";
+import { flag, integer, secretFile, text, word } from "../value-schemas.ts";
 import {
   type CommonSinkConfig,
   type SinkFlaw,

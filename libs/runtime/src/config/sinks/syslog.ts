@@ -1,6 +1,6 @@
 /** Configuration of the syslog sink. */
 import { z } from "zod";
-import { isText, leaf, word } from "../config-leaves.ts";
+import { isText, leaf, word } from "../value-schemas.ts";
 import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./common.ts";
 
 /** Facility codes from RFC 5424, 6.2.1. The kernel and clock facilities are not offered. */

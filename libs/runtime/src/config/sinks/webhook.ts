@@ -1,6 +1,6 @@
 /** Configuration of the webhook sink. */
 import { z } from "zod";
-import { flag, isText, leaf, secretFile, text } from "../config-leaves.ts";
+import { flag, isText, leaf, secretFile, text } from "../value-schemas.ts";
 import {
   type CommonSinkConfig,
   type SinkFlaw,

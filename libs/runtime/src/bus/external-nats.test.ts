@@ -1,0 +1,77 @@
+/** Builds a JWT account user as `nsc` would. Source: NATS, "In depth JWT guide". */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { nkeys } from "@nats-io/transport-node";
+import { expect, test } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import { findNatsServer, runNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
+import { createExternalNats } from "./external-nats.ts";
+
+type Key = ReturnType<typeof nkeys.createUser>;
+
+const encoded = (value: object | Uint8Array): string =>
+  Buffer.from(value instanceof Uint8Array ? value : JSON.stringify(value)).toString("base64url");
+
+function token(issuer: Key, subject: Key, nats: object): string {
+  const keys = { iss: issuer.getPublicKey(), sub: subject.getPublicKey() };
+  const claims = { jti: "1", iat: 1, name: "test", ...keys, nats: { version: 2, ...nats } };
+  const text = `${encoded({ typ: "JWT", alg: "ed25519-nkey" })}.${encoded(claims)}`;
+  return `${text}.${encoded(issuer.sign(new TextEncoder().encode(text)))}`;
+}
+
+test("publishing succeeds only with a user's valid credentials", async () => {
+  const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
+  const dir = mkdtempSync(join(tmpdir(), "quorate-other-nats-"));
+  const [port = 0] = await freePorts(1);
+  const [operator, account, user] = [
+    nkeys.createOperator(),
+    nkeys.createAccount(),
+    nkeys.createUser(),
+  ];
+  const free = { subs: -1, data: -1, payload: -1 };
+  const limits = { ...free, imports: -1, exports: -1, wildcards: true, conn: -1, leaf: -1 };
+  const accountToken = token(operator, account, { type: "account", limits });
+  const lines = [
+    `listen: "127.0.0.1:${port}"`,
+    `operator: ${token(operator, operator, { type: "operator" })}`,
+    "resolver: MEMORY",
+    `resolver_preload: { ${account.getPublicKey()}: ${accountToken} }`,
+  ];
+  const file = join(dir, "server.conf");
+  writeFileSync(file, `${lines.join("\n")}\n`);
+  const creds = (own: Key): string => `-----BEGIN NATS USER JWT-----
+${token(account, own, { type: "user", pub: {}, sub: {}, ...free })}
+------END NATS USER JWT------
+
+-----BEGIN USER NKEY SEED-----
+${new TextDecoder().decode(user.getSeed())}
+------END USER NKEY SEED------
+`;
+  const server = await runNatsServer({
+    binary,
+    file,
+    dir,
+    name: "jwt",
+    listen: `127.0.0.1:${port}`,
+  });
+  const message = { subject: "a", msgId: "1", payload: new Uint8Array(), timeoutMs: 5_000 };
+  const open = (text: string): ReturnType<typeof createExternalNats> =>
+    createExternalNats({
+      name: "t",
+      servers: [server.url],
+      isStored: false,
+      inbox: "",
+      creds: text,
+    });
+  const [good, bad] = [open(creds(user)), open(creds(nkeys.createUser()))];
+  try {
+    await good.publish(message);
+    await expect(bad.publish(message)).rejects.toMatchObject({ code: "QUORATE_DISCONNECTED" });
+  } finally {
+    await good.close();
+    await bad.close();
+    await server.kill();
+    rmSync(dir, { recursive: true });
+  }
+});

@@ -1,0 +1,191 @@
+/**
+ * Saves the configuration that a service last started with, and the keys, passwords and
+ * certificates that it names. The copies are readable only by the owner, and stay on the same disk
+ * as the originals.
+ */
+import { createHash } from "node:crypto";
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readFile, readdir, rm, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { writeDurable } from "../files.ts";
+import type { NetworkCopy } from "./config-network.ts";
+import { type Environment, isOverride } from "./config-reading.ts";
+import type { ServiceName } from "./referenced-files.ts";
+
+export interface GoodConfig {
+  readonly text: string;
+  /** The QUORATE_* variables at that time. */
+  readonly env: Environment;
+  /** network.json at that time. Null if the configuration did not use it. */
+  readonly network: NetworkCopy | null;
+}
+
+export interface LastGoodOptions {
+  /** The configuration file. */
+  readonly file: string;
+  readonly env: Environment;
+  readonly service: ServiceName;
+}
+
+/** Metadata saved beside the configuration text. */
+interface Context {
+  readonly env: Environment;
+  /** The machine id, so that a directory copied to another machine is ignored. */
+  readonly machine: string;
+  /** Digest of the configuration text, because the two files are not written atomically. */
+  readonly digest: string;
+  /** Absent if written by a version without network.json. */
+  readonly network?: NetworkCopy | null;
+}
+
+/** Returns only the variables that override configuration keys. */
+export function overridesOf(env: Environment): Environment {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => isOverride(name)));
+}
+
+interface Refusal {
+  readonly digest: string;
+  readonly why: string;
+}
+
+const CONTEXT = "context.json";
+const REFUSED = "refused.json";
+const MACHINE_ID = "/etc/machine-id";
+
+export class LastGood {
+  /** Path of the saved text, which administrators can compare with the current file. */
+  readonly savedPath: string;
+  readonly #directory: string;
+  readonly #service: ServiceName;
+
+  constructor({ file, env, service }: LastGoodOptions) {
+    this.#service = service;
+    this.#directory = join(homeOf(file, env), `${basename(file)}.last-good`, service);
+    this.savedPath = join(this.#directory, basename(file));
+  }
+
+  /** Returns null if nothing is saved, or if the copy is incomplete or from another machine. */
+  read(): GoodConfig | null {
+    try {
+      const text = readFileSync(this.savedPath, "utf8");
+      const context = JSON.parse(readFileSync(join(this.#directory, CONTEXT), "utf8")) as Context;
+      const isWhole = context.digest === digestOf(text) && context.machine === machineId();
+      const { env, network = null } = context;
+      return isWhole ? { text, env, network } : null;
+    } catch {
+      return null; // the caller reports the problem with the current file
+    }
+  }
+
+  get network(): NetworkCopy | null {
+    return this.read()?.network ?? null;
+  }
+
+  /** Returns the path for a file's copy, which may not exist. */
+  copyOf(file: string): string {
+    return join(this.#directory, `copy-${digestOf(file).slice(0, 16)}`);
+  }
+
+  /** Records that the service failed to start with `config`, so that the next start falls back. */
+  refuse(config: GoodConfig, why: string): void {
+    const known = this.read();
+    if (known === null || digestOfConfig(known) === digestOfConfig(config)) return;
+    const refusal: Refusal = { digest: digestOfConfig(config), why };
+    writeFileSync(join(this.#directory, REFUSED), JSON.stringify(refusal), { mode: 0o600 });
+  }
+
+  /**
+   * Returns and clears the reason why the last start with `config` failed. It is cleared because
+   * the cause may be gone by the following start.
+   */
+  takeRefusal(config: GoodConfig): string | null {
+    const file = join(this.#directory, REFUSED);
+    try {
+      const refusal = JSON.parse(readFileSync(file, "utf8")) as Refusal;
+      rmSync(file);
+      return refusal.digest === digestOfConfig(config) ? refusal.why : null;
+    } catch {
+      return null; // no failure was recorded
+    }
+  }
+
+  /** Saves the configuration, writing only files that changed. File system errors propagate. */
+  async keep({ text, env, network }: GoodConfig, named: readonly string[]): Promise<void> {
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+    const device = statSync(this.#directory).dev;
+    const copies = new Set<string>();
+    for (const file of named) {
+      const isHere = (await stat(file).catch(() => null))?.dev === device;
+      if (!isHere) continue;
+      const copy = this.copyOf(file);
+      copies.add(basename(copy));
+      await replaceIfOther(copy, await readFile(file));
+    }
+    const context: Context = { env, machine: machineId(), digest: digestOf(text), network };
+    await replaceIfOther(this.savedPath, Buffer.from(text));
+    await replaceIfOther(
+      join(this.#directory, CONTEXT),
+      Buffer.from(`${JSON.stringify(context)}\n`),
+    );
+    for (const name of await readdir(this.#directory)) {
+      const isOld = name.startsWith("copy-") && !copies.has(name);
+      if (isOld) await rm(join(this.#directory, name), { force: true });
+    }
+    for (const other of replacedBy(this.#service)) {
+      await rm(join(dirname(this.#directory), other), { recursive: true, force: true });
+    }
+  }
+}
+
+/**
+ * Uses the service's systemd state directory if it is on the same disk as `file`, and otherwise the
+ * directory of `file`.
+ */
+function homeOf(file: string, env: Environment): string {
+  const beside = dirname(file);
+  const [state = ""] = (env["STATE_DIRECTORY"] ?? "").split(":");
+  if (state === "") return beside;
+  try {
+    return statSync(state).dev === statSync(beside).dev ? state : beside;
+  } catch {
+    return beside;
+  }
+}
+
+const SEPARATE: readonly ServiceName[] = [
+  "membership",
+  "policy-engine",
+  "executor",
+  "fencing-gateway",
+  "notifier",
+];
+
+/**
+ * A node runs either quorate-node or the separate services. Returns the services of the other mode,
+ * whose copies would go stale.
+ */
+function replacedBy(service: ServiceName): readonly ServiceName[] {
+  if (service === "node") return SEPARATE;
+  return SEPARATE.includes(service) ? ["node"] : [];
+}
+
+async function replaceIfOther(path: string, content: Buffer): Promise<void> {
+  const known = await readFile(path).catch(() => null);
+  if (known?.equals(content) !== true) await writeDurable(path, content, 0o600);
+}
+
+function digestOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex");
+}
+
+function digestOfConfig({ text, env }: GoodConfig): string {
+  return digestOf(JSON.stringify([text, env]));
+}
+
+function machineId(): string {
+  try {
+    return readFileSync(MACHINE_ID, "utf8").trim();
+  } catch {
+    return "";
+  }
+}

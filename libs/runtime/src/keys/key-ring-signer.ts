@@ -1,0 +1,103 @@
+/** Signs and verifies packets with the currently valid keys, which may change at any time. */
+import type { QuorateConfig } from "../config/config-schema.ts";
+import { FileWatch } from "../file-watch.ts";
+import type { Logger } from "../logger.ts";
+import { readWhenChanged } from "../read-when-changed.ts";
+import { type KeyRing, isSameRing, readKeyRing, ringFiles } from "./key-ring.ts";
+import { type PacketSeal, createPacketSeal } from "./packet-hmac.ts";
+import { every } from "../timers.ts";
+
+export interface OpenedPacket {
+  readonly body: Uint8Array;
+  /** True if the packet was signed with the current key, not the previous one. */
+  readonly isCurrent: boolean;
+}
+
+export interface RingSeal {
+  /** Returns one signed packet per valid key, so that a node with either key can verify one. */
+  seal(body: Uint8Array): readonly Uint8Array[];
+  /** Returns null if no valid key verifies the packet. */
+  open(packet: Uint8Array): OpenedPacket | null;
+}
+
+export interface LiveRing extends RingSeal {
+  readonly ring: KeyRing;
+  /** Rereads the key files now. Never rejects: if the key is unusable, keeps the last good one. */
+  reload(): Promise<KeyRing>;
+  close(): void;
+}
+
+/** Must be shorter than the dead time, since heartbeats may be rejected until the key is reread. */
+const POLL_MS = 500;
+
+export function createRingSeal({ key, former }: KeyRing): RingSeal {
+  const current = createPacketSeal(key);
+  const seals: readonly PacketSeal[] =
+    former === null ? [current] : [current, createPacketSeal(former)];
+  return {
+    seal: (body) => seals.map((one) => one.seal(body)),
+    open(packet) {
+      for (const one of seals) {
+        const body = one.open(packet);
+        if (body !== null) return { body, isCurrent: one === current };
+      }
+      return null;
+    },
+  };
+}
+
+/** @throws QuorateError QUORATE_CONFIG_INVALID if there is no valid key on startup. */
+export async function openKeyRing(options: {
+  readonly paths: QuorateConfig["paths"];
+  readonly log: Pick<Logger, "info" | "warn">;
+  readonly onChange?: (ring: KeyRing) => void;
+}): Promise<LiveRing> {
+  const { paths, log, onChange } = options;
+  const readRing = readWhenChanged(ringFiles(paths), () => readKeyRing(paths));
+  let ring = await readRing();
+  let seal = createRingSeal(ring);
+  let last: Promise<KeyRing> = Promise.resolve(ring);
+  let waiting = 0;
+  let isWarned = false;
+
+  async function read(): Promise<KeyRing> {
+    try {
+      const found = await readRing();
+      isWarned = false;
+      if (isSameRing(found, ring)) return ring;
+      log.info({ former: found.former !== null }, "the cluster key has changed");
+      ring = found;
+      seal = createRingSeal(found);
+      onChange?.(found);
+    } catch (error) {
+      if (!isWarned) log.warn({ error }, "cannot read the cluster key; keeping the last good key");
+      isWarned = true;
+    }
+    return ring;
+  }
+
+  /** Queues behind any read in progress, whose result may already be out of date. */
+  async function reload(): Promise<KeyRing> {
+    waiting += 1;
+    last = last.then(read);
+    const found = await last;
+    waiting -= 1;
+    return found;
+  }
+
+  const watch = new FileWatch(ringFiles(paths), reload);
+  // Skip the poll while a read is pending, because the disk may be hung.
+  const stop = every(POLL_MS, () => void (waiting === 0 && watch.poll()));
+  return {
+    seal: (body) => seal.seal(body),
+    open: (packet) => seal.open(packet),
+    get ring() {
+      return ring;
+    },
+    reload,
+    close() {
+      stop();
+      watch.close();
+    },
+  };
+}
