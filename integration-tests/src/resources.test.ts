@@ -281,7 +281,7 @@ test("a resource that cannot run is reported by every node, by one event and to 
   await cluster.until("every node to say so", async () => {
     const all = await Promise.all(nodes.map((node) => cluster.status(node)));
     return all.every(({ warnings }) =>
-      warnings.some((text) => text.startsWith("broken is stopped though it should run: ")),
+      warnings.some((text) => text.startsWith("broken should be running but is stopped: ")),
     );
   });
   const nagios = await Promise.all(nodes.map((node) => cluster.cli(node, "crm", "crm_mon", "-s")));

@@ -198,7 +198,7 @@ describe("starting a bundle", () => {
       want: "n1 n2 n1",
     },
     {
-      name: "where a location constraint draws them",
+      name: "replicas follow a location constraint",
       sketch: {
         resources: bundle("b", { inside: "" }),
         constraints: `<rsc_location id="l" rsc="b" node="n3" score="10"/>`,
@@ -206,7 +206,7 @@ describe("starting a bundle", () => {
       want: "n3 n1",
     },
     {
-      name: "with what the bundle must be with",
+      name: "replicas follow the bundle's colocation primary",
       sketch: {
         resources: `${primitive("q")}${bundle("b", { inside: "", container: "" })}`,
         constraints: `<rsc_location id="l" rsc="q" node="n2" score="10"/><rsc_colocation id="c" rsc="b" with-rsc="q" score="INFINITY"/>`,

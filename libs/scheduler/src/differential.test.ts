@@ -47,7 +47,7 @@ describe("random CIBs", () => {
 
   test("rejects an unknown feature and lists the valid ones", () => {
     expect(() => parseFeatures("groups,clowns")).toThrow(
-      "There is no feature clowns; features are: all, primitives, groups",
+      "Unknown feature clowns. Valid features: all, primitives, groups",
     );
   });
 
@@ -77,7 +77,7 @@ describe.runIf(oracleIsInstalled())("comparison with Pacemaker", () => {
     let xml = generateCib(seed, all);
     for (let round = 0; round < 2; round++) {
       const verdict = await judge(xml);
-      if (verdict === null) throw new Error("the reference refused the CIB");
+      if (verdict === null) throw new Error("Pacemaker rejected the CIB");
       expect(verdict.lines).toEqual([]);
       xml = disturb(verdict.cibAfter, seed);
     }
@@ -88,7 +88,7 @@ describe.runIf(oracleIsInstalled())("comparison with Pacemaker", () => {
     process.env["PATH"] = "/nonexistent";
     try {
       await expect(askOracle(generateCib(1, all))).rejects.toThrow(
-        "crm_simulate is not installed: it is in Debian's package pacemaker-cli-utils",
+        "crm_simulate is not installed. Install the Debian package pacemaker-cli-utils.",
       );
     } finally {
       process.env["PATH"] = path;

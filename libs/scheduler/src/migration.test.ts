@@ -131,27 +131,27 @@ const STARTED = "n1: start 1, n2: monitor 2";
 describe("when a move becomes a live migration (3-actions V1, V5, V6)", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
-      name: "what allows it migrates",
+      name: "a resource with allow-migrate migrates",
       given: { nodes: "n1~ n2", resources: [`*vm=${STARTED}`] },
       want: "Migrate vm n1 n2",
     },
     {
-      name: "what does not allow it stops and starts",
+      name: "a resource without allow-migrate stops and starts",
       given: { nodes: "n1~ n2", resources: [`vm=${STARTED}`] },
       want: "Move vm n1 n2",
     },
     {
-      name: "from a lost node nothing migrates",
+      name: "a resource does not migrate from a lost node",
       given: { nodes: "n1! n2", resources: [`*vm=${STARTED}`] },
       want: "Start vm n2",
     },
     {
-      name: "what has failed is recovered",
+      name: "a failed resource is recovered instead",
       given: { nodes: "n1~ n2", resources: ["*vm=n1: start 1 monitor!1 2, n2: monitor 3"] },
       want: "Recover vm n1 n2",
     },
     {
-      name: "what it depends on may migrate before it",
+      name: "a dependency can migrate first",
       given: {
         nodes: "n1~ n2",
         resources: [`*a=${STARTED}`, `*b=${STARTED}`],
@@ -160,7 +160,7 @@ describe("when a move becomes a live migration (3-actions V1, V5, V6)", () => {
       want: "Migrate a n1 n2; Migrate b n1 n2",
     },
     {
-      name: "when what it depends on moves by stop and start, so does it",
+      name: "a dependency that stops and starts prevents the migration",
       given: {
         nodes: "n1~ n2",
         resources: [`a=${STARTED}`, `*b=${STARTED}`],
@@ -169,7 +169,7 @@ describe("when a move becomes a live migration (3-actions V1, V5, V6)", () => {
       want: "Move a n1 n2; Move b n1 n2",
     },
     {
-      name: "a dependent that stops and starts takes nothing away",
+      name: "a dependent that stops and starts does not prevent the migration",
       given: {
         nodes: "n1~ n2",
         resources: [`*a=${STARTED}`, `b=${STARTED}`],
@@ -178,7 +178,7 @@ describe("when a move becomes a live migration (3-actions V1, V5, V6)", () => {
       want: "Migrate a n1 n2; Move b n1 n2",
     },
     {
-      name: "a dependent that stays does not notice",
+      name: "a dependent that stays is not restarted",
       given: {
         nodes: "n1~ n2",
         resources: [`*a=${STARTED}`, "b=n2: start 1, n1: monitor 2"],
@@ -187,7 +187,7 @@ describe("when a move becomes a live migration (3-actions V1, V5, V6)", () => {
       want: "Migrate a n1 n2",
     },
     {
-      name: "what it only optionally comes after takes nothing away",
+      name: "an optional ordering does not prevent the migration",
       given: {
         nodes: "n1~ n2",
         resources: [`a=${STARTED}`, `*b=${STARTED}`],
@@ -214,72 +214,72 @@ describe("migration state derived from the source and target histories (1-state 
       want: "",
     },
     {
-      name: "the target is lost after it has taken over, and nobody fences",
+      name: "the target is lost after it has taken over, with fencing disabled",
       nodes: "n1 n2!",
       history: "n1: start 1 migrate_to>n2 2, n2: migrate_from<n1 3",
       state: "vm Stopped -",
       want: "Restart vm n1 n1",
     },
     {
-      name: "the target has not been asked yet: a probe will tell",
+      name: "the target has not been probed yet",
       nodes: "n1 n2",
       history: "n1: start 1 migrate_to>n2 2, n2: none",
       state: "vm Started n1",
       want: "",
     },
     {
-      name: "half done, nothing changed: it goes on",
+      name: "a partial migration continues if nothing changed",
       nodes: "n1~ n2",
       history: "n1: start 1 migrate_to>n2 2, n2: monitor 1",
       state: "vm Started n2+n1",
       want: "Migrate vm n1 n2",
     },
     {
-      name: "half done, and it may not go there any more",
+      name: "a partial migration is abandoned if the target is in standby",
       nodes: "n1 n2~",
       history: "n1: start 1 migrate_to>n2 2, n2: monitor 1",
       state: "vm Started n2+n1",
       want: "Move vm n2 n1",
     },
     {
-      name: "half done, and the target is lost: the resource is as good as failed",
+      name: "a partial migration to a lost target counts as a failure",
       nodes: "n1 n2!",
       history: "n1: start 1 migrate_to>n2 2, n2: monitor 1",
       state: "vm Started n1 failed",
       want: "Recover vm n1 n1",
     },
     {
-      name: "the target could not take it",
+      name: "migrate_from failed",
       history: "n1: start 1 migrate_to>n2 2, n2: migrate_from<n1!1 3",
       state: "vm Started n2+n1 failed",
       want: "Recover vm n2 n2",
     },
     {
-      name: "the target could not take it and has been stopped",
+      name: "migrate_from failed and the resource was stopped on the target",
       history: "n1: start 1 migrate_to>n2 2, n2: migrate_from<n1!1 3 stop 4",
       state: "vm Started n1 failed",
       want: "Recover vm n1 n1",
     },
     {
-      name: "the source could not send it; it may be on both",
+      name: "migrate_to failed, so the resource may be on both nodes",
       history: "n1: start 1 migrate_to>n2!1 2, n2: monitor 1",
       state: "vm Started n2+n1 failed",
       want: "Recover vm n2 n2",
     },
     {
-      name: "the source could not send it, and the target knows that it is not there",
+      name: "migrate_to failed and a later probe found the target stopped",
       history: "n1: start 1 migrate_to>n2!1 2, n2: monitor 4",
       state: "vm Started n1 failed",
       want: "Recover vm n1 n1",
     },
     {
-      name: "it was started again since",
+      name: "the resource was started again after the migration",
       history: "n1: migrate_to>n2 2 start 5, n2: migrate_from<n1 3 stop 4",
       state: "vm Started n1",
       want: "",
     },
     {
-      name: "active on both, and what is not expected is stopped",
+      name: "active on both nodes with multiple-active=stop_unexpected",
       history: "n1: start 1, n2: start 1",
       meta: "multiple-active=stop_unexpected",
       state: "vm Started n1+n2",

@@ -91,7 +91,7 @@ function progressOf(own: readonly Assignment[]): string {
   const some = leaving.length > 0 ? leaving : own.filter(({ to }) => to !== null);
   const nodes = [...new Set(some.flatMap(({ from, to }) => (leaving.length > 0 ? from : to)))];
   const active = own.filter(({ from }) => from.length > 0).length;
-  const count = own.length === 1 ? "" : ` (${active} of ${own.length} run)`;
+  const count = own.length === 1 ? "" : ` (${active} of ${own.length} running)`;
   return `${leaving.length > 0 ? "stopping" : "starting"} on ${nodes.join(", ")}${count}`;
 }
 

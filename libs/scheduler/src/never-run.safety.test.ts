@@ -43,13 +43,17 @@ function plan({ rc, onFail = "" }: { rc: number; onFail?: string }): string {
 
 test.each([
   {
-    name: "a stop that failed fences its node, as ever",
+    name: "a failed stop fences its node",
     given: { rc: 1 },
     want: "fence n1; Recover n2; free on n1",
   },
-  { name: "one that never began leaves all as it is", given: { rc: 192 }, want: "blocked on n1" },
   {
-    name: "... unless on-fail says what to do",
+    name: "a stop whose agent never ran blocks the resource",
+    given: { rc: 192 },
+    want: "blocked on n1",
+  },
+  {
+    name: "a stop whose agent never ran fences the node with on-fail=fence",
     given: { rc: 192, onFail: "fence" },
     want: "fence n1; Recover n2; free on n1",
   },

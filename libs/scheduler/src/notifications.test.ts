@@ -213,7 +213,7 @@ describe("notification variables for agents", () => {
 
   test("the reason of a notification names the announced action", () => {
     expect(actions.find((action) => action.key === "p_pre_notify_stop_0")?.reason).toBe(
-      "instances of c are told before the stop of p on n2",
+      "instances of c are notified before the stop of p on n2",
     );
   });
 });

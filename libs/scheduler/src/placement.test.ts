@@ -106,7 +106,7 @@ describe("placement strategies", () => {
 
   test.each([
     {
-      name: "what a node does not offer at all counts as 0",
+      name: "a missing node capacity counts as 0",
       nodes: "n1 n2(cpu=1)",
       resources: "a(cpu=1) b(cpu=1)",
       want: "a:n2 b:-",
@@ -124,41 +124,41 @@ describe("placement strategies", () => {
       want: "a:n1 b:n2",
     },
     {
-      name: "what must be together is summed up",
+      name: "the needs of colocated resources are added up",
       nodes: "n1(cpu=4) n2(cpu=6)",
       resources: "a(cpu=3) b(cpu=3)",
       constraints: together("b", "a"),
       want: "a:n2 b:n2",
     },
     {
-      name: "a group is summed up",
+      name: "the needs of group members are added up",
       nodes: "n1(cpu=4) n2(cpu=6)",
       resources: "g[a(cpu=3) b(cpu=3)]",
       want: "a:n2 b:n2",
     },
     {
-      name: "no room for all: the node with most room, and the rest does not run",
+      name: "if no node fits all, the largest node is used and the rest stay stopped",
       nodes: "n1(cpu=4) n2(cpu=5)",
       resources: "a(cpu=3) b(cpu=3)",
       constraints: together("b", "a"),
       want: "a:n2 b:-",
     },
     {
-      name: "a finite colocation is no reason to sum up",
+      name: "needs are not added up for a finite colocation",
       nodes: "n1(cpu=4) n2(cpu=6)",
       resources: "a(cpu=3) b(cpu=3)",
       constraints: together("b", "a", "100"),
       want: "a:n1 b:n2",
     },
     {
-      name: "who gains most on the best node chooses first",
+      name: "the resource with the highest score on the best node is assigned first",
       nodes: "n1(cpu=1) n2(cpu=1)",
       resources: "a(cpu=1) b(cpu=1) c(cpu=1)",
       constraints: prefers("c", "n1", "100"),
       want: "a:n2 b:- c:n1",
     },
     {
-      name: "who runs and likes it chooses first",
+      name: "a resource with a positive score on its current node is assigned first",
       nodes: "n1(cpu=1) n2",
       resources: "a(cpu=1) b(cpu=1)@n1",
       constraints: prefers("b", "n1", "5"),
@@ -182,7 +182,7 @@ describe("reasons", () => {
       resources: "a(cpu=3) b(cpu=2)",
       strategy: "utilization",
     }).assignments;
-    expect(b?.reason).toBe("no node is left: n1: not enough cpu: it needs 2, n1 has 1 left");
+    expect(b?.reason).toBe("no node can run it: n1: not enough cpu: it needs 2, n1 has 1 left");
     expect(b?.candidates[0]?.terms).toContainEqual({
       source: "utilization",
       id: "cpu",
@@ -199,7 +199,7 @@ describe("reasons", () => {
       constraints: together("b", "a"),
     }).assignments;
     expect(a?.candidates.find((one) => one.node === "n1")?.excluded).toBe(
-      "n1: not enough cpu: with b, which must be with it, it needs 6, n1 has 4 left",
+      "n1: not enough cpu: together with colocated b it needs 6, n1 has 4 left",
     );
   });
 
@@ -210,7 +210,7 @@ describe("reasons", () => {
       strategy: "balanced",
     }).assignments;
     expect(a?.reason).toBe(
-      "n2 has most capacity left: n2 (cpu 6), n1 (cpu 4); score 0 is also that of n1",
+      "n2 has the most free capacity: n2 (cpu 6), n1 (cpu 4); tied at score 0 with n1",
     );
   });
 });

@@ -164,7 +164,7 @@ const pin = (node: string): string =>
 describe("choice of the promoted instance (expected results from crm_simulate 2.1.5)", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
-      name: "without promotion scores nobody is",
+      name: "no instance is promoted without promotion scores",
       given: { nodes: "n1 n2", running: "n1 n2" },
       want: "q n1",
     },
@@ -174,12 +174,12 @@ describe("choice of the promoted instance (expected results from crm_simulate 2.
       want: "Promote p:1 n2; q n1",
     },
     {
-      name: "zero is a score",
+      name: "a score of zero allows promotion",
       given: { nodes: "n1+0 n2", running: "n1 n2" },
       want: "Promote p:0 n1; q n1",
     },
     {
-      name: "a negative score is none",
+      name: "a negative score prevents promotion",
       given: { nodes: "n1-1 n2", running: "n1 n2" },
       want: "q n1",
     },
@@ -189,12 +189,12 @@ describe("choice of the promoted instance (expected results from crm_simulate 2.
       want: "Demote p:0 n1; Promote p:1 n2; q n1",
     },
     {
-      name: "at equal scores who has the role keeps it",
+      name: "the promoted instance keeps its role on a tie",
       given: { nodes: "n1+5 n2+5", running: "n1 n2*" },
       want: "q n1",
     },
     {
-      name: "as many as promoted-max says",
+      name: "promotes up to promoted-max instances",
       given: { nodes: "n1+5 n2+10 n3+1", running: "n1 n2 n3", meta: "promoted-max=2" },
       want: "Promote p:0 n1; Promote p:1 n2; q n1",
     },
@@ -214,17 +214,17 @@ describe("choice of the promoted instance (expected results from crm_simulate 2.
       want: "Demote p:0 n1; q n1",
     },
     {
-      name: "from stopped to promoted in one line",
+      name: "a start and promotion are summarized as one Promote",
       given: { nodes: "n1+5 n2", meta: "clone-max=1" },
       want: "Promote p:0 n1; q n2",
     },
     {
-      name: "a lost node takes the role with it",
+      name: "another instance is promoted if the promoted node is lost",
       given: { nodes: "n1+5 n2+1 n3!", running: "n1 n2 n3*" },
       want: "Promote p:0 n1; Stop p:2 n3; q n1",
     },
     {
-      name: "a node in standby gives it up",
+      name: "a node in standby gives up the promoted role",
       given: { nodes: "n1~+9 n2+1", running: "n1* n2" },
       want: "Stop p:0 n1; Promote p:1 n2; q n2",
     },
@@ -234,7 +234,7 @@ describe("choice of the promoted instance (expected results from crm_simulate 2.
       want: "Promote p:1 n2; Promote r:1 n2; q n1",
     },
     {
-      name: "a member that must not be promoted keeps the group from it",
+      name: "a member that cannot be promoted blocks its group",
       given: { nodes: "n1+5 n2+10", running: "n1 n2", group: true, second: "priority=-5" },
       want: "q n1",
     },
@@ -244,7 +244,7 @@ describe("choice of the promoted instance (expected results from crm_simulate 2.
 describe("colocation with roles", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
-      name: "what is to be with the promoted instance goes there",
+      name: "a dependent follows the promoted instance",
       given: {
         nodes: "n1 n2+10",
         running: "n1 n2",
@@ -253,12 +253,12 @@ describe("colocation with roles", () => {
       want: "Promote p:1 n2; q n2",
     },
     {
-      name: "nothing is promoted: what must be with it does not run",
+      name: "a dependent does not run if no instance is promoted",
       given: { nodes: "n1 n2", running: "n1 n2", constraints: colocation("q", "c*", "INFINITY") },
       want: "q nowhere",
     },
     {
-      name: "what must not be with the promoted instance keeps away",
+      name: "an anti-colocated resource avoids the promoted instance",
       given: {
         nodes: "n1+10 n2",
         running: "n1 n2",
@@ -276,7 +276,7 @@ describe("colocation with roles", () => {
       want: "Promote p:1 n2; q n2",
     },
     {
-      name: "a finite wish outweighs the scores or not",
+      name: "a small colocation score does not outweigh the promotion scores",
       given: {
         nodes: "n1+10 n2+5",
         running: "n1 n2",
@@ -285,7 +285,7 @@ describe("colocation with roles", () => {
       want: "Promote p:0 n1; q n2",
     },
     {
-      name: "where the dependent would like to be counts for the role",
+      name: "a dependent's location preference affects the promotion",
       given: {
         nodes: "n1+10 n2+5",
         running: "n1 n2",
@@ -309,7 +309,7 @@ describe("failures and quorum", () => {
       want: "Re-promote p:0 n1; q n1",
     },
     {
-      name: "no quorum and demote: the role goes, the instance stays",
+      name: "no-quorum-policy=demote: the instance is demoted but keeps running",
       given: {
         nodes: "n1+10 n2+5",
         running: "n1* n2",
@@ -319,7 +319,7 @@ describe("failures and quorum", () => {
       want: "Demote p:0 n1; q n1",
     },
     {
-      name: "no quorum and freeze: who has the role keeps it, nobody gets it",
+      name: "no-quorum-policy=freeze: roles do not change",
       given: {
         nodes: "n1+5 n2+10",
         running: "n1* n2",
@@ -368,7 +368,7 @@ describe("reasons", () => {
       ["Promote", "it is promoted on n1: its promotion score 11 is among the best"],
       [
         "Demote",
-        "it is not promoted: promoted-max is 1 and others have more than its promotion score, 10",
+        "it is not promoted: promoted-max is 1 and other instances outrank its promotion score of 10",
       ],
     ]);
   });

@@ -225,27 +225,27 @@ function nodes(given: Sketch): string {
 describe("state of remote and guest nodes", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
-      name: "a running connection brings its node",
+      name: "a node is online if its connection runs",
       given: { nodes: "n1", resources: "r:remote@n1 vm>g@n1" },
       want: "guest g: online; remote r: online",
     },
     {
-      name: "nodes without connections are not there",
+      name: "a node is offline if its connection is stopped",
       given: { nodes: "n1", resources: "r:remote vm>g" },
       want: "guest g: -; remote r: -",
     },
     {
-      name: "a failed connection leaves its node in doubt",
+      name: "a failed connection makes its node unclean",
       given: { nodes: "n1 n2", resources: "r:remote@n1!" },
       want: "remote r: unclean",
     },
     {
-      name: "a guest goes with its failed container",
+      name: "a guest is offline if its container failed",
       given: { nodes: "n1 n2", resources: "vm>g@n1!" },
       want: "guest g: -",
     },
     {
-      name: "a guest goes with the host of its container",
+      name: "a guest is offline if its host is lost",
       given: { nodes: "n1 n2!", resources: "vm>g@n2" },
       want: "guest g: -",
     },
@@ -260,7 +260,7 @@ describe("state of remote and guest nodes", () => {
       want: "remote r: online maintenance",
     },
     {
-      name: "a node leaves with a connection that is to stop",
+      name: "a node shuts down if its connection is disabled",
       given: { nodes: "n1", resources: "r:remote@n1", meta: "r.target-role=Stopped" },
       want: "remote r: online shutdown",
     },
@@ -284,12 +284,12 @@ describe("state of remote and guest nodes", () => {
 describe("planned actions", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
-      name: "what runs on a remote node stays there",
+      name: "a resource on a remote node stays there",
       given: { nodes: "n1", resources: "r:remote@n1 a@r", meta: "a.resource-stickiness=1" },
       want: "",
     },
     {
-      name: "remote nodes take their share",
+      name: "remote nodes share the load",
       given: { nodes: "n1", resources: "r:remote@n1 a b" },
       want: "Start a r; Start b n1",
     },
@@ -312,7 +312,7 @@ describe("planned actions", () => {
       want: "Start vm n1; Start g n1",
     },
     {
-      name: "a failed connection: the remote node is fenced, what ran there moves",
+      name: "a failed connection: the remote node is fenced and its resources move",
       given: { nodes: "n1 n2", resources: "r:remote@n1! a@r" },
       want: "fence r; Recover r n1 n1; Move a r n2",
     },
@@ -322,7 +322,7 @@ describe("planned actions", () => {
       want: "Recover r n1 n1",
     },
     {
-      name: "a lost host: the connection moves, the remote node goes on",
+      name: "a lost host: the connection moves and the remote node keeps running",
       given: { nodes: "n1 n2!", resources: "r:remote@n2 a@r", meta: "a.resource-stickiness=1" },
       want: "fence n2; Move r n2 n1",
     },
@@ -347,7 +347,7 @@ describe("planned actions", () => {
       want: "Stop r n1; Move a r n1",
     },
     {
-      name: "a connection that stops on a lost host: what is active on its node has to be fenced",
+      name: "a connection that stops on a lost host: its remote node is fenced if it has active resources",
       given: { nodes: "n1 n2!", resources: "r:remote@n2 a@r", meta: "r.target-role=Stopped" },
       want: "fence r; fence n2; Stop r n2; Move a r n1",
     },
@@ -357,7 +357,7 @@ describe("planned actions", () => {
       want: "fence r; Stop r n1",
     },
     {
-      name: "what stands in a container goes with it",
+      name: "a resource in a container is colocated with it",
       given: {
         nodes: "n1 n2",
         resources: "vm a<vm",
@@ -366,17 +366,17 @@ describe("planned actions", () => {
       want: "Start vm n2; Start a n2",
     },
     {
-      name: "what fails in a container restarts it",
+      name: "a failure inside a container restarts the container",
       given: { nodes: "n1", resources: "vm@n1 a<vm@n1!", meta: "vm.resource-stickiness=1" },
       want: "Restart vm n1 n1; Recover a n1 n1",
     },
     {
-      name: "what stands in a remote node runs only there",
+      name: "a resource whose container is a remote node runs only there",
       given: { nodes: "n1", resources: "r:remote@n1 a<r" },
       want: "Start a r",
     },
     {
-      name: "no container, no guest",
+      name: "stopping a container stops its guest",
       given: { nodes: "n1", resources: "vm>g@n1 a@g", meta: "vm.target-role=Stopped" },
       want: "Stop vm n1; Move a g n1; Stop g n1",
     },
@@ -444,7 +444,7 @@ describe("order", () => {
       next: "stonith-g-reboot",
     },
     {
-      name: "what ran on a guest counts as stopped when the guest is gone",
+      name: "a guest's resources count as stopped after it is fenced",
       given: LOST,
       first: "stonith-g-reboot",
       next: "a_stop_0",
@@ -501,7 +501,9 @@ test("reasons name the container and the connection", () => {
   const excluded = (resource: string, node: string): string | null | undefined =>
     places.find((one) => one.resource === resource)?.candidates.find((one) => one.node === node)
       ?.excluded;
-  expect(excluded("a", "n1")).toBe("n1: it runs inside of vm");
-  expect(excluded("vm", "r")).toBe("r: what holds a guest node is never put on a remote node");
-  expect(excluded("r", "g")).toBe("g: a connection is never put on a remote node");
+  expect(excluded("a", "n1")).toBe("n1: it runs inside vm");
+  expect(excluded("vm", "r")).toBe(
+    "r: a resource that hosts a guest node cannot run on a remote node",
+  );
+  expect(excluded("r", "g")).toBe("g: a connection resource cannot run on a remote node");
 });

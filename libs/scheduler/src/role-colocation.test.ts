@@ -86,18 +86,18 @@ describe("colocation of a role of c with a role of d", () => {
 describe("resource-discovery=exclusive", () => {
   test.each<{ readonly name: string; readonly location: string; readonly want: string }>([
     {
-      name: "leaves the node that it names",
+      name: "allows only the named node",
       location: '<rsc_location id="l" rsc="c" node="n2" score="5" resource-discovery="exclusive"/>',
       want: "n2*",
     },
     {
-      name: "of a role rules out every node, for nothing makes the node an exception",
+      name: "with a role filter excludes every node",
       location:
         '<rsc_location id="l" rsc="c" node="n2" score="5" role="Promoted" resource-discovery="exclusive"/>',
       want: "",
     },
     {
-      name: "with a rule that fits nowhere rules out every node",
+      name: "with a rule that matches no node excludes every node",
       location:
         '<rsc_location id="l" rsc="c" resource-discovery="exclusive"><rule id="r" score="5"><expression id="e" attribute="none" operation="defined"/></rule></rsc_location>',
       want: "",

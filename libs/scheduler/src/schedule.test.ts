@@ -189,7 +189,7 @@ test.each([
 describe("planned actions", () => {
   test.each<{ readonly name: string; readonly given: Sketch; readonly want: string }>([
     {
-      name: "a resource without a place starts",
+      name: "a stopped resource starts",
       given: { nodes: "n1 n2", resources: "a" },
       want: "Start a n1",
     },
@@ -199,7 +199,7 @@ describe("planned actions", () => {
       want: "Start a n1; Start b n2; Start c n1",
     },
     {
-      name: "what runs stays",
+      name: "a running resource stays",
       given: { nodes: "n1 n2", resources: "a@n2", defaults: "resource-stickiness=1" },
       want: "",
     },
@@ -214,7 +214,7 @@ describe("planned actions", () => {
       want: "Stop a n2 blocked; Stop b n1",
     },
     {
-      name: "no quorum and freeze: what runs goes on",
+      name: "no quorum and freeze: running resources continue",
       given: {
         nodes: "n1 n2!",
         resources: "a b@n1",
@@ -273,7 +273,7 @@ describe("planned actions", () => {
       want: "fence n2; Start a n1",
     },
     {
-      name: "INFINITY: what cannot be together does not run",
+      name: "INFINITY: a dependent that cannot join its primary stays stopped",
       given: {
         nodes: "n1 n2",
         resources: "a b",
@@ -316,8 +316,8 @@ describe("reasons", () => {
       "b2 must move from n2",
       "n2 is to be fenced",
       "n2 is lost: peer is no longer part of the cluster",
-      "b2 goes with a2",
-      "n4 runs 0 resources, fewer than n1 (2), n3 (2); score 0 is also that of n1, n3",
+      "b2 is colocated with a2",
+      "n4 runs 0 resources, fewer than n1 (2), n3 (2); tied at score 0 with n1, n3",
     ]);
   });
 

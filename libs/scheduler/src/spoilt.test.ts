@@ -31,7 +31,7 @@ test.each(Array.from({ length: 20 }, (_, part) => part))(
 test("the same seed gives the same mutation, and different seeds give different ones", () => {
   const [text = ""] = documents;
   const parsed = parseXml(text);
-  if (!parsed.ok) throw new Error("the document is good");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   expect(spoilTree(parsed.value, new Prng(5))).toBe(spoilTree(parsed.value, new Prng(5)));
   expect(
     new Set(Array.from({ length: 50 }, (_, seed) => spoilTree(parsed.value, new Prng(seed)))).size,
@@ -62,7 +62,7 @@ const clone = (settings: string): string =>
 
 test.each([
   {
-    name: "instances that no node has room for",
+    name: "instances that fit on no node",
     resource: clone(pair("clone-max", "99999999")),
     want: { made: 100, warnings: [] },
   },
@@ -72,7 +72,7 @@ test.each([
     want: { made: 99, warnings: [] },
   },
   {
-    name: "more than can be looked at",
+    name: "more than the supported maximum",
     resource: clone(
       pair("clone-max", "9".repeat(300)) +
         pair("clone-node-max", "5000") +
@@ -81,7 +81,7 @@ test.each([
     want: {
       made: 500,
       warnings: [
-        "c: clone-max is 2147483647, but only 500 instances are looked at; set clone-max to what is needed",
+        "c: clone-max is 2147483647, but at most 500 instances are supported; lower clone-max",
       ],
     },
   },
@@ -109,5 +109,5 @@ test("separates 26 mutually anti-colocated resources without following every col
   if (!loaded.ok) throw new Error(loaded.error.issues[0]?.message);
   const { assignments, warnings } = schedule(loaded.value.cib, 0);
   expect(new Set(assignments.map(({ to }) => to)).size).toBe(all.length);
-  expect(warnings.join("\n")).toContain("not every wish for a node was weighed");
+  expect(warnings.join("\n")).toContain("some node preferences were ignored");
 });

@@ -51,19 +51,19 @@ test.each([
     want: "a? | b | complete",
   },
   {
-    name: "what waits for its time holds up only what comes after it",
+    name: "a postponed action blocks only its successors",
     graph: "a b<a c d<c",
     replay: "a~ c+ d+ a^ a+ b+",
     want: "a c |  | d |  | a | b | complete",
   },
   {
-    name: "what waits for its time takes no place",
+    name: "a postponed action does not count towards the batch limit",
     graph: "a b c",
     replay: "a~ b+ c+ a^ a+",
     want: "a b | c |  |  | a | complete",
   },
   {
-    name: "a failure does not wait for it either",
+    name: "a failed walk does not wait for a postponed action",
     graph: "a b",
     replay: "a~ b-",
     want: "a b |  | failed(b_start_0 on n1: rc=1)",
@@ -98,8 +98,8 @@ test.each(Array.from({ length: 200 }, (_, seed) => seed))(
 );
 
 test.each([
-  { name: "by the graph", graph: { nodeActionLimit: 2 }, limit: 9 },
-  { name: "where the graph says nothing", graph: {}, limit: 2 },
+  { name: "from the graph", graph: { nodeActionLimit: 2 }, limit: 9 },
+  { name: "from the constructor", graph: {}, limit: 2 },
 ])("applies the per-node limit $name, without delaying other nodes", ({ graph, limit }) => {
   const at = (id: number, node: string): Action => ({
     ...makeAction({ id, name: `r${id}`, after: [] }),

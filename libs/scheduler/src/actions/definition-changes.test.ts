@@ -48,13 +48,13 @@ const clears = ({ graph }: Decision): boolean =>
 
 // The expected decisions come from crm_simulate 2.1.5.
 test.each([
-  { what: "whose parameters are not known", digest: null, want: { clears: true, task: "Stop" } },
+  { what: "with unknown parameters", digest: null, want: { clears: true, task: "Stop" } },
   {
-    what: "whose parameters were changed",
+    what: "with changed parameters",
     digest: "0123456789abcdef0123456789abcdef",
     want: { clears: true, task: "Recover" },
   },
-  { what: "with the parameters of now", digest: DIGEST, want: { clears: false, task: "Stop" } },
+  { what: "with unchanged parameters", digest: DIGEST, want: { clears: false, task: "Stop" } },
 ])("a failed start $what: $want", ({ digest, want }) => {
   const decision = decide({ rc: 1, digest, failCount: "INFINITY" }, ["n1"]);
   expect({ clears: clears(decision), task: decision.actions[0]?.task }).toEqual(want);
@@ -66,7 +66,7 @@ test.each([
 test.each([
   {
     digest: null,
-    want: "it is not known with which parameters db was started (its history has no op-digest)",
+    want: "the parameters that db was started with are unknown (its history has no op-digest)",
   },
   { digest: "0123456789abcdef0123456789abcdef", want: "the parameters of db were changed" },
 ])("reports the actual reason for a restart: $want", ({ digest, want }) => {

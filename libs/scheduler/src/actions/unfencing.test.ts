@@ -79,39 +79,39 @@ function plan(decision: Decision): string {
 describe("unfencing", () => {
   test.each<{ readonly name: string; readonly given: Storage; readonly want: string }>([
     {
-      name: "what runs on a node never let in restarts behind it",
+      name: "resources on a node that was never unfenced restart after its unfencing",
       given: {},
       want: "on n1; Restart device; Restart p",
     },
     {
-      name: "0 is never",
+      name: "#node-unfenced=0 means never unfenced",
       given: { n1: { "#node-unfenced": "0" } },
       want: "on n1; Restart device; Restart p",
     },
-    { name: "once is enough", given: { n1: ONCE }, want: "" },
+    { name: "an unfenced node is not unfenced again", given: { n1: ONCE }, want: "" },
     {
-      name: "a start waits for it",
+      name: "a start waits for the unfencing",
       given: { device: null, runs: false, n1: {} },
       want: "on n1; Start device; Start p",
     },
     {
-      name: "a leaving node is not let in",
+      name: "a node that is shutting down is not unfenced",
       given: { n1: { shutdown: "1" } },
       want: "Move device; Move p",
     },
     {
-      name: "what needs quorum only goes on",
+      name: "a resource with requires=quorum keeps running",
       given: { needs: '<nvpair id="p-r" name="requires" value="quorum"/>' },
       want: "on n1; Restart device",
     },
-    { name: "without fencing nothing needs it", given: { fencing: false }, want: "" },
+    { name: "no unfencing happens if fencing is disabled", given: { fencing: false }, want: "" },
     {
-      name: "new parameters of a device",
+      name: "changed device parameters cause an unfencing",
       given: { n1: ONCE, device: { digest: OTHER } },
       want: "on n1; Restart device; Restart p",
     },
     {
-      name: "another agent of a device",
+      name: "a changed device agent causes an unfencing",
       given: { n1: ONCE, device: { digest: SAME, type: "fence_old" } },
       want: "on n1; Restart device; Restart p",
     },
@@ -149,5 +149,5 @@ test("a node is not unfenced again after a successful unfencing", () => {
 test("the cause of the restart names the unfencing", () => {
   expect(
     schedule(cluster({}), 0).actions.find((action) => action.resource === "p")?.causes[0],
-  ).toContain("n1 is to be let in by its fence devices");
+  ).toContain("n1 must be unfenced");
 });

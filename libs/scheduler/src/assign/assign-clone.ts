@@ -94,7 +94,7 @@ export function distribute(
           cluster,
           instance,
           node.index,
-          ban("clone", "there are enough instances (clone-max)", "clone-max"),
+          ban("clone", "the clone already has clone-max instances", "clone-max"),
         );
     } else if (tryInstance(cluster, plan, instance, null)) {
       plan.assigned++;
@@ -189,8 +189,8 @@ function limitReason(
   instance: Resource,
   index: number,
 ): string | null {
-  if (!usable(cluster, index)) return "the node cannot be used";
-  if (instance.orphan) return "there are enough instances";
+  if (!usable(cluster, index)) return "the node is unavailable";
+  if (instance.orphan) return "this instance exceeds clone-max";
   if (!clone.scores.has(index)) return `${clone.id} is not allowed there`;
   if (clone.scores.get(index) < 0)
     return `${clone.id} must not run there${whyAgainst(clone, index)}`;

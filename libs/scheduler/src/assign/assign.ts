@@ -68,7 +68,7 @@ function assignPrimitive(
   if (resource.nextRole === "Stopped") {
     for (const node of cluster.nodes) {
       resource.scores.add(node.index, -INFINITY, node.baseScore);
-      resource.terms.push({ node: node.index, term: ban("target-role", "it is not to run") });
+      resource.terms.push({ node: node.index, term: ban("target-role", "it must be stopped") });
     }
   } else if (
     rank(resource.nextRole) > rank(resource.role) &&
@@ -117,7 +117,7 @@ function considerDependents(cluster: Cluster, resource: Resource): void {
     });
     noteDifference(resource, before, {
       id: colocation.id,
-      text: `has to suit ${displayId(colocation.dependent)}, which goes with it`,
+      text: `follows the preferences of ${displayId(colocation.dependent)}, which is colocated with it`,
     });
   }
 }
@@ -134,7 +134,7 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
     return;
   }
   if (cluster.options.stopAllResources) {
-    settle(resource, null, "all resources are to stop (stop-all-resources)");
+    settle(resource, null, "all resources are disabled (stop-all-resources=true)");
     return;
   }
   const roomiest = cluster.options.placement === "default" ? null : banFullNodes(cluster, resource);

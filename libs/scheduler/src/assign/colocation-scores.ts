@@ -275,8 +275,12 @@ function applyLeafPrimary(
 function placeText(primary: Resource, score: number): string {
   const id = displayId(primary);
   const place =
-    primary.assigned === null ? `${id} does not run` : `${id} is put on ${primary.assigned.name}`;
-  return score < 0 ? `must not be where ${id} is: ${place}` : `goes with ${id}: ${place}`;
+    primary.assigned === null
+      ? `${id}, which is stopped`
+      : `${id}, which is assigned to ${primary.assigned.name}`;
+  return score < 0
+    ? `must not run with ${place}`
+    : `${score >= INFINITY ? "must" : "should"} run with ${place}`;
 }
 
 /**
@@ -316,7 +320,7 @@ function applyClonePrimary(
     });
     noteDifference(dependent, before, {
       id: colocation.id,
-      text: `goes with ${clone.id} where it is ${colocation.primaryRole.toLowerCase()}`,
+      text: `follows the ${colocation.primaryRole.toLowerCase()} instance of ${clone.id}`,
     });
     return;
   }
@@ -367,7 +371,7 @@ function applyInterleaved(
   if (instance !== null) {
     applyPrimary(cluster, dependent, instance, colocation);
   } else if (colocation.score >= INFINITY) {
-    settle(dependent, null, `no instance of ${clone.id} is there for it`);
+    settle(dependent, null, `there is no instance of ${clone.id} to pair it with`);
   }
 }
 
@@ -430,7 +434,10 @@ export function restrictToInstances(
     if (dependent.scores.has(node.index) && !allowed.has(node))
       dependent.scores.set(node.index, -INFINITY);
   }
-  noteDifference(dependent, before, { id: colocation.id, text: `${clone.id} does not run there` });
+  noteDifference(dependent, before, {
+    id: colocation.id,
+    text: `must run with an instance of ${clone.id}`,
+  });
 }
 
 /**

@@ -67,8 +67,8 @@ export function thresholdReached(cluster: Cluster, leaf: Resource, node: Node): 
   const count = countWithFillers(cluster, leaf, node);
   if (count === 0 || count < migrationThreshold) return null;
   const failure = failureOn(leaf, node);
-  if (migrationThreshold >= INFINITY) return failure ?? "it failed there for good";
-  const text = `it failed there ${count >= INFINITY ? "for good" : count === 1 ? "once" : `${count} times`}, migration-threshold is ${migrationThreshold}`;
+  if (migrationThreshold >= INFINITY) return failure ?? "it failed there permanently";
+  const text = `it failed there ${count >= INFINITY ? "permanently" : count === 1 ? "once" : `${count} times`}, migration-threshold is ${migrationThreshold}`;
   return failure === undefined ? text : `${text} (${failure})`;
 }
 

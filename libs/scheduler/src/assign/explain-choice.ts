@@ -37,12 +37,12 @@ export function explainChoice(
     return `${chosen.name} is the only node it can run on${whyNotElsewhere(cluster, resource, chosen)}`;
   if (rivals.length === 0)
     return `${chosen.name} has the highest score, ${scoreText(score)}${whyHigher(resource, chosen, usable)}`;
-  const tied = `score ${scoreText(score)} is also that of ${names(rivals)}`;
+  const tied = `tied at score ${scoreText(score)} with ${names(rivals)}`;
   const hasMore =
     cluster.options.placement === "balanced" &&
     rivals.every((node) => compareCapacity(chosen.free, node.free) < 0);
   if (roomiest || hasMore)
-    return `${chosen.name} has most capacity left: ${roomText([chosen, ...rivals])}; ${tied}`;
+    return `${chosen.name} has the most free capacity: ${roomText([chosen, ...rivals])}; ${tied}`;
   if (
     cluster.options.placement !== "minimal" &&
     rivals.every((node) => node.assignedCount > chosen.assignedCount)
@@ -95,7 +95,7 @@ function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): s
   const speaksFor = resource.terms.some(
     ({ node, term }) => node === chosen.index && term.score > 0 && term.text === strongest.text,
   );
-  return speaksFor ? `: ${strongest.text}` : `; ${next.name} has less: ${strongest.text}`;
+  return speaksFor ? `: ${strongest.text}` : `; ${next.name} scores lower: ${strongest.text}`;
 }
 
 /** Explains why the other nodes are excluded. */
@@ -104,7 +104,7 @@ function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): st
   if (others.length === 0)
     return cluster.options.symmetricCluster
       ? ""
-      : ": no constraint allows it on another (symmetric-cluster=false)";
+      : ": no location constraint allows another node (symmetric-cluster=false)";
   const leader = commonLeader(resource, others);
   if (leader !== null) return `: it ${leader}`;
   const reasons = others.map((node) => ({
@@ -137,15 +137,15 @@ function rulingOut(resource: Resource, node: Node): ScoreTerm | undefined {
 }
 
 function explainNone(resource: Resource, sorted: readonly Node[]): string {
-  if (resource.orphan) return "it is not configured any more";
+  if (resource.orphan) return "it is no longer configured";
   if (readMeta("target-role", resource.meta.get("target-role")) === "Stopped")
-    return "it is to be stopped (target-role)";
+    return "it is disabled (target-role)";
   const reasons = sorted
     .map((node) => excludedBecause(resource, node))
     .filter((reason) => reason !== null);
   return reasons.length === 0
     ? "no node is allowed"
-    : `no node is left: ${[...new Set(reasons)].join("; ")}`;
+    : `no node can run it: ${[...new Set(reasons)].join("; ")}`;
 }
 
 /** Returns the reason why the resource cannot run on the node, or null if it can. */
@@ -153,7 +153,7 @@ export function excludedBecause(resource: Resource, node: Node): string | null {
   const unfit = unfitBecause(node);
   if (unfit !== null) return `${node.name} ${unfit}`;
   if (!resource.scores.has(node.index))
-    return `${node.name} is not allowed (no constraint names it)`;
+    return `${node.name} is not allowed by any location constraint`;
   if (resource.scores.get(node.index) >= 0) return null;
   const decisive = rulingOut(resource, node);
   if (decisive !== undefined) return `${node.name}: ${decisive.text}`;

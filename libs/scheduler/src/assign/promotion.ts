@@ -122,7 +122,7 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
       score: promotion.priority,
       text:
         score === null
-          ? "neither its agent nor a constraint gives it one there"
+          ? "no agent or constraint has set a promotion score there"
           : `its promotion score there is ${score}`,
     });
   } else {
@@ -131,7 +131,7 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
       source: "target-role",
       id: "target-role",
       score: -INFINITY,
-      text: "it is to stay unpromoted",
+      text: "it must stay unpromoted",
     });
   }
 }
@@ -155,7 +155,7 @@ function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly 
     });
     noteDifference(clone, before, {
       id: colocation.id,
-      text: `has to suit ${colocation.primary.id}, with which it is promoted`,
+      text: `follows the preferences of ${colocation.primary.id}, its colocation primary`,
     });
   }
   for (const colocation of clone.withThis) {
@@ -168,7 +168,9 @@ function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly 
     });
     noteDifference(clone, before, {
       id: colocation.id,
-      text: `has to suit ${colocation.dependent.id}, which goes with what is promoted`,
+      text:
+        `follows the preferences of ${colocation.dependent.id}, ` +
+        "which is colocated with the promoted instance",
     });
   }
   const ticket = cluster.promotionTickets.get(clone);
@@ -196,7 +198,7 @@ function indexOnNode(clone: Resource, node: Node, promotion: PromotionState): nu
       source: "promotion",
       id: clone.id,
       score: rest,
-      text: "other instances are there",
+      text: "scores of other instances on the same node",
     });
   return index;
 }
@@ -216,7 +218,8 @@ function promoteBest(
       promotion.index < 0
         ? lowest(promotion)
         : promoted >= settings.promotedMax && clone.managed
-          ? `promoted-max is ${settings.promotedMax} and others have more than its promotion score, ${scoreText(promotion.index)}`
+          ? `promoted-max is ${settings.promotedMax} and other instances outrank ` +
+            `its promotion score of ${scoreText(promotion.index)}`
           : obstacleTo(cluster, clone, contender, node === null ? 0 : (perNode.get(node) ?? 0));
     if (obstacle === null && node !== null) {
       promoted++;
@@ -278,10 +281,10 @@ function obstacleOf(
   const isPromoted = roleOf(resource) === "Promoted";
   if (!resource.managed) return isPromoted ? null : "it is not managed";
   if (priority < 0) return `its priority is ${scoreText(priority)}`;
-  if (!isAvailable(node)) return `${node.name} cannot be used`;
+  if (!isAvailable(node)) return `${node.name} is unavailable`;
   const container = node.kind === "guest" ? (node.connection?.container ?? null) : null;
   if (container !== null && container.assigned === null)
-    return `${container.id}, which holds ${node.name}, does not run`;
+    return `${container.id}, which hosts ${node.name}, is not running`;
   if (!clone.scores.has(node.index)) return `${clone.id} is not allowed on ${node.name}`;
   if (there >= (clone.clone?.promotedNodeMax ?? 0) && clone.managed)
     return `promoted-node-max is ${clone.clone?.promotedNodeMax ?? 0}`;

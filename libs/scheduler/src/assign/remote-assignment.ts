@@ -19,16 +19,16 @@ export function addContainerCriteria(cluster: Cluster, resource: Resource): void
   if (resource.container !== null && resource.remoteNode?.inBundle !== true)
     stayWithContainer(cluster, resource, resource.container);
   if (resource.remoteNode !== null)
-    banFrom(cluster, resource, isRemote, "a connection is never put on a remote node");
+    banFrom(cluster, resource, isRemote, "a connection resource cannot run on a remote node");
   else if (isFenceDevice(resource))
-    banFrom(cluster, resource, isRemote, "fence devices are never put on remote nodes");
+    banFrom(cluster, resource, isRemote, "a fence device cannot run on a remote node");
   // The connection applies this ban, so it holds even if the container is unmanaged.
   if (resource.remoteNode?.inBundle === false && resource.container !== null)
     banFrom(
       cluster,
       resource.container,
       isRemote,
-      "what holds a guest node is never put on a remote node",
+      "a resource that hosts a guest node cannot run on a remote node",
     );
 }
 
@@ -39,7 +39,7 @@ export function addContainerCriteria(cluster: Cluster, resource: Resource): void
 function stayWithContainer(cluster: Cluster, resource: Resource, container: Resource): void {
   const inside = container.remoteNode ?? guestOf(container);
   if (inside !== null && resource.remoteNode === null) {
-    banFrom(cluster, resource, (node) => node !== inside, `it runs inside of ${container.id}`);
+    banFrom(cluster, resource, (node) => node !== inside, `it runs inside ${container.id}`);
     return;
   }
   addColocation(cluster, {

@@ -53,7 +53,7 @@ function compareWithLeaf(dependent: Resource, primary: Resource, colocation: Col
     return;
   if (colocationValue(place, attribute) !== colocationValue(primary.assigned, attribute)) {
     if (score >= INFINITY && dependentRole === "Promoted")
-      adjust(dependent, colocation, -INFINITY, `${primary.id} is not there`);
+      adjust(dependent, colocation, -INFINITY, `${primary.id} does not run on that node`);
     return;
   }
   if (primaryRole !== "Unknown" && primaryRole !== primary.nextRole) return;
@@ -61,7 +61,7 @@ function compareWithLeaf(dependent: Resource, primary: Resource, colocation: Col
     dependent,
     colocation,
     dependentRole === "Unpromoted" ? -score : score,
-    `${primary.id} is there`,
+    `${primary.id} runs on that node`,
   );
 }
 
@@ -92,13 +92,18 @@ function compareWithRole(dependent: Resource, clone: Resource, colocation: Coloc
     (instance) => instance.nextRole === primaryRole && assignedPlaces(instance).includes(place),
   );
   if (there)
-    adjust(dependent, colocation, score, `${clone.id} is ${primaryRole.toLowerCase()} there`);
+    adjust(
+      dependent,
+      colocation,
+      score,
+      `${clone.id} is ${primaryRole.toLowerCase()} on that node`,
+    );
   else if (score >= INFINITY)
     adjust(
       dependent,
       colocation,
       -INFINITY,
-      `${clone.id} is not ${primaryRole.toLowerCase()} there`,
+      `${clone.id} is not ${primaryRole.toLowerCase()} on that node`,
     );
 }
 
@@ -118,7 +123,7 @@ function compareWithClone(
     const instance = place === undefined ? null : instanceOn(clone, place);
     if (instance !== null) applyRoleColocation(cluster, dependent, instance, colocation);
     else if (colocation.score >= INFINITY)
-      loseNode(dependent, `no instance of ${clone.id} is there for it`);
+      loseNode(dependent, `there is no instance of ${clone.id} to pair it with`);
   } else if (colocation.score >= INFINITY) {
     restrictToInstances(cluster, dependent, clone, colocation);
   } else {

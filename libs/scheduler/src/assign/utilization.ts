@@ -64,9 +64,7 @@ function shortageText(
 ): string {
   const together = companions.map((one) => one.id);
   const subject =
-    together.length === 0
-      ? "it needs"
-      : `with ${together.join(", ")}, which must be with it, it needs`;
+    together.length === 0 ? "it needs" : `together with colocated ${together.join(", ")} it needs`;
   return `not enough ${name}: ${subject} ${needs}, ${node.name} has ${has} left`;
 }
 

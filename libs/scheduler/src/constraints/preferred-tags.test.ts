@@ -55,7 +55,7 @@ test.each([
     want: "n2",
   },
   {
-    name: "all but one",
+    name: "an empty value overrides rsc_defaults",
     resources: primitive("a", meta("a", "")),
     defaults: meta("d", "ssd"),
     want: "n1",
@@ -69,7 +69,7 @@ test.each([
     want: "n1",
   },
   {
-    name: "a score of its own",
+    name: "an explicit score",
     resources: primitive("a", meta("a", "ssd:102")),
     constraints: onN1(101),
     want: "n2",

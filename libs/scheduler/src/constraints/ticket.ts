@@ -119,9 +119,7 @@ function loseTicket(cluster: Cluster, leaf: Resource, { ticket, role, policy }: 
       if (!concerned) return;
       leaf.managed = false;
       leaf.blocked = true;
-      cluster.warnings.push(
-        `${leaf.id} is left as it is: ${absence(ticket)}, and loss-policy is freeze`,
-      );
+      cluster.warnings.push(`${leaf.id} is frozen: ${absence(ticket)}, and loss-policy is freeze`);
       return;
   }
 }

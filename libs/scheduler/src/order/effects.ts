@@ -253,7 +253,7 @@ function applyInterleaved(
       if (
         !leaving &&
         (effect.flag & (ORDER.runnableLeft | ORDER.impliesThen)) !== 0 &&
-        loseNode(instance, "the instance it goes with does not run there")
+        loseNode(instance, "its paired instance in the other clone is not running")
       )
         change.next = true;
       continue;

@@ -201,7 +201,7 @@ function confine(inside: Resource, node: Node): void {
       source: "bundle",
       id: inside.parent?.parent?.id ?? "",
       score: INSIDE_SCORE,
-      text: "it is the container made for it",
+      text: "this container is dedicated to it",
     },
   });
 }

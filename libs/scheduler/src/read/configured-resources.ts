@@ -22,7 +22,8 @@ export function readResources(
     if (resource !== null) cluster.resources.push(resource);
     else
       cluster.warnings.push(
-        `Resource ${element.attributes["id"] ?? ""} (${element.name}) cannot be handled here and is left alone`,
+        `Resource ${element.attributes["id"] ?? ""} (${element.name}) is incomplete ` +
+          "or unsupported, and is ignored",
       );
   }
   cluster.resources.sort((a, b) => b.settings.priority - a.settings.priority);

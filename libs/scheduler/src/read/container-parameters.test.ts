@@ -41,7 +41,7 @@ test.each([
     command: "/usr/sbin/pacemaker-remoted",
   },
   {
-    name: "podman is spelt like docker, without a message about restarts",
+    name: "podman uses docker's options, without --restart",
     xml: `<podman image="i" replicas="2" network="net1"/>${MAPPED}`,
     options:
       " -h b-0 -e PCMK_stderr=1 --net=net1 -e PCMK_remote_port=99 -v /a:/b:ro -v /c/b-0:/var/log -v /etc/pacemaker/authkey:/etc/pacemaker/authkey" +
@@ -50,7 +50,7 @@ test.each([
     command: "/usr/sbin/pacemaker-remoted",
   },
   {
-    name: "rkt has words of its own",
+    name: "rkt uses its own option syntax",
     xml: `<rkt image="i" replicas="2" network="net1"/>${MAPPED}`,
     options:
       " --hostname=b-0 --environment=PCMK_stderr=1 --net=net1 --environment=PCMK_remote_port=99 --volume vol0,kind=host,source=/a,ro --mount volume=vol0,target=/b" +
@@ -60,7 +60,7 @@ test.each([
     command: "/usr/sbin/pacemaker-remoted",
   },
   {
-    name: "nothing inside: no key, no log, no command",
+    name: "no inner resource: no authkey, log mount or command",
     xml: `<docker image="i" options="-x"/>`,
     options: " --restart=no -e PCMK_stderr=1 -e PCMK_remote_port=3121 -x ",
     mounts: "",
@@ -92,17 +92,17 @@ test.each([
 describe("bundle configuration", () => {
   test.each([
     {
-      name: "addresses go on in the next network",
+      name: "addresses continue in the next /24",
       xml: `<docker image="i" replicas="5"/><network ip-range-start="10.0.0.252"/>`,
       want: "10.0.0.252 10.0.0.253 10.0.0.254 10.0.1.1 10.0.1.2",
     },
     {
-      name: "what is no IPv4 address has none after it",
+      name: "a non-IPv4 address is not incremented",
       xml: `<docker image="i" replicas="2"/><network ip-range-start="fe80::1"/>`,
       want: "fe80::1 -",
     },
     {
-      name: "as many replicas as may be promoted",
+      name: "replicas defaults to promoted-max",
       xml: `<docker image="i" promoted-max="3"/><network ip-range-start="10.0.0.1"/>`,
       want: "10.0.0.1 10.0.0.2 10.0.0.3",
     },
@@ -117,7 +117,10 @@ describe("bundle configuration", () => {
 
   test.each([
     { name: "no container", xml: `<network ip-range-start="10.0.0.1"/>` },
-    { name: "a resource inside that nobody can reach", xml: `<docker image="i"/>${PRIMITIVE}` },
+    {
+      name: "an inner resource without an IP range or control port",
+      xml: `<docker image="i"/>${PRIMITIVE}`,
+    },
   ])("ignored: $name", ({ xml }) => expect(readBundleConfig(bundle(xml), bundle(xml))).toBeNull());
 
   test("replicas with one port and no addresses cannot share a host", () =>

@@ -30,7 +30,7 @@ export function instanceCount(
   const useful = Math.min(wanted, Math.max(SPARE, nodes * perNode));
   if (useful <= most) return useful;
   cluster.warnings.push(
-    `${id}: ${option} is ${wanted}, but only ${most} instances are looked at; set ${option} to what is needed`,
+    `${id}: ${option} is ${wanted}, but at most ${most} instances are supported; lower ${option}`,
   );
   return most;
 }

@@ -62,12 +62,12 @@ function delays({ resources, nodes, delay = "30s" }: Split): string {
 // The expected results come from Pacemaker.
 test.each<{ readonly name: string; readonly given: Split; readonly want: string }>([
   {
-    name: "what matters most is on the lost node",
+    name: "the lost node has the highest priority",
     given: { nodes: "n1! n2", resources: "a@n1=5 b@n2=1" },
     want: "n1 30",
   },
   {
-    name: "it is on this side",
+    name: "the surviving node has the highest priority",
     given: { nodes: "n1! n2", resources: "a@n1=1 b@n2=5" },
     want: "n1 0",
   },
@@ -77,27 +77,27 @@ test.each<{ readonly name: string; readonly given: Split; readonly want: string 
     want: "n1 30",
   },
   {
-    name: "both sides matter alike",
+    name: "both nodes have equal priority",
     given: { nodes: "n1! n2", resources: "a@n1=5 b@n2=5" },
     want: "n1 0",
   },
   {
-    name: "most nodes are here",
+    name: "a majority of the nodes is online",
     given: { nodes: "n1! n2 n3", resources: "a@n1=5 b@n2=1" },
     want: "n1 0",
   },
   {
-    name: "half of the nodes are here",
+    name: "half of the nodes are online",
     given: { nodes: "n1! n2 n3 n4!", resources: "a@n1=5 b@n2=1" },
     want: "n1 30, n4 0",
   },
   {
-    name: "what failed does not count",
+    name: "a failed resource does not count",
     given: { nodes: "n1! n2", resources: "a@n1=5! b@n2=1" },
     want: "n1 0",
   },
   {
-    name: "a node whose process died is no split",
+    name: "a dead cluster process is not a split",
     given: { nodes: "n1? n2", resources: "a@n1=5 b@n2=1" },
     want: "n1 at once",
   },

@@ -39,10 +39,10 @@ const keysOf = ({ graph }: Decision): string[] =>
   graph.actions.map(({ key, node }) => `${key} ${node ?? ""}`);
 
 test.each([
-  { what: "nothing but its absence", given: {}, want: [] },
-  { what: "the absence of another agent", given: { agent: "Old" }, want: ["p_delete_0 n2"] },
+  { what: "only a negative probe", given: {}, want: [] },
+  { what: "a negative probe with another agent", given: { agent: "Old" }, want: ["p_delete_0 n2"] },
   {
-    what: "its absence, and later a start",
+    what: "a negative probe and a later start",
     given: {
       elsewhere: `<lrm_resource id="p" class="ocf" provider="test" type="Dummy"><lrm_rsc_op id="p_start_0" operation_key="p_start_0" operation="start"
       call-id="9" rc-code="0" op-status="0" interval="0" transition-key="1:0:0:2" transition-magic="0:0;1:0:0:2" last-rc-change="1700000100"/></lrm_resource>`,

@@ -48,7 +48,7 @@ test.each([
     true,
   ],
   [
-    "what has no digits is compared as text",
+    "a value without digits is compared as text",
     'attribute="a" operation="gt" value="b" type="integer"',
     { a: "c" },
     true,
@@ -61,10 +61,15 @@ test.each([
   ],
   ["defined: empty counts", 'attribute="a" operation="defined"', { a: "" }, true],
   ["not_defined", 'attribute="a" operation="not_defined"', { a: "" }, false],
-  ["an empty value is none", 'attribute="a" operation="eq" value=""', {}, true],
-  ["and equals no empty attribute", 'attribute="a" operation="eq" value=""', { a: "" }, false],
+  ["an empty value counts as absent", 'attribute="a" operation="eq" value=""', {}, true],
   [
-    "an empty parameter is one",
+    "an empty value does not equal an empty attribute",
+    'attribute="a" operation="eq" value=""',
+    { a: "" },
+    false,
+  ],
+  [
+    "an empty parameter counts as set",
     'attribute="a" operation="eq" value-source="PARAM" value="empty"',
     { a: "" },
     true,
@@ -76,13 +81,13 @@ test.each([
     true,
   ],
   [
-    "what is no number is neither less nor more",
+    "nan compares equal to any number",
     'attribute="a" operation="gte" value="5" type="number"',
     { a: "nan" },
     true,
   ],
   [
-    "of a type that does not exist all values are equal",
+    "all values of an unknown type are equal",
     'attribute="a" operation="ne" value="1" type="colour"',
     { a: "2" },
     false,
@@ -95,15 +100,15 @@ test.each([
 });
 
 test.each([
-  ["and of nothing is true", '<rule id="r"/>', true],
-  ["or of nothing is false", '<rule id="r" boolean-op="or"/>', false],
+  ["an empty 'and' rule is true", '<rule id="r"/>', true],
+  ["an empty 'or' rule is false", '<rule id="r" boolean-op="or"/>', false],
   [
-    "or needs one",
+    "'or' needs one true expression",
     '<rule id="r" boolean-op="or"><expression id="a" attribute="x" operation="defined"/><expression id="b" attribute="x" operation="not_defined"/></rule>',
     true,
   ],
   [
-    "and needs all",
+    "'and' needs all expressions true",
     '<rule id="r"><expression id="a" attribute="x" operation="defined"/><expression id="b" attribute="x" operation="not_defined"/></rule>',
     false,
   ],
@@ -123,7 +128,7 @@ test.each([
     true,
   ],
   [
-    "another interval does not",
+    "a different interval does not match",
     '<rule id="r"><op_expression id="a" name="monitor" interval="20s"/></rule>',
     false,
   ],
@@ -145,7 +150,7 @@ test.each([
   ["gt is strict", '<date_expression id="d" operation="gt" start="2026-01-05 09:30:00Z"/>', false],
   ["lt", '<date_expression id="d" operation="lt" end="2026-01-05 09:30:01Z"/>', true],
   [
-    "a zone behind a blank counts",
+    "a time zone after a space is applied",
     '<date_expression id="d" operation="lt" end="2026-01-05 10:30:00 +01:00"/>',
     false,
   ],
@@ -165,11 +170,11 @@ test.each([
     true,
   ],
   [
-    "what cannot be read does not restrict",
+    "an invalid range matches everything",
     '<date_expression id="d" operation="date_spec"><date_spec id="s" hours="abc"/></date_expression>',
     true,
   ],
-  ["what has no restriction passes", '<date_expression id="d" operation="date_spec"/>', true],
+  ["a missing date_spec passes", '<date_expression id="d" operation="date_spec"/>', true],
   [
     "only the first restriction counts",
     '<date_expression id="d" operation="date_spec"><date_spec id="s" hours="8"/><date_spec id="t" hours="9"/></date_expression>',

@@ -68,7 +68,7 @@ function plan(decision: Decision): string {
 // The expected results come from Pacemaker.
 test.each<{ readonly name: string; readonly given: Leave; readonly want: string }>([
   {
-    name: "what runs on a leaving node stops and stays with it",
+    name: "a resource on a leaving node stops and does not move",
     given: { n1: "leaving", history: "runs" },
     want: "Stop n1",
   },
@@ -88,12 +88,12 @@ test.each<{ readonly name: string; readonly given: Leave; readonly want: string 
     want: "",
   },
   {
-    name: "a lock that expired is forgotten",
+    name: "an expired lock is deleted",
     given: { n1: "away", history: 61, options: LIMIT },
     want: "Start n2; forget on n1",
   },
   {
-    name: "a lock on what runs elsewhere is forgotten",
+    name: "a lock is deleted if the resource runs elsewhere",
     given: { n1: "away", history: 5, elsewhere: true },
     want: "forget on n1",
   },
@@ -114,6 +114,6 @@ test("the stop carries the lock time, and a recheck is scheduled for the lock's 
 
 test("the reason names the lock", () => {
   expect(decide({ n1: "away", history: 5 }).assignments[0]?.reason).toBe(
-    "no node is left: n1 is offline; n2: it stays with n1, which is shut down (shutdown-lock)",
+    "no node can run it: n1 is offline; n2: it is locked to n1, which is shut down (shutdown-lock)",
   );
 });

@@ -68,7 +68,7 @@ function applyLock(cluster: Cluster, leaf: Resource): void {
         node.index,
         ban(
           "node-state",
-          `it stays with ${lock.node.name}, which is shut down (shutdown-lock)`,
+          `it is locked to ${lock.node.name}, which is shut down (shutdown-lock)`,
           "shutdown-lock",
         ),
       );

@@ -32,7 +32,7 @@ function reportAssignment(resource: Resource, candidates: readonly Candidate[]):
     to: resource.assigned?.name ?? null,
     role: resource.nextRole,
     candidates,
-    reason: resource.choice ?? "it was not looked at",
+    reason: resource.choice ?? "it was not considered for assignment",
     ...reportPromotion(resource),
   };
 }

@@ -83,8 +83,8 @@ function gateText({ key, runnable }: PlannedAction): string {
   const id = key.slice(key.indexOf(":") + 1);
   if (key.startsWith("clone"))
     return runnable
-      ? `enough instances must start first, for order constraint ${id}`
-      : `too few instances can start, for order constraint ${id}`;
+      ? `order constraint ${id} requires enough clone instances to start first`
+      : `too few clone instances can start to satisfy order constraint ${id}`;
   return runnable
     ? `one resource of set ${id} must start first`
     : `no resource of set ${id} can start`;
@@ -103,7 +103,7 @@ function ownFact(action: PlannedAction): string | null {
       return hasPlace(action) ? `the parameters of ${name} were changed` : null;
     case UNKNOWN_PARAMETERS:
       return hasPlace(action)
-        ? `it is not known with which parameters ${name} was started (its history has no op-digest)`
+        ? `the parameters that ${name} was started with are unknown (its history has no op-digest)`
         : null;
     case "being multiply active":
       return `${name} is active on more than one node`;
@@ -183,7 +183,7 @@ function isUnfencing(action: PlannedAction): boolean {
 
 /** Describes an unfencing, which must precede the start of resources that require it. */
 function unfencingText({ node, reason }: PlannedAction): string {
-  return `${node?.name ?? ""} is to be let in by its fence devices (unfencing): ${reason ?? "the parameters of a fence device were changed"}`;
+  return `${node?.name ?? ""} must be unfenced: ${reason ?? "the parameters of a fence device were changed"}`;
 }
 
 /** Explains the choice of node. For a colocated resource, gives the reason of its primary. */
@@ -193,7 +193,7 @@ function placeFacts(resource: Resource): string[] {
   for (let depth = 0; depth < CHAIN_MAX; depth++) {
     const leader = leaderOf(at);
     if (leader === null) break;
-    facts.push(`${displayId(at)} goes with ${displayId(leader)}`);
+    facts.push(`${displayId(at)} is colocated with ${displayId(leader)}`);
     at = leader;
   }
   if (at.choice !== null) facts.push(at.choice);
@@ -229,20 +229,20 @@ export function explainAction(cluster: Cluster, action: PlannedAction): string {
       return notificationText(action);
     case "monitor":
       if (action.intervalMs > 0)
-        return `${name} is watched every ${action.intervalMs} ms while it runs`;
+        return `${name} is monitored every ${action.intervalMs} ms while it runs`;
       return `the state of ${name} on ${action.node?.name ?? ""} is not known`;
     case "cancel":
-      return `the monitor of ${name} is no longer wanted`;
+      return `the monitor of ${name} is no longer needed`;
     case "delete":
       return `the history of ${name} is out of date`;
     case "clear_failcount":
-      return `fail count of ${name}: ${action.reason ?? "it is over"}`;
+      return `clearing the fail count of ${name}: ${action.reason ?? "it is obsolete"}`;
     default:
       break;
   }
   if (action.resource.kind !== "primitive") return `members of ${name}`;
   const causes = causesOf(cluster, action.resource, [action]);
-  return causes[0] ?? action.reason ?? `${name} is to ${action.task}`;
+  return causes[0] ?? action.reason ?? `${name} must ${action.task}`;
 }
 
 /** Describes a notification by the actions that it announces. */
@@ -259,6 +259,6 @@ function notificationText({ resource, notification }: PlannedAction): string {
   ].join(", ");
   const before = notification.type.endsWith("pre");
   return before
-    ? `instances of ${clone.id} are told before the ${notification.task} of ${places}`
-    : `instances of ${clone.id} are told after the ${notification.task} of ${places}`;
+    ? `instances of ${clone.id} are notified before the ${notification.task} of ${places}`
+    : `instances of ${clone.id} are notified after the ${notification.task} of ${places}`;
 }

@@ -93,13 +93,17 @@ const ban = (id: string, rsc: string, node: string): string =>
   `<rsc_location id="${id}" rsc="${rsc}" node="${node}" score="-INFINITY"/>`;
 
 test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
-  { name: "what is to be started is not wrong", given: { resources: primitive("web") }, want: [] },
+  {
+    name: "a resource that is about to start is not a problem",
+    given: { resources: primitive("web") },
+    want: [],
+  },
   {
     name: "it failed on the only node that is left",
     given: { nodes: "n1 n2-", resources: primitive("web"), ...FAILED },
     want: [
       expect.stringMatching(
-        /^critical resource-stopped: web is stopped though it should run: no node is left: .*n1: /,
+        /^critical resource-stopped: web should be running but is stopped: no node can run it: .*n1: .*quorate why web$/,
       ),
     ],
   },
@@ -108,7 +112,7 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     given: { resources: primitive("web"), ...FAILED },
     want: [
       expect.stringMatching(
-        /^warning resource-banned: web may not run on n1 any more: .*quorate resource cleanup web$/,
+        /^warning resource-banned: web is banned from n1: .*quorate resource cleanup web$/,
       ),
     ],
   },
@@ -130,7 +134,7 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [expect.stringMatching(/^critical resource-blocked: web is active on several nodes/)],
   },
   {
-    name: "wanted: a clone is active on two nodes",
+    name: "intended: a clone is active on two nodes",
     given: {
       resources: `<clone id="all">${primitive("web")}</clone>`,
       history: ["start web n1 0", "start web n2 0"],
@@ -159,17 +163,17 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [expect.stringMatching(/^warning resource-banned/)],
   },
   {
-    name: "wanted: target-role",
+    name: "intended: target-role",
     given: { resources: primitive("web", { "target-role": "Stopped" }) },
     want: [],
   },
   {
-    name: "wanted: all nodes in standby",
+    name: "intended: all nodes in standby",
     given: { nodes: "n1! n2!", resources: primitive("web") },
     want: [],
   },
   {
-    name: "wanted: banned from all nodes",
+    name: "intended: banned from all nodes",
     given: {
       resources: primitive("web"),
       constraints: ban("a", "web", "n1") + ban("b", "web", "n2"),
@@ -177,12 +181,12 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [],
   },
   {
-    name: "wanted: not managed",
+    name: "intended: not managed",
     given: { nodes: "n1-", resources: primitive("web", { "is-managed": "false" }) },
     want: [],
   },
   {
-    name: "wanted: it belongs to one that is disabled",
+    name: "intended: its colocation primary is disabled",
     given: {
       resources: primitive("db", { "target-role": "Stopped" }) + primitive("web"),
       constraints: '<rsc_colocation id="c" rsc="web" with-rsc="db" score="INFINITY"/>',
@@ -190,28 +194,30 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     want: [],
   },
   {
-    name: "a member of a group is disabled, and what follows it waits",
+    name: "a group member is disabled, so later members stay stopped",
     given: {
       resources: `<group id="g">${primitive("ip", { "target-role": "Stopped" })}${primitive("web")}</group>`,
     },
     want: [],
   },
   {
-    name: "a group is told once, with what fails",
+    name: "a group is reported once, naming the failed member",
     given: {
       nodes: "n1 n2-",
       resources: `<group id="g">${primitive("ip")}${primitive("web")}${primitive("mail")}</group>`,
       ...FAILED,
     },
-    want: [expect.stringMatching(/^critical resource-stopped: web is stopped/)],
+    want: [
+      expect.stringMatching(/^critical resource-stopped: web should be running but is stopped/),
+    ],
   },
   {
-    name: "an instance of a clone is missing where its node is",
+    name: "a clone instance is missing because its node is offline",
     given: { nodes: "n1 n2-", resources: `<clone id="c">${primitive("web")}</clone>` },
     want: [],
   },
   {
-    name: "nobody is promoted",
+    name: "no instance is promoted",
     given: {
       resources: `<clone id="c"><meta_attributes id="cm">${pairs("cm", { promotable: "true" })}</meta_attributes>${primitive("db")}</clone>`,
       history: ["start db n1", "start db n2"],
@@ -219,7 +225,7 @@ test.each<{ name: string; given: Sketch; want: readonly unknown[] }>([
     },
     want: [
       expect.stringMatching(
-        /^critical resource-unpromoted: c runs, and none of its instances is promoted: /,
+        /^critical resource-unpromoted: c is running, but no instance is promoted: /,
       ),
     ],
   },

@@ -28,24 +28,30 @@ function findingsOf(cluster: Cluster, top: Resource): readonly Finding[] {
   const blocked = leaves.find((leaf) => leaf.blocked);
   if (blocked !== undefined) {
     const text = isActiveOnSeveral(blocked)
-      ? `${severalText(blocked)}, and multiple-active is block. Stop it by hand on all nodes ` +
-        `but one, then: quorate resource cleanup ${blocked.configId}`
+      ? `${severalText(blocked)}, and multiple-active is block. Stop it manually on all nodes ` +
+        `but one, then run: quorate resource cleanup ${blocked.configId}`
       : blockedText(blocked.configId, cluster.failedOperations);
     return [about(top, "resource-blocked", text)];
   }
   const failed = leaves.find((leaf) => leaf.failed && !leaf.managed);
   if (failed !== undefined) {
-    const text = `${failed.configId} has failed and is left as it is, as it is not managed`;
+    const text =
+      `${failed.configId} has failed and is not recovered because it is unmanaged. ` +
+      `For details, run: quorate why ${failed.configId}`;
     return [about(top, "resource-failed", text)];
   }
   const stopped = strandedOf(cluster, top, leaves);
   if (stopped !== null) {
-    const text = `${displayId(stopped)} is stopped though it should run: ${stopped.choice ?? ""}`;
+    const text =
+      `${displayId(stopped)} should be running but is stopped: ${stopped.choice ?? ""}. ` +
+      `For a fix, run: quorate why ${displayId(stopped)}`;
     return [about(top, "resource-stopped", text)];
   }
   const unpromoted = whyUnpromoted(top);
   if (unpromoted !== null) {
-    const text = `${top.id} runs, and none of its instances is promoted: ${unpromoted}`;
+    const text =
+      `${top.id} is running, but no instance is promoted: ${unpromoted}. ` +
+      `For a fix, run: quorate why ${top.id}`;
     return [about(top, "resource-unpromoted", text)];
   }
   return bannedPlaces(cluster, leaves);
@@ -56,8 +62,8 @@ function multipleActiveFindings(top: Resource): readonly Finding[] {
   const leaf = leavesOf(top).find((one) => one.managed && isActiveOnSeveral(one));
   if (leaf === undefined) return [];
   const text =
-    `${severalText(leaf)}: something outside the cluster has started it. ` +
-    "`quorate preflight` names systemd units that do so at boot";
+    `${severalText(leaf)}: it was started outside the cluster. ` +
+    "Run `quorate preflight` to find systemd units that start it at boot";
   return [about(top, "resource-multiple-active", text)];
 }
 
@@ -147,8 +153,8 @@ function bannedPlaces(cluster: Cluster, leaves: readonly Resource[]): readonly F
       const why = thresholdReached(cluster, leaf, node);
       if (why === null) continue;
       const text =
-        `${id} may not run on ${node.name} any more: ${why}. ` +
-        `When it is mended: quorate resource cleanup ${id}`;
+        `${id} is banned from ${node.name}: ${why}. ` +
+        `After fixing the cause, run: quorate resource cleanup ${id}`;
       const head = { kind: "resource-banned", severity: "warning", node: node.name } as const;
       found.set(`${id} ${node.name}`, { ...head, resource: id, text });
     }
@@ -159,7 +165,7 @@ function bannedPlaces(cluster: Cluster, leaves: readonly Resource[]): readonly F
 function nodeFindings(cluster: Cluster): readonly Finding[] {
   return cluster.nodes.flatMap(({ name, online, standbyOnFail, health }): Finding[] => {
     const head = { severity: "warning", node: name, resource: null } as const;
-    const text = `${name} is in standby since a resource failed there (on-fail=standby)`;
+    const text = `${name} is in standby because a resource failed there (on-fail=standby)`;
     return [
       ...(online && standbyOnFail ? [{ ...head, kind: "node-standby", text }] : []),
       ...(online && health !== "green"

@@ -21,7 +21,7 @@ export function collectWarnings(cluster: Cluster): string[] {
     );
   if (cluster.wishes.exceeded)
     warnings.push(
-      "So many colocation constraints depend on each other that not every wish for a node was weighed",
+      "Too many colocation constraints depend on each other: some node preferences were ignored",
     );
   for (const node of cluster.nodes) {
     if (node.unclean && fencingEnabled && !canFence(cluster, node))

@@ -105,7 +105,7 @@ function cleanups(context: ChangeContext): Change[] {
     const here = node !== null && places.includes(node) ? [node] : [];
     const ordered = [...here, ...places.filter((name) => name !== node)];
     return ordered.map((place): Change => ({
-      text: `Clean up the failures of ${id} on ${place}, once their cause is mended`,
+      text: `Fix the cause, then clean up the failures of ${id} on ${place}`,
       command: `quorate resource cleanup ${id} --node ${place}`,
       edit: withoutFailures(id, place),
     }));
@@ -119,7 +119,7 @@ function leftByMoves({ relations }: ChangeContext): Change[] {
       const subject = resources[0] ?? relations.id;
       const kind = id.startsWith("cli-ban-") ? "the ban" : "the preference";
       return {
-        text: `Remove ${kind} ${id} that a move of ${subject} has left`,
+        text: `Remove ${kind} ${id} left by a move of ${subject}`,
         command: `quorate resource clear ${subject}`,
         edit: withoutConstraint(id),
       };
@@ -149,7 +149,7 @@ function nodeSettings({ decision: { state }, relations, node }: ChangeContext): 
       ...(one.maintenance
         ? [
             {
-              text: `End the maintenance of ${one.name}`,
+              text: `Take ${one.name} out of maintenance`,
               command: `quorate node maintenance ${one.name} --off`,
               edit: withoutNodeAttribute(one.name, "maintenance"),
             },
@@ -159,7 +159,7 @@ function nodeSettings({ decision: { state }, relations, node }: ChangeContext): 
       one.health !== "green"
         ? [
             {
-              text: `Mend what makes the health of ${one.name} ${one.health}`,
+              text: `Fix the problem that makes the health of ${one.name} ${one.health}`,
               command: null,
               edit: withoutHealth(one),
             },
@@ -198,7 +198,7 @@ function resourceSettings({ cib, decision: { state }, relations }: ChangeContext
         ...(!readMeta("is-managed", set("is-managed"))
           ? [
               {
-                text: `Let ${id} be managed again (its is-managed is false)`,
+                text: `Make ${id} managed again (its is-managed is false)`,
                 command: `quorate resource set-meta ${id} is-managed true`,
                 edit: withMeta(id, "is-managed", "true"),
               },
@@ -207,7 +207,7 @@ function resourceSettings({ cib, decision: { state }, relations }: ChangeContext
         ...(readMeta("maintenance", set("maintenance"))
           ? [
               {
-                text: `End the maintenance of ${id}`,
+                text: `Take ${id} out of maintenance`,
                 command: `quorate resource set-meta ${id} maintenance false`,
                 edit: withMeta(id, "maintenance", "false"),
               },
@@ -246,7 +246,7 @@ function defaultSettings(
     ...(!readMeta("is-managed", set("is-managed"))
       ? [
           {
-            text: `Let ${id} be managed (rsc_defaults set is-managed to false)`,
+            text: `Make ${id} managed (rsc_defaults set is-managed to false)`,
             command: `quorate resource set-meta ${id} is-managed true`,
             edit: withMeta(id, "is-managed", "true"),
           },
@@ -255,7 +255,7 @@ function defaultSettings(
     ...(readMeta("maintenance", set("maintenance"))
       ? [
           {
-            text: `End the maintenance of ${id} (rsc_defaults set it)`,
+            text: `Take ${id} out of maintenance (set in rsc_defaults)`,
             command: `quorate resource set-meta ${id} maintenance false`,
             edit: withMeta(id, "maintenance", "false"),
           },
@@ -268,15 +268,15 @@ function clusterSettings({ cib, decision: { state, warnings } }: ChangeContext):
   const { options } = state;
   return [
     ...(readClusterOption("maintenance-mode", options["maintenance-mode"])
-      ? [option(cib, "maintenance-mode", "End the maintenance of the cluster")]
+      ? [option(cib, "maintenance-mode", "Take the cluster out of maintenance")]
       : []),
     ...(readClusterOption("stop-all-resources", options["stop-all-resources"])
-      ? [option(cib, "stop-all-resources", "Do not stop all resources any more")]
+      ? [option(cib, "stop-all-resources", "Allow resources to run again")]
       : []),
     ...(warnings.some((text) => text.includes("no fence device is configured"))
       ? [
           {
-            text: "Configure a fence device: without one nothing is started while fencing is enabled",
+            text: "Configure a fence device: while fencing is enabled, no resource starts without one",
             command: null,
             edit: withFenceDevice,
           },
@@ -316,7 +316,7 @@ function tickets({ cib, relations }: ChangeContext): Change[] {
     return [
       {
         text: granted
-          ? `End the standby of ticket ${ticket}`
+          ? `Take ticket ${ticket} out of standby`
           : `Grant ticket ${ticket} to this site`,
         command: null,
         edit: withTicket(ticket),
@@ -354,7 +354,7 @@ function preferredTags({ cib, relations: { chain } }: ChangeContext): Change[] {
     if (tag === "") return [];
     return [
       {
-        text: `Let ${id} prefer no tag (its ${PREFER_TAG} is ${tag})`,
+        text: `Remove the tag preference of ${id} (its ${PREFER_TAG} is ${tag})`,
         command: `quorate resource set-meta ${id} ${PREFER_TAG} ""`,
         edit: withMeta(id, PREFER_TAG, ""),
       },
@@ -397,7 +397,7 @@ export function capacities({ cib, decision, relations, node }: ChangeContext): C
       const known = shortages
         .map(
           ({ amount, needs, left, offers }) =>
-            `it offers ${offers} ${amount}, ${left} of it free, and ${relations.id} needs ${needs}`,
+            `it has ${offers} ${amount}, ${left} free, and ${relations.id} needs ${needs}`,
         )
         .join("; ");
       const edits = shortages.map(({ amount, needs, left, offers }) =>
@@ -405,7 +405,7 @@ export function capacities({ cib, decision, relations, node }: ChangeContext): C
       );
       return [
         {
-          text: `Give ${name} ${missing}, or free as much there (${known})`,
+          text: `Give ${name} ${missing}, or free that much on it (${known})`,
           command: null,
           edit: (given: Cib) => edits.reduce((changed, edit) => edit(changed), given),
         },
@@ -429,14 +429,14 @@ export function absences({ decision: { state }, node }: ChangeContext): Change[]
     ...chosen
       .filter(({ shutdown, online }) => shutdown && online)
       .map(({ name }): Change => ({
-        text: `Start the cluster services on ${name} again when they are down`,
+        text: `Start the cluster services on ${name} again after its shutdown completes`,
         command: null,
         edit: withNodeUp(name, true),
       })),
     ...chosen
       .filter(({ unclean }) => unclean)
       .map(({ name }): Change => ({
-        text: `Bring ${name} back: it has to be fenced and to start again`,
+        text: `Bring ${name} back: it must be fenced and then restarted`,
         command: null,
         edit: withNodeUp(name, true),
       })),
@@ -450,7 +450,7 @@ export function absences({ decision: { state }, node }: ChangeContext): Change[]
     ...chosen
       .filter(({ pending }) => pending)
       .map(({ name }): Change => ({
-        text: `Let ${name} finish joining the cluster`,
+        text: `Wait for ${name} to finish joining the cluster`,
         command: null,
         edit: withNodeUp(name, false),
       })),

@@ -110,7 +110,7 @@ export function staleReplicas({ relations }: ChangeContext): Change[] {
   return relations.constraints
     .filter(({ element }) => isOfDrbd(element))
     .map(({ id }): Change => ({
-      text: `Let DRBD synchronise the replica that is out of date: it then removes ${id} itself`,
+      text: `Let DRBD resynchronise the outdated replica; DRBD then removes ${id} itself`,
       command: null,
       edit: withoutConstraint(id),
     }));
@@ -157,7 +157,7 @@ export function preferences({
   if (promoted) return promotions(state.nodes, { top, node });
   const places = state.nodes.filter(({ name, online }) => (node === null ? online : name === node));
   return places.map(({ name }): Change => ({
-    text: `Prefer ${name} for ${top} above all (a location constraint of score INFINITY, until it is cleared)`,
+    text: `Pin ${top} to ${name} (adds an INFINITY location constraint that stays until cleared)`,
     command: `quorate resource move ${top} ${name} --keep`,
     // Uses the same id as `quorate resource move`, so it replaces an earlier move.
     edit: withConstraint(
@@ -212,7 +212,9 @@ function promotions(
         score: "INFINITY",
       });
       return {
-        text: `Prefer ${name} for the promoted instance of ${top}, if its data there is current (until it is cleared)`,
+        text:
+          `Pin the promoted instance of ${top} to ${name} until cleared, ` +
+          "but only if the data there is up to date",
         command: `quorate cib modify --allow-create --section constraints --xml-text '${serializeXml(constraint).trim()}'`,
         edit: withConstraint(constraint),
       };

@@ -143,7 +143,7 @@ function noInstanceText({ state }: Decision, { id, instance, primitives }: Relat
   const known = state.resources
     .map((one) => one.id)
     .filter((one) => primitives.includes(plainId(one)));
-  return `there is no instance ${id}${instance}: ${known.some((one) => one.includes(":")) ? `there are ${known.join(", ")}` : `${id} is no clone`}`;
+  return `there is no instance ${id}${instance}: ${known.some((one) => one.includes(":")) ? `the instances are ${known.join(", ")}` : `${id} is not a clone`}`;
 }
 
 function lostNodes({ nodes }: ClusterState): string[] {
@@ -219,7 +219,7 @@ function explainOrphan(
     plan: actions.filter((one) => plainId(one.resource) === resource),
     fencing,
     assignments: assignments.filter((one) => plainId(one.resource) === resource),
-    obstacles: [`${resource} is not configured any more: it is only left over`],
+    obstacles: [`${resource} is no longer configured (it is an orphan)`],
     failures: [],
     failCounts: [],
     change: null,

@@ -66,9 +66,9 @@ export function notesOf(context: ObstacleContext): string[] {
 }
 
 const NO_QUORUM: Readonly<Record<string, string>> = {
-  stop: "everything is stopped and nothing is started (no-quorum-policy is stop)",
-  freeze: "what runs goes on, and nothing new is started (no-quorum-policy is freeze)",
-  demote: "nothing is promoted and nothing new is started (no-quorum-policy is demote)",
+  stop: "all resources are stopped (no-quorum-policy is stop)",
+  freeze: "running resources continue, but no others start (no-quorum-policy is freeze)",
+  demote: "no resource is promoted or started (no-quorum-policy is demote)",
   suicide: "these nodes fence themselves (no-quorum-policy is suicide)",
 };
 
@@ -79,7 +79,7 @@ function clusterObstacles({ decision: { state, warnings } }: ObstacleContext): s
     ...(state.haveQuorum || policy === "ignore"
       ? []
       : [
-          `The cluster has no quorum, for not more than half of the nodes are there: ${NO_QUORUM[policy] ?? `no-quorum-policy is ${policy}`}`,
+          `The cluster has no quorum (at most half of the nodes are online): ${NO_QUORUM[policy] ?? `no-quorum-policy is ${policy}`}`,
         ]),
     ...(readClusterOption("maintenance-mode", options["maintenance-mode"])
       ? [
@@ -87,7 +87,7 @@ function clusterObstacles({ decision: { state, warnings } }: ObstacleContext): s
         ]
       : []),
     ...(readClusterOption("stop-all-resources", options["stop-all-resources"])
-      ? ["All resources are to be stopped (stop-all-resources=true)"]
+      ? ["All resources are disabled (stop-all-resources=true)"]
       : []),
     ...warnings.filter((text) => text.includes("no fence device is configured")),
   ];
@@ -109,30 +109,32 @@ function resourceObstacles({
     const wanted = readMeta("target-role", role);
     if (wanted === "Stopped") lines.push(`${id} is disabled: its target-role is ${role}`);
     if (promoted && (wanted === "Unpromoted" || wanted === "Slave"))
-      lines.push(`${id} is not to be promoted: its target-role is ${role}`);
+      lines.push(`${id} must not be promoted: its target-role is ${role}`);
     if (writtenMeta(cib, id, "clone-max") === "0")
-      lines.push(`${id} is to have no instance: its clone-max is 0`);
+      lines.push(`${id} has no instances: its clone-max is 0`);
     if (!readMeta("is-managed", writtenMeta(cib, id, "is-managed")))
-      lines.push(`${id} is not managed (is-managed=false): it is left as it is`);
+      lines.push(`${id} is unmanaged (is-managed=false): the cluster does not start or stop it`);
     if (readMeta("maintenance", writtenMeta(cib, id, "maintenance")))
-      lines.push(`${id} is in maintenance: it is left as it is`);
+      lines.push(`${id} is in maintenance: the cluster does not start or stop it`);
   }
   for (const own of state.resources.filter(({ id }) => isPartOf(relations, id))) {
     if (own.disabled && !lines.some((line) => line.includes("target-role")))
       lines.push(
-        `${relations.id} is disabled: target-role is Stopped, by rsc_defaults, its template or a rule`,
+        `${relations.id} is disabled: rsc_defaults, its template or a rule sets target-role to Stopped`,
       );
     if (own.blocked && own.runningOn.length > 1)
       lines.push(
-        `Its multiple-active is block: stop ${own.configId} by hand on all nodes but one, then clean it up`,
+        `Its multiple-active is block: stop ${own.configId} manually on all nodes but one, ` +
+          `then run \`quorate resource cleanup ${own.configId}\``,
       );
     else if (own.blocked) lines.push(blockedText(own.configId, state.failedOperations));
     else if (!own.managed && idle.some((node) => own.runningOn.includes(node)))
       lines.push(
-        `${own.runningOn.join(", ")}, where ${own.configId} runs, is in maintenance: it is left as it is`,
+        `${own.runningOn.join(", ")} is in maintenance: ` +
+          `the cluster does not start or stop ${own.configId} there`,
       );
     else if (!own.managed && lines.length === 0 && isFreeToRun(state))
-      lines.push(`${own.configId} is not managed now: it is left as it is`);
+      lines.push(`${own.configId} is currently unmanaged: the cluster does not start or stop it`);
   }
   return lines;
 }
@@ -150,7 +152,7 @@ function isFreeToRun({ options, nodes, resources }: Decision["state"]): boolean 
 export function blockedText(id: string, failed: readonly FailedOperation[]): string {
   const failures = failed.filter(({ resource }) => plainId(resource) === id);
   const worst = failures.find(({ task }) => task === "stop") ?? failures[0];
-  if (worst === undefined) return `${id} is blocked: nothing is done with it`;
+  if (worst === undefined) return `${id} is blocked: the cluster does not start or stop it`;
   return `${id} is blocked: ${failureText(worst)}; ${blockingRule(worst)}`;
 }
 
@@ -158,9 +160,9 @@ function blockingRule({ task, rc }: FailedOperation): string {
   if (task !== "stop") return `on-fail is block for ${task}`;
   const fence =
     rc === OCF_EXIT.neverRun
-      ? "is not fenced because an agent cannot be run"
-      : "cannot be fenced for it";
-  return `it may still be active there, and its node ${fence}, so nothing is started anywhere`;
+      ? "is not fenced merely because an agent could not be run"
+      : "cannot be fenced";
+  return `it may still be active there, and the node ${fence}, so it is not started anywhere else`;
 }
 
 /** Describes a failed operation, such as `start of db on n1 failed: disk full (rc=1, error)`. */
@@ -216,12 +218,14 @@ function neededObstacles(context: ObstacleContext): string[] {
     const clone = promoted ? plainClone(context.decision, relations) : null;
     if (clone !== null)
       return [
-        `${id} depends on where ${relations.id} is promoted, and that is nowhere: the meta attribute promotable of ${clone} is not true`,
+        `${id} needs a promoted instance of ${relations.id}, and there is none: ` +
+          `${clone} does not have the meta attribute promotable=true`,
       ];
     return promoted
       ? promotionObstacles(needed).map(
           (text) =>
-            `${id} depends on where ${relations.id} is promoted, and that is ${context.node === null ? "nowhere" : `not on ${context.node}`}: ${text}`,
+            `${id} needs a promoted instance of ${relations.id}, and there is none` +
+            `${context.node === null ? "" : ` on ${context.node}`}: ${text}`,
         )
       : [];
   });
@@ -272,7 +276,9 @@ function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
         ? "it cannot be fenced"
         : "it cannot be fenced without quorum";
       return runsThere || warnings.some((text) => text.startsWith(`${name} is unclean`))
-        ? [`${subject}, and ${cannot}: nothing that may run there is started elsewhere`]
+        ? [
+            `${subject}, and ${cannot}: resources that may be running there are not started elsewhere`,
+          ]
         : [];
     });
 }
@@ -344,7 +350,7 @@ function surplusInstances(
   }));
   const [surplus, all] = [homeless.length / primitives.length, own.length / primitives.length];
   return [
-    `${surplus} of ${all} instances of ${id} ${surplus === 1 ? "has" : "have"} no place: on every node ${reasonText(reasons)}`,
+    `${surplus} of ${all} instances of ${id} cannot run: on every node, ${reasonText(reasons)}`,
   ];
 }
 
@@ -363,7 +369,7 @@ function onlyInstance(
     (one) =>
       one.node === node && (one.excluded === null || rulingTerm(one)?.source === "colocation"),
   );
-  return fits ? [`The only instance has its place on ${first.to} (clone-max is 1)`] : [];
+  return fits ? [`The only instance is assigned to ${first.to} (clone-max is 1)`] : [];
 }
 
 /**
@@ -378,12 +384,12 @@ function placedElsewhere(
     ({ id, kind }) => kind === "bundle" && relations.chain.includes(id),
   );
   if (bundle !== undefined)
-    return [`${relations.id} runs in containers, which are nodes of their own: ${places}`];
+    return [`${relations.id} runs in containers, which count as separate nodes: ${places}`];
   const count = own.length / relations.primitives.length;
   const fits =
     own[0]?.candidates.some((one) => one.node === node && one.excluded === null) === true;
   return count > 1 && fits
-    ? [`All ${count} instances have their places elsewhere: ${places} (clone-max is ${count})`]
+    ? [`All ${count} instances are assigned to other nodes: ${places} (clone-max is ${count})`]
     : [];
 }
 
@@ -407,7 +413,7 @@ function nodeText(
       `${node} is no better for ${id} than ${chosen.node}: both have score ${scoreText(asked.score)}`,
     ];
   return [
-    `${node} has a lower score for ${id} than ${chosen.node}: ${scoreText(asked.score)} against ${scoreText(chosen.score)}`,
+    `${node} has a lower score for ${id} than ${chosen.node}: ${scoreText(asked.score)} versus ${scoreText(chosen.score)}`,
   ];
 }
 
@@ -424,11 +430,13 @@ function noNodeText(
   const id = plainId(resource);
   if (nodes.length === 0)
     return [
-      `There is no node for ${id}: the CIB has none yet. A running cluster adds its own; for a trial use \`quorate simulate --node-up NAME\``,
+      `There is no node for ${id}: the CIB has none yet. A running cluster adds its nodes ` +
+        "automatically; to try one out, use `quorate simulate --node-up NAME`",
     ];
   if (candidates.length === 0)
     return [
-      `${id} is allowed on no node: the cluster is opt-in (symmetric-cluster=false), and no location constraint names one`,
+      `${id} is not allowed on any node: the cluster is opt-in (symmetric-cluster=false), ` +
+        "and no location constraint enables a node",
     ];
   if (candidates.some(({ excluded }) => excluded === null)) return [];
   const reasons = told.map(({ node, excluded }) => ({
@@ -441,8 +449,8 @@ function noNodeText(
   const grouped = reasonText(reasons);
   return [
     reasons.every(({ reason }) => reason === first.reason)
-      ? `${id} can use no node: ${grouped.replace(/^it is /, "all are ")}`
-      : `${id} can use no node (${grouped})`,
+      ? `${id} cannot run on any node: ${grouped.replace(/^it is /, "all are ")}`
+      : `${id} cannot run on any node (${grouped})`,
   ];
 }
 
@@ -491,7 +499,8 @@ function looseness({ decision: { actions, assignments }, relations }: ObstacleCo
         !here.terms.some(({ source }) => source === "stickiness");
       return free
         ? [
-            `Nothing holds ${plainId(resource)} on ${from}: its resource-stickiness is 0, so any better score or emptier node moves it`,
+            `Nothing keeps ${plainId(resource)} on ${from}: its resource-stickiness is 0, ` +
+              "so it moves to any node with a higher score or fewer resources",
           ]
         : [];
     });

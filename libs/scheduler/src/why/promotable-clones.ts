@@ -22,7 +22,7 @@ export function promotables({ cib, decision, relations }: ChangeContext): Change
     }),
   );
   return [...clones].map(([clone, primitives]) => ({
-    text: `Make ${clone} promotable, as the constraints expect: its agent then says where`,
+    text: `Make ${clone} promotable, as its constraints require; its agent then sets the promotion scores`,
     command: `quorate resource set-meta ${clone} promotable true`,
     edit: withPromotion(clone, { primitives, nodes: decision.state.nodes.map(({ name }) => name) }),
   }));

@@ -105,5 +105,5 @@ function restText(score: number, terms: readonly ScoreTerm[]): string {
   if (Math.abs(score) >= INFINITY || terms.some((term) => Math.abs(term.score) >= INFINITY))
     return "";
   const rest = score - terms.reduce((sum, term) => sum + term.score, 0);
-  return rest === 0 ? "" : ` ${rest < 0 ? "-" : "+"} ${Math.abs(rest)} (from what goes with it)`;
+  return rest === 0 ? "" : ` ${rest < 0 ? "-" : "+"} ${Math.abs(rest)} (from colocated resources)`;
 }

@@ -173,10 +173,10 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       attributes: { n1: "fail-count-db#start_0=INFINITY", n2: "fail-count-db#start_0=INFINITY" },
     }),
     cause: [
-      "db: runs nowhere, because db can use no node: start of db failed: no such binary (rc=5, not installed)",
-      "db has failed for good on n1",
+      "db: runs nowhere, because db cannot run on any node: start of db failed: no such binary (rc=5, not installed)",
+      "db has failed permanently on n1",
     ],
-    change: "Clean up the failures of db on n1, once their cause is mended",
+    change: "Fix the cause, then clean up the failures of db on n1",
   },
   "moves-without-reason": {
     question: "It moves although nothing is wrong where it runs.",
@@ -190,8 +190,8 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     }),
     cause: [
       "Move mail n1 -> n2",
-      "but not for long, because n1 has a lower score for mail than n2: 0 against 10",
-      "Nothing holds mail on n1: its resource-stickiness is 0",
+      "but will not stay, because n1 has a lower score for mail than n2: 0 versus 10",
+      "Nothing keeps mail on n1: its resource-stickiness is 0",
       "n2 has the highest score, 10: location constraint mail-likes-n2",
     ],
     change: "Remove location constraint mail-likes-n2 (mail on n2, score 10)",
@@ -208,7 +208,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       constraints: '<rsc_location id="web-likes-n1" rsc="web" node="n1" score="100"/>',
     }),
     cause: [
-      "n1 has a lower score for web_ip than n2: 100 against 600",
+      "n1 has a lower score for web_ip than n2: 100 versus 600",
       "200 (resource-stickiness: it runs there)",
     ],
     change: "Raise the score of location constraint web-likes-n1 from 100 to 601",
@@ -232,14 +232,14 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       },
     }),
     cause: [
-      "only 1 of 3 run, on n1; stopped: web_fs, web_server, because web_fs can use no node",
+      "only 1 of 3 members running, on n1; stopped: web_fs, web_server, because web_fs cannot run on any node",
       "it failed there 3 times, migration-threshold is 3",
       "mount is read-only",
     ],
-    change: "Clean up the failures of web_fs on n1, once their cause is mended",
+    change: "Fix the cause, then clean up the failures of web_fs on n1",
   },
   "ban-left-by-a-move": {
-    question: "n1 is back, and it does not come home.",
+    question: "n1 is back, but the group does not return to it.",
     resource: "web",
     node: "n1",
     cib: sketch({
@@ -252,7 +252,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     cause: [
       "web: runs on n2, not on n1, because web_ip cannot use n1: location constraint cli-ban-web-on-n1",
     ],
-    change: "Remove the ban cli-ban-web-on-n1 that a move of web has left",
+    change: "Remove the ban cli-ban-web-on-n1 left by a move of web",
   },
   "blocked-by-a-failed-stop": {
     question: "The stop failed, and nothing happens any more.",
@@ -275,7 +275,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       "db is blocked: stop of db on n1 failed: device is busy (rc=1, error)",
       "it may still be active there",
     ],
-    change: "Clean up the failures of db on n1, once their cause is mended",
+    change: "Fix the cause, then clean up the failures of db on n1",
   },
   "waits-for-fencing": {
     question: "Its node is lost, and it does not start on the other.",
@@ -298,8 +298,8 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       quorum: false,
     }),
     cause: [
-      "db: runs on n1, but not for long, because the cluster has no quorum",
-      "everything is stopped and nothing is started",
+      "db: runs on n1, but will not stay, because the cluster has no quorum",
+      "all resources are stopped (no-quorum-policy is stop)",
     ],
     change: "Bring back enough nodes for quorum",
   },
@@ -314,7 +314,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       tickets:
         '<tickets><ticket_state id="paris" granted="false" last-granted="1767000000"/></tickets>',
     }),
-    cause: ["db: runs nowhere, because db can use no node: ticket paris is not granted"],
+    cause: ["db: runs nowhere, because db cannot run on any node: ticket paris is not granted"],
     change: "Grant ticket paris to this site",
   },
   "utilization-full": {
@@ -330,7 +330,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     }),
     cause: ["not enough cpu: it needs 4, n2 has 3 left"],
     change:
-      "Give n2 1 more cpu, or free as much there (it offers 8 cpu, 3 of it free, and report needs 4)",
+      "Give n2 1 more cpu, or free that much on it (it has 8 cpu, 3 free, and report needs 4)",
   },
   "promoted-nowhere": {
     question: "The database runs everywhere and is promoted nowhere.",
@@ -338,7 +338,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     cib: sketch({ nodes: "n1 n2", resources: PROMOTABLE, running: "db@n1 db@n2" }),
     cause: ["pg: runs on n1, n2, none promoted, because its promotion score is -1"],
     change:
-      "Prefer n1 for the promoted instance of pg, if its data there is current (until it is cleared)",
+      "Pin the promoted instance of pg to n1 until cleared, but only if the data there is up to date",
   },
   "not-promoted-here": {
     question: "n1 was to be the primary.",
@@ -369,10 +369,10 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
         '<rsc_colocation id="with-primary" rsc="address" with-rsc="pg" with-rsc-role="Promoted" score="INFINITY"/>',
     }),
     cause: [
-      "address: runs nowhere, because address depends on where pg is promoted, and that is nowhere",
+      "address: runs nowhere, because address needs a promoted instance of pg, and there is none",
     ],
     change:
-      "Prefer n1 for the promoted instance of pg, if its data there is current (until it is cleared)",
+      "Pin the promoted instance of pg to n1 until cleared, but only if the data there is up to date",
   },
   "follows-the-primary": {
     question: "The address should be on n2.",
@@ -387,10 +387,10 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
         '<rsc_colocation id="with-primary" rsc="address" with-rsc="pg" with-rsc-role="Promoted" score="INFINITY"/>',
     }),
     cause: [
-      "not on n2, because address depends on where pg is promoted, and that is not on n2: promoted-max is 1",
+      "not on n2, because address needs a promoted instance of pg, and there is none on n2: promoted-max is 1",
     ],
     change:
-      "Prefer n2 for the promoted instance of pg, if its data there is current (until it is cleared)",
+      "Pin the promoted instance of pg to n2 until cleared, but only if the data there is up to date",
   },
   "to-be-fenced-for-it": {
     question: "The stop failed. What now?",
@@ -410,7 +410,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     }),
     cause: [
       "db: runs on n1, FAILED",
-      "after the fencing of n1",
+      "once fencing of n1 completes",
       "n1 has to be fenced before db may start elsewhere",
     ],
     change: null,
@@ -470,7 +470,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     }),
     cause: [
       "db: runs on n2, not on n1, because db cannot use n1: it is in standby",
-      "No single change would make it run on n1, but these would together",
+      "No single change would make it run on n1, but these changes together would",
     ],
     change: null,
   },
@@ -496,9 +496,9 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     }),
     cause: [
       "it failed there 2 times, migration-threshold is 2",
-      "this is forgotten at 2026-01-01 13:00:00 UTC",
+      "the fail count expires at 2026-01-01 13:00:00 UTC",
     ],
-    change: "Wait until 2026-01-01 13:00:01 UTC: a failure is forgotten or a rule changes then",
+    change: "Wait until 2026-01-01 13:00:01 UTC, when a failure expires or a date rule changes",
   },
   "only-at-night": {
     question: "It is not allowed on n1, and no one knows why.",
@@ -512,7 +512,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
         '<rsc_location id="by-day" rsc="report"><rule id="r" score="-INFINITY"><expression id="e" attribute="#uname" operation="eq" value="n1"/><date_expression id="d" operation="lt" end="2026-01-01 18:00:00Z"/></rule></rsc_location><rsc_location id="home" rsc="report" node="n1" score="50"/>',
     }),
     cause: ["location constraint by-day (node = n1 and date before 2026-01-01 18:00:00Z)"],
-    change: "Wait until 2026-01-01 18:00:00 UTC: a failure is forgotten or a rule changes then",
+    change: "Wait until 2026-01-01 18:00:00 UTC, when a failure expires or a date rule changes",
   },
   "clone-misses-a-node": {
     question: "Is it everywhere?",
@@ -560,7 +560,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       running: "web_ip@n1 web_fs@n1",
     }),
     cause: [
-      "web_fs: runs on n1, not on n2, because the only instance has its place on n1 (clone-max is 1)",
+      "web_fs: runs on n1, not on n2, because the only instance is assigned to n1 (clone-max is 1)",
     ],
     change: "Allow webs one more instance (its clone-max is 1)",
   },
@@ -573,7 +573,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       running: "",
     }),
     cause: [
-      "1 of 5 instances of queues has no place: on every node 2 instances are there already (clone-node-max is 2)",
+      "1 of 5 instances of queues cannot run: on every node, 2 instances are there already (clone-node-max is 2)",
     ],
     change: null,
   },
@@ -587,7 +587,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       constraints: '<rsc_location id="not-there" rsc="webs" node="n2" score="-INFINITY"/>',
     }),
     cause: [
-      "web_fs has its place on n1: n1 is the only node it can run on (n2: webs must not run there: location constraint not-there)",
+      "web_fs is assigned to n1: n1 is the only node it can run on (n2: webs must not run there: location constraint not-there)",
     ],
     change: null,
   },
@@ -601,7 +601,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       constraints: `<rsc_location id="both" rsc="db"><rule id="r" score="50"><expression id="e" attribute="#uname" operation="defined"/></rule></rsc_location>
         <rsc_location id="rather-not" rsc="db" node="n1" score="-20"/>`,
     }),
-    cause: ["n2 has the highest score, 50; n1 has less: location constraint rather-not"],
+    cause: ["n2 has the highest score, 50; n1 scores lower: location constraint rather-not"],
     change: null,
   },
   "an-instance": {
@@ -616,7 +616,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     change: "Start the cluster services on n2",
   },
   "left-alone": {
-    question: "It is not watched any more.",
+    question: "It is no longer monitored.",
     resource: "db",
     cib: sketch({
       nodes: "n1 n2",
@@ -624,7 +624,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
       running: "db@n1",
       nodeAttributes: { n1: "maintenance=true" },
     }),
-    cause: ["db: runs on n1", "n1, where db runs, is in maintenance: it is left as it is"],
+    cause: ["db: runs on n1", "n1 is in maintenance: the cluster does not start or stop db there"],
     change: null,
   },
   "active-twice": {
@@ -637,7 +637,7 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     }),
     cause: [
       "db: is active on n1 and n2 at the same time",
-      "its multiple-active is block: stop db by hand on all nodes but one, then clean it up",
+      "its multiple-active is block: stop db manually on all nodes but one, then run `quorate resource cleanup db`",
     ],
     change: null,
   },

@@ -98,27 +98,27 @@ test.each<{
   {
     name: "not managed",
     given: { resources: primitive("a", "is-managed=false") },
-    want: "Let a be managed again (its is-managed is false)",
+    want: "Make a managed again (its is-managed is false)",
   },
   {
     name: "in maintenance",
     given: { resources: primitive("a", "maintenance=true") },
-    want: "End the maintenance of a",
+    want: "Take a out of maintenance",
   },
   {
     name: "cluster in maintenance",
     given: { resources: primitive("a"), options: "stonith-enabled=false maintenance-mode=true" },
-    want: "End the maintenance of the cluster (option maintenance-mode)",
+    want: "Take the cluster out of maintenance (option maintenance-mode)",
   },
   {
     name: "everything stopped",
     given: { resources: primitive("a"), options: "stonith-enabled=false stop-all-resources=true" },
-    want: "Do not stop all resources any more (option stop-all-resources)",
+    want: "Allow resources to run again (option stop-all-resources)",
   },
   {
     name: "no fence device",
     given: { resources: primitive("a"), options: "stonith-enabled=true" },
-    want: "Configure a fence device: without one nothing is started while fencing is enabled",
+    want: "Configure a fence device: while fencing is enabled, no resource starts without one",
   },
   {
     name: "it avoids a tag of the node",
@@ -127,7 +127,7 @@ test.each<{
       tags: `<tag id="hdd"><obj_ref id="n1"/></tag>`,
     },
     node: "n1",
-    want: "Let a prefer no tag (its quorate-prefer-tag is hdd:-INFINITY)",
+    want: "Remove the tag preference of a (its quorate-prefer-tag is hdd:-INFINITY)",
   },
   {
     name: "its node is in standby",
@@ -139,7 +139,7 @@ test.each<{
     name: "its node is in maintenance",
     given: { resources: primitive("a"), n1: attributes("n1", "maintenance=true") },
     node: "n1",
-    want: "End the maintenance of n1",
+    want: "Take n1 out of maintenance",
   },
   {
     name: "its node is off",
@@ -158,7 +158,7 @@ test.each<{
       n1: attributes("n1", "#health_disk=red"),
     },
     node: "n1",
-    want: "Mend what makes the health of n1 red",
+    want: "Fix the problem that makes the health of n1 red",
   },
   {
     name: "a location keeps it away",
@@ -170,7 +170,7 @@ test.each<{
     want: "Remove location constraint l (a on n1, score -INFINITY)",
   },
   {
-    name: "the one it is with is kept away",
+    name: "its colocation primary is banned",
     given: {
       resources: primitive("a") + primitive("b"),
       constraints:
@@ -180,7 +180,7 @@ test.each<{
     want: "Remove location constraint l (b on n1, score -INFINITY)",
   },
   {
-    name: "the one it comes after is disabled",
+    name: "the resource it is ordered after is disabled",
     given: {
       resources: primitive("a") + primitive("b", "target-role=Stopped"),
       constraints: '<rsc_order id="o" first="b" then="a"/>',
@@ -191,7 +191,7 @@ test.each<{
     name: "opt-in",
     given: { resources: primitive("a"), options: "stonith-enabled=false symmetric-cluster=false" },
     node: "n1",
-    want: "Prefer n1 for a above all (a location constraint of score INFINITY, until it is cleared)",
+    want: "Pin a to n1 (adds an INFINITY location constraint that stays until cleared)",
   },
   {
     name: "a weak preference",
@@ -204,7 +204,7 @@ test.each<{
     want: "Raise the score of location constraint l from 5 to 10",
   },
   {
-    name: "it sticks for ever",
+    name: "infinite stickiness",
     node: "n1",
     want: "Set the resource-stickiness of a to 0 (it is INFINITY)",
     given: {
@@ -216,7 +216,7 @@ test.each<{
   {
     name: "it was moved away, and would stay there",
     node: "n1",
-    want: "Prefer n1 for a above all (a location constraint of score INFINITY, until it is cleared)",
+    want: "Pin a to n1 (adds an INFINITY location constraint that stays until cleared)",
     given: {
       resources: primitive("a", "resource-stickiness=5"),
       constraints: '<rsc_location id="cli-prefer-a" rsc="a" node="n2" score="INFINITY"/>',
@@ -231,7 +231,7 @@ test.each<{
     },
   },
   {
-    name: "a clone of none",
+    name: "a clone with clone-max=0",
     resource: "k",
     given: { resources: `<clone id="k">${metaSet("k", "clone-max=0")}${primitive("a")}</clone>` },
     want: "Allow k one more instance (its clone-max is 0)",
@@ -247,7 +247,7 @@ test.each<{
   },
   {
     name: "its ticket is in standby",
-    want: "End the standby of ticket paris",
+    want: "Take ticket paris out of standby",
     given: {
       resources: primitive("a"),
       constraints: '<rsc_ticket id="c" rsc="a" ticket="paris"/>',
@@ -284,7 +284,7 @@ test("reports a clone that lacks promotable=true, and does not suggest removing 
     null,
   );
   expect(obstacles).toStrictEqual([
-    "a depends on where k is promoted, and that is nowhere: the meta attribute promotable of k is not true",
+    "a needs a promoted instance of k, and there is none: k does not have the meta attribute promotable=true",
   ]);
   expect(change?.found.map(({ command }) => command)).toStrictEqual([
     "quorate resource set-meta k promotable true",
@@ -313,7 +313,7 @@ test("never suggests promoting a replica that DRBD has marked as out of date", (
   expect(answer).toBe("no");
   expect(change?.found).toMatchObject([
     {
-      text: "Let DRBD synchronise the replica that is out of date: it then removes drbd-fence-by-handler-r0-k itself",
+      text: "Let DRBD resynchronise the outdated replica; DRBD then removes drbd-fence-by-handler-r0-k itself",
       command: null,
     },
   ]);
@@ -384,7 +384,7 @@ test("names the term that excludes a node with a negative score", () => {
     "n1",
   );
   expect(obstacles).toStrictEqual([
-    "a cannot use n1: its score is -50 (must not be where b is: b is put on n1)",
+    "a cannot use n1: its score is -50 (must not run with b, which is assigned to n1)",
   ]);
 });
 

@@ -88,7 +88,7 @@ function findDate(context: ChangeContext): FoundChange[] {
     if (decision !== null)
       return [
         {
-          text: `Wait until ${utcText(atMs)}: a failure is forgotten or a rule changes then`,
+          text: `Wait until ${utcText(atMs)}, when a failure expires or a date rule changes`,
           command: null,
           alsoMoves: otherMoves(decision, context),
         },

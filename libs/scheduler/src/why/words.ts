@@ -11,7 +11,7 @@ import type { FoundChange } from "./what-if.ts";
 export function explanationLines(explanation: ResourceExplanation): string[] {
   const { resource, answer, obstacles, assignments, node, promoted } = explanation;
   const [cause, ...others] = answer === "no" ? obstacles : ["", ...obstacles];
-  const title = { there: "Worth knowing:", coming: "In its way:", no: "Also in its way:" }[answer];
+  const title = { there: "Notes:", coming: "Obstacles:", no: "Other obstacles:" }[answer];
   return [
     `${resource}: ${nowText(explanation)}${causeText(explanation, cause ?? "")}`,
     ...planLines(explanation),
@@ -20,7 +20,7 @@ export function explanationLines(explanation: ResourceExplanation): string[] {
       others.map((text) => `    * ${text}.`),
     ),
     ...(promoted ? promotionLines(assignments) : candidateLines(assignments, node)),
-    ...section("What failed:", failureLines(explanation)),
+    ...section("Failures:", failureLines(explanation)),
     ...changeLines(explanation),
   ];
 }
@@ -46,7 +46,7 @@ function causeText(
   const leaves = plan.some(
     ({ task, blocked }) => !blocked && ["Stop", "Move", "Migrate"].includes(task),
   );
-  return leaves ? `, but not for long, because ${clause}` : `; ${clause}`;
+  return leaves ? `, but will not stay, because ${clause}` : `; ${clause}`;
 }
 
 function nowText({ now, kind, lost }: ResourceExplanation): string {
@@ -73,7 +73,7 @@ function nowText({ now, kind, lost }: ResourceExplanation): string {
   const missing = now
     .filter((one) => one.nodes.length === 0)
     .map(({ resource }) => plainId(resource));
-  return `only ${active.length} of ${now.length} run, on ${nodes.join(", ")}${failed}; stopped: ${[...new Set(missing)].join(", ")}`;
+  return `only ${active.length} of ${now.length} members running, on ${nodes.join(", ")}${failed}; stopped: ${[...new Set(missing)].join(", ")}`;
 }
 
 function planLines({
@@ -86,14 +86,15 @@ function planLines({
 }: ResourceExplanation): string[] {
   const first =
     answer === "coming" && fencing.length > 0
-      ? `, after the fencing of ${fencing.map((one) => one.node).join(", ")}`
+      ? `, once fencing of ${fencing.map((one) => one.node).join(", ")} completes`
       : "";
   const heading = {
     there:
-      plan.length === 0 ? "It is where it is to be." : "It runs, and this is to be done with it:",
-    coming: `It will run${node === null ? "" : ` on ${node}`} once this has been done${first}:`,
-    no:
-      plan.length === 0 ? "The cluster will do nothing about it." : "What the cluster makes of it:",
+      plan.length === 0
+        ? "It is running where it should."
+        : "It is running, and these actions are planned:",
+    coming: `It will run${node === null ? "" : ` on ${node}`} after these actions${first}:`,
+    no: plan.length === 0 ? "No actions are planned for it." : "Planned actions:",
   }[answer];
   const lines = plan.map(
     ({ task, resource, from, to, blocked }) =>
@@ -104,13 +105,13 @@ function planLines({
     ...new Set(
       told.map(
         ({ resource, to, reason }) =>
-          `    ${plainId(resource)} ${to === null ? "is not to run" : `has its place on ${to}`}: ${reason}.`,
+          `    ${plainId(resource)} ${to === null ? "will not run" : `is assigned to ${to}`}: ${reason}.`,
       ),
     ),
   ];
   const causes = [...new Set(plan.flatMap((one) => one.causes))].filter(
     (cause) =>
-      !cause.startsWith("no node is left") && !reasons.some((line) => line.includes(cause)),
+      !cause.startsWith("no node can run it") && !reasons.some((line) => line.includes(cause)),
   );
   return [
     `  ${answer === "coming" && lines.length === 0 ? "It will run there." : heading}`,
@@ -137,12 +138,12 @@ function failureLines({ failures, failCounts }: ResourceExplanation): string[] {
     (one) => `    * ${failureText(one)}${one.atMs === null ? "" : `, at ${utcText(one.atMs)}`}.`,
   );
   const counts = failCounts.map(({ resource, node, count, migrationThreshold, expiresAtMs }) => {
-    const times = count >= INFINITY ? "for good" : count === 1 ? "once" : `${count} times`;
+    const times = count >= INFINITY ? "permanently" : count === 1 ? "once" : `${count} times`;
     const limit =
       migrationThreshold >= INFINITY
         ? ""
         : `; its migration-threshold is ${scoreText(migrationThreshold)}`;
-    return `    * ${plainId(resource)} has failed ${times} on ${node}${limit}${expiresAtMs === null ? "" : `; this is forgotten at ${utcText(expiresAtMs)}`}.`;
+    return `    * ${plainId(resource)} has failed ${times} on ${node}${limit}${expiresAtMs === null ? "" : `; the fail count expires at ${utcText(expiresAtMs)}`}.`;
   });
   const dated = operations.filter(
     (line) => !operations.some((other) => other !== line && other.startsWith(line.slice(0, -1))),
@@ -167,11 +168,11 @@ function changeLines({ change, node, answer, promoted }: ResourceExplanation): s
     ];
   if (together.length > 0)
     return [
-      `  No single change would ${goal}, but these would together:`,
+      `  No single change would ${goal}, but these changes together would:`,
       ...together.flatMap(foundLines),
     ];
   return [
-    `  No single change that would ${goal} was found (${tried} tried${more ? ", there are more" : ""}).`,
+    `  Found no single change that would ${goal} (${tried} tried${more ? ", more remain" : ""}).`,
   ];
 }
 

@@ -444,7 +444,7 @@ describe("resource move", () => {
       ),
     ).toBe(0);
     expect(out).toBe(
-      "server0 is stopping on node1 (2 of 2 run)\nserver0 runs on node3, and stays there\n",
+      "server0 is stopping on node1 (2 of 2 running)\nserver0 runs on node3, and stays there\n",
     );
   });
 
@@ -541,7 +541,7 @@ describe("--dry-run", () => {
       want: ["ip0", "fs0"]
         .map(
           (id) =>
-            `would stop ${id} on node1 (${id} must not run on node1: it is not configured any more)\n`,
+            `would stop ${id} on node1 (${id} must not run on node1: it is no longer configured)\n`,
         )
         .join(""),
     },

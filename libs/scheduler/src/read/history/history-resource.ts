@@ -137,7 +137,7 @@ function createOrphan(cluster: Cluster, element: XmlElement, id: string): Resour
   if (isFenceDevice(resource)) cluster.haveFenceDevice = true;
   linkOrphan(cluster, resource);
   if (cluster.options.stopOrphanResources)
-    banEverywhere(cluster, resource, ban("orphan", "it is not configured any more"));
+    banEverywhere(cluster, resource, ban("orphan", "it is no longer configured"));
   else resource.managed = false;
   cluster.resources.push(resource);
   return resource;
