@@ -17,10 +17,10 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { filesIn, orUsage, readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import type { Level } from "./compare.ts";
-import { disturb } from "./disturb.ts";
+import { injectFaults } from "./inject-faults.ts";
 import { generateCib, parseFeatures } from "./generate.ts";
-import { judge } from "./judge.ts";
-import type { Verdict } from "./judge.ts";
+import { compareWithPacemaker } from "./compare-with-pacemaker.ts";
+import type { Verdict } from "./compare-with-pacemaker.ts";
 import { shrink } from "./shrink.ts";
 
 /** Number of crm_simulate processes that run concurrently. */
@@ -58,7 +58,7 @@ interface Case {
 const tally = {
   compared: 0,
   refused: 0,
-  troubled: 0,
+  incomplete: 0,
   crashed: 0,
   equal: { L0: 0, L1: 0, L2: 0, L3: 0 },
   through: { L0: 0, L1: 0, L2: 0, L3: 0 },
@@ -94,7 +94,7 @@ async function work(open: Generator<Case>): Promise<void> {
 async function compare({ name, xml, left, seed }: Case): Promise<Case | null> {
   let verdict: Verdict | null;
   try {
-    verdict = await judge(xml);
+    verdict = await compareWithPacemaker(xml);
   } catch (error) {
     tally.crashed++;
     report(
@@ -108,21 +108,21 @@ async function compare({ name, xml, left, seed }: Case): Promise<Case | null> {
     tally.refused++;
     return null;
   }
-  const { same, wrong, trouble, cibAfter } = verdict;
-  if (trouble !== null) tally.troubled++;
+  const { same, wrong, graphProblem, cibAfter } = verdict;
+  if (graphProblem !== null) tally.incomplete++;
   count(same);
   if (wrong.length > 0) {
     report(
-      trouble === "circle" ? apart : differing,
+      graphProblem === "circle" ? apart : differing,
       { name, xml },
-      `${wrong.join(" ")}${trouble === null ? "" : ` (${trouble})`}`,
+      `${wrong.join(" ")}${graphProblem === null ? "" : ` (${graphProblem})`}`,
     );
     if (values.shrink) await showSmallest(name, xml, verdict);
   }
   if (left === 0 || cibAfter === "") return null;
   return {
     name: `seed ${seed} round ${rounds - left + 1}`,
-    xml: disturb(cibAfter, seed * 1000 + left),
+    xml: injectFaults(cibAfter, seed * 1000 + left),
     left: left - 1,
     seed,
   };
@@ -138,14 +138,14 @@ function report(list: string[], { name, xml }: Pick<Case, "name" | "xml">, what:
 async function showSmallest(name: string, xml: string, verdict: Verdict): Promise<void> {
   const lines = new Set(verdict.lines);
   const small = await shrink(xml, async (smaller) => {
-    const next = await judge(smaller).catch(() => null);
+    const next = await compareWithPacemaker(smaller).catch(() => null);
     return (
       next !== null &&
-      next.trouble === verdict.trouble &&
+      next.graphProblem === verdict.graphProblem &&
       next.lines.some((line) => lines.has(line))
     );
   });
-  const left = small === null ? null : await judge(small);
+  const left = small === null ? null : await compareWithPacemaker(small);
   if (small !== null && left !== null) console.log(`${name}:\n${small}\n${left.lines.join("\n")}`);
 }
 
@@ -166,7 +166,7 @@ await Promise.all(Array.from({ length: PARALLEL }, () => work(open)));
 const percent = (count: number): string =>
   tally.compared === 0 ? "-" : `${((100 * count) / tally.compared).toFixed(2)} %`;
 console.log(
-  `compared ${tally.compared} (Pacemaker's graph cannot complete in ${tally.troubled}); ` +
+  `compared ${tally.compared} (Pacemaker's graph cannot complete in ${tally.incomplete}); ` +
     `rejected by Pacemaker ${tally.refused}; differing with a cyclic graph ${apart.length}; ` +
     `crashes ${tally.crashed}`,
 );

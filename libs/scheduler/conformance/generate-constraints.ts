@@ -3,9 +3,9 @@
  * ranking of the resources, so they never form a cycle.
  */
 import type { XmlElement } from "@quorate/cib";
-import type { Draft } from "./draft.ts";
-import { NOW, uniqueId, xml } from "./draft.ts";
-import { addTag } from "./generate-rare.ts";
+import type { Draft } from "./generator-state.ts";
+import { NOW, uniqueId, xml } from "./generator-state.ts";
+import { addTag } from "./generate-rare-features.ts";
 
 interface Field {
   /** Ids of the top-level resources. Fence devices are included only if there are no others. */

@@ -1,8 +1,8 @@
 /** Generates the operation history of one resource on one node of a random CIB. */
 import type { XmlElement } from "@quorate/cib";
 import { operationDigest } from "@quorate/ocf";
-import type { Draft, PrimitiveDraft } from "./draft.ts";
-import { NOW, xml } from "./draft.ts";
+import type { Draft, PrimitiveDraft } from "./generator-state.ts";
+import { NOW, xml } from "./generator-state.ts";
 
 export interface Activity {
   readonly running: boolean;

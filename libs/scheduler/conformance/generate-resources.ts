@@ -3,9 +3,9 @@
  * clones, remote and guest nodes, and bundles.
  */
 import type { XmlElement } from "@quorate/cib";
-import type { Draft, OperationDraft, TopDraft } from "./draft.ts";
-import { pairs, uniqueId, xml } from "./draft.ts";
-import { viaTemplate } from "./generate-rare.ts";
+import type { Draft, OperationDraft, TopDraft } from "./generator-state.ts";
+import { pairs, uniqueId, xml } from "./generator-state.ts";
+import { viaTemplate } from "./generate-rare-features.ts";
 
 /** Fills `draft.tops` and `draft.primitives`, and adds remote and guest nodes to `draft.nodes`. */
 export function generateResources(draft: Draft): XmlElement {
@@ -338,8 +338,8 @@ function operationsOf(
       }),
     ]);
   };
-  const trouble = features.has("failures") && dice.chance(15);
-  const onFail = trouble
+  const hasFault = features.has("failures") && dice.chance(15);
+  const onFail = hasFault
     ? dice.pick(["restart", "stop", "ignore", "block", "standby", ...(fencing ? ["fence"] : [])])
     : undefined;
   const timeout = dice.chance(50) ? { timeoutMs: dice.pick([15_000, 30_000, 5000]) } : {};
@@ -348,7 +348,7 @@ function operationsOf(
     add("monitor", intervalMs, { role: "Unpromoted", onFail, ...timeout });
     add("monitor", intervalMs + 1000, {
       role: "Promoted",
-      onFail: trouble && dice.chance(50) ? "demote" : onFail,
+      onFail: hasFault && dice.chance(50) ? "demote" : onFail,
     });
   } else {
     add("monitor", intervalMs, { onFail, ...timeout, enabled: !dice.chance(4) });
@@ -357,12 +357,12 @@ function operationsOf(
   if (dice.chance(20))
     add("start", 0, {
       timeoutMs: 40_000,
-      onFail: trouble ? dice.pick(["block", "restart", "stop", "ignore"]) : undefined,
+      onFail: hasFault ? dice.pick(["block", "restart", "stop", "ignore"]) : undefined,
     });
   if (dice.chance(20))
     add("stop", 0, {
       timeoutMs: 90_000,
-      onFail: trouble ? dice.pick(["block", "ignore", ...(fencing ? ["fence"] : [])]) : undefined,
+      onFail: hasFault ? dice.pick(["block", "ignore", ...(fencing ? ["fence"] : [])]) : undefined,
     });
   return list;
 }

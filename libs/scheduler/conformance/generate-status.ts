@@ -3,11 +3,11 @@
  * history.
  */
 import type { XmlElement } from "@quorate/cib";
-import type { Draft, NodeDraft, PrimitiveDraft, TopDraft } from "./draft.ts";
-import { NOW, pairs, xml } from "./draft.ts";
+import type { Draft, NodeDraft, PrimitiveDraft, TopDraft } from "./generator-state.ts";
+import { NOW, pairs, xml } from "./generator-state.ts";
 import { history } from "./generate-history.ts";
 import type { Activity } from "./generate-history.ts";
-import { rareAttributes } from "./generate-rare.ts";
+import { rareAttributes } from "./generate-rare-features.ts";
 
 /** Node conditions in which resources may be active on the node. */
 const MAY_RUN: ReadonlySet<string> = new Set([

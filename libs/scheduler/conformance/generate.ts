@@ -4,16 +4,16 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import { serializeXml } from "@quorate/cib";
-import { Dice } from "./dice.ts";
-import type { Draft, Feature, NodeCondition } from "./draft.ts";
-import { FEATURES, NOW, pairs, xml } from "./draft.ts";
+import { Dice } from "./seeded-random.ts";
+import type { Draft, Feature, NodeCondition } from "./generator-state.ts";
+import { FEATURES, NOW, pairs, xml } from "./generator-state.ts";
 import { generateConstraints } from "./generate-constraints.ts";
-import { fencingTopology, rareOptions, ruledDefaults } from "./generate-rare.ts";
+import { fencingTopology, rareOptions, ruledDefaults } from "./generate-rare-features.ts";
 import { generateResources } from "./generate-resources.ts";
 import { generateStatus } from "./generate-status.ts";
 
-export { FEATURES } from "./draft.ts";
-export type { Feature } from "./draft.ts";
+export { FEATURES } from "./generator-state.ts";
+export type { Feature } from "./generator-state.ts";
 
 /** Parses `all` or a comma-separated list of features. Throws if a name is unknown. */
 export function parseFeatures(text: string): ReadonlySet<Feature> {
@@ -132,7 +132,7 @@ function clusterOptions(draft: Draft): Record<string, string> {
   return { ...options, ...rareOptions(draft) };
 }
 
-const TROUBLES: readonly (readonly [NodeCondition, number])[] = [
+const NODE_FAULTS: readonly (readonly [NodeCondition, number])[] = [
   ["standby", 4],
   ["offline", 3],
   ["lost", 5],
@@ -158,12 +158,12 @@ function addNodes(draft: Draft): void {
       utilization["cpu"] = String(dice.between(2, 10));
       if (dice.chance(60)) utilization["memory"] = String(dice.between(2, 12));
     }
-    const trouble = number === 1 ? dice.chance(8) : dice.chance(35);
-    const condition = !trouble
+    const hasFault = number === 1 ? dice.chance(8) : dice.chance(35);
+    const condition = !hasFault
       ? "online"
       : number === 1
         ? dice.pick(["standby", "shutdown"] as const)
-        : dice.weighted(TROUBLES);
+        : dice.weighted(NODE_FAULTS);
     nodes.push({
       id: String(number),
       name: `n${number}`,

@@ -118,13 +118,13 @@ console.log(
   `${all.reduce((sum, { passed }) => sum + passed, 0)} of ${all.reduce((sum, { cases }) => sum + cases, 0)} pass; decided in ${Math.round(decideMs)} ms`,
 );
 const decided = new Set(all.flatMap(({ ids }) => ids));
-const overcome = [...KNOWN_DIFFERENCES.keys()].filter(
+const nowPassing = [...KNOWN_DIFFERENCES.keys()].filter(
   (id) =>
     decided.has(id) && !all.some(({ failed }) => failed.some((line) => line.startsWith(`${id}:`))),
 );
-if (overcome.length > 0)
+if (nowPassing.length > 0)
   console.log(
-    `These cases now pass; remove them from known-differences.ts: ${overcome.join(", ")}`,
+    `These cases now pass; remove them from known-differences.ts: ${nowPassing.join(", ")}`,
   );
 if (unexpected > 0) console.log(`${unexpected} cases differ unexpectedly`);
-process.exit(unexpected > 0 || overcome.length > 0 ? 1 : 0);
+process.exit(unexpected > 0 || nowPassing.length > 0 ? 1 : 0);

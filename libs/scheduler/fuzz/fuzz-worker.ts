@@ -2,8 +2,8 @@
  * Worker thread of the fuzzer: schedules mutated CIBs while the main thread enforces the timeout.
  */
 import { parentPort } from "node:worker_threads";
-import type { FuzzAnswer } from "./decide-spoilt.ts";
-import { decideSpoilt } from "./decide-spoilt.ts";
+import type { FuzzAnswer } from "./schedule-mutated.ts";
+import { scheduleMutated } from "./schedule-mutated.ts";
 
 /** A CIB text and the wall-clock time at which to schedule it. */
 export interface FuzzJob {
@@ -19,7 +19,7 @@ export interface FuzzReply {
 
 parentPort?.on("message", ({ text, nowMs }: FuzzJob) => {
   const before = process.threadCpuUsage();
-  const answer = decideSpoilt(text, nowMs);
+  const answer = scheduleMutated(text, nowMs);
   const { user, system } = process.threadCpuUsage(before);
   parentPort?.postMessage({ answer, cpuMs: (user + system) / 1000 } satisfies FuzzReply);
 });

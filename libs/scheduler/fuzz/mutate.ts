@@ -5,7 +5,7 @@
 import type { XmlElement } from "@quorate/cib";
 import { parseXml, serializeXml } from "@quorate/cib";
 import type { Prng } from "@quorate/core";
-import { entangle } from "./entangle.ts";
+import { mutateStructure } from "./mutate-structure.ts";
 
 /** Edge-case values that replace random attribute values. */
 const VALUES = [
@@ -113,15 +113,15 @@ const BYTE_MARKS = [
 const ENCODINGS = ["UTF-16", "ISO-8859-1", "UTF-7", "EBCDIC-CP-US", "utf-8", "x"];
 
 /** Applies a random kind of mutation. The input need not be valid XML. */
-export function spoil(text: string, prng: Prng): string {
+export function mutate(text: string, prng: Prng): string {
   const way = prng.below(8);
-  if (way === 0) return spoilBytes(text, prng);
+  if (way === 0) return mutateBytes(text, prng);
   const parsed = way < 3 ? null : parseXml(text);
-  return parsed?.ok === true ? spoilTree(parsed.value, prng) : spoilText(text, prng);
+  return parsed?.ok === true ? mutateTree(parsed.value, prng) : mutateText(text, prng);
 }
 
 /** Simulates a file that is truncated, contains invalid bytes, or declares the wrong encoding. */
-function spoilBytes(text: string, prng: Prng): string {
+function mutateBytes(text: string, prng: Prng): string {
   const bytes = Buffer.from(
     prng.below(3) === 0
       ? `<?xml version="1.0" encoding="${ENCODINGS[prng.below(ENCODINGS.length)]!}"?>${text}`
@@ -145,20 +145,20 @@ function spoilBytes(text: string, prng: Prng): string {
 }
 
 /** Inserts, deletes, repeats or replaces a few characters. */
-function spoilText(text: string, prng: Prng): string {
-  let spoilt = text;
+function mutateText(text: string, prng: Prng): string {
+  let mutated = text;
   for (let times = 1 + prng.below(4); times > 0; times--) {
-    const at = prng.below(spoilt.length + 1);
+    const at = prng.below(mutated.length + 1);
     const length = prng.below(3) === 0 ? prng.below(200) : prng.below(3);
     const piece =
       prng.below(4) === 0
-        ? spoilt.slice(at, at + length).repeat(2)
+        ? mutated.slice(at, at + length).repeat(2)
         : prng.below(2) === 0
           ? CHARACTERS[prng.below(CHARACTERS.length)]!
           : "";
-    spoilt = spoilt.slice(0, at) + piece + spoilt.slice(at + length);
+    mutated = mutated.slice(0, at) + piece + mutated.slice(at + length);
   }
-  return spoilt;
+  return mutated;
 }
 
 /** A mutation is discarded if the document would exceed this number of elements. */
@@ -168,33 +168,35 @@ const SIZE_MAX = 30_000;
  * Deletes, duplicates, moves or renames a few elements or attributes, or gives them odd values.
  * Half of the results have validate-with="none", so that schema violations reach the scheduler.
  */
-export function spoilTree(root: XmlElement, prng: Prng): string {
-  let spoilt =
+export function mutateTree(root: XmlElement, prng: Prng): string {
+  let mutated =
     prng.below(2) === 0
       ? root
       : { ...root, attributes: { ...root.attributes, "validate-with": "none" } };
   for (let times = 1 + prng.below(6); times > 0; times--) {
     const next =
-      prng.below(3) === 0 ? entangle(spoilt, prng) : spoilOne(spoilt, prng, countElements(spoilt));
-    if (countElements(next) <= SIZE_MAX) spoilt = next;
+      prng.below(3) === 0
+        ? mutateStructure(mutated, prng)
+        : mutateOne(mutated, prng, countElements(mutated));
+    if (countElements(next) <= SIZE_MAX) mutated = next;
   }
-  return serializeXml(spoilt);
+  return serializeXml(mutated);
 }
 
 /** Mutates one element, chosen uniformly from the tree. */
-function spoilOne(element: XmlElement, prng: Prng, size: number): XmlElement {
+function mutateOne(element: XmlElement, prng: Prng, size: number): XmlElement {
   let left = prng.below(size);
-  if (left === 0) return spoilElement(element, prng);
+  if (left === 0) return mutateElement(element, prng);
   left -= 1;
   for (const [at, child] of element.children.entries()) {
     const below = countElements(child);
-    if (left < below) return { ...element, children: spoilChild(element.children, at, prng) };
+    if (left < below) return { ...element, children: mutateChild(element.children, at, prng) };
     left -= below;
   }
   return element;
 }
 
-function spoilChild(
+function mutateChild(
   children: readonly XmlElement[],
   at: number,
   prng: Prng,
@@ -215,11 +217,11 @@ function spoilChild(
     case 5:
       return children.with(at, { ...child, children: [child] });
     default:
-      return children.with(at, spoilOne(child, prng, countElements(child)));
+      return children.with(at, mutateOne(child, prng, countElements(child)));
   }
 }
 
-function spoilElement(element: XmlElement, prng: Prng): XmlElement {
+function mutateElement(element: XmlElement, prng: Prng): XmlElement {
   const names = Object.keys(element.attributes);
   const name =
     names.length === 0 || prng.below(6) === 0

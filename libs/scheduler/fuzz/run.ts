@@ -10,21 +10,21 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { Prng } from "@quorate/core";
 import { filesIn, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
-import type { FuzzAnswer } from "./decide-spoilt.ts";
+import type { FuzzAnswer } from "./schedule-mutated.ts";
 import type { FuzzReply } from "./fuzz-worker.ts";
-import { spoil } from "./mutate.ts";
+import { mutate } from "./mutate.ts";
 
-type Judged =
+type CaseResult =
   | FuzzAnswer
   | { readonly kind: "slow" }
   | { readonly kind: "died"; readonly message: string };
 
-const LIMIT_MS = 5_000;
+const CPU_LIMIT_MS = 5_000;
 /** Wall-clock timeout for one case. It is generous because the machine may be busy. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const MEMORY_MB = 500;
 const NOW_MS = 1_700_000_000_000;
-const NEWS_EVERY = 1_000;
+const PROGRESS_EVERY = 1_000;
 
 const values = readToolOptions({
   dir: { type: "string" },
@@ -40,17 +40,17 @@ const texts = new Map<string, string>();
 const tally = { decided: 0, refused: 0, bad: 0 };
 const slowest = { seed: 0, cpuMs: 0 };
 /** Callback that receives the worker's next result. */
-let answered: (judged: Judged, cpuMs: number) => void = () => {};
+let answered: (result: CaseResult, cpuMs: number) => void = () => {};
 let worker = startWorker();
 const start = whole("--start", values.start, 0);
 const end = start + whole("--count", values.count, 1);
 for (let seed = start; seed < end; seed++) {
   const { name, text } = makeCase(seed);
   const answer = await ask(seed, text);
-  if (answer.kind === "decided" || (answer.kind === "refused" && answer.said !== ""))
+  if (answer.kind === "decided" || (answer.kind === "refused" && answer.message !== ""))
     tally[answer.kind] += 1;
   else report(seed, { name, text }, answer);
-  if ((seed - start + 1) % NEWS_EVERY === 0)
+  if ((seed - start + 1) % PROGRESS_EVERY === 0)
     process.stdout.write(
       `${seed - start + 1}: ${tally.decided} decided, ${tally.refused} rejected, ${tally.bad} failed\n`,
     );
@@ -71,7 +71,7 @@ function makeCase(seed: number): { name: string; text: string } {
   const name = documents[prng.below(documents.length)]!;
   const text = texts.get(name) ?? readFileSync(join(dir, name), "utf8");
   texts.set(name, text);
-  return { name, text: spoil(text, prng) };
+  return { name, text: mutate(text, prng) };
 }
 
 function startWorker(): Worker {
@@ -79,16 +79,16 @@ function startWorker(): Worker {
     resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
   });
   made.on("message", ({ answer, cpuMs }: FuzzReply) =>
-    answered(cpuMs > LIMIT_MS ? { kind: "slow" } : answer, cpuMs),
+    answered(cpuMs > CPU_LIMIT_MS ? { kind: "slow" } : answer, cpuMs),
   );
   made.on("error", (error) => answered({ kind: "died", message: error.message }, 0));
   return made;
 }
 
 /** Runs one case in the worker thread, and replaces the worker if it hangs or dies. */
-async function ask(seed: number, text: string): Promise<Judged> {
-  const limit = setTimeout(() => answered({ kind: "slow" }, PATIENCE_MS), PATIENCE_MS);
-  const judged = await new Promise<Judged>((resolve) => {
+async function ask(seed: number, text: string): Promise<CaseResult> {
+  const limit = setTimeout(() => answered({ kind: "slow" }, TIMEOUT_MS), TIMEOUT_MS);
+  const result = await new Promise<CaseResult>((resolve) => {
     answered = (answer, cpuMs) => {
       if (cpuMs > slowest.cpuMs) Object.assign(slowest, { seed, cpuMs });
       resolve(answer);
@@ -97,21 +97,21 @@ async function ask(seed: number, text: string): Promise<Judged> {
   });
   clearTimeout(limit);
   answered = () => {};
-  if (judged.kind === "slow" || judged.kind === "died") {
+  if (result.kind === "slow" || result.kind === "died") {
     await worker.terminate();
     worker = startWorker();
   }
-  return judged;
+  return result;
 }
 
 function report(
   seed: number,
   { name, text }: { name: string; text: string },
-  judged: Judged,
+  result: CaseResult,
 ): void {
   tally.bad += 1;
   process.stdout.write(
-    `seed ${seed} (${name}): ${judged.kind} ${"stack" in judged ? judged.stack.split("\n").slice(0, 4).join("\n    ") : "message" in judged ? judged.message : ""}\n`,
+    `seed ${seed} (${name}): ${result.kind} ${"stack" in result ? result.stack.split("\n").slice(0, 4).join("\n    ") : "message" in result ? result.message : ""}\n`,
   );
   if (keep === undefined) return;
   mkdirSync(keep, { recursive: true });

@@ -9,7 +9,7 @@ import { compareCase, LEVELS } from "../conformance/compare.ts";
 import type { ExpectedCase } from "../conformance/compare.ts";
 import { decideCase } from "../conformance/decide-case.ts";
 import { KNOWN_DIFFERENCES } from "../conformance/known-differences.ts";
-import { rearrange, writeLoosely } from "../conformance/rearrange.ts";
+import { rearrange, writeLoosely } from "../conformance/shuffle-cib.ts";
 import { schedule } from "./schedule.ts";
 
 const KIT = join(import.meta.dirname, "../../../../shared/conformance");

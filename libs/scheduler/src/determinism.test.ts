@@ -17,23 +17,23 @@ import {
 } from "@quorate/cib";
 import { Prng } from "@quorate/core";
 import { expect, test, vi } from "vitest";
-import { NOW } from "../conformance/draft.ts";
+import { NOW } from "../conformance/generator-state.ts";
 import { generateCib, parseFeatures } from "../conformance/generate.ts";
-import { ORDERLESS, rearrange, writeLoosely } from "../conformance/rearrange.ts";
-import { spoilTree } from "../fuzz/mutate.ts";
+import { ORDERLESS, rearrange, writeLoosely } from "../conformance/shuffle-cib.ts";
+import { mutateTree } from "../fuzz/mutate.ts";
 import { schedule } from "./schedule.ts";
 import { simulateGraph } from "./simulate.ts";
 
 const NOW_MS = NOW * 1000;
 /** These tests are CPU-bound, so they need a long timeout on a busy machine. */
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const SEEDS = Array.from({ length: 12 }, (_, seed) => seed + 1);
 
 /**
  * A CIB with features that the random CIBs lack: unfencing of several nodes, monitors that start at
  * the same time, and a time-of-day rule.
  */
-const LET_IN = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration><crm_config/>
+const UNFENCING_CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration><crm_config/>
   <nodes>${["n1", "n2", "n3", "n4"].map((node) => `<node id="${node}" uname="${node}"/>`).join("")}</nodes>
   <resources><primitive id="device" class="stonith" type="fence_scsi"><meta_attributes id="m"><nvpair id="m-p" name="provides" value="unfencing"/></meta_attributes></primitive>
     <clone id="c"><primitive id="p" class="ocf" provider="test" type="Dummy"><operations>
@@ -41,7 +41,7 @@ const LET_IN = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num
   <constraints><rsc_location id="l" rsc="c"><rule id="r" score="-INFINITY" boolean-op="and"><expression id="e" attribute="#uname" operation="eq" value="n4"/>
     <date_expression id="d" operation="in_range" start="2025-06-15 15:00:00" end="2025-06-15 16:00:00"/><date_expression id="h" operation="date_spec"><date_spec id="s" hours="15"/></date_expression>
   </rule></rsc_location></constraints></configuration><status>${["n1", "n2", "n3", "n4"].map((node) => `<node_state id="${node}" uname="${node}" in_ccm="true" crmd="online" join="member" expected="member"/>`).join("")}</status></cib>`;
-const texts = [...SEEDS.map((seed) => generateCib(seed, parseFeatures("all"))), LET_IN];
+const texts = [...SEEDS.map((seed) => generateCib(seed, parseFeatures("all"))), UNFENCING_CIB];
 
 function treeOf(text: string): XmlElement {
   const parsed = parseXml(text);
@@ -74,7 +74,7 @@ test.each(ORDERLESS)(
     });
     expect(moved.length).toBeGreaterThan(5);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -82,19 +82,19 @@ test(
   () => {
     let decided = 0;
     for (let seed = 0; seed < 60; seed++) {
-      const parsed = parseXml(spoilTree(treeOf(texts[seed % texts.length]!), new Prng(seed)));
+      const parsed = parseXml(mutateTree(treeOf(texts[seed % texts.length]!), new Prng(seed)));
       if (!parsed.ok) continue;
-      const spoilt = parsed.value;
-      const decision = decide(serializeXml(spoilt));
+      const mutated = parsed.value;
+      const decision = decide(serializeXml(mutated));
       expect(
-        decide(serializeXml(rearrange(spoilt, new Prng(seed)))) === decision,
+        decide(serializeXml(rearrange(mutated, new Prng(seed)))) === decision,
         `seed ${seed}`,
       ).toBe(true);
       if (decision !== "refused") decided++;
     }
     expect(decided).toBeGreaterThan(30);
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -106,7 +106,7 @@ test(
       expect(decide(other) === decide(text), `document ${seed}`).toBe(true);
     }
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -131,7 +131,7 @@ test(
       ).toBe(true);
     }
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 test(
@@ -148,7 +148,7 @@ test(
       }
     }
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );
 
 /**
@@ -205,5 +205,5 @@ test(
       some.map(() => true),
     );
   },
-  PATIENCE_MS,
+  TIMEOUT_MS,
 );

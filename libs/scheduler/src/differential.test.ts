@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { decideCase } from "../conformance/decide-case.ts";
-import { disturb } from "../conformance/disturb.ts";
-import { NOW } from "../conformance/draft.ts";
+import { injectFaults } from "../conformance/inject-faults.ts";
+import { NOW } from "../conformance/generator-state.ts";
 import { FEATURES, generateCib, parseFeatures } from "../conformance/generate.ts";
 import type { Feature } from "../conformance/generate.ts";
-import { judge } from "../conformance/judge.ts";
-import { askOracle, oracleIsInstalled } from "../conformance/oracle.ts";
+import { compareWithPacemaker } from "../conformance/compare-with-pacemaker.ts";
+import { askOracle, oracleIsInstalled } from "../conformance/crm-simulate-oracle.ts";
 import { shrink } from "../conformance/shrink.ts";
 
 const SEEDS = Array.from({ length: 25 }, (_, seed) => seed + 1);
@@ -55,8 +55,8 @@ describe("random CIBs", () => {
     for (const seed of SEEDS.slice(0, 6)) {
       const xml = generateCib(seed, all);
       expect(() => decideCase(xml, { now: `@${NOW}` })).not.toThrow();
-      expect(disturb(xml, seed)).toBe(disturb(xml, seed));
-      expect(() => decideCase(disturb(xml, seed), { now: `@${NOW}` })).not.toThrow();
+      expect(injectFaults(xml, seed)).toBe(injectFaults(xml, seed));
+      expect(() => decideCase(injectFaults(xml, seed), { now: `@${NOW}` })).not.toThrow();
     }
   });
 });
@@ -76,10 +76,10 @@ describe.runIf(oracleIsInstalled())("comparison with Pacemaker", () => {
   test.each(SEEDS.slice(6, 14))("seed %i matches, also after fault injection", async (seed) => {
     let xml = generateCib(seed, all);
     for (let round = 0; round < 2; round++) {
-      const verdict = await judge(xml);
+      const verdict = await compareWithPacemaker(xml);
       if (verdict === null) throw new Error("Pacemaker rejected the CIB");
       expect(verdict.lines).toEqual([]);
-      xml = disturb(verdict.cibAfter, seed);
+      xml = injectFaults(verdict.cibAfter, seed);
     }
   });
 

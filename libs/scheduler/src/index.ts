@@ -1,7 +1,7 @@
 export { injectOperation } from "./inject-operation.ts";
 export type { Injected, PretendedResult } from "./inject-operation.ts";
-export { moveOutlook, moveSubject } from "./move-outlook.ts";
-export type { MoveOutlook } from "./move-outlook.ts";
+export { moveOutlook, moveSubject } from "./move-progress.ts";
+export type { MoveOutlook } from "./move-progress.ts";
 export { FENCING_DISABLED_WARNING } from "./report/warnings.ts";
 export { readState, schedule } from "./schedule.ts";
 export { simulateGraph } from "./simulate.ts";
@@ -27,7 +27,7 @@ export type {
 export { explainResource } from "./why/explain-resource.ts";
 export type { ResourceExplanation, WhyQuestion } from "./why/explain-resource.ts";
 export type { FoundChange, WhatIf } from "./why/what-if.ts";
-export { didYouMean } from "./why/near-names.ts";
-export { explanationLines } from "./why/words.ts";
-export { compareOutlines, outlineOf } from "./outline.ts";
-export type { DecisionOutline, OutlineDifference } from "./outline.ts";
+export { didYouMean } from "./why/did-you-mean.ts";
+export { explanationLines } from "./why/format-explanation.ts";
+export { compareOutlines, outlineOf } from "./decision-outline.ts";
+export type { DecisionOutline, OutlineDifference } from "./decision-outline.ts";

@@ -20,8 +20,8 @@ import { type Result, err, ok } from "@quorate/core";
 import { findNode } from "./model/find-node.ts";
 import { presentDigest } from "./read/history/digests.ts";
 import { hasPlainFailCounts } from "./read/history/fail-counts.ts";
-import { readCluster } from "./read/history/state.ts";
-import { didYouMean } from "./why/near-names.ts";
+import { readCluster } from "./read/history/read-cluster.ts";
+import { didYouMean } from "./why/did-you-mean.ts";
 
 export interface PretendedResult {
   /** The resource id. For an anonymous clone, the instance number is optional and may be any. */
@@ -43,7 +43,7 @@ export interface Injected {
   }[];
 }
 
-const NOBODY = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+const SIMULATED_DC_ID = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
 /** Probe exit codes that are not failures: running, not running, and running promoted. */
 const PROBE_FINDINGS: ReadonlySet<number> = new Set([0, 7, 8]);
@@ -138,8 +138,8 @@ function operationEntry(
     "call-id": String(callId),
     "rc-code": String(rc),
     "op-status": "0",
-    "transition-key": `${callId}:-1:${target}:${NOBODY}`,
-    "transition-magic": `0:${rc};${callId}:-1:${target}:${NOBODY}`,
+    "transition-key": `${callId}:-1:${target}:${SIMULATED_DC_ID}`,
+    "transition-magic": `0:${rc};${callId}:-1:${target}:${SIMULATED_DC_ID}`,
     "exit-reason": "simulated",
     "last-rc-change": seconds(nowMs),
     "exec-time": "0",

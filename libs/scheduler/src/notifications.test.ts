@@ -149,7 +149,7 @@ describe("clone notifications (expected results from crm_simulate 2.1.5)", () =>
 
 describe("notification variables for agents", () => {
   const { actions } = schedule(sketch({ nodes: "n1 n2~ n3", running: "n1 n2" }), NOW_MS).graph;
-  const told = (task: string, node: string): Record<string, string> => {
+  const notifyVariables = (task: string, node: string): Record<string, string> => {
     const action = actions.find(
       (one) =>
         one.kind === "rsc" &&
@@ -163,7 +163,7 @@ describe("notification variables for agents", () => {
   };
 
   test("a notification lists the planned actions and the current role of each instance", () => {
-    expect(told("pre_notify_stop", "n1")).toEqual({
+    expect(notifyVariables("pre_notify_stop", "n1")).toEqual({
       notify_type: "pre",
       notify_operation: "stop",
       notify_key_type: "pre",
@@ -197,7 +197,7 @@ describe("notification variables for agents", () => {
       notify_start_uname: starts,
       notify_active_uname: active,
       notify_type: type,
-    } = told("p_start", "n3");
+    } = notifyVariables("p_start", "n3");
     expect({ starts, active, type }).toEqual({ starts: "n3", active: "n1 n2", type: undefined });
   });
 

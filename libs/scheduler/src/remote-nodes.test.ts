@@ -474,18 +474,18 @@ function follows(graph: Graph, first: string, next: string): boolean {
 }
 
 test("actions name their router node and the nodes that they take down", () => {
-  const told = (given: Sketch): string[] =>
+  const routing = (given: Sketch): string[] =>
     schedule(load(given), NOW_MS)
       .graph.actions.filter((action) => action.router !== undefined || action.downed !== undefined)
       .map(({ key, router, downed }) => `${key}: ${router ?? "-"}; ${downed?.join(" ") ?? "-"}`)
       .toSorted();
-  expect(told(STOPPING)).toEqual(["a_stop_0: n1; -", "r_stop_0: -; r"]);
-  expect(told(MOVING)).toEqual([
+  expect(routing(STOPPING)).toEqual(["a_stop_0: n1; -", "r_stop_0: -; r"]);
+  expect(routing(MOVING)).toEqual([
     "a_monitor_10000: n1; -",
     "a_stop_0: n1; -",
     "stonith-n2-reboot: -; n2",
   ]);
-  expect(told(LOST)).toEqual([
+  expect(routing(LOST)).toEqual([
     "a_monitor_10000: n1; -",
     "a_start_0: n1; -",
     "stonith-g-reboot: -; g",

@@ -7,24 +7,24 @@
  */
 import type { Cib } from "@quorate/cib";
 import { child } from "@quorate/cib";
-import { planActions } from "./actions/collectives.ts";
+import { planActions } from "./actions/collective-actions.ts";
 import { clearOrphanFailCounts, planDefinitionChanges } from "./actions/definition-changes.ts";
 import { planFencingAndShutdown } from "./actions/fencing.ts";
 import { planNotifications } from "./actions/notifications.ts";
 import { planProbes } from "./actions/probes.ts";
 import { assignAll } from "./assign/assign.ts";
-import { addInternalColocations, applyCriteria } from "./assign/criteria.ts";
-import { orderRemoteActions, voidOrderingsOfHeld } from "./order/remote-orderings.ts";
+import { addInternalColocations, applyCriteria } from "./assign/initial-scores.ts";
+import { orderRemoteActions, disableGuestToContainerOrderings } from "./order/remote-orderings.ts";
 import { readConstraints } from "./constraints/read-constraints.ts";
 import type { Cluster } from "./model/cluster.ts";
-import { applyStoredOrderings, orderProbes } from "./order/apply-stored.ts";
+import { applyStoredOrderings, orderProbes } from "./order/apply-stored-orderings.ts";
 import { addInternalOrderings } from "./order/internal-orderings.ts";
-import { breakLoadLoops } from "./order/load-loops.ts";
+import { breakLoadLoops } from "./order/migration-deadlocks.ts";
 import { blockFromStart, propagate } from "./order/propagate.ts";
 import { reportState } from "./read/report-state.ts";
 import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
-import { readCluster } from "./read/history/state.ts";
+import { readCluster } from "./read/history/read-cluster.ts";
 import { reportAssignments } from "./report/assignments.ts";
 import { reportFindings } from "./report/findings.ts";
 import { buildGraph } from "./report/graph.ts";
@@ -97,6 +97,6 @@ function order(cluster: Cluster): void {
   blockFromStart(cluster);
   orderProbes(cluster);
   propagate(cluster);
-  voidOrderingsOfHeld(cluster);
+  disableGuestToContainerOrderings(cluster);
   breakLoadLoops(cluster);
 }

@@ -60,7 +60,7 @@ export function simulateGraph(
   const executed: string[] = [];
   for (const action of inOrder(cib, decision.graph)) {
     executed.push(lineOf(action));
-    const failure = failures.find((pretended) => isMeant(pretended, action));
+    const failure = failures.find((pretended) => matches(pretended, action));
     if (failure !== undefined)
       return failAt(makeCib(toElement(root)), executed, { action, pretended: failure, nowMs });
     carryOut(root, action, nowMs);
@@ -68,7 +68,7 @@ export function simulateGraph(
   return { executed, after: makeCib(toElement(root)), failure: null };
 }
 
-function isMeant({ resource, task, intervalMs, node }: PretendedResult, action: Action): boolean {
+function matches({ resource, task, intervalMs, node }: PretendedResult, action: Action): boolean {
   if (
     action.kind !== "rsc" ||
     action.task !== task ||
@@ -111,7 +111,7 @@ function failAt(
  * a resource's newest action first. Actions in a cycle are omitted.
  */
 function inOrder(cib: Cib, graph: Graph): Action[] {
-  const actions = wholesFirst(cib, newestFirst(graph.actions));
+  const actions = parentsFirst(cib, newestFirst(graph.actions));
   const done = new Set<number>();
   const sorted: Action[] = [];
   for (let progress = true; progress;) {
@@ -140,7 +140,7 @@ function newestFirst(actions: readonly Action[]): readonly Action[] {
  * Moves the actions of clones and groups before those of their members. The graph lists members
  * first.
  */
-function wholesFirst(cib: Cib, actions: readonly Action[]): readonly Action[] {
+function parentsFirst(cib: Cib, actions: readonly Action[]): readonly Action[] {
   const places = new Map<string, { readonly top: string; readonly depth: number }>();
   const note = (element: XmlElement, top: string, depth: number): void => {
     places.set(element.attributes["id"] ?? "", { top, depth });

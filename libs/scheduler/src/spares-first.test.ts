@@ -25,7 +25,7 @@ function heartbeatSite({ groups, fencing }: Site): Cib {
   const resources = groups.map(
     (count, at) => `<group id="g${at + 1}">${members(at + 1, count)}</group>`,
   );
-  const wishes = groups.map(
+  const preferences = groups.map(
     (_, at) => `<rsc_location id="l${at + 1}" rsc="g${at + 1}">
     <rule id="r${at + 1}" score="100">
       <expression id="e${at + 1}" attribute="#uname" operation="eq" value="n${at + 1}"/></rule></rsc_location>`,
@@ -36,7 +36,7 @@ function heartbeatSite({ groups, fencing }: Site): Cib {
       <nvpair id="o2" name="default_resource_stickiness" value="200"/>
     </attributes></cluster_property_set></crm_config><nodes/>
     <resources>${fencing}${resources.join("")}</resources>
-    <constraints>${wishes.join("")}</constraints></configuration><status/></cib>`);
+    <constraints>${preferences.join("")}</constraints></configuration><status/></cib>`);
   if (!loaded.ok) throw new Error(loaded.error.issues.map(({ message }) => message).join("\n"));
   return loaded.value.cib;
 }

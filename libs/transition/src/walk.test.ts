@@ -1,7 +1,7 @@
 import { Prng } from "@quorate/core";
 import { expect, test } from "vitest";
 import type { Action, Graph } from "./graph.ts";
-import { restrictToNode, withoutActions } from "./restrict.ts";
+import { restrictToNode, withoutActions } from "./restrict-graph.ts";
 import { Walk, type WalkEffect } from "./walk.ts";
 
 // Graph syntax: "b<a" means b runs after a. The prefix "_" marks a pseudo action, and the suffix
@@ -162,9 +162,9 @@ test("without quorum, a node keeps its own stops, ordered through the removed ac
     nodeActionLimit: 1,
     recheckAtMs: null,
   };
-  const alone = restrictToNode(graph, "n1");
-  expect(alone.nodeActionLimit).toBeUndefined();
-  expect(alone.actions.map(({ id, key, after }) => ({ id, key, after }))).toEqual([
+  const restricted = restrictToNode(graph, "n1");
+  expect(restricted.nodeActionLimit).toBeUndefined();
+  expect(restricted.actions.map(({ id, key, after }) => ({ id, key, after }))).toEqual([
     { id: 0, key: "r0_start_0", after: [] },
     { id: 1, key: "r3_start_0", after: [0] },
   ]);

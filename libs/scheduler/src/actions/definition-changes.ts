@@ -2,12 +2,12 @@
  * Compares the operation history with the configuration, and plans actions for resources and
  * operations that were removed or changed (3-actions C).
  */
-import { ORDER, tell } from "../model/action.ts";
+import { ORDER, setExtraMeta } from "../model/action.ts";
 import { isAddressedByHost } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import { groupedBy } from "../model/grouped.ts";
+import { groupedBy } from "../model/group-by.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { agentChanged } from "../read/definition.ts";
 import { compareDigests, isCompared } from "../read/history/digests.ts";
@@ -248,8 +248,8 @@ export function turnIntoCancel(action: PlannedAction, callId: number | null): vo
   action.optional = false;
   action.cancels ??= action.task;
   action.task = "cancel";
-  tell(action, "operation", action.cancels);
-  if (callId !== null) tell(action, "call_id", String(callId));
+  setExtraMeta(action, "operation", action.cancels);
+  if (callId !== null) setExtraMeta(action, "call_id", String(callId));
 }
 
 /** Clears the fail counts of orphans, so that they start from zero if they are configured again. */

@@ -2,9 +2,9 @@
  * The action that fences one node. It is created as optional when first referenced, and becomes
  * required once the scheduler decides to fence the node (3-actions N3).
  */
-import { tell } from "../model/action.ts";
+import { setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node, PlannedAction } from "../model/objects.ts";
+import type { Node, PlannedAction } from "../model/working-types.ts";
 import { blankAction } from "./request-action.ts";
 
 export type FenceOperation = "off" | "reboot" | "on";
@@ -25,7 +25,7 @@ export function fenceAction(
       optional: true,
     }),
   );
-  tell(fence, "stonith_action", operation);
+  setExtraMeta(fence, "stonith_action", operation);
   return fence;
 }
 

@@ -2,13 +2,13 @@
  * Plans the fencing and shutdown of nodes, and orders resource actions around them (3-actions N,
  * S).
  */
-import { ORDER, tell } from "../model/action.ts";
+import { ORDER, setExtraMeta } from "../model/action.ts";
 import { runsInBundle } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { anyManaged, canFence } from "../model/cluster.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { requiresFencing, topOf } from "../model/resource.ts";
-import { attach } from "../order/attach.ts";
+import { attach } from "../order/add-ordering.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { delayByPriority } from "../read/node-priorities.ts";
 import { fenceAction } from "./fence-action.ts";
@@ -183,7 +183,7 @@ function planShutdown(cluster: Cluster, node: Node): PlannedAction {
       optional: false,
     }),
   );
-  tell(shutdown, "op_no_wait", "true");
+  setExtraMeta(shutdown, "op_no_wait", "true");
   shutdown.reason = `${node.name} asked to leave`;
   for (const stop of cluster.actions.all) {
     const { resource } = stop;

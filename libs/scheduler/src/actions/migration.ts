@@ -1,7 +1,7 @@
 /** Live migration of a running resource to another node (3-actions R3, R4, V1 to V4). */
-import { ORDER, tell } from "../model/action.ts";
+import { ORDER, setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { planCleanup } from "./definition-changes.ts";
 import { requestAction } from "./request-action.ts";
@@ -61,8 +61,8 @@ export function planMigration(
     ? [request("migrate_from", target)]
     : [request("migrate_to", source), request("migrate_from", target)];
   for (const action of moves) {
-    tell(action, "migrate_source", source.name);
-    tell(action, "migrate_target", target.name);
+    setExtraMeta(action, "migrate_source", source.name);
+    setExtraMeta(action, "migrate_target", target.name);
   }
   const order = (first: string, next: string, flags: number): void =>
     storeOrdering(cluster, [resource, first], [resource, next], flags);

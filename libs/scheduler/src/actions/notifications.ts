@@ -10,11 +10,11 @@ import type {
   NotifiedTask,
   PlannedAction,
   Resource,
-} from "../model/objects.ts";
+} from "../model/working-types.ts";
 import { cloneOf, leavesOf } from "../model/resource.ts";
-import { attach } from "../order/attach.ts";
-import { viewOf } from "../order/collective-view.ts";
-import { addNotificationPseudo } from "./notification-points.ts";
+import { attach } from "../order/add-ordering.ts";
+import { viewOf } from "../order/collective-action-flags.ts";
+import { addNotificationPseudo } from "./notification-pseudo-actions.ts";
 import { actionKey, findAction, requestAction } from "./request-action.ts";
 
 /**
@@ -25,42 +25,51 @@ export function planNotifications(cluster: Cluster): void {
   for (const clone of cluster.allResources) {
     if (clone.notifiedTasks.length === 0) continue;
     for (const action of clone.actions) viewOf(clone, action, null);
-    for (const told of clone.notifiedTasks) planNotificationsOf(cluster, clone, told);
+    for (const notified of clone.notifiedTasks) planNotificationsOf(cluster, clone, notified);
   }
 }
 
-function planNotificationsOf(cluster: Cluster, clone: Resource, told: NotifiedTask): void {
+function planNotificationsOf(cluster: Cluster, clone: Resource, notified: NotifiedTask): void {
   const instances = leavesOf(clone);
   const done = instances.some((instance) =>
-    instance.actions.some((action) => action.task === told.task && isDone(action)),
+    instance.actions.some((action) => action.task === notified.task && willExecute(action)),
   );
   if (done)
-    for (const point of [told.pre, told.preConfirmed, told.post, told.postConfirmed])
+    for (const point of [
+      notified.pre,
+      notified.preConfirmed,
+      notified.post,
+      notified.postConfirmed,
+    ])
       point.optional = false;
-  else if (told.task !== "stop") return;
+  else if (notified.task !== "stop") return;
   for (const instance of instances) {
-    if (told.task === "stop" || told.task === "demote") tellOfEnd(cluster, instance, told);
-    else tellOfBeginning(cluster, instance, told);
+    if (notified.task === "stop" || notified.task === "demote")
+      notifyOfStopOrDemote(cluster, instance, notified);
+    else notifyOfStartOrPromote(cluster, instance, notified);
   }
 }
 
 /**
  * True if the action will be executed. A stop on an unclean node counts, since fencing implies it.
  */
-export function isDone({ task, node, optional, runnable }: PlannedAction): boolean {
+export function willExecute({ task, node, optional, runnable }: PlannedAction): boolean {
   return !optional && node !== null && (runnable || (task === "stop" && node.unclean));
 }
 
 /**
  * Notifies an active instance before a stop or demote, and afterwards too unless it is stopping.
  */
-function tellOfEnd(cluster: Cluster, instance: Resource, told: NotifiedTask): void {
+function notifyOfStopOrDemote(cluster: Cluster, instance: Resource, notified: NotifiedTask): void {
   if (instance.role === "Stopped" || instance.role === "Unknown") return;
   for (const node of instance.runningOn) {
     if (isLost(instance, node)) continue;
-    tell(cluster, instance, node, { point: told.pre, confirmed: told.preConfirmed });
-    if (told.task === "demote" || !isStopping(instance))
-      tellAfterwards(cluster, instance, node, { point: told.post, confirmed: told.postConfirmed });
+    planNotify(cluster, instance, node, { point: notified.pre, confirmed: notified.preConfirmed });
+    if (notified.task === "demote" || !isStopping(instance))
+      planPostNotify(cluster, instance, node, {
+        point: notified.post,
+        confirmed: notified.postConfirmed,
+      });
   }
 }
 
@@ -68,18 +77,25 @@ function tellOfEnd(cluster: Cluster, instance: Resource, told: NotifiedTask): vo
  * Notifies an instance that will be active before and after a start or promote. An instance that is
  * itself starting gets only the post-start notification.
  */
-function tellOfBeginning(cluster: Cluster, instance: Resource, told: NotifiedTask): void {
+function notifyOfStartOrPromote(
+  cluster: Cluster,
+  instance: Resource,
+  notified: NotifiedTask,
+): void {
   const node = instance.assigned;
   if (instance.nextRole === "Stopped" || instance.nextRole === "Unknown" || node === null) return;
-  if (isOutOfReach(node)) return;
+  if (isUnreachable(node)) return;
   const start = findAction(instance, "start", null);
-  if (told.task !== "start" || start === null || start.optional)
-    tell(cluster, instance, node, { point: told.pre, confirmed: told.preConfirmed });
-  tellAfterwards(cluster, instance, node, { point: told.post, confirmed: told.postConfirmed });
+  if (notified.task !== "start" || start === null || start.optional)
+    planNotify(cluster, instance, node, { point: notified.pre, confirmed: notified.preConfirmed });
+  planPostNotify(cluster, instance, node, {
+    point: notified.post,
+    confirmed: notified.postConfirmed,
+  });
 }
 
 /** True if the node is a remote or guest node whose connection cannot be started. */
-function isOutOfReach({ connection }: Node): boolean {
+function isUnreachable({ connection }: Node): boolean {
   return connection !== null && findAction(connection, "start", null)?.runnable === false;
 }
 
@@ -101,7 +117,12 @@ interface Round {
   readonly confirmed: PlannedAction;
 }
 
-function tell(cluster: Cluster, instance: Resource, node: Node, { point, confirmed }: Round): void {
+function planNotify(
+  cluster: Cluster,
+  instance: Resource,
+  node: Node,
+  { point, confirmed }: Round,
+): void {
   const { notification } = point;
   if (notification === null || !node.online || !point.runnable) return;
   const type = notification.type;
@@ -120,8 +141,8 @@ function tell(cluster: Cluster, instance: Resource, node: Node, { point, confirm
 }
 
 /** Plans a post-notification. The instance's monitors start after all instances were notified. */
-function tellAfterwards(cluster: Cluster, instance: Resource, node: Node, round: Round): void {
-  tell(cluster, instance, node, round);
+function planPostNotify(cluster: Cluster, instance: Resource, node: Node, round: Round): void {
+  planNotify(cluster, instance, node, round);
   for (const monitor of instance.actions) {
     if (monitor.intervalMs > 0 && monitor.task !== "cancel")
       attach(round.confirmed, monitor, ORDER.optional);
@@ -153,6 +174,6 @@ export function planFencingNotification(
   for (const other of leavesOf(clone)) {
     if (other.role === "Stopped" || other.role === "Unknown" || isStopping(other)) continue;
     for (const node of other.runningOn)
-      if (!isLost(other, node)) tellAfterwards(cluster, other, node, { point, confirmed });
+      if (!isLost(other, node)) planPostNotify(cluster, other, node, { point, confirmed });
   }
 }

@@ -1,14 +1,14 @@
 /** Plans probes: a resource's state on a node must be known before it is started (3-actions B). */
 import { isTrue } from "@quorate/cib";
-import { wholePlace } from "../assign/colocation-scores.ts";
-import { ORDER, tell } from "../model/action.ts";
+import { singleAssignedNode } from "../assign/colocation-scores.ts";
+import { ORDER, setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { markForFencing } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
-import type { Node, PlannedAction, Replica, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Replica, Resource } from "../model/working-types.ts";
 import { guestOf, isFenceDevice, leavesOf, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
-import { connectionFate } from "../order/remote-orderings.ts";
+import { connectionState } from "../order/remote-orderings.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { blankAction, requestAction } from "./request-action.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
@@ -36,7 +36,7 @@ function isProbed(node: Node): boolean {
     !node.online &&
     node.kind === "remote" &&
     node.connection !== null &&
-    connectionFate(node.connection) === "failed"
+    connectionState(node.connection) === "failed"
   ) {
     markForFencing(node, "the connection is unrecoverable");
   }
@@ -54,7 +54,7 @@ function planReprobe(cluster: Cluster, node: Node): void {
       optional: false,
     }),
   );
-  tell(action, "op_no_wait", "true");
+  setExtraMeta(action, "op_no_wait", "true");
 }
 
 function planProbesOf(cluster: Cluster, resource: Resource, node: Node): void {
@@ -89,7 +89,7 @@ function probedInstance(
     instances.find((instance) =>
       leavesOf(instance).some((leaf) => cluster.known.has(leaf, node)),
     ) ??
-    instances.find((instance) => wholePlace(instance) === node) ??
+    instances.find((instance) => singleAssignedNode(instance) === node) ??
     instances[0];
   return probed === undefined ? [] : [probed];
 }
@@ -110,14 +110,14 @@ function probePrimitive(cluster: Cluster, resource: Resource, node: Node): Plann
   )
     return null;
   if (resource.scores.discovery(node.index) === DISCOVERY.never) return null;
-  if (node.kind === "guest" && !guestCanBeAsked(cluster, top, node)) return null;
+  if (node.kind === "guest" && !canProbeGuest(cluster, top, node)) return null;
   const action = requestAction(cluster, { resource, task: "monitor", node, optional: false });
   action.optional = false;
   if (!resource.runningOn.includes(node)) action.targetRc = 7;
   else if (resource.role === "Promoted") action.targetRc = 8;
   orderAfterUnfencing(cluster, action);
-  const alone = cluster.unfencing && isFenceDevice(resource);
-  const starter = top.kind === "clone" && !alone ? top : resource;
+  const isStandalone = cluster.unfencing && isFenceDevice(resource);
+  const starter = top.kind === "clone" && !isStandalone ? top : resource;
   const blocks = !action.runnable && resource.runningOn.length === 0 ? ORDER.runnableLeft : 0;
   storeOrdering(cluster, action, [starter, "start"], ORDER.optional | blocks);
   // As in Pacemaker, the reload of a clone instance does not wait for the probe.
@@ -168,7 +168,7 @@ function isKeptOffRemotes(resource: Resource, node: Node): boolean {
  * True if the guest node can be probed. If it is down or going down, returns false and orders the
  * container's probe or stop before the resource's start instead (3-actions B3).
  */
-function guestCanBeAsked(cluster: Cluster, starter: Resource, node: Node): boolean {
+function canProbeGuest(cluster: Cluster, starter: Resource, node: Node): boolean {
   const container = node.connection?.container ?? null;
   if (container === null) return true;
   const before = (task: string): void =>

@@ -4,7 +4,7 @@
 import type { Cluster } from "../model/cluster.ts";
 import { canFence, markForFencing } from "../model/cluster.ts";
 import type { OperationOptions } from "../model/definition.ts";
-import type { Node, Notification, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, Notification, PlannedAction, Resource } from "../model/working-types.ts";
 import { isActive } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { operationOptions } from "../read/operations.ts";
@@ -83,7 +83,7 @@ export function requestAction(
   if (!optional) action.optional = false;
   if (!resource.managed && action.node !== null && !action.pseudo && intervalMs === 0)
     action.optional = true;
-  if (!action.pseudo) judgeRunnable(cluster, action, resource);
+  if (!action.pseudo) updateRunnable(cluster, action, resource);
   return action;
 }
 
@@ -163,7 +163,7 @@ export function requestPseudo(
  * Sets `action.runnable`; the first matching rule wins. Only starts and promotions need quorum
  * (3-actions F5).
  */
-function judgeRunnable(cluster: Cluster, action: PlannedAction, resource: Resource): void {
+function updateRunnable(cluster: Cluster, action: PlannedAction, resource: Resource): void {
   const { node } = action;
   if (node === null) {
     action.runnable = false;
@@ -186,14 +186,14 @@ function judgeRunnable(cluster: Cluster, action: PlannedAction, resource: Resour
       node.kind !== "guest" || node.connection?.container == null || canFence(cluster, node);
     return;
   }
-  judgeByQuorum(cluster, action, resource);
+  applyQuorumPolicy(cluster, action, resource);
 }
 
 function needsQuorum(action: PlannedAction, resource: Resource): boolean {
   return (action.task === "start" || action.task === "promote") && resource.requires !== "nothing";
 }
 
-function judgeByQuorum(cluster: Cluster, action: PlannedAction, resource: Resource): void {
+function applyQuorumPolicy(cluster: Cluster, action: PlannedAction, resource: Resource): void {
   const policy = cluster.haveQuorum ? "ignore" : cluster.options.noQuorumPolicy;
   const block = (reason: string): void => {
     action.runnable = false;

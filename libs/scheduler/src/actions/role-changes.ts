@@ -3,10 +3,10 @@
  * next role (3-actions R).
  */
 import type { Cluster } from "../model/cluster.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { currentNode } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
-import { isMultiplyActive } from "../read/history/active.ts";
+import { isMultiplyActive } from "../read/history/active-resources.ts";
 import type { Role } from "../types.ts";
 import { planCleanup } from "./definition-changes.ts";
 import {
@@ -15,7 +15,7 @@ import {
   planDanglingStops,
   planMigration,
 } from "./migration.ts";
-import { planRecurring } from "./recurring.ts";
+import { planRecurring } from "./recurring-monitors.ts";
 import { requestAction } from "./request-action.ts";
 import { orderAfterUnfencing, orderBeforeUnfencing } from "./unfencing.ts";
 

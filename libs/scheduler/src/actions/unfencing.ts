@@ -6,9 +6,9 @@
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { canFence } from "../model/cluster.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { isFenceDevice } from "../model/resource.ts";
-import { attach } from "../order/attach.ts";
+import { attach } from "../order/add-ordering.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { devicesDiffer } from "../read/history/device-digests.ts";
 import { fenceAction, findFence } from "./fence-action.ts";

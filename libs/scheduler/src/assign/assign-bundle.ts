@@ -2,11 +2,11 @@
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
-import type { Colocation, Node, Replica, Resource } from "../model/objects.ts";
+import type { Colocation, Node, Replica, Resource } from "../model/working-types.ts";
 import { INFINITY } from "../model/score.ts";
 import type { Assign } from "./assign-clone.ts";
 import { distribute } from "./assign-clone.ts";
-import { thresholdReached } from "./criteria.ts";
+import { thresholdReached } from "./initial-scores.ts";
 import { sortInstances } from "./instance-order.ts";
 
 /**
@@ -43,7 +43,7 @@ function assignReplica(
   if (address !== null) assign(cluster, address, null);
   if (connection !== null) {
     if (container.assigned !== null && isRemote(container.assigned))
-      goWithHost(connection, container.assigned);
+      colocateWithHostConnection(connection, container.assigned);
     assign(cluster, connection, null);
   }
   if (inside === null || inside.parent === null || node === null) return;
@@ -61,7 +61,7 @@ function assignReplica(
  * For a container on a remote node, colocates its connection with that node's connection. The
  * cluster node that reaches the remote node can also reach the container.
  */
-function goWithHost(connection: Resource, host: Node): void {
+function colocateWithHostConnection(connection: Resource, host: Node): void {
   if (host.connection === null) return;
   const colocation: Colocation = {
     id: connection.id,

@@ -2,15 +2,15 @@
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Colocation, Node, Resource } from "../model/objects.ts";
+import type { Colocation, Node, Resource } from "../model/working-types.ts";
 import type { ScoreTable } from "../model/score-table.ts";
 import { INFINITY, scoreFactor } from "../model/score.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
-import { hasInfluence, mergeWishes } from "./colocation-scores.ts";
-import { instancePlace, sortInstances } from "./instance-order.ts";
+import { hasInfluence, mergePreferences } from "./colocation-scores.ts";
+import { instanceNode, sortInstances } from "./instance-order.ts";
 import { addPromotionScores } from "./promotion-scores.ts";
 import { chooseRoles } from "./promotion.ts";
-import { unsettle } from "./settle.ts";
+import { undoAssignment } from "./finalize-assignment.ts";
 
 /**
  * Assigns one resource. Passed as a callback because resource and clone assignment call each other.
@@ -39,7 +39,7 @@ export function assignClone(cluster: Cluster, clone: Resource, assign: Assign): 
   for (const colocation of clone.thisWith) assign(cluster, colocation.primary, null);
   for (const colocation of clone.withThis) {
     if (!hasInfluence(colocation, clone)) continue;
-    clone.scores = mergeWishes(cluster, colocation.dependent, clone.scores, {
+    clone.scores = mergePreferences(cluster, colocation.dependent, clone.scores, {
       attribute: colocation.attribute,
       factor: scoreFactor(colocation.score),
       flags: { active: true, nonnegative: true, thisWith: false },
@@ -114,7 +114,7 @@ function keepInPlace(
   instance: Resource,
   optimal: number,
 ): void {
-  const node = instancePlace(instance);
+  const node = instanceNode(instance);
   if (node === null || !instance.provisional || instance.failed) return;
   if (!isAvailable(node) || node.baseScore < 0) return;
   if (plan.clone.scores.has(node.index) && (plan.counters.get(node.index) ?? 0) >= optimal) return;
@@ -143,7 +143,7 @@ function tryInstance(
   if (preferred !== null && node !== null && node !== preferred) {
     if (instance.kind === "primitive") {
       restoreTables(saved);
-      unsettle(instance);
+      undoAssignment(instance);
     }
     return false;
   }

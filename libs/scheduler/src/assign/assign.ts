@@ -5,7 +5,7 @@
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { currentNode, displayId } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY, scoreFactor } from "../model/score.ts";
@@ -16,14 +16,14 @@ import {
   applyPrimary,
   hasInfluence,
   hasUsableNode,
-  mergeWishes,
+  mergePreferences,
   noteDifference,
   sortNodes,
 } from "./colocation-scores.ts";
 import { explainChoice } from "./explain-choice.ts";
 import { sortByPlacement } from "./placement-order.ts";
-import { connectionsFirst, mayBeChosen, settleRemoteNode } from "./remote-assignment.ts";
-import { settle } from "./settle.ts";
+import { connectionsFirst, mayBeChosen, applyConnectionAssignment } from "./remote-assignment.ts";
+import { finalizeAssignment } from "./finalize-assignment.ts";
 import { banFullNodes } from "./utilization.ts";
 
 export function assignAll(cluster: Cluster): void {
@@ -80,7 +80,7 @@ function assignPrimitive(
   if (cluster.options.fencingEnabled && !cluster.haveFenceDevice) resource.managed = false;
   // An unmanaged resource stays on its node, even if a colocation has just left it without one.
   if (resource.provisional || !resource.managed) choose(cluster, resource, preferred);
-  settleRemoteNode(resource);
+  applyConnectionAssignment(resource);
   resource.assigning = false;
   return resource.assigned;
 }
@@ -110,7 +110,7 @@ function considerDependents(cluster: Cluster, resource: Resource): void {
   for (const colocation of resource.withThis) {
     if (!hasInfluence(colocation, resource)) continue;
     const before = resource.scores;
-    resource.scores = mergeWishes(cluster, colocation.dependent, before, {
+    resource.scores = mergePreferences(cluster, colocation.dependent, before, {
       attribute: colocation.attribute,
       factor: scoreFactor(colocation.score),
       flags: { active: true, nonnegative: false, thisWith: false },
@@ -126,7 +126,7 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
   if (!resource.managed) {
     resource.nextRole = resource.role;
     const node = currentNode(resource);
-    settle(
+    finalizeAssignment(
       resource,
       node,
       node === null ? "it is not managed and does not run" : `it runs there and is not managed`,
@@ -134,7 +134,7 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
     return;
   }
   if (cluster.options.stopAllResources) {
-    settle(resource, null, "all resources are disabled (stop-all-resources=true)");
+    finalizeAssignment(resource, null, "all resources are disabled (stop-all-resources=true)");
     return;
   }
   const roomiest = cluster.options.placement === "default" ? null : banFullNodes(cluster, resource);
@@ -144,7 +144,7 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
   const usable = best !== null && mayBeChosen(resource, best, isAvailable(best));
   const chosen = usable ? best : null;
   const isRoomiest = preferred === null && roomiest !== null && chosen === roomiest;
-  settle(
+  finalizeAssignment(
     resource,
     chosen,
     explainChoice(cluster, resource, { sorted, chosen, roomiest: isRoomiest }),

@@ -7,14 +7,14 @@ import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { compareBytes, isAvailable, isRemote } from "../model/node.ts";
-import type { BundleSettings, Colocation, Node, Resource } from "../model/objects.ts";
+import type { BundleSettings, Colocation, Node, Resource } from "../model/working-types.ts";
 import { displayId, leavesOf } from "../model/resource.ts";
 import type { ScoreTable } from "../model/score-table.ts";
 import { INFINITY, addScores, scoreFactor } from "../model/score.ts";
 import type { ScoreTerm } from "../types.ts";
-import { inHashOrder } from "./hash-order.ts";
-import { drawToRole } from "./promoted-place.ts";
-import { settle } from "./settle.ts";
+import { inHashOrder } from "./pacemaker-hash-order.ts";
+import { applyRoleLocation } from "./role-location-scores.ts";
+import { finalizeAssignment } from "./finalize-assignment.ts";
 
 export interface MergeFlags {
   /** Discard the merge if it leaves no usable node. */
@@ -58,7 +58,7 @@ export function hasUsableNode(cluster: Cluster, table: ScoreTable): boolean {
  * Returns `table` plus the node preferences of `resource` and, transitively, of the resources
  * colocated with it. Does not modify `table`.
  */
-export function mergeWishes(
+export function mergePreferences(
   cluster: Cluster,
   resource: Resource,
   table: ScoreTable,
@@ -68,13 +68,14 @@ export function mergeWishes(
     flags,
   }: { readonly attribute: string; readonly factor: number; readonly flags: MergeFlags },
 ): ScoreTable {
-  if (resource.merging || !cluster.wishes.enter()) return table;
+  if (resource.merging || !cluster.preferenceBudget.enter()) return table;
   resource.merging = true;
   try {
     let work = table.copy();
     const first = resource.kind === "group" ? resource.children[0] : undefined;
-    if (first !== undefined) work = mergeWishes(cluster, first, work, { attribute, factor, flags });
-    else addWishes(cluster, resource, work, { attribute, factor, flags });
+    if (first !== undefined)
+      work = mergePreferences(cluster, first, work, { attribute, factor, flags });
+    else addPreferences(cluster, resource, work, { attribute, factor, flags });
     if (hasUsableNode(cluster, work))
       work = mergeFurther(cluster, resource, work, { factor, flags });
     else if (flags.active) return table;
@@ -83,11 +84,11 @@ export function mergeWishes(
     return work;
   } finally {
     resource.merging = false;
-    cluster.wishes.leave();
+    cluster.preferenceBudget.leave();
   }
 }
 
-interface Wish {
+interface MergeOptions {
   readonly factor: number;
   readonly flags: MergeFlags;
 }
@@ -100,7 +101,7 @@ export function mergeFurther(
   cluster: Cluster,
   resource: Resource,
   table: ScoreTable,
-  { factor, flags }: Wish,
+  { factor, flags }: MergeOptions,
 ): ScoreTable {
   const last = resource.kind === "group" ? resource.children.at(-1) : undefined;
   const list = flags.thisWith ? resource.thisWith : (last ?? resource).withThis;
@@ -109,7 +110,7 @@ export function mergeFurther(
     if (!flags.thisWith && !hasInfluence(colocation, resource)) continue;
     const next = flags.thisWith ? colocation.primary : colocation.dependent;
     const sign = factor < 0 ? -1 : 1;
-    work = mergeWishes(cluster, next, work, {
+    work = mergePreferences(cluster, next, work, {
       attribute: colocation.attribute,
       factor: Math.fround(sign * scoreFactor(colocation.score)),
       flags: { ...flags, active: true },
@@ -118,20 +119,20 @@ export function mergeFurther(
   return work;
 }
 
-function addWishes(
+function addPreferences(
   cluster: Cluster,
   resource: Resource,
   work: ScoreTable,
-  { attribute, factor, flags }: Wish & { readonly attribute: string },
+  { attribute, factor, flags }: MergeOptions & { readonly attribute: string },
 ): void {
-  const wishFor = wishes(cluster, resource, attribute);
+  const preferenceFor = preferenceFunction(cluster, resource, attribute);
   for (const index of work.listed()) {
     const node = cluster.nodeByIndex[index];
     if (node === undefined) continue;
-    const wish = wishFor(node);
+    const preference = preferenceFor(node);
     const own = work.get(index);
-    if ((factor < 0 && wish < 0) || own === UNUSABLE) continue;
-    const sum = addScores(weigh(wish, factor), own);
+    if ((factor < 0 && preference < 0) || own === UNUSABLE) continue;
+    const sum = addScores(weigh(preference, factor), own);
     if (flags.nonnegative && sum < 0 && own > 0) work.set(index, UNUSABLE);
     else if (!(flags.nonnegative && sum < 0 && own === 0)) work.set(index, sum);
   }
@@ -141,7 +142,11 @@ function addWishes(
  * Returns a function that gives the resource's preference for a node: its best score among the
  * usable nodes with the same attribute value. Usually that is just the node itself.
  */
-function wishes(cluster: Cluster, resource: Resource, attribute: string): (node: Node) => number {
+function preferenceFunction(
+  cluster: Cluster,
+  resource: Resource,
+  attribute: string,
+): (node: Node) => number {
   const { scores } = resource;
   if ((attribute === "#uname" || attribute === "#id") && cluster.nodes.every(hasName))
     return (node) =>
@@ -169,10 +174,10 @@ function bestScores(
 /**
  * Multiplies a score by a factor, rounding half away from zero. A non-zero score never becomes 0.
  */
-function weigh(wish: number, factor: number): number {
-  const exact = Math.fround(factor * wish);
+function weigh(preference: number, factor: number): number {
+  const exact = Math.fround(factor * preference);
   const rounded = exact < 0 ? Math.trunc(exact - 0.5) : Math.trunc(exact + 0.5);
-  if (rounded !== 0 || wish === 0) return rounded;
+  if (rounded !== 0 || preference === 0) return rounded;
   return factor > 0 ? 1 : -1;
 }
 
@@ -314,9 +319,9 @@ function applyClonePrimary(
   if (clone.provisional || !dependent.provisional) return;
   if (clone.clone?.promotable === true && colocation.primaryRole !== "Unknown") {
     const before = dependent.scores.copy();
-    drawToRole(cluster, dependent, clone, colocation, {
+    applyRoleLocation(cluster, dependent, clone, colocation, {
       valueOf: (node) => colocationValue(node, colocation.attribute),
-      placeOf: (instance) => assignedPlaces(instance)[0],
+      placeOf: (instance) => assignedNodes(instance)[0],
     });
     noteDifference(dependent, before, {
       id: colocation.id,
@@ -371,7 +376,7 @@ function applyInterleaved(
   if (instance !== null) {
     applyPrimary(cluster, dependent, instance, colocation);
   } else if (colocation.score >= INFINITY) {
-    settle(dependent, null, `there is no instance of ${clone.id} to pair it with`);
+    finalizeAssignment(dependent, null, `there is no instance of ${clone.id} to pair it with`);
   }
 }
 
@@ -385,7 +390,9 @@ function firstPair(cluster: Cluster, dependent: Resource, clone: Resource): Reso
 
 export function instanceOn(clone: Resource, node: Node): Resource | null {
   return (
-    partsOf(clone).find((instance) => !isBlocked(instance) && wholePlace(instance) === node) ?? null
+    partsOf(clone).find(
+      (instance) => !isBlocked(instance) && singleAssignedNode(instance) === node,
+    ) ?? null
   );
 }
 
@@ -394,7 +401,7 @@ function isBlocked(resource: Resource): boolean {
 }
 
 /** Returns the distinct nodes that the resource's primitives are assigned to, in member order. */
-export function assignedPlaces(resource: Resource): readonly Node[] {
+export function assignedNodes(resource: Resource): readonly Node[] {
   if (resource.kind === "primitive") return resource.assigned === null ? [] : [resource.assigned];
   const places: Node[] = [];
   for (const { assigned } of leavesOf(resource))
@@ -405,10 +412,10 @@ export function assignedPlaces(resource: Resource): readonly Node[] {
 /**
  * Returns the single node that the resource is assigned to, or null if there are none or several.
  */
-export function wholePlace(resource: Resource): Node | null {
+export function singleAssignedNode(resource: Resource): Node | null {
   if (resource.kind === "primitive") return resource.assigned;
   if (resource.kind !== "group") {
-    const [place, other] = assignedPlaces(resource);
+    const [place, other] = assignedNodes(resource);
     return place === undefined || other !== undefined ? null : place;
   }
   // Avoid allocating a list: this runs for every ordering that involves a group.
@@ -428,7 +435,7 @@ export function restrictToInstances(
   colocation: Colocation,
 ): void {
   const able = clone.bundle === null ? clone.children : partsInRole(clone.bundle, colocation);
-  const allowed = new Set(able.filter((instance) => !isBlocked(instance)).map(wholePlace));
+  const allowed = new Set(able.filter((instance) => !isBlocked(instance)).map(singleAssignedNode));
   const before = dependent.scores.copy();
   for (const node of cluster.nodes) {
     if (dependent.scores.has(node.index) && !allowed.has(node))

@@ -6,7 +6,7 @@ import { readMeta } from "@quorate/cib";
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { ScoreTerm } from "../types.ts";
 import { exclusionText, groupedReasons } from "./reason-text.ts";
@@ -92,10 +92,10 @@ function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): s
   let strongest = { text: "", score: 0 };
   for (const one of differences.values()) if (one.score > strongest.score) strongest = one;
   if (strongest.text === "") return "";
-  const speaksFor = resource.terms.some(
+  const favorsChosen = resource.terms.some(
     ({ node, term }) => node === chosen.index && term.score > 0 && term.text === strongest.text,
   );
-  return speaksFor ? `: ${strongest.text}` : `; ${next.name} scores lower: ${strongest.text}`;
+  return favorsChosen ? `: ${strongest.text}` : `; ${next.name} scores lower: ${strongest.text}`;
 }
 
 /** Explains why the other nodes are excluded. */
@@ -105,7 +105,7 @@ function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): st
     return cluster.options.symmetricCluster
       ? ""
       : ": no location constraint allows another node (symmetric-cluster=false)";
-  const leader = commonLeader(resource, others);
+  const leader = commonColocationText(resource, others);
   if (leader !== null) return `: it ${leader}`;
   const reasons = others.map((node) => ({
     node: node.name,
@@ -118,7 +118,7 @@ function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): st
  * Returns the text of the colocation that excludes all other available nodes, or null if no single
  * colocation does.
  */
-function commonLeader(resource: Resource, others: readonly Node[]): string | null {
+function commonColocationText(resource: Resource, others: readonly Node[]): string | null {
   const terms: (ScoreTerm | undefined)[] = [];
   for (const { node, term } of resource.terms) if (term.score <= -INFINITY) terms[node] ??= term;
   let common: ScoreTerm | null = null;

@@ -2,14 +2,14 @@
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { currentNode } from "../model/resource.ts";
 import { ScoreTable } from "../model/score-table.ts";
 import { INFINITY, scoreFactor } from "../model/score.ts";
-import { hasInfluence, mergeWishes } from "./colocation-scores.ts";
+import { hasInfluence, mergePreferences } from "./colocation-scores.ts";
 
 /** Returns the instance's current node. For a group, this is the first node it was found on. */
-export function instancePlace(instance: Resource): Node | null {
+export function instanceNode(instance: Resource): Node | null {
   return instance.kind === "primitive" ? currentNode(instance) : (instance.runningOn[0] ?? null);
 }
 
@@ -33,8 +33,8 @@ export function compareInstances(
 ): number {
   if (a.runningOn.length > 0 && b.runningOn.length > 0 && a.runningOn.length !== b.runningOn.length)
     return a.runningOn.length - b.runningOn.length;
-  const placeA = allowedPlace(a),
-    placeB = allowedPlace(b);
+  const placeA = allowedNode(a),
+    placeB = allowedNode(b);
   if (a.runningOn.length > 0 || b.runningOn.length > 0) {
     const barred =
       Number(placeA === null && a.runningOn.length > 0) -
@@ -54,9 +54,9 @@ export function compareInstances(
   if (listedA !== listedB) return listedA ? -1 : 1;
   const failed = Number(anyFailed(a)) - Number(anyFailed(b));
   if (failed !== 0) return failed;
-  const wish =
+  const preference =
     colocationScore(cluster, clone, b, placeB) - colocationScore(cluster, clone, a, placeA);
-  return wish !== 0 ? wish : numberOf(a) - numberOf(b);
+  return preference !== 0 ? preference : numberOf(a) - numberOf(b);
 }
 
 function priorityOf(instance: Resource): number {
@@ -71,8 +71,8 @@ function numberOf(instance: Resource): number {
 }
 
 /** Returns the instance's current node, or null if it is inactive or not allowed on that node. */
-function allowedPlace(instance: Resource): Node | null {
-  const place = instancePlace(instance);
+function allowedNode(instance: Resource): Node | null {
+  const place = instanceNode(instance);
   return place !== null && instance.scores.has(place.index) && instance.scores.get(place.index) >= 0
     ? place
     : null;
@@ -92,7 +92,7 @@ function colocationScore(
   let table = new ScoreTable();
   table.set(place.index, place.baseScore);
   for (const colocation of clone.thisWith) {
-    table = mergeWishes(cluster, colocation.primary, table, {
+    table = mergePreferences(cluster, colocation.primary, table, {
       attribute: colocation.attribute,
       factor: scoreFactor(colocation.score),
       flags: { active: false, nonnegative: false, thisWith: false },
@@ -100,7 +100,7 @@ function colocationScore(
   }
   for (const colocation of clone.withThis) {
     if (!hasInfluence(colocation, instance)) continue;
-    table = mergeWishes(cluster, colocation.dependent, table, {
+    table = mergePreferences(cluster, colocation.dependent, table, {
       attribute: colocation.attribute,
       factor: scoreFactor(colocation.score),
       flags: { active: false, nonnegative: true, thisWith: false },

@@ -3,7 +3,7 @@ import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { compareBytes, isAvailable } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { currentNode } from "../model/resource.ts";
 import type { ScoreTable } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
@@ -24,10 +24,12 @@ export function sortByPlacement(cluster: Cluster): readonly Resource[] {
     cluster.nodes,
     (a, b) => nodeScore(b) - nodeScore(a) || room(a, b) || compareBytes(a.name, b.name),
   );
-  const wishes = new Map(
-    cluster.resources.map((resource) => [resource, totalWishes(cluster, resource)]),
+  const preferences = new Map(
+    cluster.resources.map((resource) => [resource, totalPreferences(cluster, resource)]),
   );
-  const sorted = mergeSort(cluster.resources, (a, b) => compareByWishes(a, b, { wishes, nodes }));
+  const sorted = mergeSort(cluster.resources, (a, b) =>
+    compareByPreferences(a, b, { preferences, nodes }),
+  );
   cluster.resources.splice(0, sorted.length, ...sorted);
   return cluster.resources;
 }
@@ -37,13 +39,13 @@ function nodeScore(node: Node): number {
 }
 
 interface Ranking {
-  readonly wishes: ReadonlyMap<Resource, ScoreTable>;
+  readonly preferences: ReadonlyMap<Resource, ScoreTable>;
   readonly nodes: readonly Node[];
 }
 
-function compareByWishes(a: Resource, b: Resource, { wishes, nodes }: Ranking): number {
+function compareByPreferences(a: Resource, b: Resource, { preferences, nodes }: Ranking): number {
   const score = (resource: Resource, node: Node | null): number => {
-    const table = wishes.get(resource);
+    const table = preferences.get(resource);
     return node === null || table === undefined || !table.has(node.index)
       ? -INFINITY
       : table.get(node.index);
@@ -64,10 +66,10 @@ function compareByWishes(a: Resource, b: Resource, { wishes, nodes }: Ranking): 
  * Returns the resource's scores merged with those of its colocation primaries. A group starts from
  * its last member.
  */
-function totalWishes(cluster: Cluster, resource: Resource): ScoreTable {
+function totalPreferences(cluster: Cluster, resource: Resource): ScoreTable {
   const last = resource.kind === "group" ? resource.children.at(-1) : undefined;
   resource.merging = true;
-  const table = last === undefined ? resource.scores : totalWishes(cluster, last);
+  const table = last === undefined ? resource.scores : totalPreferences(cluster, last);
   const total = hasUsableNode(cluster, table)
     ? mergeFurther(cluster, resource, table, {
         factor: 1,

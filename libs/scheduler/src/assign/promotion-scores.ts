@@ -2,7 +2,7 @@
 import { attributesFor } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 import { parseScore } from "@quorate/cib";
 

@@ -6,13 +6,18 @@ import type { Cluster, LocationConstraint } from "../model/cluster.ts";
 import type { CloneSettings } from "../model/definition.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, PromotionState, Resource } from "../model/objects.ts";
+import type { Node, PromotionState, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY, addScores, scoreFactor, scoreText } from "../model/score.ts";
 import { banEverywhere } from "../read/resources.ts";
 import type { Role, ScoreTerm } from "../types.ts";
-import { hasInfluence, mergeWishes, noteDifference, wholePlace } from "./colocation-scores.ts";
+import {
+  hasInfluence,
+  mergePreferences,
+  noteDifference,
+  singleAssignedNode,
+} from "./colocation-scores.ts";
 import { compareInstances } from "./instance-order.ts";
 import { attributeName, promotionScore } from "./promotion-scores.ts";
 import { applyRoleColocation } from "./role-colocation.ts";
@@ -33,7 +38,7 @@ export function chooseRoles(cluster: Cluster, clone: Resource): void {
   );
   // Stop colocation chains from looping back into this clone. (They may during node assignment.)
   clone.merging = true;
-  addCloneWishes(cluster, clone, contenders);
+  addClonePreferences(cluster, clone, contenders);
   const sorted = mergeSort(
     contenders,
     (a, b) =>
@@ -84,7 +89,7 @@ function rateInstance(
     choice: null,
   };
   instance.promotion = promotion;
-  const node = wholePlace(instance);
+  const node = singleAssignedNode(instance);
   const contender = { instance, promotion, node };
   if (node === null) return contender;
   const nextRole = nextRoleOf(instance);
@@ -140,7 +145,11 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
  * Adds the clone's own node scores to the promotion ranking. They include plain location
  * constraints and colocations that involve the Promoted role.
  */
-function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly Contender[]): void {
+function addClonePreferences(
+  cluster: Cluster,
+  clone: Resource,
+  contenders: readonly Contender[],
+): void {
   for (const { promotion, node } of contenders) {
     if (promotion.index >= 0 && node !== null)
       clone.scores.add(node.index, promotion.index, node.baseScore);
@@ -148,7 +157,7 @@ function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly 
   for (const colocation of clone.thisWith) {
     if (colocation.dependentRole !== "Promoted") continue;
     const before = clone.scores;
-    clone.scores = mergeWishes(cluster, colocation.primary, before, {
+    clone.scores = mergePreferences(cluster, colocation.primary, before, {
       attribute: colocation.attribute,
       factor: scoreFactor(colocation.score),
       flags: { active: colocation.score < INFINITY, nonnegative: false, thisWith: false },
@@ -161,7 +170,7 @@ function addCloneWishes(cluster: Cluster, clone: Resource, contenders: readonly 
   for (const colocation of clone.withThis) {
     if (colocation.primaryRole !== "Promoted" || !hasInfluence(colocation, clone)) continue;
     const before = clone.scores;
-    clone.scores = mergeWishes(cluster, colocation.dependent, before, {
+    clone.scores = mergePreferences(cluster, colocation.dependent, before, {
       attribute: colocation.attribute,
       factor: scoreFactor(colocation.score),
       flags: { active: true, nonnegative: true, thisWith: false },

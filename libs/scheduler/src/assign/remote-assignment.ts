@@ -5,7 +5,7 @@
 import { addColocation } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { guestOf, isFenceDevice } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import { ban } from "../read/resources.ts";
@@ -86,7 +86,7 @@ export function connectionsFirst(
  * Marks a remote node as online if its connection was assigned, and as shutting down otherwise
  * (2-assignment H3).
  */
-export function settleRemoteNode(connection: Resource): void {
+export function applyConnectionAssignment(connection: Resource): void {
   const node = connection.remoteNode;
   if (node === null) return;
   if (connection.assigned !== null && connection.nextRole !== "Stopped") {

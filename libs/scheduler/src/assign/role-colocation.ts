@@ -3,17 +3,17 @@
  */
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Colocation, Resource } from "../model/objects.ts";
+import type { Colocation, Resource } from "../model/working-types.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY, addScores } from "../model/score.ts";
 import {
-  assignedPlaces,
+  assignedNodes,
   colocationValue,
   instanceOn,
   isPairedWith,
   restrictToInstances,
 } from "./colocation-scores.ts";
-import { loseNode } from "./settle.ts";
+import { loseNode } from "./finalize-assignment.ts";
 
 /**
  * Applies one colocation. `dependent` is an instance of a promotable clone, and `primary` is the
@@ -47,7 +47,7 @@ export function applyRoleColocation(
 }
 
 function compareWithLeaf(dependent: Resource, primary: Resource, colocation: Colocation): void {
-  const [place] = assignedPlaces(dependent);
+  const [place] = assignedNodes(dependent);
   const { score, attribute, dependentRole, primaryRole } = colocation;
   if (place === undefined || primary.assigned === null || rank(dependentRole) < rank("Unpromoted"))
     return;
@@ -86,10 +86,10 @@ function compareWithGroup(
  */
 function compareWithRole(dependent: Resource, clone: Resource, colocation: Colocation): void {
   const { score, primaryRole } = colocation;
-  const [place] = assignedPlaces(dependent);
+  const [place] = assignedNodes(dependent);
   if (place === undefined) return;
   const there = clone.children.some(
-    (instance) => instance.nextRole === primaryRole && assignedPlaces(instance).includes(place),
+    (instance) => instance.nextRole === primaryRole && assignedNodes(instance).includes(place),
   );
   if (there)
     adjust(
@@ -119,7 +119,7 @@ function compareWithClone(
 ): void {
   if (clone.provisional) return;
   if (clone.kind === "bundle" || isPairedWith(clone, colocation)) {
-    const [place] = assignedPlaces(dependent);
+    const [place] = assignedNodes(dependent);
     const instance = place === undefined ? null : instanceOn(clone, place);
     if (instance !== null) applyRoleColocation(cluster, dependent, instance, colocation);
     else if (colocation.score >= INFINITY)

@@ -6,11 +6,11 @@ import type { Capacity, Shortage } from "../model/capacity.ts";
 import { addNeeds, compareCapacity, shortageOf } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Colocation, Node, Resource } from "../model/objects.ts";
+import type { Colocation, Node, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import { roleApplies } from "./colocation-scores.ts";
-import { inHashOrder } from "./hash-order.ts";
+import { inHashOrder } from "./pacemaker-hash-order.ts";
 
 /**
  * Bans the nodes that cannot hold the resource plus its mandatory colocations, and returns null. If

@@ -4,7 +4,7 @@
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Colocation, Resource } from "../model/objects.ts";
+import type { Colocation, Resource } from "../model/working-types.ts";
 import { INFINITY } from "../model/score.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import type { Role } from "../types.ts";

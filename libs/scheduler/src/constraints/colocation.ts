@@ -6,7 +6,7 @@ import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { compareBytes } from "../model/node.ts";
-import type { Colocation, Resource } from "../model/objects.ts";
+import type { Colocation, Resource } from "../model/working-types.ts";
 import { parseRole } from "../model/role.ts";
 import type { Role } from "../types.ts";
 import { orderAntiColocated } from "./anti-colocation.ts";

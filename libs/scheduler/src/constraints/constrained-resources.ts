@@ -5,7 +5,7 @@
 import type { XmlElement } from "@quorate/cib";
 import { child, descendants, findTag } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/objects.ts";
+import type { Resource } from "../model/working-types.ts";
 import { topOf } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import type { Role } from "../types.ts";

@@ -9,7 +9,7 @@ import { nodeContext } from "../model/cluster.ts";
 import { plainContext, noteRecheck } from "../model/cluster.ts";
 import { findNode } from "../model/find-node.ts";
 import { inNameOrder } from "../model/name-order.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { parseRole } from "../model/role.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import type { Discovery } from "../model/score-table.ts";

@@ -7,7 +7,7 @@ import { parseBoolean, parseScore, parseWord } from "@quorate/cib";
 import { blankAction } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { PlannedAction, Resource } from "../model/objects.ts";
+import type { PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import type { Side } from "../order/stored-orderings.ts";
 import { expandReference, findConstrained, readSetsOf } from "./constrained-resources.ts";

@@ -5,7 +5,7 @@
 import { PREFER_TAG, findTag, parsePreferredTag } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { findNode } from "../model/find-node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 
 export function addTagPreferences(cluster: Cluster): void {

@@ -6,7 +6,7 @@ import type { XmlElement } from "@quorate/cib";
 import { child, isTrue, parseWord } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { markForFencing } from "../model/cluster.ts";
-import type { Resource } from "../model/objects.ts";
+import type { Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import { ban, banEverywhere } from "../read/resources.ts";

@@ -1,4 +1,4 @@
-import type { PlannedAction } from "./objects.ts";
+import type { PlannedAction } from "./working-types.ts";
 
 /** All actions of one decision. */
 export class ActionTable {

@@ -1,8 +1,8 @@
 /** Orderings between planned actions, and the flags that define their effects (3-actions F, U). */
-import type { PlannedAction, Resource } from "./objects.ts";
+import type { PlannedAction, Resource } from "./working-types.ts";
 
 /** Sets an extra meta attribute, which is passed to the component that executes the action. */
-export function tell(action: PlannedAction, name: string, value: string): void {
+export function setExtraMeta(action: PlannedAction, name: string, value: string): void {
   (action.extraMeta ??= new Map()).set(name, value);
 }
 

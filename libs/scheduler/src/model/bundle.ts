@@ -2,7 +2,7 @@
  * Helpers for bundles. A bundle is a set of identical containers, each with an optional IP address,
  * connection and inner resource (1-state J).
  */
-import type { Node, Replica, Resource } from "./objects.ts";
+import type { Node, Replica, Resource } from "./working-types.ts";
 
 /** The bundle that a resource is part of. */
 export function bundleOf(resource: Resource): Resource | null {

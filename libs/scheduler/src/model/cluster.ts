@@ -8,11 +8,11 @@ import type { FailedOperation, Role, ScoreTerm } from "../types.ts";
 import type { ActionTable } from "./action-table.ts";
 import type { StoredOrdering } from "./action.ts";
 import type { Definitions } from "./definition.ts";
-import type { KnownPlaces } from "./known-places.ts";
+import type { KnownStates } from "./known-states.ts";
 import { compareNodeNames } from "./node.ts";
-import type { Node, Resource } from "./objects.ts";
+import type { Node, Resource } from "./working-types.ts";
 import type { Discovery } from "./score-table.ts";
-import type { WishBudget } from "./wish-budget.ts";
+import type { PreferenceBudget } from "./preference-budget.ts";
 
 export interface LocationConstraint {
   readonly id: string;
@@ -50,7 +50,7 @@ export interface Cluster {
   /** All resources, including members and instances, by `Resource.index`. */
   readonly allResources: Resource[];
   readonly byId: Map<string, Resource>;
-  readonly known: KnownPlaces;
+  readonly known: KnownStates;
   readonly actions: ActionTable;
   readonly stored: StoredOrdering[];
   readonly locations: LocationConstraint[];
@@ -68,7 +68,7 @@ export interface Cluster {
   readonly expiredMonitors: Set<XmlElement>;
   /** Parameter comparisons that depend on container placement, and so run after assignment. */
   readonly deferred: (() => void)[];
-  readonly wishes: WishBudget;
+  readonly preferenceBudget: PreferenceBudget;
   haveFenceDevice: boolean;
   /** True if fencing is enabled and a resource provides or requires unfencing (1-state C3). */
   readonly unfencing: boolean;

@@ -89,7 +89,7 @@ export interface Definition {
 export interface Definitions {
   readonly ofElement: WeakMap<XmlElement, Definition | null>;
   /** The resource list of the previous decision. */
-  roster: Roster | null;
+  resourceList: ResourceList | null;
   /** Null until first read. */
   outline: ConfigurationOutline | null;
 }
@@ -98,7 +98,7 @@ export interface Definitions {
  * The resources of a decision. The same object is reused as long as they and their order are
  * unchanged.
  */
-export interface Roster {
+export interface ResourceList {
   readonly members: readonly {
     readonly definition: Definition;
     readonly instance: number | null;

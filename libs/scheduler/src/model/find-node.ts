@@ -1,6 +1,6 @@
 /** Looks up nodes by name or id. */
 import type { XmlElement } from "@quorate/cib";
-import type { Node } from "./objects.ts";
+import type { Node } from "./working-types.ts";
 
 export interface WithNodes {
   readonly nodes: readonly Node[];

@@ -1,5 +1,5 @@
 /** Node availability and sort order. */
-import type { Node } from "./objects.ts";
+import type { Node } from "./working-types.ts";
 
 /** True for remote and guest nodes. They run no cluster services; a cluster node controls them. */
 export function isRemote(node: Node): boolean {

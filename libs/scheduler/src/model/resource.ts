@@ -1,7 +1,7 @@
 /** Helpers that query a resource's parents, members and current node. */
 import type { Role } from "../types.ts";
 import type { Agent } from "./definition.ts";
-import type { Node, PromotionState, Resource } from "./objects.ts";
+import type { Node, PromotionState, Resource } from "./working-types.ts";
 import { rank } from "./role.ts";
 
 /**

@@ -4,7 +4,7 @@
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { BundleSettings, Replica, Resource } from "../model/objects.ts";
+import type { BundleSettings, Replica, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
 const { optional, impliesFirst, runnableLeft, printFirst, printThen, keep } = ORDER;

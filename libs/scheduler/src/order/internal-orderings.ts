@@ -2,11 +2,11 @@
 import { orderAroundUnfencing } from "../actions/unfencing.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/objects.ts";
+import type { Resource } from "../model/working-types.ts";
 import { cloneOf, guestOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { orderBundle } from "./bundle-orderings.ts";
-import { orderByLoad } from "./load-orderings.ts";
+import { orderByLoad } from "./utilization-orderings.ts";
 import {
   isPromotableGroup,
   orderCloneRoles,

@@ -4,15 +4,15 @@
  */
 import { readMeta } from "@quorate/cib";
 import { findAction } from "../actions/request-action.ts";
-import { wholePlace } from "../assign/colocation-scores.ts";
+import { singleAssignedNode } from "../assign/colocation-scores.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node, Ordering, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, Ordering, PlannedAction, Resource } from "../model/working-types.ts";
 import { isAncestor, topOf, wholeOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
-import { attach } from "./attach.ts";
-import { viewFrom } from "./collective-view.ts";
-import { applyOrdering, clearRunnable } from "./effects.ts";
+import { attach } from "./add-ordering.ts";
+import { viewFrom } from "./collective-action-flags.ts";
+import { applyOrdering, clearRunnable } from "./ordering-effects.ts";
 
 const COMPLETION: Readonly<Record<string, string>> = {
   start: "running",
@@ -94,7 +94,7 @@ function applyInput(cluster: Cluster, ordering: Ordering): boolean {
 /** Returns the action's node. For a group's start, this is the node the group is assigned to. */
 function placeOf(action: PlannedAction): Node | null {
   if (action.resource?.kind !== "group" || action.task !== "start") return action.node;
-  return wholePlace(action.resource);
+  return singleAssignedNode(action.resource);
 }
 
 /**
@@ -109,10 +109,10 @@ function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction 
   if (task === undefined || first.notification !== null) return null;
   // With notify=true, completion includes the post-notifications. As in Pacemaker, a resource that
   // sets notify but has no notifications gets no completion action.
-  const tells =
+  const notifies =
     topOf(resource) === resource &&
     (resource.clone?.notify ?? readMeta("notify", resource.meta.get("notify")));
-  const completion = tells
+  const completion = notifies
     ? (resource.notifiedTasks.find((one) => COMPLETION[one.task] === task)?.postConfirmed ?? null)
     : findAction(resource, task, null);
   return completion === first ? null : completion;

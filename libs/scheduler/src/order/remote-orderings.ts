@@ -6,7 +6,7 @@ import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { markForFencing } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { currentNode } from "../model/resource.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
@@ -16,12 +16,12 @@ const { keep, impliesThen, impliesFirst, runnableLeft, optional } = ORDER;
  * The expected state of a connection, for ordering the actions that use it. `resting` means that it
  * is unavailable now but will be recovered.
  */
-export type ConnectionFate = "unknown" | "alive" | "resting" | "failed" | "stopped";
+export type ConnectionState = "unknown" | "alive" | "resting" | "failed" | "stopped";
 
-export function connectionFate(connection: Resource): ConnectionFate {
+export function connectionState(connection: Resource): ConnectionState {
   const host = currentNode(connection);
   if (connection.nextRole === "Stopped" || connection.assigned === null)
-    return fateWithoutPlace(connection, host);
+    return stateIfStopping(connection, host);
   if (host === null) return "unknown";
   if (
     host.unclean ||
@@ -32,7 +32,7 @@ export function connectionFate(connection: Resource): ConnectionFate {
   return "alive";
 }
 
-function fateWithoutPlace(connection: Resource, host: Node | null): ConnectionFate {
+function stateIfStopping(connection: Resource, host: Node | null): ConnectionState {
   const node = connection.remoteNode;
   if (host?.unclean === true) return "failed";
   if (!connection.failed) return "stopped";
@@ -106,38 +106,38 @@ function isProbe(action: PlannedAction): boolean {
 
 function orderOnRemote(path: Path): void {
   const { action, connection, node } = path;
-  const fate = connectionFate(connection);
+  const state = connectionState(connection);
   switch (action.task) {
     case "start":
     case "promote":
-      up(path, fate === "failed" ? impliesThen : 0);
+      up(path, state === "failed" ? impliesThen : 0);
       return;
     case "stop":
     case "migrate_to":
     case "migrate_from":
-      if (fate === "alive") down(path, impliesFirst);
-      else if (fate === "failed")
+      if (state === "alive") down(path, impliesFirst);
+      else if (state === "failed")
         markForFencing(node, "resources are active but connection is unrecoverable");
       else if (connection.nextRole === "Stopped") down(path, impliesFirst);
       else up(path);
       return;
     case "demote":
-      if (fate === "resting" || fate === "unknown") up(path);
+      if (state === "resting" || state === "unknown") up(path);
       return;
     default:
-      orderOther(path, fate);
+      orderOther(path, state);
   }
 }
 
-function orderOther(path: Path, fate: ConnectionFate): void {
+function orderOther(path: Path, state: ConnectionState): void {
   const { action, connection, node } = path;
   if (action.intervalMs > 0) {
     up(path, impliesThen);
-  } else if (isProbe(action) && fate === "failed") {
+  } else if (isProbe(action) && state === "failed") {
     markForFencing(node, "resources are in unknown state and connection is unrecoverable");
     // Fencing makes the state known, so no action needs to wait for the probe.
     action.runnable = false;
-  } else if (connection.runningOn.length > 0 && fate === "stopped") {
+  } else if (connection.runningOn.length > 0 && state === "stopped") {
     down(path, runnableLeft);
   } else {
     up(path);
@@ -174,7 +174,7 @@ function orderOnGuest(path: Path): void {
  * Disables orderings from an action on a guest to the guest's own container, unless they have the
  * `keep` flag, as those for fencing do (3-actions U22).
  */
-export function voidOrderingsOfHeld(cluster: Cluster): void {
+export function disableGuestToContainerOrderings(cluster: Cluster): void {
   for (const action of cluster.actions.all) {
     const container =
       action.resource !== null && action.node?.kind === "guest"

@@ -5,7 +5,7 @@
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/objects.ts";
+import type { Resource } from "../model/working-types.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
 const { optional, impliesThen, runnableLeft, printFirst, printThen } = ORDER;

@@ -4,7 +4,7 @@
  */
 import type { StoredOrdering } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { PlannedAction, Resource } from "../model/objects.ts";
+import type { PlannedAction, Resource } from "../model/working-types.ts";
 import { migrationOrderings } from "./migration-orderings.ts";
 
 /**

@@ -4,7 +4,7 @@
  */
 import { type XmlElement, readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node, Replica, Resource } from "../model/objects.ts";
+import type { Node, Replica, Resource } from "../model/working-types.ts";
 import { DISCOVERY, ScoreTable } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
 import { CONTROL_PORT, HOST_ADDRESS, readBundleConfig, replicaAddresses } from "./bundle-config.ts";

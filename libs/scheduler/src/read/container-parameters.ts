@@ -9,7 +9,7 @@ const REMOTE_DAEMON = "/usr/sbin/pacemaker-remoted";
 const LOG_DIRECTORY = "/var/log";
 
 /** The command-line syntax of a container runtime. */
-interface Spelling {
+interface RuntimeSyntax {
   readonly always: string;
   readonly hostname: (name: string) => string;
   readonly environment: (name: string, value: string) => string;
@@ -24,7 +24,7 @@ interface Spelling {
   readonly hostsEntry: (name: string, address: string, addHost: boolean) => string;
 }
 
-function volumeSpelling(always: string): Spelling {
+function dockerSyntax(always: string): RuntimeSyntax {
   return {
     always,
     hostname: (name) => ` -h ${name}`,
@@ -39,9 +39,9 @@ function volumeSpelling(always: string): Spelling {
   };
 }
 
-const SPELLINGS: Readonly<Record<Launcher, Spelling>> = {
-  docker: volumeSpelling(" --restart=no"),
-  podman: volumeSpelling(""),
+const RUNTIME_SYNTAX: Readonly<Record<Launcher, RuntimeSyntax>> = {
+  docker: dockerSyntax(" --restart=no"),
+  podman: dockerSyntax(""),
   rkt: {
     always: "",
     hostname: (name) => ` --hostname=${name}`,
@@ -114,24 +114,24 @@ function runOptions(
   { number, address, addresses }: Replica,
   mounts: readonly Mount[],
 ): string {
-  const spelling = SPELLINGS[bundle.launcher];
+  const syntax = RUNTIME_SYNTAX[bundle.launcher];
   const controlPort = bundle.controlPort ?? CONTROL_PORT;
   const ports = [
     ...bundle.ports,
     ...(bundle.primitive === null ? [] : [{ port: controlPort, internal: controlPort }]),
   ];
-  const mapped = address !== null || bundle.network !== "host" || spelling.hostPorts;
+  const mapped = address !== null || bundle.network !== "host" || syntax.hostPorts;
   const hosts = addresses.map((one, other) =>
-    one === null ? "" : spelling.hostsEntry(`${bundle.id}-${other}`, one, bundle.addHost),
+    one === null ? "" : syntax.hostsEntry(`${bundle.id}-${other}`, one, bundle.addHost),
   );
   return [
-    spelling.always,
-    bundle.firstAddress === null ? "" : spelling.hostname(`${bundle.id}-${number}`),
-    spelling.environment("PCMK_stderr", "1"),
+    syntax.always,
+    bundle.firstAddress === null ? "" : syntax.hostname(`${bundle.id}-${number}`),
+    syntax.environment("PCMK_stderr", "1"),
     bundle.network === null ? "" : ` --net=${bundle.network}`,
-    spelling.environment("PCMK_remote_port", controlPort),
-    ...mounts.map(spelling.mount),
-    ...(mapped ? ports.map(({ port, internal }) => spelling.port(port, internal, address)) : []),
+    syntax.environment("PCMK_remote_port", controlPort),
+    ...mounts.map(syntax.mount),
+    ...(mapped ? ports.map(({ port, internal }) => syntax.port(port, internal, address)) : []),
     bundle.options === null ? "" : ` ${bundle.options}`,
     " ",
     ...hosts.map((entry) => entry),

@@ -13,7 +13,7 @@ import {
 import type { Cluster } from "../model/cluster.ts";
 import { noteRecheck, plainContext } from "../model/cluster.ts";
 import type { Agent, Definition, Definitions, Settings } from "../model/definition.ts";
-import type { Resource } from "../model/objects.ts";
+import type { Resource } from "../model/working-types.ts";
 import { isConnectionAgent } from "../model/resource.ts";
 import { readSets } from "./attribute-sets.ts";
 import { readOperations } from "./operations.ts";
@@ -25,21 +25,24 @@ import { readUtilization } from "./utilization.ts";
  * Cache keyed by the `configuration` element. Null marks a configuration that cannot be cached
  * because it uses date expressions or id-refs.
  */
-const STANDING = new WeakMap<XmlElement, Definitions | null>();
+const DEFINITION_CACHE = new WeakMap<XmlElement, Definitions | null>();
 
 /** Returns the cached definitions for this configuration, or a new empty cache. */
 export function definitionsOf(configuration: XmlElement): Definitions {
-  let known = STANDING.get(configuration);
+  let known = DEFINITION_CACHE.get(configuration);
   if (known === undefined)
-    STANDING.set(configuration, (known = standsAlone(configuration) ? noDefinitions() : null));
+    DEFINITION_CACHE.set(
+      configuration,
+      (known = isCacheable(configuration) ? noDefinitions() : null),
+    );
   return known ?? noDefinitions();
 }
 
 function noDefinitions(): Definitions {
-  return { ofElement: new WeakMap(), roster: null, outline: null };
+  return { ofElement: new WeakMap(), resourceList: null, outline: null };
 }
 
-function standsAlone(configuration: XmlElement): boolean {
+function isCacheable(configuration: XmlElement): boolean {
   for (const { name, attributes } of descendants(configuration))
     if (name === "date_expression" || attributes["id-ref"] !== undefined) return false;
   return true;

@@ -5,11 +5,11 @@
 import type { Cluster } from "../model/cluster.ts";
 
 /** Up to this many instances are created even if they cannot run. They are shown as stopped. */
-export const SPARE = 100;
+export const INSTANCES_ALWAYS_CREATED = 100;
 /** The maximum number of instances, unless the cluster has more nodes than this. */
 const INSTANCES_MAX = 500;
 
-export interface InstanceWish {
+export interface InstanceRequest {
   readonly id: string;
   /** Name of the option that sets the count, for the warning. */
   readonly option: string;
@@ -23,11 +23,11 @@ export interface InstanceWish {
  */
 export function instanceCount(
   cluster: Cluster,
-  { id, option, wanted, perNode }: InstanceWish,
+  { id, option, wanted, perNode }: InstanceRequest,
 ): number {
   const nodes = cluster.nodeByIndex.length,
     most = Math.max(INSTANCES_MAX, nodes);
-  const useful = Math.min(wanted, Math.max(SPARE, nodes * perNode));
+  const useful = Math.min(wanted, Math.max(INSTANCES_ALWAYS_CREATED, nodes * perNode));
   if (useful <= most) return useful;
   cluster.warnings.push(
     `${id}: ${option} is ${wanted}, but at most ${most} instances are supported; lower ${option}`,

@@ -2,9 +2,9 @@
  * Implements `priority-fencing-delay`. In a split, fencing of the node with the highest total
  * resource priority is delayed, so that it can fence the others first (1-state D8, 3-actions N17).
  */
-import { tell } from "../model/action.ts";
+import { setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { addScores } from "../model/score.ts";
 import type { Role } from "../types.ts";
 
@@ -36,7 +36,11 @@ export function addNodePriority(
 export function delayByPriority(cluster: Cluster, fence: PlannedAction, node: Node): void {
   const { priorityFencingDelayMs: delayMs } = cluster.options;
   if (delayMs === 0 || node.fenceReason !== "peer is no longer part of the cluster") return;
-  tell(fence, "priority_fencing_delay", String(isDelayed(cluster, node) ? delayMs / 1000 : 0));
+  setExtraMeta(
+    fence,
+    "priority_fencing_delay",
+    String(isDelayed(cluster, node) ? delayMs / 1000 : 0),
+  );
 }
 
 function isDelayed(cluster: Cluster, node: Node): boolean {

@@ -7,7 +7,7 @@ import type { Cluster } from "../model/cluster.ts";
 import { addNode, markForFencing, noteRecheck, plainContext } from "../model/cluster.ts";
 import { nodeOfEntry } from "../model/find-node.ts";
 import { compareBytes, compareNodeNames, isRemote } from "../model/node.ts";
-import type { Node } from "../model/objects.ts";
+import type { Node } from "../model/working-types.ts";
 import { INFINITY } from "../model/score.ts";
 import { readSets } from "./attribute-sets.ts";
 import type { IdIndex } from "./attribute-sets.ts";
@@ -183,19 +183,19 @@ function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void 
   node.standby = isTrue(node.attributes.get("standby"));
   node.maintenance = isTrue(node.attributes.get("maintenance"));
   node.shutdown = askedToLeave(node);
-  if (cluster.options.fencingEnabled) judgeWithFencing(node, entry);
-  else judgeWithoutFencing(node, entry);
+  if (cluster.options.fencingEnabled) readStateWithFencing(node, entry);
+  else readStateWithoutFencing(node, entry);
   if (node.fenceReason !== null) node.fenceCause = entry.attributes["fence-reason"] ?? null;
 }
 
-interface Sighting {
+interface MembershipState {
   readonly inCcm: boolean;
   readonly up: boolean;
   readonly join: string;
   readonly expected: string;
 }
 
-function sighting(entry: XmlElement): Sighting {
+function membershipState(entry: XmlElement): MembershipState {
   const text = (name: string): string => (entry.attributes[name] ?? "").toLowerCase();
   return {
     inCcm: isTrue(entry.attributes["in_ccm"]),
@@ -205,8 +205,8 @@ function sighting(entry: XmlElement): Sighting {
   };
 }
 
-function judgeWithoutFencing(node: Node, entry: XmlElement): void {
-  const seen = sighting(entry);
+function readStateWithoutFencing(node: Node, entry: XmlElement): void {
+  const seen = membershipState(entry);
   const expectedUp = !node.shutdown && seen.expected === "member";
   if (!seen.inCcm) return;
   if (seen.up) node.online = seen.join === "member";
@@ -217,8 +217,8 @@ function judgeWithoutFencing(node: Node, entry: XmlElement): void {
  * Determines a node's state when fencing is enabled. The first matching row of table 1-state D6
  * wins.
  */
-function judgeWithFencing(node: Node, entry: XmlElement): void {
-  const seen = sighting(entry);
+function readStateWithFencing(node: Node, entry: XmlElement): void {
+  const seen = membershipState(entry);
   const attribute = node.attributes.get("terminate");
   const terminate = attribute !== undefined && (isTrue(attribute) || /^[1-9]/.test(attribute));
   const becomePending = (): void => {

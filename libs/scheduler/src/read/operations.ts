@@ -8,13 +8,13 @@ import type { Cluster } from "../model/cluster.ts";
 import { noteRecheck, plainContext } from "../model/cluster.ts";
 import type { OperationConfig, OperationOptions } from "../model/definition.ts";
 import { compareBytes } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { isFenceDevice } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import { readSets } from "./attribute-sets.ts";
 import { HOST_ADDRESS } from "./bundle-config.ts";
 import type { RuleContext } from "./rules.ts";
-import { settleStartDelay } from "./start-delay.ts";
+import { normalizeStartDelay } from "./start-delay.ts";
 
 /**
  * Returns the operations sorted by interval and name, so that their order in the CIB matters only
@@ -122,7 +122,7 @@ function readOptions(
   else meta.delete("interval");
   const timeoutMs = timeoutOf(cluster, resource, task, meta, isProbe);
   meta.set("timeout", String(timeoutMs));
-  settleStartDelay(meta, { intervalMs, nowMs: cluster.nowMs });
+  normalizeStartDelay(meta, { intervalMs, nowMs: cluster.nowMs });
   return { meta, timeoutMs, parameters };
 }
 
@@ -195,7 +195,7 @@ function haveRulesAbove(resource: Resource): boolean {
  * Evaluates parameter rules once without a node, to record when their result next changes (1-state
  * B5, B16).
  */
-export function askParameterRules(cluster: Cluster, resource: Resource): void {
+export function evaluateParameterRules(cluster: Cluster, resource: Resource): void {
   if (
     haveRules(resource.element) ||
     (resource.parent !== null && haveRules(resource.parent.element))

@@ -7,7 +7,7 @@ import { parseIntervalMs } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { addNode } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { isConnectionAgent } from "../model/resource.ts";
 import { createNode } from "./nodes.ts";
 import { resourceParameters } from "./operations.ts";
@@ -124,14 +124,14 @@ function readReconnectInterval(cluster: Cluster, connection: Resource): void {
  * Maximum number of nodes created for orphaned connections. A valid history has very few; the limit
  * bounds memory use for a corrupt one.
  */
-const LEFT_OVER_MAX = 100;
+const ORPHAN_NODES_MAX = 100;
 
 /** Creates the node of an orphaned connection and marks it as shutting down (1-state F3). */
 export function linkOrphan(cluster: Cluster, resource: Resource): void {
   if (!isConnectionAgent(resource.agent)) return;
   if (
     cluster.resources.filter(({ orphan, remoteNode }) => orphan && remoteNode !== null).length >=
-    LEFT_OVER_MAX
+    ORPHAN_NODES_MAX
   )
     return;
   const node = ensureRemoteNode(cluster, resource.id);

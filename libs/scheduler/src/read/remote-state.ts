@@ -6,12 +6,12 @@ import type { XmlElement } from "@quorate/cib";
 import { parseBoolean } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
-import type { Node } from "../model/objects.ts";
+import type { Node } from "../model/working-types.ts";
 import { addAutomaticAttributes, askedToLeave, readTransientAttributes } from "./nodes.ts";
 import { isTrue } from "./rules.ts";
 
 /** Updates the node's state from the histories that have been read so far. */
-export function judgeRemote(node: Node): void {
+export function updateRemoteState(node: Node): void {
   const { connection } = node;
   if (connection === null) {
     node.online = false;
@@ -65,7 +65,7 @@ export function readRemoteEntry(cluster: Cluster, node: Node, entry: XmlElement)
 export function concludeRemotes(cluster: Cluster, read: ReadonlySet<Node>): void {
   for (const node of cluster.nodes) {
     if (!isRemote(node) || node.connection === null) continue;
-    if (!read.has(node)) judgeRemote(node);
+    if (!read.has(node)) updateRemoteState(node);
     if (node.shutdown) node.connection.nextRole = "Stopped";
   }
 }

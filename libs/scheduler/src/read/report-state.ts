@@ -2,7 +2,7 @@
 import { readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { inNameOrder } from "../model/name-order.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { cloneOf, displayId, isActive, leavesOf } from "../model/resource.ts";
 import type {
   ClusterState,

@@ -17,7 +17,7 @@ import type {
   GroupSettings,
   Requires,
 } from "../model/definition.ts";
-import type { Resource } from "../model/objects.ts";
+import type { Resource } from "../model/working-types.ts";
 import { isConnectionAgent } from "../model/resource.ts";
 import { ScoreTable } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";

@@ -226,12 +226,12 @@ test.each([
 
 test("reports the next time at which a date expression changes its result", () => {
   const times: number[] = [];
-  const told = { ...context({}), recheckAt: (atMs: number) => times.push(atMs) };
+  const recording = { ...context({}), recheckAt: (atMs: number) => times.push(atMs) };
   rulePasses(
     xml(
       '<rule id="r" boolean-op="or"><date_expression id="a" start="2026-01-06"/><date_expression id="b" end="2026-01-07"/></rule>',
     ),
-    told,
+    recording,
   );
   expect(times).toEqual([Date.UTC(2026, 0, 6), Date.UTC(2026, 0, 7) + 1000]);
 });

@@ -4,10 +4,10 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../actions/request-action.ts";
-import { tell } from "../model/action.ts";
+import { setExtraMeta } from "../model/action.ts";
 import type { Cluster, ShutdownLock } from "../model/cluster.ts";
 import { noteRecheck } from "../model/cluster.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { isConnectionAgent, isFenceDevice, leavesOf } from "../model/resource.ts";
 import { addNodeScore, ban } from "./resources.ts";
 
@@ -38,7 +38,7 @@ function forgetLock(cluster: Cluster, resource: Resource, node: Node, reason: st
   const action = requestAction(cluster, { resource, task: "lrm_delete", node, optional: false });
   action.onDc = true;
   action.runnable = true;
-  tell(action, "mode", "cib");
+  setExtraMeta(action, "mode", "cib");
   action.reason = reason;
 }
 
@@ -102,7 +102,7 @@ export function recordLocks(cluster: Cluster): void {
   for (const [resource, { node, since }] of cluster.locks) {
     for (const action of resource.actions) {
       if (action.node === node && (action.task === "stop" || !node.shutdown))
-        tell(action, "shutdown_lock", String(since));
+        setExtraMeta(action, "shutdown_lock", String(since));
     }
   }
 }

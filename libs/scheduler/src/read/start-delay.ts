@@ -12,13 +12,13 @@ export interface Recurrence {
  * Normalizes `start-delay` in `meta` to whole milliseconds; an invalid value becomes 0. If it is
  * absent, derives it from the `interval-origin` of a recurring operation.
  */
-export function settleStartDelay(meta: Map<string, string>, recurrence: Recurrence): void {
+export function normalizeStartDelay(meta: Map<string, string>, recurrence: Recurrence): void {
   const given = meta.get("start-delay");
   const origin = meta.get("interval-origin");
   if (given !== undefined) {
     meta.set("start-delay", String(readOperationOption("start-delay", given)));
   } else if (origin !== undefined) {
-    const delayMs = untilNextTurn(origin, recurrence);
+    const delayMs = untilNextRun(origin, recurrence);
     if (delayMs !== null) meta.set("start-delay", String(delayMs));
   }
 }
@@ -27,7 +27,7 @@ export function settleStartDelay(meta: Map<string, string>, recurrence: Recurren
  * Returns the time until the next run, counted in whole seconds from `origin`, which may be in the
  * future. Returns null if `origin` is invalid or the interval is under a second.
  */
-function untilNextTurn(origin: string, { intervalMs, nowMs }: Recurrence): number | null {
+function untilNextRun(origin: string, { intervalMs, nowMs }: Recurrence): number | null {
   const originMs = parseDate(origin, nowMs);
   const interval = Math.floor(intervalMs / 1000);
   if (originMs === null || interval === 0) return null;

@@ -2,7 +2,7 @@
 import { sortNodes } from "../assign/colocation-scores.ts";
 import { excludedBecause } from "../assign/explain-choice.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Resource } from "../model/objects.ts";
+import type { Resource } from "../model/working-types.ts";
 import { leavesOf, promotionOf } from "../model/resource.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 
@@ -14,10 +14,10 @@ export function reportAssignments(
   cluster: Cluster,
   ranked: ReadonlySet<string> | null,
 ): Assignment[] {
-  const told = cluster.resources
+  const leaves = cluster.resources
     .flatMap(leavesOf)
     .filter((leaf) => !leaf.orphan || leaf.runningOn.length > 0);
-  return told.map((leaf) =>
+  return leaves.map((leaf) =>
     reportAssignment(
       leaf,
       ranked === null || ranked.has(leaf.id) ? candidatesOf(cluster, leaf) : [],

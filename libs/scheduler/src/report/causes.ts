@@ -1,10 +1,10 @@
 /** Explains why an action is planned, as a chain of causes that leads back to the root cause. */
 import { UNKNOWN_PARAMETERS } from "../actions/definition-changes.ts";
 import { findFence } from "../actions/fence-action.ts";
-import { isDone } from "../actions/notifications.ts";
+import { willExecute } from "../actions/notifications.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { cloneOf, currentNode, displayId, leavesOf, promotionOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 
@@ -100,9 +100,9 @@ function ownFact(action: PlannedAction): string | null {
       return "the cluster has no quorum and no-quorum-policy is freeze";
     // A parameter change explains a restart, but not a permanent stop.
     case "resource definition change":
-      return hasPlace(action) ? `the parameters of ${name} were changed` : null;
+      return isAssigned(action) ? `the parameters of ${name} were changed` : null;
     case UNKNOWN_PARAMETERS:
-      return hasPlace(action)
+      return isAssigned(action)
         ? `the parameters that ${name} was started with are unknown (its history has no op-digest)`
         : null;
     case "being multiply active":
@@ -114,7 +114,7 @@ function ownFact(action: PlannedAction): string | null {
   }
 }
 
-function hasPlace({ resource }: PlannedAction): boolean {
+function isAssigned({ resource }: PlannedAction): boolean {
   return resource !== null && resource.assigned !== null;
 }
 
@@ -191,10 +191,10 @@ function placeFacts(resource: Resource): string[] {
   const facts: string[] = [];
   let at = resource;
   for (let depth = 0; depth < CHAIN_MAX; depth++) {
-    const leader = leaderOf(at);
-    if (leader === null) break;
-    facts.push(`${displayId(at)} is colocated with ${displayId(leader)}`);
-    at = leader;
+    const primary = primaryOf(at);
+    if (primary === null) break;
+    facts.push(`${displayId(at)} is colocated with ${displayId(primary)}`);
+    at = primary;
   }
   if (at.choice !== null) facts.push(at.choice);
   const promotion = promotionOf(resource);
@@ -204,7 +204,7 @@ function placeFacts(resource: Resource): string[] {
 }
 
 /** Returns the resource's mandatory colocation primary, if both are assigned to the same node. */
-function leaderOf(resource: Resource): Resource | null {
+function primaryOf(resource: Resource): Resource | null {
   if (resource.assigned === null) return null;
   const colocation = resource.thisWith.find(
     (one) =>
@@ -250,7 +250,7 @@ function notificationText({ resource, notification }: PlannedAction): string {
   const clone = resource === null ? null : cloneOf(resource);
   if (resource === null || notification === null || clone === null) return "notification";
   const doing = leavesOf(clone).flatMap((instance) =>
-    instance.actions.filter((action) => action.task === notification.task && isDone(action)),
+    instance.actions.filter((action) => action.task === notification.task && willExecute(action)),
   );
   const places = [
     ...new Set(

@@ -5,10 +5,10 @@
  */
 import { readMeta } from "@quorate/cib";
 import type { Finding } from "@quorate/core";
-import { thresholdReached } from "../assign/criteria.ts";
+import { thresholdReached } from "../assign/initial-scores.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, Resource } from "../model/objects.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import { displayId, leavesOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
 import { countsFailures } from "../read/history/fail-counts.ts";
@@ -54,7 +54,7 @@ function findingsOf(cluster: Cluster, top: Resource): readonly Finding[] {
       `For a fix, run: quorate why ${top.id}`;
     return [about(top, "resource-unpromoted", text)];
   }
-  return bannedPlaces(cluster, leaves);
+  return failureBans(cluster, leaves);
 }
 
 /** Unlike the other findings, this describes the state before the decision, which repairs it. */
@@ -117,14 +117,14 @@ function isToBeStopped({ targetRole, meta }: Resource): boolean {
 }
 
 /** Sources of score terms that reflect an administrator's choice. */
-const WANTED: ReadonlySet<string> = new Set(["location", "ticket", "target-role", "orphan"]);
+const ADMIN_SOURCES: ReadonlySet<string> = new Set(["location", "ticket", "target-role", "orphan"]);
 
 /** True if no administrator setting excludes the node for this resource. */
 function mayRun(leaf: Resource, node: Node): boolean {
   if ((node.standby && !node.standbyOnFail) || node.maintenance) return false;
   if (!leaf.scores.has(node.index)) return false;
   const against = leaf.terms.filter((one) => one.node === node.index);
-  return !against.some(({ term }) => term.score <= -INFINITY && WANTED.has(term.source));
+  return !against.some(({ term }) => term.score <= -INFINITY && ADMIN_SOURCES.has(term.source));
 }
 
 /** Returns the reason why no instance is promoted, or null if one is or none should be. */
@@ -134,7 +134,9 @@ function whyUnpromoted({ clone, managed, children, targetRole }: Resource): stri
   const running = children.filter((child) => leavesOf(child).some((leaf) => !isNowhere(leaf)));
   if (running.length === 0 || running.some(isPromoted)) return null;
   const isWanted = ({ promotion }: Resource): boolean =>
-    promotion?.terms.some(({ score, source }) => score <= -INFINITY && WANTED.has(source)) === true;
+    promotion?.terms.some(
+      ({ score, source }) => score <= -INFINITY && ADMIN_SOURCES.has(source),
+    ) === true;
   if (running.every(isWanted)) return null;
   return running.find((child) => !isWanted(child))?.promotion?.choice ?? "";
 }
@@ -144,7 +146,7 @@ function isPromoted(instance: Resource): boolean {
 }
 
 /** Reports the nodes that resources are banned from after failures, until a cleanup. */
-function bannedPlaces(cluster: Cluster, leaves: readonly Resource[]): readonly Finding[] {
+function failureBans(cluster: Cluster, leaves: readonly Resource[]): readonly Finding[] {
   const found = new Map<string, Finding>();
   const nodes = cluster.nodes.filter((node) => isAvailable(node) && countsFailures(node));
   for (const node of nodes) {

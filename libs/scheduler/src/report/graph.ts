@@ -7,9 +7,9 @@ import { actionKey } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { nodeContext } from "../model/cluster.ts";
-import type { Ordering, PlannedAction, Resource } from "../model/objects.ts";
+import type { Ordering, PlannedAction, Resource } from "../model/working-types.ts";
 import { cloneOf, displayId } from "../model/resource.ts";
-import { viewOf } from "../order/collective-view.ts";
+import { viewOf } from "../order/collective-action-flags.ts";
 import { resourceParameters } from "../read/operations.ts";
 import { explainAction } from "./causes.ts";
 import { NotifyMeta } from "./notify-meta.ts";
@@ -64,7 +64,7 @@ function withoutStuck(
   emitted: readonly PlannedAction[],
 ): { readonly possible: readonly PlannedAction[]; readonly stuck: readonly PlannedAction[] } {
   const left = new Set(emitted);
-  const waitsInVain = ({ inputs }: PlannedAction): Ordering | undefined =>
+  const unsatisfiableInput = ({ inputs }: PlannedAction): Ordering | undefined =>
     merged(inputs).find(
       (ordering) =>
         !left.has(ordering.first) &&
@@ -74,7 +74,7 @@ function withoutStuck(
   for (let found = true; found;) {
     found = false;
     for (const action of left) {
-      const ordering = waitsInVain(action);
+      const ordering = unsatisfiableInput(action);
       if (ordering === undefined) continue;
       left.delete(action);
       found = true;

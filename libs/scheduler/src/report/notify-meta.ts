@@ -1,15 +1,15 @@
 /** Computes the `notify_*` meta attributes that are passed to a clone's agents (3-actions T10). */
-import { isDone } from "../actions/notifications.ts";
+import { willExecute } from "../actions/notifications.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { compareBytes, compareNodeNames } from "../model/node.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { cloneOf, currentNode, leavesOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 
-const TOLD_TASKS: ReadonlySet<string> = new Set(["start", "stop", "promote", "demote"]);
+const NOTIFIED_TASKS: ReadonlySet<string> = new Set(["start", "stop", "promote", "demote"]);
 
 /** An empty list is a single space, so that agents can distinguish it from an unset variable. */
-const NOBODY = " ";
+const EMPTY_LIST = " ";
 
 interface Entry {
   readonly instance: Resource;
@@ -37,7 +37,7 @@ export class NotifyMeta {
       notification === null &&
       (clone.notifiedTasks.length === 0 ||
         resource.kind !== "primitive" ||
-        !TOLD_TASKS.has(action.task))
+        !NOTIFIED_TASKS.has(action.task))
     )
       return new Map();
     const values = new Map(
@@ -65,12 +65,12 @@ export class NotifyMeta {
 function collect(cluster: Cluster, clone: Resource): Map<string, string> {
   const values = new Map<string, string>();
   const instances = leavesOf(clone).toSorted((a, b) => compareBytes(a.id, b.id));
-  for (const task of TOLD_TASKS) {
+  for (const task of NOTIFIED_TASKS) {
     put(
       values,
       task,
       instances.flatMap((instance): Entry[] => {
-        const action = instance.actions.find((one) => one.task === task && isDone(one));
+        const action = instance.actions.find((one) => one.task === task && willExecute(one));
         return action === undefined ? [] : [{ instance, node: action.node }];
       }),
     );
@@ -96,7 +96,7 @@ function collect(cluster: Cluster, clone: Resource): Map<string, string> {
   values.set("notify_available_uname", joined(namesOf(allowed)));
   const all = cluster.nodes.filter(({ kind }) => kind !== "ping");
   values.set("notify_all_uname", joined(namesOf(all)));
-  if (instances.some(speaksOfHosts))
+  if (instances.some(usesHostAttributes))
     values.set("notify_all_hosts", joined(all.map((node) => hostOf(node).name)));
   return values;
 }
@@ -105,7 +105,7 @@ function collect(cluster: Cluster, clone: Resource): Map<string, string> {
  * True if the instance uses its host's attributes. Such instances also get `notify_all_hosts`,
  * which lists the host of every node.
  */
-function speaksOfHosts(instance: Resource): boolean {
+function usesHostAttributes(instance: Resource): boolean {
   return instance.meta.get("container-attribute-target")?.toLowerCase() === "host";
 }
 
@@ -124,5 +124,5 @@ function namesOf(nodes: readonly Node[]): string[] {
 }
 
 function joined(names: readonly string[]): string {
-  return names.length === 0 ? NOBODY : names.join(" ");
+  return names.length === 0 ? EMPTY_LIST : names.join(" ");
 }

@@ -5,7 +5,7 @@
 import type { NodeName } from "@quorate/core";
 import type { Cluster } from "../model/cluster.ts";
 import { compareNodeNames, isRemote } from "../model/node.ts";
-import type { PlannedAction } from "../model/objects.ts";
+import type { PlannedAction } from "../model/working-types.ts";
 import { currentNode } from "../model/resource.ts";
 
 /** Tasks that run before a moving connection leaves its old node. */

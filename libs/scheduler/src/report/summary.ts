@@ -3,7 +3,7 @@
  */
 import { isMoving } from "../actions/role-changes.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { Node, PlannedAction, Resource } from "../model/objects.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { currentNode, leavesOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import type { FencingDecision, Role, SummaryAction } from "../types.ts";

@@ -19,7 +19,7 @@ export function collectWarnings(cluster: Cluster): string[] {
     warnings.push(
       `The cluster has no quorum; no-quorum-policy is ${cluster.options.noQuorumPolicy}`,
     );
-  if (cluster.wishes.exceeded)
+  if (cluster.preferenceBudget.exceeded)
     warnings.push(
       "Too many colocation constraints depend on each other: some node preferences were ignored",
     );

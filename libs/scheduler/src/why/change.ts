@@ -3,7 +3,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import type { Decision } from "../types.ts";
-import type { Edit } from "./edits.ts";
+import type { Edit } from "./cib-edits.ts";
 import type { Relations } from "./relations.ts";
 
 export interface Change {

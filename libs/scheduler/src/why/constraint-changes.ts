@@ -3,9 +3,9 @@ import { attribute, makeElement, parseScore, serializeXml } from "@quorate/cib";
 import { scoreText } from "../model/score.ts";
 import type { NodeState } from "../types.ts";
 import { type Change, type ChangeContext, MOVE_IDS, modifyCommand } from "./change.ts";
-import { isOfDrbd, keepsDataWhole } from "./data-constraints.ts";
-import { withConstraint, withMeta, withScore, withoutConstraint } from "./edits.ts";
-import { needsOf } from "./needs.ts";
+import { isDrbdFenceConstraint, protectsData } from "./data-safety-constraints.ts";
+import { withConstraint, withMeta, withScore, withoutConstraint } from "./cib-edits.ts";
+import { needsOf } from "./dependencies.ts";
 import { type ConstraintLink, isPartOf } from "./relations.ts";
 
 const INFINITY = 1_000_000;
@@ -91,7 +91,7 @@ const CONSTRAINT_NAMES: Readonly<Record<string, string>> = {
 
 export function droppedConstraints({ relations }: ChangeContext): Change[] {
   const all = relations.constraints.filter(
-    ({ id, element }) => !MOVE_IDS.test(id) && !keepsDataWhole(element),
+    ({ id, element }) => !MOVE_IDS.test(id) && !protectsData(element),
   );
   // List location constraints first: they affect one resource, while the others link several.
   const sorted = [
@@ -108,7 +108,7 @@ export function droppedConstraints({ relations }: ChangeContext): Change[] {
 /** Suggests a DRBD resync. Removing DRBD's fencing constraint by hand would promote stale data. */
 export function staleReplicas({ relations }: ChangeContext): Change[] {
   return relations.constraints
-    .filter(({ element }) => isOfDrbd(element))
+    .filter(({ element }) => isDrbdFenceConstraint(element))
     .map(({ id }): Change => ({
       text: `Let DRBD resynchronise the outdated replica; DRBD then removes ${id} itself`,
       command: null,

@@ -17,10 +17,10 @@ import type {
   SummaryAction,
 } from "../types.ts";
 import type { ChangeContext } from "./change.ts";
-import { didYouMean } from "./near-names.ts";
+import { didYouMean } from "./did-you-mean.ts";
 import { notesOf, obstaclesOf } from "./obstacles.ts";
 import { type Relations, isPartOf, plainId, relationsOf } from "./relations.ts";
-import { ruleTeller, tellRules } from "./rule-text.ts";
+import { ruleAnnotator, annotateRules } from "./rule-text.ts";
 import { type WhatIf, comesToRun, findChanges, runs } from "./what-if.ts";
 
 export interface WhyQuestion {
@@ -90,7 +90,7 @@ export function explainResource(
   const { context, answer } = answerOf({ cib, decision, relations, node }, nowMs);
   const inIt = (id: string): boolean => isPartOf(relations, id);
   const tied = new Set(relations.tied.flatMap(({ primitives }) => primitives));
-  const tell = ruleTeller(relations.constraints);
+  const annotate = ruleAnnotator(relations.constraints);
   return ok({
     resource,
     kind: relations.kind,
@@ -101,12 +101,12 @@ export function explainResource(
     lost: lostNodes(state),
     plan: decision.actions
       .filter((action) => inIt(action.resource))
-      .map((action) => ({ ...action, causes: action.causes.map(tell) })),
+      .map((action) => ({ ...action, causes: action.causes.map(annotate) })),
     fencing: decision.fencing,
     assignments: decision.assignments
       .filter((one) => inIt(one.resource))
-      .map((one) => tellRules(one, tell)),
-    obstacles: (answer === "there" ? notesOf(context) : obstaclesOf(context)).map(tell),
+      .map((one) => annotateRules(one, annotate)),
+    obstacles: (answer === "there" ? notesOf(context) : obstaclesOf(context)).map(annotate),
     failures: state.failedOperations.filter(
       (one) => inIt(one.resource) || tied.has(plainId(one.resource)),
     ),

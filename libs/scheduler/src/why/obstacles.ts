@@ -7,8 +7,8 @@ import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
 import { type NodeReason, exclusionText, groupedReasons } from "../assign/reason-text.ts";
 import { scoreText } from "../model/score.ts";
 import type { Assignment, Candidate, Decision, FailedOperation, ScoreTerm } from "../types.ts";
-import { writtenMeta } from "./changes.ts";
-import { needsOf } from "./needs.ts";
+import { writtenMeta } from "./suggested-changes.ts";
+import { needsOf } from "./dependencies.ts";
 import { plainClone } from "./promotable-clones.ts";
 import { type Relations, isPartOf, plainId } from "./relations.ts";
 
@@ -28,12 +28,12 @@ export interface ObstacleContext {
  */
 export function obstaclesOf(context: ObstacleContext): string[] {
   const own = resourceObstacles(context);
-  const told = [
+  const reported = [
     ...own,
-    ...placeObstacles(context, true).map((text) => text.slice(text.indexOf(": "))),
+    ...nodeObstacles(context, true).map((text) => text.slice(text.indexOf(": "))),
   ];
-  const needs = isHeldUp(context)
-    ? neededObstacles(context).filter((text) => !told.some((one) => text.endsWith(one)))
+  const needs = hasObstacle(context)
+    ? neededObstacles(context).filter((text) => !reported.some((one) => text.endsWith(one)))
     : [];
   const found = [
     ...clusterObstacles(context),
@@ -41,8 +41,8 @@ export function obstaclesOf(context: ObstacleContext): string[] {
     ...needs,
     ...(context.promoted && own.length === 0 ? promotionObstacles(context) : []),
     ...fencingObstacles(context),
-    ...placeObstacles(context, needs.length > 0),
-    ...looseness(context),
+    ...nodeObstacles(context, needs.length > 0),
+    ...missingStickiness(context),
   ];
   return [...new Set([...found, ...waitObstacles(context, found.length > 0)])];
 }
@@ -58,7 +58,7 @@ export function notesOf(context: ObstacleContext): string[] {
   } = context;
   const held = state.resources.some(({ id, managed }) => isPartOf(relations, id) && !managed);
   const places =
-    relations.instance === "" && context.node === null ? placeObstacles(context, false) : [];
+    relations.instance === "" && context.node === null ? nodeObstacles(context, false) : [];
   return [
     ...(held ? [...clusterObstacles(context), ...resourceObstacles(context)] : []),
     ...places,
@@ -133,14 +133,14 @@ function resourceObstacles({
         `${own.runningOn.join(", ")} is in maintenance: ` +
           `the cluster does not start or stop ${own.configId} there`,
       );
-    else if (!own.managed && lines.length === 0 && isFreeToRun(state))
+    else if (!own.managed && lines.length === 0 && hasNoMaintenance(state))
       lines.push(`${own.configId} is currently unmanaged: the cluster does not start or stop it`);
   }
   return lines;
 }
 
 /** True if no cluster-wide or node-wide setting explains why a resource is unmanaged. */
-function isFreeToRun({ options, nodes, resources }: Decision["state"]): boolean {
+function hasNoMaintenance({ options, nodes, resources }: Decision["state"]): boolean {
   const maintained = nodes.some(({ maintenance }) => maintenance);
   return (
     !readClusterOption("maintenance-mode", options["maintenance-mode"]) &&
@@ -181,7 +181,7 @@ export function failureText({
 }
 
 /** True if part of the resource is not assigned (to the requested node, if any), or is blocked. */
-function isHeldUp({
+function hasObstacle({
   decision: { assignments, actions, state },
   relations,
   node,
@@ -206,8 +206,8 @@ function neededObstacles(context: ObstacleContext): string[] {
   const { id } = context.relations;
   return needsOf(context.cib, context.relations).flatMap(({ relations, promoted }) => {
     const needed: ObstacleContext = { ...context, relations, promoted };
-    const [cause] = isHeldUp(needed)
-      ? [...resourceObstacles(needed), ...placeObstacles(needed, true)]
+    const [cause] = hasObstacle(needed)
+      ? [...resourceObstacles(needed), ...nodeObstacles(needed, true)]
       : [];
     if (cause !== undefined)
       return [
@@ -287,32 +287,33 @@ function fencingObstacles({ decision, relations }: ObstacleContext): string[] {
  * Explains why the requested node is excluded or outscored. Without a requested node, explains why
  * all nodes are excluded.
  */
-function placeObstacles(context: ObstacleContext, tiesAreTold: boolean): string[] {
+function nodeObstacles(context: ObstacleContext, primaryIsReported: boolean): string[] {
   const {
     decision: { assignments, state },
     relations,
     node,
   } = context;
   const own = assignments.filter(({ resource }) => isPartOf(relations, resource));
-  const isTold = (one: Candidate): boolean =>
-    one.excluded !== null && !isTie(one, relations, tiesAreTold);
-  const homeless = own.filter(isHomeless);
+  const isReported = (one: Candidate): boolean =>
+    one.excluded !== null && !isRedundantExclusion(one, relations, primaryIsReported);
+  const unassigned = own.filter(isUnassigned);
   if (node === null) {
-    const first = homeless.filter(
-      (one, at) => !homeless.slice(0, at).some((before) => instanceOf(before) === instanceOf(one)),
+    const first = unassigned.filter(
+      (one, at) =>
+        !unassigned.slice(0, at).some((before) => instanceOf(before) === instanceOf(one)),
     );
-    const lines = first.flatMap((one) => noNodeText(state, one, one.candidates.filter(isTold)));
+    const lines = first.flatMap((one) => noNodeText(state, one, one.candidates.filter(isReported)));
     return lines.length === 0 ? surplusInstances(state, relations, own) : lines;
   }
   if (own.some(({ to }) => to === node) && relations.kind !== "group") return [];
-  const places = homeless.length > 0 ? [] : placedElsewhere(context, own);
+  const places = unassigned.length > 0 ? [] : placedElsewhere(context, own);
   if (places.length > 0) return places;
   // For a question about one instance, another instance on the node is a valid cause.
   const isCause =
-    relations.instance === "" ? isTold : (one: Candidate): boolean => one.excluded !== null;
+    relations.instance === "" ? isReported : (one: Candidate): boolean => one.excluded !== null;
   const lines = (
-    homeless.length > 0 && relations.kind !== "group"
-      ? homeless
+    unassigned.length > 0 && relations.kind !== "group"
+      ? unassigned
       : own.filter(({ to }) => to !== node)
   ).flatMap((one) => nodeText(one, node, isCause));
   // Group members usually share an obstacle, so report it only once.
@@ -325,7 +326,7 @@ function placeObstacles(context: ObstacleContext, tiesAreTold: boolean): string[
   ];
 }
 
-function isHomeless({ to, reason }: Assignment): boolean {
+function isUnassigned({ to, reason }: Assignment): boolean {
   return to === null && !reason.includes("target-role");
 }
 
@@ -335,8 +336,8 @@ function surplusInstances(
   { id, instance, primitives }: Relations,
   own: readonly Assignment[],
 ): string[] {
-  const homeless = own.filter(isHomeless);
-  const [first] = homeless;
+  const unassigned = own.filter(isUnassigned);
+  const [first] = unassigned;
   if (
     first === undefined ||
     first.candidates.length === 0 ||
@@ -348,7 +349,7 @@ function surplusInstances(
     node,
     reason: exclusionText(node, excluded ?? ""),
   }));
-  const [surplus, all] = [homeless.length / primitives.length, own.length / primitives.length];
+  const [surplus, all] = [unassigned.length / primitives.length, own.length / primitives.length];
   return [
     `${surplus} of ${all} instances of ${id} cannot run: on every node, ${reasonText(reasons)}`,
   ];
@@ -397,7 +398,7 @@ function placedElsewhere(
 function nodeText(
   { resource, to, candidates }: Assignment,
   node: string,
-  isTold: (one: Candidate) => boolean,
+  isReported: (one: Candidate) => boolean,
 ): string[] {
   const id = plainId(resource);
   const [chosen, asked] = [
@@ -405,7 +406,7 @@ function nodeText(
     candidates.find((one) => one.node === node),
   ];
   if (asked === undefined) return [`${id} is not allowed on ${node}`];
-  if (isTold(asked))
+  if (isReported(asked))
     return [`${id} cannot use ${node}: ${exclusionText(node, asked.excluded ?? "")}`];
   if (asked.excluded !== null || chosen === undefined || chosen.score < asked.score) return [];
   if (chosen.score === asked.score)
@@ -425,7 +426,7 @@ function instanceOf({ resource }: Assignment): string {
 function noNodeText(
   { nodes }: Decision["state"],
   { resource, candidates }: Assignment,
-  told: readonly Candidate[],
+  reported: readonly Candidate[],
 ): string[] {
   const id = plainId(resource);
   if (nodes.length === 0)
@@ -439,7 +440,7 @@ function noNodeText(
         "and no location constraint enables a node",
     ];
   if (candidates.some(({ excluded }) => excluded === null)) return [];
-  const reasons = told.map(({ node, excluded }) => ({
+  const reasons = reported.map(({ node, excluded }) => ({
     node,
     reason: exclusionText(node, excluded ?? "").replace(` failed on ${node}`, " failed"),
   }));
@@ -466,17 +467,17 @@ function reasonText(reasons: readonly NodeReason[]): string {
  * True if the exclusion need not be reported: another instance of the clone is on the node, or the
  * resource follows a primary whose own reason is reported.
  */
-function isTie(
+function isRedundantExclusion(
   candidate: Candidate,
   { primitives, chain }: Relations,
-  tiesAreTold: boolean,
+  primaryIsReported: boolean,
 ): boolean {
   const term = rulingTerm(candidate);
   if (term?.source === "clone") return true;
   return (
     term?.source === "colocation" &&
     !term.text.startsWith("must not") &&
-    (tiesAreTold || (primitives.length > 1 && chain.includes(plainId(term.id))))
+    (primaryIsReported || (primitives.length > 1 && chain.includes(plainId(term.id))))
   );
 }
 
@@ -486,7 +487,10 @@ function rulingTerm({ excluded, node, terms }: Candidate): ScoreTerm | undefined
 }
 
 /** Points out missing stickiness if a healthy resource moves, which often surprises users. */
-function looseness({ decision: { actions, assignments }, relations }: ObstacleContext): string[] {
+function missingStickiness({
+  decision: { actions, assignments },
+  relations,
+}: ObstacleContext): string[] {
   return actions
     .filter(({ task, resource }) => task === "Move" && isPartOf(relations, resource))
     .flatMap(({ resource, from }) => {
@@ -510,8 +514,8 @@ function looseness({ decision: { actions, assignments }, relations }: ObstacleCo
  * Reports actions that are blocked by an unrunnable predecessor. If another obstacle was already
  * found, reports only the actions omitted from the graph.
  */
-function waitObstacles({ decision, relations }: ObstacleContext, isTold: boolean): string[] {
-  const waiting = isTold
+function waitObstacles({ decision, relations }: ObstacleContext, isReported: boolean): string[] {
+  const waiting = isReported
     ? []
     : decision.actions.filter(({ resource, blocked }) => blocked && isPartOf(relations, resource));
   const stuck = decision.warnings.filter((text) =>

@@ -4,8 +4,8 @@
 import type { Cib } from "@quorate/cib";
 import type { Decision } from "../types.ts";
 import type { Change, ChangeContext } from "./change.ts";
-import { type Edit, withMeta, withPromotionScore } from "./edits.ts";
-import { needsOf } from "./needs.ts";
+import { type Edit, withMeta, withPromotionScore } from "./cib-edits.ts";
+import { needsOf } from "./dependencies.ts";
 import type { Relations } from "./relations.ts";
 
 /** Returns the id of the enclosing clone if it is not promotable; otherwise null. */

@@ -3,7 +3,7 @@
  * resources that constraints link to it. Pure.
  */
 import { type Cib, type XmlElement, attribute, child, descendants, readTags } from "@quorate/cib";
-import { RESOURCES } from "./edits.ts";
+import { RESOURCES } from "./cib-edits.ts";
 
 export interface ConstraintLink {
   readonly element: XmlElement;

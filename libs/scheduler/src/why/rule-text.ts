@@ -18,7 +18,7 @@ const OPERATORS: Readonly<Record<string, string>> = {
 };
 
 /** Returns a function that appends the rule to each `location constraint ID` in a text. */
-export function ruleTeller(constraints: readonly ConstraintLink[]): (text: string) => string {
+export function ruleAnnotator(constraints: readonly ConstraintLink[]): (text: string) => string {
   const rules = new Map(
     constraints.flatMap(({ id, element }) => {
       const [rule, another] =
@@ -37,14 +37,17 @@ export function ruleTeller(constraints: readonly ConstraintLink[]): (text: strin
 }
 
 /** Applies `annotate` to every reason and score term of an assignment. */
-export function tellRules(assignment: Assignment, tell: (text: string) => string): Assignment {
+export function annotateRules(
+  assignment: Assignment,
+  annotate: (text: string) => string,
+): Assignment {
   return {
     ...assignment,
-    reason: tell(assignment.reason),
+    reason: annotate(assignment.reason),
     candidates: assignment.candidates.map((one) => ({
       ...one,
-      excluded: one.excluded === null ? null : tell(one.excluded),
-      terms: one.terms.map((term) => ({ ...term, text: tell(term.text) })),
+      excluded: one.excluded === null ? null : annotate(one.excluded),
+      terms: one.terms.map((term) => ({ ...term, text: annotate(term.text) })),
     })),
   };
 }

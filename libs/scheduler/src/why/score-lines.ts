@@ -15,13 +15,13 @@ export const CANDIDATES_MAX = 16;
  */
 export function candidateLines(assignments: readonly Assignment[], node: string | null): string[] {
   const asked = node === null ? undefined : assignments.find(({ to }) => to === node);
-  const told = assignments.find(({ to }) => to === null) ?? asked ?? assignments[0];
-  if (told === undefined || told.candidates.length === 0 || isOneReason(told)) return [];
+  const shown = assignments.find(({ to }) => to === null) ?? asked ?? assignments[0];
+  if (shown === undefined || shown.candidates.length === 0 || isOneReason(shown)) return [];
   return scoreTable(
-    `Nodes for ${plainId(told.resource)}, best first:`,
-    told.candidates.map((one) => ({
+    `Nodes for ${plainId(shown.resource)}, best first:`,
+    shown.candidates.map((one) => ({
       node: one.node,
-      chosen: one.node === told.to,
+      chosen: one.node === shown.to,
       text: candidateText(one),
     })),
   );
@@ -80,12 +80,12 @@ function candidateText({ score, terms, excluded, node }: Candidate): string {
 }
 
 function sumText(score: number, terms: readonly ScoreTerm[]): string {
-  const told = terms.filter(
+  const shown = terms.filter(
     (term, at) =>
       Math.abs(term.score) < INFINITY ||
       terms.findIndex(({ score: same, text }) => same === term.score && text === term.text) === at,
   );
-  const sum = told.map((term, at) => termText(term, at === 0)).join(" ");
+  const sum = shown.map((term, at) => termText(term, at === 0)).join(" ");
   return `${scoreText(score)}${sum === "" ? "" : ` = ${sum}${restText(score, terms)}`}`;
 }
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type Cib, parseCib } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
 import { explainResource } from "./explain-resource.ts";
-import { explanationLines } from "./words.ts";
+import { explanationLines } from "./format-explanation.ts";
 
 const TESTDATA = join(import.meta.dirname, "../../testdata/why");
 const NOW_MS = Date.UTC(2026, 0, 1, 12);

@@ -1,7 +1,7 @@
 /** Tests which change is suggested for each obstacle, and the CIB edits behind the suggestions. */
 import { type Cib, parseCib, serializeCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { withoutFailures } from "./edits.ts";
+import { withoutFailures } from "./cib-edits.ts";
 import { type ResourceExplanation, explainResource } from "./explain-resource.ts";
 import { relationsOf } from "./relations.ts";
 

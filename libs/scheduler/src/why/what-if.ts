@@ -8,7 +8,7 @@ import { readState, schedule } from "../schedule.ts";
 import { simulateGraph } from "../simulate.ts";
 import type { ClusterState, Decision, ResourceTree } from "../types.ts";
 import type { Change, ChangeContext } from "./change.ts";
-import { absences, capacities, possibleChanges, repairs } from "./changes.ts";
+import { absences, capacities, possibleChanges, repairs } from "./suggested-changes.ts";
 import { droppedConstraints, preferences, stickiness } from "./constraint-changes.ts";
 import { isPartOf, plainId } from "./relations.ts";
 import { utcText } from "./time-text.ts";
@@ -104,14 +104,14 @@ function findDate(context: ChangeContext): FoundChange[] {
  */
 function findTogether(context: ChangeContext, nowMs: number): FoundChange[] {
   const all = [...repairs(context), ...absences(context)];
-  const wish = preferences(context).slice(0, 1);
+  const preference = preferences(context).slice(0, 1);
   const lessWanted = [
     ...stickiness(context),
     ...capacities(context),
-    ...wish,
+    ...preference,
     ...droppedConstraints(context),
   ];
-  for (const tried of [all, [...all, ...wish], [...all, ...lessWanted]]) {
+  for (const tried of [all, [...all, ...preference], [...all, ...lessWanted]]) {
     if (
       tried.length > TOGETHER_MAX ||
       decideWith(

@@ -3,10 +3,10 @@
  * (1-state G7, 3-actions N20).
  */
 import { operationDigest } from "@quorate/ocf";
-import { tell } from "../../model/action.ts";
+import { setExtraMeta } from "../../model/action.ts";
 import type { Cluster } from "../../model/cluster.ts";
 import { nodeContext } from "../../model/cluster.ts";
-import type { Node, Resource } from "../../model/objects.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
 import { isFenceDevice } from "../../model/resource.ts";
 import { resourceParameters } from "../operations.ts";
 
@@ -35,7 +35,7 @@ export function devicesDiffer(cluster: Cluster, node: Node): boolean {
 }
 
 function deviceDigests(cluster: Cluster, node: Node): DeviceDigest[] {
-  return cluster.allResources.filter(letsIn).map((device) => {
+  return cluster.allResources.filter(providesUnfencing).map((device) => {
     const parameters = Object.fromEntries(
       resourceParameters(cluster, device, nodeContext(cluster, node)),
     );
@@ -50,7 +50,7 @@ function deviceDigests(cluster: Cluster, node: Node): DeviceDigest[] {
   });
 }
 
-function letsIn(resource: Resource): boolean {
+function providesUnfencing(resource: Resource): boolean {
   return (
     resource.kind === "primitive" &&
     isFenceDevice(resource) &&
@@ -65,7 +65,7 @@ export function recordDevices(cluster: Cluster): void {
     if (action.task !== "stonith" || action.optional || action.node === null) continue;
     const devices = deviceDigests(cluster, action.node).toReversed();
     if (devices.length === 0) continue;
-    tell(action, "digests_all", devices.map((device) => `${device.all},`).join(""));
-    tell(action, "digests_secure", devices.map((device) => `${device.secure},`).join(""));
+    setExtraMeta(action, "digests_all", devices.map((device) => `${device.all},`).join(""));
+    setExtraMeta(action, "digests_secure", devices.map((device) => `${device.secure},`).join(""));
   }
 }

@@ -6,7 +6,7 @@ import { operationDigest } from "@quorate/ocf";
 import type { Cluster } from "../../model/cluster.ts";
 import { nodeContext } from "../../model/cluster.ts";
 import type { OperationOptions } from "../../model/definition.ts";
-import type { Node, Resource } from "../../model/objects.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
 import { isFenceDevice } from "../../model/resource.ts";
 import { isProbe } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
@@ -29,7 +29,7 @@ export function compareDigests(
   const recorded = entry.element.attributes;
   if (
     recorded["op-restart-digest"] === undefined &&
-    recorded["op-digest"] === standingDigest(cluster, resource, entry)
+    recorded["op-digest"] === cachedDigest(cluster, resource, entry)
   )
     return "same";
   const options = operationOptions(cluster, resource, entry.task, entry.intervalMs);
@@ -99,7 +99,7 @@ export function presentDigest(
  * Returns the cached digest. Returns null if the parameters have not been read yet or depend on the
  * node.
  */
-function standingDigest(cluster: Cluster, resource: Resource, entry: HistoryEntry): string | null {
+function cachedDigest(cluster: Cluster, resource: Resource, entry: HistoryEntry): string | null {
   const { parameters, digests } = resource.definition;
   if (parameters === null) return null;
   const key = optionsKey(entry.task, entry.intervalMs);

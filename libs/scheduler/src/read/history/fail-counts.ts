@@ -1,6 +1,6 @@
 /** Reads fail counts from node attributes and applies failure-timeout (1-state F8). */
 import type { Cluster } from "../../model/cluster.ts";
-import type { Node, Resource } from "../../model/objects.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
 import { cloneOf } from "../../model/resource.ts";
 import { addScores } from "../../model/score.ts";
 import { type XmlElement, parseScore } from "@quorate/cib";

@@ -1,20 +1,20 @@
 /** Expires old failures and plans the clearing of their fail counts (1-state F7). */
 import { fenceAction } from "../../actions/fence-action.ts";
 import { requestAction } from "../../actions/request-action.ts";
-import { ORDER, tell } from "../../model/action.ts";
+import { ORDER, setExtraMeta } from "../../model/action.ts";
 import { isAddressedByHost } from "../../model/bundle.ts";
 import type { Cluster } from "../../model/cluster.ts";
 import { noteRecheck } from "../../model/cluster.ts";
-import type { Node, Resource } from "../../model/objects.ts";
-import { attach } from "../../order/attach.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
+import { attach } from "../../order/add-ordering.ts";
 import { compareDigests } from "./digests.ts";
 import { effectiveFailCount, rawFailCount } from "./fail-counts.ts";
 import { isProbe } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
-import type { Replay } from "./replay.ts";
+import type { Replay } from "./replay-state.ts";
 
 /** Probe exit codes that describe the resource's state, and therefore never expire. */
-const LASTING: ReadonlySet<number> = new Set([0, 7, 8, 190, 191]);
+const NON_EXPIRING: ReadonlySet<number> = new Set([0, 7, 8, 190, 191]);
 
 /** True if the entry is an expired failure. Also plans the clearing of obsolete fail counts. */
 export function checkExpiry(replay: Replay, entry: HistoryEntry): boolean {
@@ -46,7 +46,7 @@ export function checkExpiry(replay: Replay, entry: HistoryEntry): boolean {
     else if (haveChanged(replay, entry)) clear = PARAMETERS_CHANGED;
   }
   if (clear !== null) clearFailCount(cluster, resource, node, clear);
-  return expired && !(isProbe(entry) && LASTING.has(entry.rc));
+  return expired && !(isProbe(entry) && NON_EXPIRING.has(entry.rc));
 }
 
 const PARAMETERS_CHANGED = "resource parameters have changed";
@@ -109,7 +109,7 @@ export function clearFailCount(
     node,
     optional: false,
   });
-  tell(action, "op_no_wait", "true");
+  setExtraMeta(action, "op_no_wait", "true");
   action.reason ??= reason;
   // Reconnect only after the remote node has been fenced.
   if (resource.reconnectMs > 0 && resource.remoteNode !== null && cluster.options.fencingEnabled) {

@@ -1,6 +1,6 @@
 import { type XmlElement, children } from "@quorate/cib";
 import { type WithNodes, nodeOfEntry } from "../../model/find-node.ts";
-import type { Node } from "../../model/objects.ts";
+import type { Node } from "../../model/working-types.ts";
 import { type HistoryEntry, historyElements, readHistoryEntry } from "./history-entry.ts";
 
 /**

@@ -2,10 +2,10 @@
 import type { XmlElement } from "@quorate/cib";
 import { bundleOf, replicaOn } from "../../model/bundle.ts";
 import type { Cluster } from "../../model/cluster.ts";
-import type { Node, Resource } from "../../model/objects.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
 import { cloneOf, isFenceDevice, leavesOf, requiresFencing, topOf } from "../../model/resource.ts";
 import { readDefinition } from "../definition.ts";
-import { SPARE } from "../instance-count.ts";
+import { INSTANCES_ALWAYS_CREATED } from "../instance-count.ts";
 import {
   addNodeScore,
   ban,
@@ -76,13 +76,13 @@ function chooseInstance(cluster: Cluster, sample: Resource, node: Node): Resourc
     }
   }
   const chosen = here ?? (duplicate ? undefined : free);
-  const doubtful =
+  const mayBeInactive =
     chosen !== undefined &&
     !requiresFencing(chosen) &&
     node.kind !== "guest" &&
     (!node.online || node.unclean) &&
     clone.clone.max !== cluster.nodes.length;
-  if (chosen !== undefined && !doubtful) return chosen;
+  if (chosen !== undefined && !mayBeInactive) return chosen;
   const surplus = createSurplusInstance(cluster, clone);
   return memberOf(surplus) ?? surplus;
 }
@@ -105,7 +105,10 @@ function placesOf(instance: Resource): readonly Node[] {
  */
 function createSurplusInstance(cluster: Cluster, clone: Resource): Resource {
   const last = clone.children.at(-1);
-  if (last !== undefined && clone.children.length >= SPARE + 2 * cluster.nodeByIndex.length)
+  if (
+    last !== undefined &&
+    clone.children.length >= INSTANCES_ALWAYS_CREATED + 2 * cluster.nodeByIndex.length
+  )
     return last;
   const template = cloneTemplate(clone);
   const made =

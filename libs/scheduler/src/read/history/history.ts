@@ -6,12 +6,12 @@ import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../../actions/request-action.ts";
 import type { Cluster } from "../../model/cluster.ts";
 import { markForFencing } from "../../model/cluster.ts";
-import type { Roster } from "../../model/definition.ts";
+import type { ResourceList } from "../../model/definition.ts";
 import { nodeOfEntry } from "../../model/find-node.ts";
 import { isRemote } from "../../model/node.ts";
-import type { Node, Resource } from "../../model/objects.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
 import { rank } from "../../model/role.ts";
-import { addActive } from "./active.ts";
+import { addActive } from "./active-resources.ts";
 import { STATUS } from "./history-entry.ts";
 import { resourceOfHistory } from "./history-resource.ts";
 import { addNodePriority } from "../node-priorities.ts";
@@ -19,10 +19,10 @@ import { applyOperation } from "./operation-result.ts";
 import { recordOf } from "./recorded-history.ts";
 import type { RecordedHistory } from "./recorded-history.ts";
 import { linkOrphanToContainer } from "../remote-nodes.ts";
-import { concludeRemotes, judgeRemote, readRemoteEntry } from "../remote-state.ts";
-import type { Replay } from "./replay.ts";
+import { concludeRemotes, updateRemoteState, readRemoteEntry } from "../remote-state.ts";
+import type { Replay } from "./replay-state.ts";
 import { addNodeScore, ban } from "../resources.ts";
-import { Settled, absencesIn, isPlain, rosterOf } from "../roster.ts";
+import { AbsenceFastPath, absencesIn, isPlain, resourceListOf } from "../absence-cache.ts";
 import { readShutdownLock } from "../shutdown-locks.ts";
 
 /** One node's recorded histories, with the resources that they belong to. */
@@ -43,8 +43,8 @@ export interface NodeHistory {
 export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory[] {
   const histories: NodeHistory[] = [];
   // The shortcut for inactive resources would miss their shutdown locks.
-  const roster = cluster.options.shutdownLock ? null : rosterOf(cluster);
-  const settled = new Settled(cluster);
+  const resourceList = cluster.options.shutdownLock ? null : resourceListOf(cluster);
+  const fastPath = new AbsenceFastPath(cluster);
   const read = new Set<Node>();
   let open = status.children.filter((entry) => entry.name === "node_state");
   const pass = (isDue: (node: Node) => boolean): boolean => {
@@ -54,7 +54,7 @@ export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory
       const node = nodeOfEntry(cluster, entry);
       if (node === null || node.kind === "ping" || !isDue(node)) return true;
       read.add(node);
-      histories.push(readNodeHistory(cluster, node, entry, { roster, settled }));
+      histories.push(readNodeHistory(cluster, node, entry, { resourceList, fastPath }));
       return false;
     });
     return open.length < before;
@@ -73,30 +73,30 @@ function isReadable(cluster: Cluster, node: Node): boolean {
   return node.online || cluster.options.fencingEnabled || cluster.options.shutdownLock;
 }
 
-interface Before {
+interface HistoryCaches {
   /** Null if the shortcut for inactive resources is disabled. */
-  readonly roster: Roster | null;
-  readonly settled: Settled;
+  readonly resourceList: ResourceList | null;
+  readonly fastPath: AbsenceFastPath;
 }
 
 function readNodeHistory(
   cluster: Cluster,
   node: Node,
   entry: XmlElement,
-  { roster, settled }: Before,
+  { resourceList, fastPath }: HistoryCaches,
 ): NodeHistory {
   if (isRemote(node)) {
-    judgeRemote(node);
+    updateRemoteState(node);
     readRemoteEntry(cluster, node, entry);
   }
   const record = recordOf(entry),
     recorded = record.histories;
-  const absences = roster === null ? null : absencesIn(cluster, record, roster);
+  const absences = resourceList === null ? null : absencesIn(cluster, record, resourceList);
   const orphans: number[] = [];
   const resources = recorded.map((history, at) => {
     const absent = absences === null ? -1 : absences[at]!;
     const found = absent === -1 ? null : cluster.allResources[absent]!;
-    if (found !== null && settled.has(absent)) {
+    if (found !== null && fastPath.has(absent)) {
       cluster.known.add(absent, node);
       return found;
     }
@@ -104,7 +104,7 @@ function readNodeHistory(
       found !== null && isPlain(found)
         ? concludeAbsence(cluster, found, node)
         : readResourceHistory(cluster, node, history);
-    if (resource !== null) settled.judge(resource);
+    if (resource !== null) fastPath.refresh(resource);
     if (resource?.orphan === true) orphans.push(at);
     return resource;
   });

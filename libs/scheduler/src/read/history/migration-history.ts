@@ -4,11 +4,11 @@
  * succeeded, failed or not begun, and either node may have newer operations.
  */
 import { findNode } from "../../model/find-node.ts";
-import type { Node, Resource } from "../../model/objects.ts";
-import { addActive } from "./active.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
+import { addActive } from "./active-resources.ts";
 import { RC, STATUS, compareEntries } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
-import type { Replay } from "./replay.ts";
+import type { Replay } from "./replay-state.ts";
 
 /**
  * The source and target of a migration, with their history entries for this exact instance. As in

@@ -5,7 +5,7 @@ import { ocfExitName } from "@quorate/ocf";
 import { requestAction } from "../../actions/request-action.ts";
 import { bundleOf } from "../../model/bundle.ts";
 import { canFence } from "../../model/cluster.ts";
-import type { Node, Resource } from "../../model/objects.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
 import { cloneOf } from "../../model/resource.ts";
 import { parseRole, rank } from "../../model/role.ts";
 import type { Role } from "../../types.ts";
@@ -16,7 +16,7 @@ import { banFrom, bannedWhole } from "./history-resource.ts";
 import { applyDeparture, applyFailedArrival, applyFailedDeparture } from "./migration-history.ts";
 import { onFailOf, operationOptions } from "../operations.ts";
 import type { OnFail } from "../operations.ts";
-import type { Replay } from "./replay.ts";
+import type { Replay } from "./replay-state.ts";
 import { addNodeScore, ban, banEverywhere } from "../resources.ts";
 
 const SEVERITY: Readonly<Record<OnFail, number>> = {

@@ -5,7 +5,7 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, children } from "@quorate/cib";
-import type { Roster } from "../../model/definition.ts";
+import type { ResourceList } from "../../model/definition.ts";
 import { historyEntries, isProbe, RC, STATUS, targetRcOf } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
 
@@ -31,7 +31,7 @@ export interface RecordedHistory {
 export interface NodeRecord {
   readonly histories: readonly RecordedHistory[];
   /** Cache for `absencesIn` (absence-cache.ts); null until first used. */
-  absences: { readonly roster: Roster; readonly resources: Int32Array } | null;
+  absences: { readonly resourceList: ResourceList; readonly resources: Int32Array } | null;
 }
 
 const OF_NODES = new WeakMap<XmlElement, NodeRecord>();

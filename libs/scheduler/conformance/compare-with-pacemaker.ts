@@ -1,0 +1,34 @@
+/** Runs the scheduler and Pacemaker on one CIB and compares their decisions. */
+import { compareCase, differences, LEVELS } from "./compare.ts";
+import type { Level } from "./compare.ts";
+import { decideCase } from "./decide-case.ts";
+import { NOW } from "./generator-state.ts";
+import { askOracle } from "./crm-simulate-oracle.ts";
+import type { OracleAnswer } from "./crm-simulate-oracle.ts";
+
+export interface Verdict {
+  readonly same: Readonly<Record<Level, boolean>>;
+  /** The levels that differ; empty if the decisions match. */
+  readonly wrong: readonly Level[];
+  readonly graphProblem: OracleAnswer["graphProblem"];
+  /** The diff: `-` marks lines only in Pacemaker's decision, `+` only in the scheduler's. */
+  readonly lines: readonly string[];
+  /** The CIB after Pacemaker has simulated its transition. */
+  readonly cibAfter: string;
+}
+
+/** Returns null if Pacemaker rejects the CIB. Throws if the scheduler rejects it. */
+export async function compareWithPacemaker(xml: string): Promise<Verdict | null> {
+  const answer = await askOracle(xml);
+  if (answer === null) return null;
+  const now = /execution-date="(\d+)"/.exec(xml)?.[1] ?? String(NOW);
+  const actual = decideCase(xml, { now: `@${now}` });
+  const same = compareCase(answer.decision, actual);
+  return {
+    same,
+    wrong: LEVELS.filter((level) => !same[level]),
+    lines: differences(answer.decision, actual),
+    graphProblem: answer.graphProblem,
+    cibAfter: answer.cibAfter,
+  };
+}

@@ -1,0 +1,239 @@
+/**
+ * Runs Pacemaker's `crm_simulate` (package pacemaker-cli-utils) on a CIB and converts its decision
+ * to the format of the conformance kit. Throws if crm_simulate is not installed, and returns null
+ * if it rejects the CIB.
+ */
+// oxlint-disable-next-line no-restricted-imports -- this test tool must run crm_simulate
+import { execFile, execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { XmlElement } from "@quorate/cib";
+import { child, children, descendants, parseXml } from "@quorate/cib";
+import type { KitDecision, KitStatus } from "./kit-format.ts";
+import { reduceOrder, sortActions } from "./kit-format.ts";
+
+export interface OracleAnswer {
+  readonly decision: KitDecision;
+  /** The CIB after the simulated transition; "" if crm_simulate did not write one. */
+  readonly cibAfter: string;
+  /** The reason why the graph cannot complete, or null if it can. */
+  readonly graphProblem: "circle" | "stuck" | "failed" | null;
+}
+
+const TIMEOUT_MS = 60_000;
+const ERRORS = /<errors>.*?<\/errors>/s;
+const OUTPUT_MAX = 64 * 1024 * 1024;
+
+/** True if crm_simulate is installed. */
+export function oracleIsInstalled(): boolean {
+  try {
+    execFileSync("crm_simulate", ["--version"], { stdio: "ignore" });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Runs crm_simulate on the CIB, which must have an `execution-date`. */
+export async function askOracle(cibXml: string): Promise<OracleAnswer | null> {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-oracle-"));
+  try {
+    const [input, graph, after] = [
+      join(folder, "cib.xml"),
+      join(folder, "graph.xml"),
+      join(folder, "after.xml"),
+    ];
+    writeFileSync(input, cibXml);
+    const text = await runSimulate(
+      ["-x", input, "-S", "--output-as=xml", "-G", graph, "-O", after],
+      folder,
+    );
+    // Strip the errors: they contain text nodes, which the CIB parser does not accept.
+    const output = parse(text.replace(ERRORS, "")),
+      graphRoot = parse(readOr(graph));
+    return output === null || graphRoot === null
+      ? null
+      : readAnswer(output, graphRoot, { cibAfter: readOr(after), failed: ERRORS.test(text) });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function runSimulate(args: readonly string[], folder: string): Promise<string> {
+  const environment = { ...process.env, LC_ALL: "C", TZ: "UTC", CIB_shadow_dir: folder };
+  return new Promise((resolve, reject) => {
+    execFile(
+      "crm_simulate",
+      [...args],
+      { env: environment, maxBuffer: OUTPUT_MAX, timeout: TIMEOUT_MS },
+      (error, stdout) => {
+        if (error !== null && "code" in error && error.code === "ENOENT")
+          reject(
+            new Error(
+              "crm_simulate is not installed. Install the Debian package pacemaker-cli-utils.",
+            ),
+          );
+        // Ignore the exit code: it is non-zero for an incomplete graph, but the output is valid.
+        else resolve(stdout);
+      },
+    );
+  });
+}
+
+function readOr(file: string): string {
+  try {
+    return readFileSync(file, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+function parse(text: string): XmlElement | null {
+  const parsed = text === "" ? null : parseXml(text);
+  return parsed?.ok === true ? parsed.value : null;
+}
+
+function readAnswer(
+  output: XmlElement,
+  graphRoot: XmlElement,
+  { cibAfter, failed }: { readonly cibAfter: string; readonly failed: boolean },
+): OracleAnswer | null {
+  const before = child(output, "cluster_status"),
+    after = child(output, "revised_cluster_status"),
+    actions = child(output, "actions");
+  if (before === null || after === null || actions === null) return null;
+  const { actions: graphActions, edges, stuck } = readGraph(graphRoot);
+  // Stuck actions never run, so leave them out of the order.
+  const links = graphActions.map((action, id) => ({
+    id,
+    kind: stuck.has(id) ? ("pseudo" as const) : (action["kind"] as "rsc"),
+    after: stuck.has(id) ? [] : edges.filter(([, next]) => next === id).map(([first]) => first),
+  }));
+  const decision: KitDecision = {
+    ...readSummary(actions),
+    before: readStatus(before),
+    after: readStatus(after),
+    graph: { actions: graphActions, edges, order: reduceOrder(links) },
+  };
+  const graphProblem =
+    sortActions(links).sorted.length < links.length
+      ? "circle"
+      : stuck.size > 0
+        ? "stuck"
+        : failed
+          ? "failed"
+          : null;
+  return { decision, cibAfter, graphProblem };
+}
+
+const NODE_FLAGS = [
+  "online",
+  "standby",
+  "standby_onfail",
+  "maintenance",
+  "pending",
+  "unclean",
+  "shutdown",
+  "is_dc",
+];
+
+function readStatus(section: XmlElement): KitStatus {
+  const nodes: Record<string, { type: string; flags: string[] }> = {};
+  for (const { attributes } of children(child(section, "nodes") ?? section, "node")) {
+    nodes[attributes["name"] ?? ""] = {
+      type: attributes["type"] ?? "",
+      flags: NODE_FLAGS.filter((flag) => attributes[flag] === "true"),
+    };
+  }
+  const resources: Record<string, { node: string | null; role: string }[]> = {};
+  for (const element of descendants(child(section, "resources") ?? section)) {
+    if (element.name !== "resource") continue;
+    const { id = "", role = "" } = element.attributes;
+    const places = children(element, "node").map((node) => node.attributes["name"] ?? "");
+    (resources[id] ??= []).push(
+      ...(places.length === 0 ? [null] : places).map((node) => ({ node, role })),
+    );
+  }
+  return { nodes, resources };
+}
+
+function readSummary(section: XmlElement): Pick<KitDecision, "actions" | "fencing"> {
+  const actions: Record<string, unknown>[] = [],
+    fencing: KitDecision["fencing"][number][] = [];
+  for (const { name, attributes } of section.children) {
+    const { action: task = "", node, source, dest, reason = "" } = attributes;
+    if (name === "node_action" && (attributes["task"] ?? "").startsWith("Fence")) {
+      fencing.push({
+        node: node ?? "",
+        op: /\((\w+)\)/.exec(attributes["task"] ?? "")?.[1] ?? "",
+        reason,
+      });
+    } else if (name === "rsc_action") {
+      const from = node === undefined ? source : task === "start" ? undefined : node;
+      const to = node === undefined ? (dest ?? source) : task === "stop" ? undefined : node;
+      actions.push({
+        task,
+        resource: attributes["resource"],
+        from,
+        to,
+        role: attributes["role"],
+        nextRole: attributes["next-role"],
+        reason,
+        blocked: attributes["blocked"] === "true",
+      });
+    }
+  }
+  return { actions, fencing };
+}
+
+const KINDS: Readonly<Record<string, string>> = {
+  rsc_op: "rsc",
+  pseudo_event: "pseudo",
+  crm_event: "cluster",
+};
+
+function readGraph(root: XmlElement): {
+  readonly actions: Record<string, unknown>[];
+  readonly edges: [number, number][];
+  readonly stuck: ReadonlySet<number>;
+} {
+  const synapses = children(root, "synapse").map((synapse) => {
+    const event = (child(synapse, "action_set") ?? synapse).children[0];
+    const triggers = children(child(synapse, "inputs") ?? synapse, "trigger").map(
+      (trigger) => trigger.children[0]?.attributes["id"] ?? "",
+    );
+    return { event, triggers };
+  });
+  const ids = new Map(synapses.map(({ event }, index) => [event?.attributes["id"] ?? "", index]));
+  const actions = synapses.map(({ event }) => (event === undefined ? {} : readGraphAction(event)));
+  const edges = synapses.flatMap(({ triggers }, index) =>
+    triggers.flatMap((id): [number, number][] => (ids.has(id) ? [[ids.get(id) ?? 0, index]] : [])),
+  );
+  const stuck = new Set<number>();
+  synapses.forEach(({ triggers }, index) => {
+    if (triggers.some((id) => !ids.has(id))) stuck.add(index);
+  });
+  // Iterating over a Set also visits items added during the loop, so this is transitive.
+  for (const first of stuck)
+    for (const [before, next] of edges) if (before === first) stuck.add(next);
+  return { actions, edges: edges.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]), stuck };
+}
+
+function readGraphAction(event: XmlElement): Record<string, unknown> {
+  const { operation = "", operation_key: key, on_node: node } = event.attributes;
+  const meta = (name: string): string | undefined =>
+    child(event, "attributes")?.attributes[`CRM_meta_${name}`];
+  const plain = KINDS[event.name] ?? event.name;
+  const kind = operation === "stonith" ? (plain === "cluster" ? "fence" : "pseudo") : plain;
+  const primitive = child(event, "primitive")?.attributes;
+  return {
+    kind,
+    op: kind === "fence" ? meta("stonith_action") : operation,
+    key,
+    node,
+    rsc: primitive?.["long-id"] ?? primitive?.["id"],
+    interval: Number(meta("interval") ?? 0),
+    targetRc: Number(meta("op_target_rc") ?? 0),
+  };
+}

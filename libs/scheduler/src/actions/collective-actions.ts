@@ -1,0 +1,152 @@
+/**
+ * Plans the pseudo actions of groups, clones and bundles. They are ordering points that represent
+ * all members (3-actions I25, I26).
+ */
+import { ORDER } from "../model/action.ts";
+import { partsOf } from "../model/bundle.ts";
+import type { Cluster } from "../model/cluster.ts";
+import type { BundleSettings, PlannedAction, Resource } from "../model/working-types.ts";
+import { leavesOf } from "../model/resource.ts";
+import { INFINITY } from "../model/score.ts";
+import { attach } from "../order/add-ordering.ts";
+import { isPromotableGroup } from "../order/role-orderings.ts";
+import { orderNotificationRounds, planNotificationPoints } from "./notification-pseudo-actions.ts";
+import { findAction, requestPseudo } from "./request-action.ts";
+import { planPrimitive } from "./role-changes.ts";
+
+export function planActions(cluster: Cluster, resource: Resource): void {
+  if (resource.kind === "primitive") {
+    planPrimitive(cluster, resource);
+    return;
+  }
+  if (resource.bundle !== null) {
+    planBundle(cluster, resource, resource.bundle);
+    return;
+  }
+  for (const child of resource.children) planActions(cluster, child);
+  if (resource.kind === "group") planGroup(cluster, resource);
+  else planClone(cluster, resource);
+}
+
+function planGroup(cluster: Cluster, group: Resource): void {
+  const tasks = [
+    "start",
+    "running",
+    "stop",
+    "stopped",
+    ...(isPromotableGroup(group) ? ["demote", "demoted", "promote", "promoted"] : []),
+  ];
+  for (const task of tasks) {
+    const action = requestPseudo(cluster, { resource: group, task, optional: true });
+    if (!["start", "stop", "promote", "demote"].includes(task)) action.priority = INFINITY;
+  }
+}
+
+interface Activity {
+  readonly starting: boolean;
+  readonly stopping: boolean;
+  readonly active: boolean;
+  readonly restarting: boolean;
+}
+
+function planClone(cluster: Cluster, clone: Resource): void {
+  planStartAndStop(cluster, clone);
+  if (clone.clone?.ordered === true) orderInstances(clone);
+  if (clone.clone?.promotable === true) {
+    planPair(cluster, clone, ["promote", "promoted"], anyRequired(clone, "promote"));
+    planPair(cluster, clone, ["demote", "demoted"], anyRequired(clone, "demote"));
+  }
+  orderNotificationRounds(clone);
+}
+
+/**
+ * Plans the actions of a bundle. Its start and stop depend on its containers. The inner clone is
+ * planned after the containers.
+ */
+function planBundle(cluster: Cluster, bundle: Resource, { inner, replicas }: BundleSettings): void {
+  for (const { address, container, connection } of replicas) {
+    for (const part of [address, container, connection])
+      if (part !== null) planActions(cluster, part);
+  }
+  planStartAndStop(cluster, bundle);
+  if (inner === null) return;
+  planActions(cluster, inner);
+  if (inner.clone?.promotable !== true) return;
+  planPair(cluster, bundle, ["promote", "promoted"], false);
+  planPair(cluster, bundle, ["demote", "demoted"], false);
+}
+
+function planStartAndStop(cluster: Cluster, whole: Resource): void {
+  const activities = partsOf(whole).map(activityOf);
+  const any = (name: keyof Activity): boolean => activities.some((activity) => activity[name]);
+  planPair(cluster, whole, ["start", "running"], any("starting"), any("active") || any("starting"));
+  planPair(cluster, whole, ["stop", "stopped"], any("stopping"));
+  for (const stop of whole.actions) if (stop.task === "stop") stop.migratable = !any("restarting");
+}
+
+function anyRequired(clone: Resource, task: "promote" | "demote"): boolean {
+  return leavesOf(clone).some((leaf) =>
+    leaf.actions.some((action) => action.task === task && !action.optional),
+  );
+}
+
+/**
+ * Plans a pair of pseudo actions, such as start and running. If `comesToEnd` is false, the second
+ * is unrunnable, which blocks the actions that wait for it.
+ */
+function planPair(
+  cluster: Cluster,
+  clone: Resource,
+  [begin, end]: readonly [string, string],
+  required: boolean,
+  comesToEnd = true,
+): void {
+  const begun = requestPseudo(cluster, { resource: clone, task: begin, optional: !required });
+  const done = requestPseudo(cluster, { resource: clone, task: end, optional: !required });
+  done.priority = INFINITY;
+  if (!comesToEnd) done.runnable = false;
+  planNotificationPoints(cluster, clone, begun, done);
+}
+
+function activityOf(instance: Resource): Activity {
+  if (instance.kind !== "primitive") {
+    const members = instance.children.map(activityOf);
+    const any = (name: keyof Activity): boolean => members.some((member) => member[name]);
+    return {
+      starting: any("starting"),
+      stopping: any("stopping"),
+      active: any("active"),
+      restarting: any("restarting"),
+    };
+  }
+  const starting = instance.actions.some(
+    (action) => action.task === "start" && !action.optional && action.runnable,
+  );
+  const stopping = instance.actions.some(
+    (action) => action.task === "stop" && !action.optional && (action.pseudo || action.runnable),
+  );
+  return {
+    starting,
+    stopping,
+    active: instance.runningOn.length > 0,
+    restarting: starting && stopping,
+  };
+}
+
+/** Orders the instances of an ordered clone: they start one by one and stop in reverse order. */
+function orderInstances(clone: Resource): void {
+  let previousStart: PlannedAction | null = null,
+    previousStop: PlannedAction | null = null;
+  for (const instance of clone.children.sort((a, b) => (a.instance ?? 0) - (b.instance ?? 0))) {
+    const start = findAction(instance, "start", null),
+      stop = findAction(instance, "stop", null);
+    if (start !== null && !start.optional) {
+      if (previousStart !== null) attach(previousStart, start, ORDER.optional);
+      previousStart = start;
+    }
+    if (stop !== null && !stop.optional) {
+      if (previousStop !== null) attach(stop, previousStop, ORDER.optional);
+      previousStop = stop;
+    }
+  }
+}

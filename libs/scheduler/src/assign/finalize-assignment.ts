@@ -1,0 +1,51 @@
+/** Finalizes or undoes the assignment of a resource (2-assignment B7, B8). */
+import { giveCapacityBack, takeCapacity } from "../model/capacity.ts";
+import type { Node, Resource } from "../model/working-types.ts";
+import { leavesOf } from "../model/resource.ts";
+
+/** Finalizes the assignment. If `node` is null, stops become required and starts unrunnable. */
+export function finalizeAssignment(resource: Resource, node: Node | null, choice: string): void {
+  resource.provisional = false;
+  place(resource, node);
+  resource.choice = choice;
+  if (node !== null) {
+    node.assignedCount++;
+    takeCapacity(node.free, resource.utilization);
+    return;
+  }
+  resource.nextRole = "Stopped";
+  for (const action of resource.actions) {
+    if (action.task === "stop") action.optional = false;
+    else if (action.task === "start" || (action.intervalMs > 0 && action.targetRc !== 7))
+      action.runnable = false;
+  }
+}
+
+function place(resource: Resource, node: Node | null): void {
+  resource.assigned = node;
+  for (let above = resource.parent; above !== null; above = above.parent) above.partOn = null;
+}
+
+/** Reassigns the resource's assigned primitives to no node. Returns true if any had a node. */
+export function loseNode(resource: Resource, choice: string): boolean {
+  const placed = leavesOf(resource).filter((leaf) => leaf.assigned !== null);
+  for (const leaf of placed) {
+    undoAssignment(leaf);
+    finalizeAssignment(leaf, null, choice);
+  }
+  return placed.length > 0;
+}
+
+/** Undoes an assignment and releases the node's capacity. */
+export function undoAssignment(resource: Resource): void {
+  for (const leaf of leavesOf(resource)) {
+    if (leaf.assigned !== null) {
+      leaf.assigned.assignedCount--;
+      giveCapacityBack(leaf.assigned.free, leaf.utilization);
+    }
+    place(leaf, null);
+    leaf.provisional = true;
+    leaf.choice = null;
+  }
+  resource.provisional = true;
+}

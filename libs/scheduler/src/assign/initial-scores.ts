@@ -1,0 +1,166 @@
+/** Computes each resource's node scores before assignment begins (2-assignment C3 to C13, D7). */
+import { findAction } from "../actions/request-action.ts";
+import { addColocation } from "../constraints/colocation.ts";
+import { applyLocations } from "../constraints/location.ts";
+import { placedParts } from "../model/bundle.ts";
+import type { Cluster } from "../model/cluster.ts";
+import type { Node, Resource } from "../model/working-types.ts";
+import { cloneOf, guestOf, leavesOf } from "../model/resource.ts";
+import { DISCOVERY } from "../model/score-table.ts";
+import { addScores, INFINITY } from "../model/score.ts";
+import { countsFailures, effectiveFailCount } from "../read/history/fail-counts.ts";
+import { bannedWhole } from "../read/history/history-resource.ts";
+import { addNodeScore, ban } from "../read/resources.ts";
+import { applyShutdownLocks } from "../read/shutdown-locks.ts";
+import { addContainerCriteria } from "./remote-assignment.ts";
+
+export function applyCriteria(cluster: Cluster): void {
+  applyShutdownLocks(cluster);
+  applyLocations(cluster);
+  for (const resource of cluster.resources)
+    for (const leaf of leavesOf(resource)) addStickiness(cluster, leaf);
+  for (const node of cluster.nodes) {
+    const failing = countsFailures(node);
+    for (const resource of cluster.resources) {
+      if (failing) for (const leaf of leavesOf(resource)) banByThreshold(cluster, leaf, node);
+      if (resource.exclusiveDiscovery) restrictDiscovery(resource, node);
+    }
+  }
+}
+
+/** Adds stickiness to the current node's score, if the resource runs on exactly one node. */
+function addStickiness(cluster: Cluster, leaf: Resource): void {
+  const { stickiness } = leaf.settings;
+  const [node, other] = leaf.runningOn;
+  if (!leaf.managed || stickiness < 1 || node === undefined || other !== undefined) return;
+  if (!cluster.options.symmetricCluster && !leaf.scores.has(node.index)) return;
+  addNodeScore(cluster, leaf, node.index, {
+    source: "stickiness",
+    id: "resource-stickiness",
+    score: stickiness,
+    text: `it runs there`,
+  });
+}
+
+/**
+ * Bans a primitive from a node where it reached migration-threshold. For an anonymous clone, bans
+ * the whole clone.
+ */
+function banByThreshold(cluster: Cluster, leaf: Resource, node: Node): void {
+  if (findClear(leaf, node)) return;
+  const text = thresholdReached(cluster, leaf, node);
+  if (text !== null)
+    addNodeScore(
+      cluster,
+      bannedWhole(leaf),
+      node.index,
+      ban("failcount", text, "migration-threshold"),
+    );
+}
+
+/**
+ * Returns an explanation if the resource has reached migration-threshold on the node, else null.
+ */
+export function thresholdReached(cluster: Cluster, leaf: Resource, node: Node): string | null {
+  const { migrationThreshold } = leaf.settings;
+  if (migrationThreshold === 0 || leaf.failureIgnored) return null;
+  const count = countWithFillers(cluster, leaf, node);
+  if (count === 0 || count < migrationThreshold) return null;
+  const failure = failureOn(leaf, node);
+  if (migrationThreshold >= INFINITY) return failure ?? "it failed there permanently";
+  const text = `it failed there ${count >= INFINITY ? "permanently" : count === 1 ? "once" : `${count} times`}, migration-threshold is ${migrationThreshold}`;
+  return failure === undefined ? text : `${text} (${failure})`;
+}
+
+/**
+ * Returns the description of the failure on a node. Anonymous instances share a fail count, but
+ * only one of them records the failure, so all are searched.
+ */
+function failureOn(leaf: Resource, node: Node): string | undefined {
+  const clone = leaf.unique ? null : cloneOf(leaf);
+  const alike =
+    clone === null ? [leaf] : leavesOf(clone).filter(({ configId }) => configId === leaf.configId);
+  return alike
+    .map((one) => one.failures[node.index])
+    .find((text) => text !== undefined && text !== "");
+}
+
+/**
+ * Returns the fail count including that of resources inside this container, because their failures
+ * are recovered by restarting the container.
+ */
+function countWithFillers(cluster: Cluster, leaf: Resource, node: Node): number {
+  if (guestOf(leaf)?.inBundle === true) return effectiveFailCount(cluster, leaf, node).count;
+  return leaf.fillers.reduce(
+    (sum, filler) => addScores(sum, effectiveFailCount(cluster, filler, node).count),
+    effectiveFailCount(cluster, leaf, node).count,
+  );
+}
+
+function findClear(leaf: Resource, node: Node): boolean {
+  return findAction(leaf, "clear_failcount", node) !== null;
+}
+
+function restrictDiscovery(resource: Resource, node: Node): void {
+  if (
+    resource.scores.has(node.index) &&
+    resource.scores.discovery(node.index) !== DISCOVERY.exclusive
+  ) {
+    resource.scores.set(node.index, -INFINITY);
+    resource.terms.push({
+      node: node.index,
+      term: ban("location", "resource-discovery is exclusive to other nodes"),
+    });
+  }
+  for (const child of resource.kind === "bundle" ? placedParts(resource) : resource.children)
+    restrictDiscovery(child, node);
+}
+
+/** Adds the implicit colocations and bans of groups, bundles, containers and connections. */
+export function addInternalColocations(cluster: Cluster, resource: Resource): void {
+  if (resource.kind === "bundle") colocateReplicas(cluster, resource);
+  if (resource.kind === "group" && resource.group?.colocated === true) {
+    resource.children.forEach((member, position) => {
+      const previous = resource.children[position - 1];
+      if (previous === undefined) return;
+      addColocation(cluster, {
+        id: resource.id,
+        score: INFINITY,
+        dependent: member,
+        primary: previous,
+        dependentRole: "Unknown",
+        primaryRole: "Unknown",
+        attribute: "#uname",
+        influence: member.settings.critical,
+      });
+    });
+  }
+  if (resource.kind === "primitive") addContainerCriteria(cluster, resource);
+  for (const child of resource.children) addInternalColocations(cluster, child);
+}
+
+/**
+ * Colocation score of a bundle connection with its container. It is finite because the connection
+ * also works from another node, unlike the IP address.
+ */
+const CONNECTION_SCORE = 10_000;
+
+function colocateReplicas(cluster: Cluster, bundle: Resource): void {
+  const colocate = (dependent: Resource | null, primary: Resource, score: number): void => {
+    if (dependent === null || !dependent.managed) return;
+    addColocation(cluster, {
+      id: bundle.id,
+      score,
+      dependent,
+      primary,
+      dependentRole: "Unknown",
+      primaryRole: "Unknown",
+      attribute: "#uname",
+      influence: true,
+    });
+  };
+  for (const { container, address, connection } of bundle.bundle?.replicas ?? []) {
+    colocate(connection, container, CONNECTION_SCORE);
+    colocate(address, container, INFINITY);
+  }
+}

@@ -1,0 +1,61 @@
+/** Applies a colocation with a clone's role to the dependent's node scores (2-assignment E15). */
+import type { Cluster } from "../model/cluster.ts";
+import type { Colocation, Node, Resource } from "../model/working-types.ts";
+import { leavesOf } from "../model/resource.ts";
+import { INFINITY, addScores } from "../model/score.ts";
+
+export interface RoleLookup {
+  /** Returns the node's value of the colocation attribute. */
+  readonly valueOf: (node: Node) => string | undefined;
+  readonly placeOf: (instance: Resource) => Node | undefined;
+}
+
+/**
+ * Updates the scores of `dependent`, which is not assigned yet. A mandatory Promoted-with-Promoted
+ * colocation is skipped here; it affects only the later choice of roles.
+ */
+export function applyRoleLocation(
+  cluster: Cluster,
+  dependent: Resource,
+  clone: Resource,
+  colocation: Colocation,
+  { valueOf, placeOf }: RoleLookup,
+): void {
+  const { score, primaryRole, dependentRole } = colocation;
+  const mandatory = score >= INFINITY;
+  if (mandatory && dependentRole === "Promoted" && primaryRole === "Promoted") return;
+  const reached = new Map<number, number>();
+  for (const instance of clone.children) {
+    const place = placeOf(instance);
+    if (place === undefined || instance.nextRole !== primaryRole) continue;
+    if (mandatory) {
+      // Only this node qualifies; other nodes with the same attribute value do not.
+      if (dependent.scores.has(place.index))
+        reached.set(
+          place.index,
+          addScores(reached.get(place.index) ?? 0, scoreOnNode(instance, place)),
+        );
+      continue;
+    }
+    for (const index of dependent.scores.listed()) {
+      const node = cluster.nodeByIndex[index];
+      if (node !== undefined && valueOf(node) === valueOf(place))
+        reached.set(index, addScores(reached.get(index) ?? 0, score));
+    }
+  }
+  for (const index of dependent.scores.listed()) {
+    const pull = reached.get(index);
+    if (pull !== undefined) dependent.scores.add(index, pull, 0);
+    else if (mandatory) dependent.scores.set(index, -INFINITY);
+  }
+}
+
+/**
+ * Returns the node's score for the first member assigned to it, or the node's base score if that
+ * member is unmanaged.
+ */
+function scoreOnNode(instance: Resource, place: Node): number {
+  const leaf = leavesOf(instance).find((one) => one.assigned === place) ?? instance;
+  if (!leaf.managed) return place.baseScore;
+  return leaf.scores.has(place.index) ? leaf.scores.get(place.index) : 0;
+}

@@ -1,0 +1,30 @@
+/**
+ * Tracks the nodes on which each resource's state is known, so that no probe is needed. Stored per
+ * node, because one node's history covers thousands of resources.
+ */
+import type { Node, Resource } from "./working-types.ts";
+
+export class KnownStates {
+  /** Indexed by `Node.index`, then `Resource.index`. A missing entry means unknown. */
+  readonly #ofNode: Uint8Array[] = [];
+
+  has(resource: Resource, node: Node): boolean {
+    return this.#ofNode[node.index]?.[resource.index] === 1;
+  }
+
+  isAnywhere(resource: Resource): boolean {
+    return this.#ofNode.some((known) => known[resource.index] === 1);
+  }
+
+  /** Marks the state as known. `resource` is a `Resource.index`. */
+  add(resource: number, node: Node): void {
+    while (this.#ofNode.length <= node.index) this.#ofNode.push(new Uint8Array(0));
+    let known = this.#ofNode[node.index]!;
+    if (resource >= known.length) {
+      const grown = new Uint8Array(2 * Math.max(resource, 512));
+      grown.set(known);
+      this.#ofNode[node.index] = known = grown;
+    }
+    known[resource] = 1;
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Determines from the scheduler's decision whether a resource move is complete, in progress or
+ * impossible. Pure.
+ */
+import type { Cib, MoveWish } from "@quorate/cib";
+import { readState, schedule } from "./schedule.ts";
+import type { Assignment, ClusterState, ResourceTree } from "./types.ts";
+
+export type MoveGoal = Omit<MoveWish, "endMs">;
+
+export interface MoveOutlook {
+  /**
+   * - `there`: the resource runs where requested and has no actions left.
+   * - `coming`: the cluster is moving it there.
+   * - `refused`: the cluster will not move it there.
+   * - `disabled`: it is stopped and disabled.
+   */
+  readonly kind: "coming" | "disabled" | "refused" | "there";
+  /** The nodes that the resource is assigned to; empty if it will not run. */
+  readonly places: readonly string[];
+  /** A progress message if `kind` is `coming`; otherwise "". */
+  readonly progress: string;
+}
+
+export function moveOutlook(cib: Cib, nowMs: number, goal: MoveGoal): MoveOutlook {
+  const { state, assignments, actions } = schedule(cib, nowMs, "acted");
+  const parts = partsOf(state.tree, goal.resource);
+  const all = assignments.filter(({ resource }) => parts.has(resource));
+  const own = goal.role === "Promoted" ? promotedOf(all, state) : all;
+  const wanted = own.filter(({ to }) => to !== null);
+  const places = [...new Set(wanted.flatMap(({ to }) => to ?? []))].sort();
+  const outlook = (kind: MoveOutlook["kind"]): MoveOutlook => ({ kind, places, progress: "" });
+  const parted = state.resources.filter(({ id }) => parts.has(id));
+  if (places.length === 0) {
+    const isOff = own.every(({ from }) => from.length === 0) && parted.some((one) => one.disabled);
+    return outlook(isOff ? "disabled" : "refused");
+  }
+  if (!isReached(goal, own, places)) return outlook("refused");
+  const isBusy = parted.some(({ pendingTask }) => pendingTask !== null);
+  const left = actions.filter(({ resource }) => parts.has(resource));
+  const isPlaced = own.every(({ from, to }) => from.every((node) => node === to));
+  if (left.length === 0 && !isBusy && isPlaced) return outlook("there");
+  if (!isBusy && left.every(({ blocked }) => blocked)) return outlook("refused");
+  return { ...outlook("coming"), progress: progressOf(own) };
+}
+
+/**
+ * Returns the role that a move applies to (Promoted for a promotable clone), and the nodes where
+ * the resource now has that role.
+ */
+export function moveSubject(
+  cib: Cib,
+  nowMs: number,
+  resource: string,
+): Pick<MoveWish, "role"> & { readonly nodes: readonly string[] } {
+  const { tree, resources } = readState(cib, nowMs);
+  const parts = partsOf(tree, resource);
+  const isPromotable = tree.some(
+    (top) => top.promotable && [...partsOf([top], resource)].length > 0,
+  );
+  const own = resources.filter(({ id, role }) => {
+    return parts.has(id) && (!isPromotable || role === "Promoted");
+  });
+  const nodes = [...new Set(own.flatMap(({ runningOn }) => runningOn))].sort();
+  return { role: isPromotable ? "Promoted" : "Started", nodes };
+}
+
+/** Restricts the `from` and `to` nodes of the assignments to the Promoted role. */
+function promotedOf(all: readonly Assignment[], { resources }: ClusterState): Assignment[] {
+  const promoted = new Set(resources.flatMap(({ id, role }) => (role === "Promoted" ? [id] : [])));
+  return all.map((one) => ({
+    ...one,
+    from: promoted.has(one.resource) ? one.from : [],
+    to: one.role === "Promoted" ? one.to : null,
+  }));
+}
+
+/** True if the assigned nodes satisfy the goal. For a clone, one instance on the node is enough. */
+function isReached(
+  { kind, node }: MoveGoal,
+  own: readonly Assignment[],
+  places: readonly string[],
+) {
+  if (kind === "ban") return !places.includes(node);
+  const isClone = own.some(({ resource }) => /:\d+$/.test(resource));
+  return places.includes(node) && (isClone || places.length === 1);
+}
+
+function progressOf(own: readonly Assignment[]): string {
+  const leaving = own.filter(({ from, to }) => from.some((node) => node !== to));
+  const some = leaving.length > 0 ? leaving : own.filter(({ to }) => to !== null);
+  const nodes = [...new Set(some.flatMap(({ from, to }) => (leaving.length > 0 ? from : to)))];
+  const active = own.filter(({ from }) => from.length > 0).length;
+  const count = own.length === 1 ? "" : ` (${active} of ${own.length} running)`;
+  return `${leaving.length > 0 ? "stopping" : "starting"} on ${nodes.join(", ")}${count}`;
+}
+
+/** Returns the ids of all primitives and instances in a resource. */
+function partsOf(trees: readonly ResourceTree[], resource: string): ReadonlySet<string> {
+  const matches = ({ id }: ResourceTree): boolean =>
+    id === resource || id.replace(/:\d+$/, "") === resource;
+  const below = ({ id, kind, children }: ResourceTree): readonly string[] =>
+    kind === "primitive" ? [id] : children.flatMap(below);
+  const visit = (tree: ResourceTree): readonly string[] =>
+    matches(tree) ? below(tree) : tree.children.flatMap(visit);
+  return new Set(trees.flatMap(visit));
+}

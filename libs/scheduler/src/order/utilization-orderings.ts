@@ -1,0 +1,34 @@
+/**
+ * With utilization-based placement, resources leave a node before others start on it (3-actions I4,
+ * U22).
+ */
+import { blankAction } from "../actions/request-action.ts";
+import { ORDER } from "../model/action.ts";
+import type { Cluster } from "../model/cluster.ts";
+import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
+import { storeOrdering } from "./stored-orderings.ts";
+
+/** Orders stops before, and starts after, each node's `load_stopped` pseudo action. */
+export function orderByLoad(cluster: Cluster, resource: Resource): void {
+  if (cluster.options.placement === "default" || resource.utilization.size === 0) return;
+  for (const node of resource.runningOn) {
+    storeOrdering(cluster, [resource, "stop"], loadStopped(cluster, node), ORDER.load);
+  }
+  for (const node of cluster.nodes) {
+    if (!resource.scores.has(node.index)) continue;
+    const left = loadStopped(cluster, node);
+    for (const task of ["start", "migrate_to"])
+      storeOrdering(cluster, left, [resource, task], ORDER.load);
+  }
+}
+
+function loadStopped(cluster: Cluster, node: Node): PlannedAction {
+  const key = `load_stopped_${node.name}`;
+  const existing = cluster.actions.ofCluster(key);
+  if (existing !== undefined) return existing;
+  const action = cluster.actions.add(
+    blankAction(cluster, { resource: null, node, task: "load_stopped", key, optional: false }),
+  );
+  action.pseudo = true;
+  return action;
+}

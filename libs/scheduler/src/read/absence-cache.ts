@@ -1,0 +1,129 @@
+/**
+ * Fast path for "not running" probe results. A large cluster records one for almost every resource
+ * on every node, and these thousands of entries rarely change. While the resource list stays the
+ * same, so do the resource indexes, and the entries need not be looked up again.
+ */
+import type { Cluster } from "../model/cluster.ts";
+import type { ResourceList } from "../model/definition.ts";
+import type { Resource } from "../model/working-types.ts";
+import { agentChanged } from "./definition.ts";
+import type { NodeRecord, RecordedHistory } from "./history/recorded-history.ts";
+
+/** Returns the current resource list. Reuses the previous decision's object if nothing changed. */
+export function resourceListOf({ definitions, allResources }: Cluster): ResourceList {
+  const last = definitions.resourceList;
+  if (last !== null && matchesResources(last, allResources)) return last;
+  return (definitions.resourceList = {
+    members: allResources.map(({ definition, instance }) => ({ definition, instance })),
+  });
+}
+
+function matchesResources({ members }: ResourceList, resources: readonly Resource[]): boolean {
+  return (
+    members.length === resources.length &&
+    members.every(
+      ({ definition, instance }, at) =>
+        resources[at]!.definition === definition && resources[at]!.instance === instance,
+    )
+  );
+}
+
+/**
+ * Returns one value per history of a node: the resource's index if the history is only a "not
+ * running" probe with an unchanged agent, and -1 otherwise.
+ */
+export function absencesIn(
+  cluster: Cluster,
+  record: NodeRecord,
+  resourceList: ResourceList,
+): Int32Array {
+  if (record.absences?.resourceList !== resourceList) {
+    record.absences = {
+      resourceList,
+      resources: Int32Array.from(record.histories, (history) =>
+        absentIn(cluster, history, resourceList.members.length),
+      ),
+    };
+  }
+  return record.absences.resources;
+}
+
+function absentIn(
+  { byId }: Cluster,
+  { plainAbsence, element }: RecordedHistory,
+  configured: number,
+): number {
+  const resource = plainAbsence ? byId.get(element.attributes["id"] ?? "") : undefined;
+  if (
+    resource === undefined ||
+    resource.index >= configured ||
+    resource.kind !== "primitive" ||
+    !resource.unique ||
+    resource.orphan
+  )
+    return -1;
+  return agentChanged(element, resource.agent) ? -1 : resource.index;
+}
+
+/**
+ * Tracks the resources for which another "not running" probe has no effect except to mark their
+ * state as known. It uses an array of flags, because inspecting thousands of resource objects would
+ * dominate the run time.
+ */
+export class AbsenceFastPath {
+  readonly #cluster: Cluster;
+  /** By `Resource.index`. */
+  readonly #flags: Uint8Array;
+  #actionsSeen: number;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.#flags = Uint8Array.from(cluster.allResources, (resource) =>
+      Number(resource.role === "Stopped" && isUnaffectedByAbsence(resource)),
+    );
+    this.#actionsSeen = cluster.actions.all.length;
+  }
+
+  has(resource: number): boolean {
+    this.#followActions();
+    return this.#flags[resource] === 1;
+  }
+
+  /**
+   * Recomputes the resource's flag. Call it after each history that may have changed the resource.
+   */
+  refresh(resource: Resource): void {
+    this.#followActions();
+    this.#flags[resource.index] = Number(isUnaffectedByAbsence(resource));
+  }
+
+  /**
+   * Clears the flag of every resource with a new action. One history can plan actions for others.
+   */
+  #followActions(): void {
+    const { all } = this.#cluster.actions;
+    for (; this.#actionsSeen < all.length; this.#actionsSeen++) {
+      const { resource } = all[this.#actionsSeen]!;
+      if (resource !== null) this.#flags[resource.index] = 0;
+    }
+  }
+}
+
+/**
+ * True if `concludeAbsence` would change nothing else: there is no stop to make optional, no
+ * partial migration, and no next role to reset.
+ */
+function isUnaffectedByAbsence(resource: Resource): boolean {
+  return (
+    isPlain(resource) &&
+    resource.partialMigration === null &&
+    resource.nextRole === resource.targetRole &&
+    resource.role !== "Unknown" &&
+    !resource.actions.some(({ task }) => task === "stop")
+  );
+}
+
+/** True if the resource has no failure-timeout and is not a connection. */
+export function isPlain(resource: Resource): boolean {
+  return resource.failureTimeoutMs === 0 && resource.remoteNode === null;
+}

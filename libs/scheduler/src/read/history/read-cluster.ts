@@ -1,0 +1,107 @@
+/** Reads the CIB into the current cluster state. This is the first phase of every decision. */
+import type { Cib, XmlElement } from "@quorate/cib";
+import { fenceAction } from "../../actions/fence-action.ts";
+import { ActionTable } from "../../model/action-table.ts";
+import type { Cluster } from "../../model/cluster.ts";
+import { plainContext } from "../../model/cluster.ts";
+import { KnownStates } from "../../model/known-states.ts";
+import { PreferenceBudget } from "../../model/preference-budget.ts";
+import { IdIndex } from "../attribute-sets.ts";
+import { outlineOf } from "../configuration-outline.ts";
+import { readResources } from "../configured-resources.ts";
+import { definitionsOf } from "../definition.ts";
+import { hasPlainFailCounts } from "./fail-counts.ts";
+import { readHealth } from "../health.ts";
+import { HistoryIndex } from "./history-index.ts";
+import type { NodeHistory } from "./history.ts";
+import { readHistories } from "./history.ts";
+import { readNodes, readNodeStates } from "../nodes.ts";
+import { evaluateParameterRules } from "../operations.ts";
+import { readOptionValues, typedOptions } from "../options.ts";
+import { ensureRemoteNode, linkRemoteNodes } from "../remote-nodes.ts";
+import { isTrue } from "../rules.ts";
+import { child, hasSelfFencing } from "@quorate/cib";
+
+export interface KnownState {
+  readonly cluster: Cluster;
+  readonly histories: readonly NodeHistory[];
+}
+
+const EMPTY: XmlElement = { name: "", attributes: {}, children: [], place: null };
+
+/** Reads the cluster state at wall-clock time `nowMs`. Missing sections count as empty. */
+export function readCluster(cib: Cib, nowMs: number): KnownState {
+  const cluster = emptyCluster(cib.root, nowMs);
+  const configuration = child(cib.root, "configuration") ?? EMPTY;
+  const resources = child(configuration, "resources") ?? EMPTY;
+  const { remoteNodes, connections } = outlineOf(cluster.definitions, configuration);
+  for (const name of remoteNodes) ensureRemoteNode(cluster, name);
+  readResources(cluster, resources, connections);
+  linkRemoteNodes(cluster);
+  for (const resource of cluster.allResources) evaluateParameterRules(cluster, resource);
+  const status = child(cib.root, "status") ?? EMPTY;
+  readNodeStates(cluster, status);
+  // Create the fence actions now, as optional: later phases visit actions in reverse creation
+  // order.
+  for (const node of cluster.nodes)
+    if (node.fenceReason !== null) fenceAction(cluster, node, cluster.options.fencingAction);
+  const histories = readHistories(cluster, status);
+  for (const resource of cluster.allResources) {
+    if (resource.runningOn.length === 0 && resource.historyName?.includes(":") === true)
+      resource.historyName = null;
+  }
+  readHealth(cluster);
+  return { cluster, histories };
+}
+
+function emptyCluster(root: XmlElement, nowMs: number): Cluster {
+  const configuration = child(root, "configuration") ?? EMPTY;
+  const ids = new IdIndex(root);
+  let recheck: number | null = null;
+  const context = plainContext({ nowMs }, (atMs) => {
+    if (atMs > nowMs && (recheck === null || atMs < recheck)) recheck = atMs;
+  });
+  const haveQuorum = isTrue(root.attributes["have-quorum"]);
+  const optionValues = readOptionValues(child(configuration, "crm_config") ?? EMPTY, ids, context);
+  const panicAllowed = haveQuorum || (root.attributes["no-quorum-panic"] ?? "0") !== "0";
+  const options = typedOptions(optionValues, panicAllowed);
+  const nodes = readNodes({
+    section: child(configuration, "nodes") ?? EMPTY,
+    dcId: root.attributes["dc-uuid"] ?? null,
+    ids,
+    context,
+    options,
+  });
+  const definitions = definitionsOf(configuration),
+    outline = outlineOf(definitions, configuration);
+  return {
+    root,
+    nowMs,
+    ids,
+    definitions,
+    optionValues,
+    options,
+    haveQuorum,
+    ...nodes,
+    plainFailCounts: hasPlainFailCounts(root),
+    resources: [],
+    allResources: [],
+    byId: new Map(),
+    known: new KnownStates(),
+    actions: new ActionTable(),
+    stored: [],
+    locations: [],
+    promotionTickets: new Map(),
+    locks: new Map(),
+    nodePriorities: new Map(),
+    history: new HistoryIndex(child(root, "status")),
+    failedOperations: [],
+    expiredMonitors: new Set(),
+    deferred: [],
+    warnings: [],
+    recheckAtMs: recheck,
+    unfencing: options.fencingEnabled && outline.usesUnfencing,
+    preferenceBudget: new PreferenceBudget(),
+    haveFenceDevice: options.haveWatchdog || outline.hasFenceDevice || hasSelfFencing(root),
+  };
+}

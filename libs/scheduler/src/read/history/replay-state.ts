@@ -1,0 +1,18 @@
+import type { Cluster } from "../../model/cluster.ts";
+import type { Node, Resource } from "../../model/working-types.ts";
+import type { Role } from "../../types.ts";
+import type { HistoryEntry } from "./history-entry.ts";
+import type { OnFail } from "../operations.ts";
+
+/** The working state while one `lrm_resource` history is replayed. */
+export interface Replay {
+  readonly cluster: Cluster;
+  readonly resource: Resource;
+  readonly node: Node;
+  readonly entries: readonly HistoryEntry[];
+  role: Role;
+  onFail: OnFail;
+  lastFailure: HistoryEntry | null;
+  /** Description of the latest failure on this node, or null. */
+  failedHere: string | null;
+}

@@ -1,0 +1,31 @@
+/**
+ * Identifies constraints that protect data, which `quorate why` must never suggest removing.
+ * Without them a file system could be mounted without its disk, a database could start without its
+ * file system, or a stale replica could be promoted. Pure.
+ */
+import { type XmlElement, attribute, parseScore } from "@quorate/cib";
+import { isMandatory } from "./dependencies.ts";
+
+const INFINITY = 1_000_000;
+
+/**
+ * DRBD adds these constraints while a replica is out of date, and removes them after the resync.
+ */
+const DRBD_FENCE_ID = /^drbd-fence-by-handler-/;
+
+export function isDrbdFenceConstraint({ name, attributes }: XmlElement): boolean {
+  return name === "rsc_location" && DRBD_FENCE_ID.test(attributes["id"] ?? "");
+}
+
+export function protectsData(constraint: XmlElement): boolean {
+  switch (constraint.name) {
+    case "rsc_order":
+      return isMandatory(constraint);
+    case "rsc_colocation":
+      return parseScore(attribute(constraint, "score") ?? "INFINITY") >= INFINITY;
+    case "rsc_ticket":
+      return true;
+    default:
+      return isDrbdFenceConstraint(constraint);
+  }
+}
