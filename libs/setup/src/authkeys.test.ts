@@ -43,9 +43,9 @@ test.each([
 ])("$name", ({ text, want }) => {
   const read = readAuthkeys(text);
   const [issue] = read.ok ? [] : read.error;
-  const said = read.ok
+  const actual = read.ok
     ? `${read.value.method} ${read.value.key}`
     : `${issue?.place?.line} ${issue?.path}: ${issue?.message}`;
-  expect(said).toBe(want);
+  expect(actual).toBe(want);
   if (!read.ok) expect(JSON.stringify(read.error)).not.toContain(KEY);
 });

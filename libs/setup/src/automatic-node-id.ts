@@ -2,7 +2,7 @@
  * Computes the id that Corosync gives a node without `nodeid`: its first IPv4 address as a number.
  * Corosync 1 on x86 reverses the bytes, and `clear_node_high_bit` clears the top bit.
  */
-import { isIpv4 } from "./address-text.ts";
+import { isIpv4 } from "./ip-address.ts";
 
 const WITHOUT_HIGH_BIT = 0x7fff_ffff;
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { type CorosyncCluster, readCorosyncConf } from "./corosync-conf.ts";
 
 /** A corosync.conf as written by `pcs cluster setup`. */
-const OF_PCS = `totem {
+const PCS_CONFIG = `totem {
     version: 2
     cluster_name: hacluster
     transport: knet
@@ -69,7 +69,7 @@ function accepted(text: string): CorosyncCluster {
 }
 
 test("reads names, ring addresses and the need for a key from a pcs configuration", () => {
-  const { cluster, nodes, networks, needsKey, notes } = accepted(OF_PCS);
+  const { cluster, nodes, networks, needsKey, notes } = accepted(PCS_CONFIG);
   expect([cluster, needsKey]).toStrictEqual(["hacluster", true]);
   expect(nodes.map(({ name, hosts }) => [name, ...hosts].join(" "))).toEqual([
     "node1 10.0.0.1 10.1.0.1",
@@ -87,8 +87,8 @@ test("reads the multicast group, and no nodes, from a Corosync 1 configuration",
 });
 
 test("CRLF, a BOM and other indentation make no difference", () => {
-  const changed = `\uFEFF${OF_PCS.replaceAll("    ", "\t").replaceAll("\n", "\r\n")}`;
-  expect(accepted(changed)).toStrictEqual(accepted(OF_PCS));
+  const changed = `\uFEFF${PCS_CONFIG.replaceAll("    ", "\t").replaceAll("\n", "\r\n")}`;
+  expect(accepted(changed)).toStrictEqual(accepted(PCS_CONFIG));
 });
 
 test.each([

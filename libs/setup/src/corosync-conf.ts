@@ -1,8 +1,8 @@
 /** Parses corosync.conf of Corosync 1 to 3. Source: corosync.conf(5). */
 import { type Issue, type Result, err, ok } from "@quorate/core";
-import { IPV4_GROUP, isNumericAddress } from "./address-text.ts";
+import { IPV4_GROUP, isNumericAddress } from "./ip-address.ts";
 import { type Section, type SectionItem, readSections } from "./corosync-sections.ts";
-import { SETTING_FATES } from "./corosync-settings.ts";
+import { SETTING_NOTE_RULES } from "./corosync-import-notes.ts";
 import {
   type ImportNote,
   type MulticastGroup,
@@ -190,8 +190,8 @@ function isSigned(totem: readonly Section[]): boolean {
 function notesOf(section: Section): readonly ImportNote[] {
   const own = section.items.flatMap(({ key, value, line }): readonly ImportNote[] => {
     const subject = section.path === "" ? key : `${section.path}.${key}`;
-    const fate = SETTING_FATES.find(({ of, unless }) => of.test(subject) && value !== unless);
-    return fate === undefined ? [] : [{ kind: fate.kind, text: fate.text, subject, line }];
+    const note = SETTING_NOTE_RULES.find(({ of, unless }) => of.test(subject) && value !== unless);
+    return note === undefined ? [] : [{ kind: note.kind, text: note.text, subject, line }];
   });
   return [...own, ...section.sections.flatMap(notesOf)];
 }

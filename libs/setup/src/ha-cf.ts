@@ -3,9 +3,9 @@
  */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { configLines } from "./config-lines.ts";
-import { DIRECTIVE_FATES } from "./ha-cf-directives.ts";
-import { parseHeartbeatTime } from "./heartbeat-time.ts";
-import { IPV4_GROUP, isNumericAddress } from "./address-text.ts";
+import { DIRECTIVE_NOTES } from "./ha-cf-import-notes.ts";
+import { parseHeartbeatTime } from "./ha-cf-duration.ts";
+import { IPV4_GROUP, isNumericAddress } from "./ip-address.ts";
 import {
   type ImportNote,
   type MulticastGroup,
@@ -64,9 +64,9 @@ export function readHaCf(text: string): Result<OldCluster, readonly Issue[]> {
 
 function readDirective(reading: Reading): void {
   const { draft, line, name, values, refuse } = reading;
-  const fate = Object.hasOwn(DIRECTIVE_FATES, name) ? DIRECTIVE_FATES[name] : undefined;
-  if (fate !== undefined) {
-    draft.notes.push({ ...fate, subject: name, line });
+  const note = Object.hasOwn(DIRECTIVE_NOTES, name) ? DIRECTIVE_NOTES[name] : undefined;
+  if (note !== undefined) {
+    draft.notes.push({ ...note, subject: name, line });
     return;
   }
   const reader = Object.hasOwn(READERS, name) ? READERS[name] : undefined;

@@ -82,11 +82,11 @@ interface Permissions {
 }
 
 /** The only service that sends requests to others. */
-const ASKING: NatsRole = "policy-engine";
+const REQUESTING_ROLE: NatsRole = "policy-engine";
 /** The JetStream stream operations that the notifier uses. */
-const KEEPING = ["INFO", "CREATE", "UPDATE", "DELETE", "MSG.GET"];
+const NOTIFIER_STREAM_CALLS = ["INFO", "CREATE", "UPDATE", "DELETE", "MSG.GET"];
 /** The JetStream stream operations that observers use to fetch past events one by one. */
-const READING = ["INFO", "MSG.GET"];
+const OBSERVER_STREAM_CALLS = ["INFO", "MSG.GET"];
 /** Subjects for listing JetStream's servers and for removing a server permanently. */
 const SERVERS_API = ["$SYS.REQ.SERVER.PING.JSZ", "$JS.API.SERVER.REMOVE"];
 /**
@@ -121,7 +121,11 @@ function permissions(cluster: string): Readonly<Record<OneRole, Permissions>> {
     },
     executor: { publish: [policy, to.clients(ANY_NAME)], subscribe: [executor], answers: true },
     "fencing-gateway": { publish: [], subscribe: [fencing], answers: true },
-    notifier: { publish: [events, ...streamApi(cluster, KEEPING)], subscribe: [], answers: false },
+    notifier: {
+      publish: [events, ...streamApi(cluster, NOTIFIER_STREAM_CALLS)],
+      subscribe: [],
+      answers: false,
+    },
     observer: { publish: [], subscribe: [events], answers: false },
     jetstream: { publish: SERVERS_API, subscribe: [], answers: false },
   };
@@ -204,8 +208,8 @@ function usersBlock(options: NatsServerOptions): string[] {
 
 function accountsBlock({ cluster, users = [] }: NatsServerOptions): string[] {
   const events = busSubjects(cluster).events(SUBJECT_WILDCARD);
-  const calls = streamApi(cluster, READING);
-  const ownCalls = streamApi(cluster, READING, OBSERVERS_API);
+  const calls = streamApi(cluster, OBSERVER_STREAM_CALLS);
+  const ownCalls = streamApi(cluster, OBSERVER_STREAM_CALLS, OBSERVERS_API);
   const having = (role: NatsRole): readonly NatsUser[] =>
     users.filter((user) => user.role === role);
   const apart = [...having("observer"), ...having("jetstream")];
@@ -251,7 +255,7 @@ function userEntry(cluster: string, user: NatsUser, calls: readonly string[] = [
   const inbox = `_INBOX.${user.inbox ?? user.name}.>`;
   const list = (subjects: readonly string[]): string => [...subjects, inbox].map(quote).join(", ");
   const isFree = answers && user.inbox === undefined;
-  const asked = answers && !isFree ? [`_INBOX.${ASKING}.>`] : [];
+  const asked = answers && !isFree ? [`_INBOX.${REQUESTING_ROLE}.>`] : [];
   const asks = calls.length === 0 ? `deny: ">"` : `allow: [${calls.map(quote).join(", ")}]`;
   const allowPublish = user.role === "observer" ? asks : `allow: [${list([...publish, ...asked])}]`;
   const responses = isFree ? `, allow_responses: { max: 1, expires: "5m" }` : "";

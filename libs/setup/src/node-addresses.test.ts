@@ -100,16 +100,16 @@ test.each(cases)(
         given: new Map(Object.entries(sources.given ?? {})),
         resolved: new Map(Object.entries(sources.resolved ?? {})),
         here,
-        ownAddressNear: (address) =>
+        localAddressInSubnet: (address) =>
           own.find((one) => one === address) ??
           own.find((one) => networkOf(one) === networkOf(address)) ??
           null,
       },
     );
-    const said = [...addresses].map(
+    const actual = [...addresses].map(
       ([name, all]) => `${name} ${all.map((one) => one ?? "?").join(" ")}`,
     );
-    expect(said.join(", ")).toBe(sources.want);
+    expect(actual.join(", ")).toBe(sources.want);
   },
 );
 

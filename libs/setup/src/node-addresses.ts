@@ -3,8 +3,8 @@
  * the same result, so local interface addresses are not used to guess those of other nodes.
  */
 import type { NodeName } from "@quorate/core";
-import { isIpv4, isLoopbackAddress, isNumericAddress } from "./address-text.ts";
-import type { KnownNode } from "./known-nodes.ts";
+import { isIpv4, isLoopbackAddress, isNumericAddress } from "./ip-address.ts";
+import type { KnownNode } from "./old-cluster-nodes.ts";
 import type { OldNetwork } from "./old-cluster.ts";
 
 export interface AddressSources {
@@ -15,7 +15,7 @@ export interface AddressSources {
   /** This machine's node name, or null if it is not a cluster node. */
   readonly here: NodeName | null;
   /** Returns this machine's address in the same subnet as `address`, or null if it has none. */
-  readonly ownAddressNear: (address: string) => string | null;
+  readonly localAddressInSubnet: (address: string) => string | null;
 }
 
 /** Each node's address on each network, or null where unknown. */
@@ -58,9 +58,9 @@ interface Network {
 function addressesIn(
   nodes: readonly KnownNode[],
   { index, peers }: Network,
-  { given, resolved, here, ownAddressNear }: AddressSources,
+  { given, resolved, here, localAddressInSubnet }: AddressSources,
 ): ReadonlyMap<NodeName, string> {
-  const found = new Map<NodeName, string>(pairOf(nodes, peers, { here, ownAddressNear }));
+  const found = new Map<NodeName, string>(pairOf(nodes, peers, { here, localAddressInSubnet }));
   const put = (name: NodeName, address: string | null | undefined): void => {
     if (address !== null && address !== undefined) found.set(name, address);
   };
@@ -80,7 +80,7 @@ function addressesIn(
   if (own === undefined || other === undefined) return found;
   // The local host name often resolves to loopback, or to all of the machine's addresses
   const isSure = given.get(own.name)?.[index] !== undefined || candidates(own).length === 1;
-  if (!isSure) put(own.name, ownAddressNear(other));
+  if (!isSure) put(own.name, localAddressInSubnet(other));
   return found;
 }
 
@@ -88,13 +88,13 @@ function addressesIn(
 function pairOf(
   nodes: readonly KnownNode[],
   peers: readonly string[],
-  { here, ownAddressNear }: Pick<AddressSources, "here" | "ownAddressNear">,
+  { here, localAddressInSubnet }: Pick<AddressSources, "here" | "localAddressInSubnet">,
 ): readonly (readonly [NodeName, string])[] {
   const other = nodes.find(({ name }) => name !== here);
   if (nodes.length !== 2 || here === null || other === undefined) return [];
-  const others = peers.filter((address) => ownAddressNear(address) !== address);
+  const others = peers.filter((address) => localAddressInSubnet(address) !== address);
   const [address = ""] = others;
-  const own = others.length === 1 ? ownAddressNear(address) : null;
+  const own = others.length === 1 ? localAddressInSubnet(address) : null;
   if (own === null) return [];
   return [
     [here, own],

@@ -1,7 +1,7 @@
 /** Plans an imported node's configuration, and collects the import notes for the administrator. */
 import { type NetworkTimes, type NodeName, TIME_RANGES } from "@quorate/core";
-import { isIpv4 } from "./address-text.ts";
-import { timeText } from "./heartbeat-time.ts";
+import { isIpv4 } from "./ip-address.ts";
+import { timeText } from "./ha-cf-duration.ts";
 import type { NodeAddresses } from "./node-addresses.ts";
 import type { ImportNote, OldCluster, OldTimes } from "./old-cluster.ts";
 
@@ -48,8 +48,8 @@ export interface PlannedSetup {
 }
 
 /** Defaults and limits, copied from the quorate.yaml schema. */
-const BEAT_PORT = 7_694;
-const BEAT_MS = 100;
+const HEARTBEAT_PORT = 7_694;
+const HEARTBEAT_MS = 100;
 const DEAD_MS = 600;
 const COMMAND_DEAD_MS = 5_000;
 const INITIAL_DEAD_MS_MAX = 3_600_000;
@@ -109,7 +109,7 @@ function linksOf(
   notes: ImportNote[],
 ): readonly SetupLink[] {
   const count = Math.max(0, ...[...addresses.values()].map(({ length }) => length));
-  const ports = new Set([BEAT_PORT]);
+  const ports = new Set([HEARTBEAT_PORT]);
   return Array.from({ length: count }).flatMap((_, index): readonly SetupLink[] => {
     const { name: written, groups } = old.networks[index] ?? { name: `net${index}`, groups: [] };
     const name = written.replaceAll(/[^A-Za-z0-9:._-]/g, "-").slice(0, NETWORK_LENGTH_MAX);
@@ -133,7 +133,7 @@ function linksOf(
       notes.push({ kind: "changed", subject: `network ${name}`, line: null, text });
     }
     if (index === 0) for (const node of witnesses) members.set(node.name, node.address);
-    const link = { name: `udp:${name}`, port: BEAT_PORT, multicast: null, addresses: members };
+    const link = { name: `udp:${name}`, port: HEARTBEAT_PORT, multicast: null, addresses: members };
     const ofGroups = groups.map((group) => {
       const port = freePort(group.port, ports);
       const text = `${group.address} port ${port}, in addition to unicast heartbeats`;
@@ -163,7 +163,7 @@ function timesOf(old: OldTimes, keep: boolean, notes: ImportNote[]): NetworkTime
     return null;
   }
   const deadTimeMs = within(before, TIME_RANGES.deadTimeMs);
-  const beat = within(old.beatIntervalMs ?? BEAT_MS, TIME_RANGES.beatIntervalMs);
+  const beat = within(old.beatIntervalMs ?? HEARTBEAT_MS, TIME_RANGES.beatIntervalMs);
   const beatIntervalMs = Math.min(beat, Math.floor(deadTimeMs / 3));
   const text =
     `a node is suspected after ${timeText(deadTimeMs)} of silence, ` +

@@ -4,7 +4,7 @@
  * route.
  */
 import { type ClusterNetwork, QuorateError } from "@quorate/core";
-import { isLoopbackAddress, withPort } from "./address-text.ts";
+import { isLoopbackAddress, withPort } from "./ip-address.ts";
 import {
   type NatsRole,
   type NatsServerOptions,
@@ -50,12 +50,12 @@ function secureNatsServer(server: SecureNatsServer): NatsServerOptions {
   }
   const others = nodes.filter((one) => one !== own);
   const host = listenHost(own.address);
-  const isAlone = others.length === 0; // in cluster mode, JetStream would wait for a second server
+  const isSingleNode = others.length === 0; // in cluster mode, JetStream would wait for a second server
   return {
     name: node,
     cluster,
     listen: withPort(host, ports.nats),
-    clusterListen: isAlone ? null : withPort(host, ports.routes),
+    clusterListen: isSingleNode ? null : withPort(host, ports.routes),
     clusterAdvertise: withPort(own.address, ports.routes),
     routes: others.map(({ address }) => withPort(address, ports.routes)),
     storeDir: server.storeDir,

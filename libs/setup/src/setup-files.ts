@@ -2,11 +2,11 @@
  * Generates an imported node's files, except the CIB. The output must stay byte-identical for the
  * same setup and secrets, because a repeated import compares it with the existing files.
  */
-import { withPort } from "./address-text.ts";
+import { withPort } from "./ip-address.ts";
 import { natsServerConfig } from "./nats-server-config.ts";
 import type { NodeSetup } from "./node-setup.ts";
-import { NATS_PORT, NATS_ROUTE_PORT, NATS_USER } from "./places.ts";
-import { plainYaml, secureYaml } from "./quorate-yaml.ts";
+import { NATS_PORT, NATS_ROUTE_PORT, NATS_USER } from "./defaults.ts";
+import { plainYaml, secureYaml } from "./imported-yaml.ts";
 
 /** The secrets that all nodes share. These strings are inputs to the key derivation. */
 const SECRET_PURPOSES = [
@@ -33,7 +33,7 @@ export function secureFiles(
 ): readonly SetupFile[] {
   return [
     { path: "quorate.yaml", text: secureYaml(setup), secret: false },
-    { path: "nats-server.conf", text: NATS_OF_QUORATE, secret: true },
+    { path: "nats-server.conf", text: NATS_INCLUDE_STUB, secret: true },
     { path: "keys/cluster.key", text: `${secret("cluster key")}\n`, secret: true },
     { path: "keys/nats.password", text: NO_PASSWORD, secret: true },
   ];
@@ -43,7 +43,7 @@ export function secureFiles(
  * Placeholders for nats-server.conf and nats.password. Scripts written for 0.2.0 copy both files by
  * name and append to the first. The include path must match the systemd unit.
  */
-const NATS_OF_QUORATE = `# Quorate writes the configuration of this node's nats-server itself. Settings of your own belong in
+const NATS_INCLUDE_STUB = `# Quorate writes the configuration of this node's nats-server itself. Settings of your own belong in
 # nats-server-more.conf, beside this file.
 include ../../quorate-bus/nats-server.conf
 `;
@@ -65,12 +65,12 @@ export function plainFiles(
 function natsText(setup: NodeSetup, secret: (purpose: SecretPurpose) => string): string {
   const { cluster, node, nodes } = setup;
   const address = nodes.find(({ name }) => name === node)?.address ?? "";
-  const isAlone = nodes.length === 1;
+  const isSingleNode = nodes.length === 1;
   const config = natsServerConfig({
     name: node,
     cluster,
     listen: withPort(address, NATS_PORT),
-    clusterListen: isAlone ? null : withPort(address, NATS_ROUTE_PORT),
+    clusterListen: isSingleNode ? null : withPort(address, NATS_ROUTE_PORT),
     routes: nodes.map((one) => withPort(one.address, NATS_ROUTE_PORT)),
     storeDir: "/var/lib/quorate-nats",
     routeUser: { user: "route", password: secret("nats route password") },

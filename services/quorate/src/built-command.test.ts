@@ -16,11 +16,11 @@ const PROGRAM = join(import.meta.dirname, "..", "dist", "quorate.js");
 const log = createLogger({ service: "test", node: "test", level: "fatal" });
 const version = { adminEpoch: 0, epoch: 0, numUpdates: 0 };
 
-let folder = "";
+let directory = "";
 let server: RpcServer;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-built-"));
-  writeFileSync(join(folder, "cib.xml"), serializeCib(emptyCib()));
+  directory = mkdtempSync(join(tmpdir(), "quorate-built-"));
+  writeFileSync(join(directory, "cib.xml"), serializeCib(emptyCib()));
   const failing = (error: QuorateError) => rpcHandler(() => Promise.reject(error), log);
   const cib = {
     query: rpcHandler(({ section }: { readonly section: number }) => {
@@ -40,14 +40,14 @@ beforeAll(async () => {
     { definition: PolicyServiceService, implementation: policy },
   ];
   server = await serveRpc({
-    addresses: [`unix:${join(folder, "s")}`],
+    addresses: [`unix:${join(directory, "s")}`],
     services: services as unknown as Parameters<typeof serveRpc>[0]["services"],
     log,
   });
 });
 afterAll(async () => {
   await server?.close(0);
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 interface Ended {
@@ -62,12 +62,16 @@ function quorate(args: readonly string[]): Promise<Ended> {
 
 /** Runs a shell script with `args` as its "$@". */
 function shell(script: string, args: readonly string[]): Promise<Ended> {
-  const env = { PATH: process.env["PATH"], TMPDIR: folder, QUORATE_SOCKET: join(folder, "s") };
+  const env = {
+    PATH: process.env["PATH"],
+    TMPDIR: directory,
+    QUORATE_SOCKET: join(directory, "s"),
+  };
   return new Promise((resolve) => {
     const child = execFile(
       "sh",
       ["-c", script, "sh", ...args],
-      { cwd: folder, env },
+      { cwd: directory, env },
       (_, out, errors) => {
         resolve({ exit: child.exitCode ?? -1, out, errors });
       },
@@ -112,7 +116,7 @@ test.each([
 });
 
 test("acts as a Pacemaker tool when invoked through a symlink of that name", async () => {
-  const link = join(folder, "cibadmin");
+  const link = join(directory, "cibadmin");
   symlinkSync(PROGRAM, link);
   const cibadmin = (...args: string[]): Promise<Ended> =>
     shell(`"${process.execPath}" "${link}" "$@"`, args);
@@ -147,7 +151,7 @@ test("reports an internal error in one line and saves the details to a private f
     "--output-as",
     "json",
   ]);
-  const file = join(folder, `quorate-error-${process.getuid?.()}.txt`);
+  const file = join(directory, `quorate-error-${process.getuid?.()}.txt`);
   const line =
     "quorate: internal error: no such thing. This is a bug in quorate, not an error in your input. " +
     `The details are in ${file} (QUORATE_DEFECT)\n`;

@@ -16,7 +16,8 @@ let dir: string;
 
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "quorate-alarm-"));
-  for (const folder of ["bin", "deploy/power"]) mkdirSync(join(dir, folder), { recursive: true });
+  for (const directory of ["bin", "deploy/power"])
+    mkdirSync(join(dir, directory), { recursive: true });
   cpSync(SHIPPED, join(dir, "deploy/power", NAME));
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));

@@ -2,7 +2,7 @@ import { createCli, processEnvironment } from "@quorate/cli";
 import { Command } from "commander";
 import { expect, test } from "vitest";
 import { addCommands } from "./commands.ts";
-import { ALONE, commandsFor } from "./load-commands.ts";
+import { STANDALONE_COMMANDS, commandsFor } from "./load-commands.ts";
 
 const cli = createCli(processEnvironment(), () => undefined);
 
@@ -19,14 +19,17 @@ function programWith(add: (program: Command, cli_: typeof cli) => void): Command
 
 const all = programWith(addCommands);
 
-test.each(Object.keys(ALONE))("%s has the same help when loaded on its own", async (name) => {
-  const alone = programWith(await commandsFor([name, "--help"]));
-  expect(alone.commands.map((command) => command.name())).toContain(name);
-  for (const command of alone.commands) {
-    const same = all.commands.find((one) => one.name() === command.name());
-    expect(helpOf(command)).toBe(helpOf(same!));
-  }
-});
+test.each(Object.keys(STANDALONE_COMMANDS))(
+  "%s has the same help when loaded on its own",
+  async (name) => {
+    const alone = programWith(await commandsFor([name, "--help"]));
+    expect(alone.commands.map((command) => command.name())).toContain(name);
+    for (const command of alone.commands) {
+      const same = all.commands.find((one) => one.name() === command.name());
+      expect(helpOf(command)).toBe(helpOf(same!));
+    }
+  },
+);
 
 test.each(["", "--help", "nosuch", "toString", "report"])("%j loads all commands", async (word) => {
   const program = programWith(await commandsFor([word]));

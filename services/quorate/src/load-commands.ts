@@ -8,7 +8,7 @@ import type { Command } from "commander";
 type AddCommands = (program: Command, cli: Cli) => void;
 
 /** Loaders for the frequently scripted commands, keyed by command name. */
-export const ALONE: Readonly<Record<string, () => Promise<AddCommands>>> = {
+export const STANDALONE_COMMANDS: Readonly<Record<string, () => Promise<AddCommands>>> = {
   check: async () => (await import("./status/check.ts")).addCheckCommand,
   cib: async () => (await import("./configuration/cib.ts")).addCibCommands,
   events: async () => (await import("./status/events.ts")).addEventCommands,
@@ -22,6 +22,6 @@ export const ALONE: Readonly<Record<string, () => Promise<AddCommands>>> = {
 
 /** Returns the function that registers the commands needed for the arguments after `quorate`. */
 export async function commandsFor([first = ""]: readonly string[]): Promise<AddCommands> {
-  const load = Object.hasOwn(ALONE, first) ? ALONE[first] : undefined;
+  const load = Object.hasOwn(STANDALONE_COMMANDS, first) ? STANDALONE_COMMANDS[first] : undefined;
   return load === undefined ? (await import("./commands.ts")).addCommands : load();
 }

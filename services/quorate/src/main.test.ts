@@ -6,14 +6,14 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 test("exits silently with 0 if the reader closes the pipe", () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-main-"));
+  const directory = mkdtempSync(join(tmpdir(), "quorate-main-"));
   try {
     const nodes = Array.from(
       { length: 400 },
       (_, at) => `<node id="${at}" uname="node${at}"/>`,
     ).join("");
     writeFileSync(
-      join(folder, "cib.xml"),
+      join(directory, "cib.xml"),
       `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes>${nodes}</nodes><resources/><constraints/></configuration><status/></cib>`,
     );
     const program = `"${process.execPath}" --conditions=@quorate/source "${join(import.meta.dirname, "main.ts")}"`;
@@ -24,15 +24,15 @@ test("exits silently with 0 if the reader closes the pipe", () => {
         `(${program} simulate -x cib.xml --output-as json 2>errors; echo $? >exit) | head -c 1`,
       ],
       {
-        cwd: folder,
+        cwd: directory,
         env: { PATH: process.env["PATH"], NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] },
       },
     );
     expect([
-      readFileSync(join(folder, "errors"), "utf8"),
-      readFileSync(join(folder, "exit"), "utf8"),
+      readFileSync(join(directory, "errors"), "utf8"),
+      readFileSync(join(directory, "exit"), "utf8"),
     ]).toStrictEqual(["", "0\n"]);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 });

@@ -7,16 +7,16 @@ import { programVersion } from "@quorate/runtime/version";
 import { runCli } from "./run-cli.ts";
 
 /** Overrides the command's exit code after a failure to write standard output. */
-let exitAnyway: number | null = null;
+let exitOverride: number | null = null;
 
 // EPIPE is not an error: `quorate ... | head` closes the pipe early
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-  if (error.code === "EPIPE" || exitAnyway !== null) return;
+  if (error.code === "EPIPE" || exitOverride !== null) return;
   process.stderr.write(
     `quorate: the output cannot be written: ${error.message}\n(QUORATE_CANNOT_WRITE)\n`,
   );
-  exitAnyway = EXIT.cannotCreate;
-  process.exitCode = exitAnyway;
+  exitOverride = EXIT.cannotCreate;
+  process.exitCode = exitOverride;
 });
 process.stderr.on("error", () => {}); // there is nowhere left to report the error
 process.on("uncaughtException", (error) => {
@@ -49,14 +49,14 @@ async function run(args: readonly string[]): Promise<void> {
   const tool = await toolOf(process.argv[1] ?? "");
   const words = tool === null ? args : ["crm", tool, ...args];
   const exit = await runCli(words, processEnvironment(), version);
-  process.exitCode = exitAnyway ?? exit;
+  process.exitCode = exitOverride ?? exit;
   // Exit at once, so that a hung agent or cluster does not block tab completion
   if (args[0] === "__complete") process.exit();
-  setImmediate(endSoon); // by then, any write error has been reported
+  setImmediate(exitIfFlushed); // by then, any write error has been reported
 }
 
 /** Exits as soon as all output is flushed, to skip the slow teardown of a large heap. */
-function endSoon(): void {
+function exitIfFlushed(): void {
   if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
 }
 

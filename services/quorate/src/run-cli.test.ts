@@ -114,14 +114,14 @@ let recovery: RecoveryPlan = {
 };
 
 /** The canned preflight report. */
-let looked: PreflightReport;
+let preflightReport: PreflightReport;
 let keySteps: (readonly KeyProgress[])[] = [];
 
 let cib: Cib;
 let calls: string[];
 let out: string;
 let errors: string;
-let folder: string;
+let directory: string;
 let failure: QuorateError | null;
 /** The message of the event that the fake cluster emits. */
 let said: string;
@@ -173,7 +173,7 @@ const client: QuorateClient = {
       `keys ${begin ? "begin" : "go on"}`,
       keySteps.length > 1 ? keySteps.shift()! : keySteps[0]!,
     ),
-  preflight: async () => answer("preflight", looked),
+  preflight: async () => answer("preflight", preflightReport),
   getDocument: async (name) =>
     answer(
       `document ${name}`,
@@ -231,13 +231,13 @@ beforeEach(() => {
   afterStatus = [];
   proofs = [{ node: "node1", device: "pdu", gateway: "node2", isProven: true, detail: "power on" }];
   said = happened.message;
-  folder = mkdtempSync(join(tmpdir(), "quorate-cli-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-cli-"));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function run(args: readonly string[], more: Partial<CliEnvironment> = {}): Promise<number> {
   const environment = fakeCliEnvironment({
-    env: { INIT_CWD: folder },
+    env: { INIT_CWD: directory },
     cwd: "/",
     user: "root@node1",
     write: (text) => void (out += text),
@@ -253,7 +253,7 @@ function run(args: readonly string[], more: Partial<CliEnvironment> = {}): Promi
   return runCli(args, environment, "1.2.3");
 }
 
-const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
+const write = (name: string, text: string): void => writeFileSync(join(directory, name), text);
 /** The text of the `users` document, or empty if it does not exist. */
 let usersText = "";
 const changes = (): string[] => calls.filter((call) => !/^(connect|query|close)/.test(call));
@@ -323,20 +323,24 @@ describe("choosing the policy-engine address", () => {
   test("uses paths.run from QUORATE_CONFIG, and reports errors in that file", async () => {
     write(
       "q.yaml",
-      `cluster: c\nnode: a\nnodes: [{ name: a, address: 127.0.0.1 }]\nnats: { servers: [nats://127.0.0.1:4222] }\npaths: { run: ${folder}/run }\n`,
+      `cluster: c\nnode: a\nnodes: [{ name: a, address: 127.0.0.1 }]\nnats: { servers: [nats://127.0.0.1:4222] }\npaths: { run: ${directory}/run }\n`,
     );
     expect([
-      await run(["status"], { env: { QUORATE_CONFIG: join(folder, "q.yaml") } }),
+      await run(["status"], { env: { QUORATE_CONFIG: join(directory, "q.yaml") } }),
       errors,
     ]).toStrictEqual([0, ""]);
-    expect(calls[0]).toBe(`connect unix:${folder}/run/policy-engine.sock`);
-    write("typo.yaml", `paths: { run: ${folder}/run, dta: /x }\n`);
-    expect(await run(["status"], { env: { QUORATE_CONFIG: join(folder, "typo.yaml") } })).toBe(0);
+    expect(calls[0]).toBe(`connect unix:${directory}/run/policy-engine.sock`);
+    write("typo.yaml", `paths: { run: ${directory}/run, dta: /x }\n`);
+    expect(await run(["status"], { env: { QUORATE_CONFIG: join(directory, "typo.yaml") } })).toBe(
+      0,
+    );
     expect(
-      calls.filter((call) => call === `connect unix:${folder}/run/policy-engine.sock`),
+      calls.filter((call) => call === `connect unix:${directory}/run/policy-engine.sock`),
     ).toHaveLength(2);
     write("bad.yaml", "cluster: c\n");
-    expect(await run(["status"], { env: { QUORATE_CONFIG: join(folder, "bad.yaml") } })).toBe(78);
+    expect(await run(["status"], { env: { QUORATE_CONFIG: join(directory, "bad.yaml") } })).toBe(
+      78,
+    );
     expect(errors).toMatch(/bad\.yaml.*nodes.*\n/);
   });
 });
@@ -428,15 +432,15 @@ describe("keys rotate", () => {
 
 test("preflight exits with 0 without problems, and 1 otherwise", async () => {
   const row = { check: "names", node: null, level: "ok", text: "fine", remedy: null } as const;
-  looked = { cluster: "web", nodes: ["node1"], rows: [row] };
+  preflightReport = { cluster: "web", nodes: ["node1"], rows: [row] };
   expect([await run(["preflight"]), out]).toStrictEqual([
     0,
     "Cluster web, 1 node: no problems\n\nok       names      fine\n",
   ]);
-  looked = { ...looked, rows: [{ ...row, level: "warning" }] };
+  preflightReport = { ...preflightReport, rows: [{ ...row, level: "warning" }] };
   out = "";
   expect(await run(["preflight", "--json"])).toBe(1);
-  expect(JSON.parse(out)).toStrictEqual({ isWell: false, ...looked });
+  expect(JSON.parse(out)).toStrictEqual({ isWell: false, ...preflightReport });
 });
 
 describe("cib verify", () => {
@@ -966,7 +970,7 @@ describe("events, alarm, why", () => {
   });
 
   test("why -x does not contact the cluster, and exits with 105 for unknown names", async () => {
-    writeFileSync(join(folder, "cib.xml"), CIB);
+    writeFileSync(join(directory, "cib.xml"), CIB);
     expect(await run(["why", "web_daemon", "-x", "cib.xml", "--trials", "0"])).toBe(0);
     expect(out).toContain("web_daemon: runs nowhere");
     expect(calls).toStrictEqual([]);

@@ -16,12 +16,12 @@ import type { Command } from "commander";
 const LOCAL = "local";
 
 export function addContextCommands(program: Command, cli: Cli): void {
-  const entering = program
+  const loginCommand = program
     .command("login <host>")
     .description("log in to a remote cluster (`quorate user add` prints the full command)")
     .requiredOption("--token <token>", "single-use login token")
     .option("--name <name>", "context name (default: the cluster name)");
-  addChangeAction(cli, entering, login);
+  addChangeAction(cli, loginCommand, login);
   const context = program
     .command("context")
     .description("manage the clusters you are logged in to");
@@ -99,7 +99,7 @@ async function list(cli: Cli): Promise<number> {
 
 async function use(cli: Cli, name: string): Promise<number> {
   const known = await readContexts(cli.environment.env);
-  if (name !== LOCAL) demandContext(known, name);
+  if (name !== LOCAL) requireContext(known, name);
   await writeContexts(cli.environment.env, { ...known, present: name === LOCAL ? null : name });
   cli.printText(
     name === LOCAL ? "Commands now go to this machine." : `Commands now go to ${name}.`,
@@ -109,7 +109,7 @@ async function use(cli: Cli, name: string): Promise<number> {
 
 async function remove(cli: Cli, name: string): Promise<number> {
   const known = await readContexts(cli.environment.env);
-  demandContext(known, name);
+  requireContext(known, name);
   const contexts = Object.fromEntries(
     Object.entries(known.contexts).filter(([one]) => one !== name),
   );
@@ -121,7 +121,7 @@ async function remove(cli: Cli, name: string): Promise<number> {
   return EXIT.ok;
 }
 
-function demandContext({ contexts }: ContextList, name: string): void {
+function requireContext({ contexts }: ContextList, name: string): void {
   if (Object.hasOwn(contexts, name)) return;
   throw new CommandFailure(
     EXIT.notFound,

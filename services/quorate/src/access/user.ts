@@ -73,8 +73,8 @@ async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise
   const client = await cli.client();
   const { user: by } = cli.environment;
   const acls = aclsOf((await fetchCib(client)).root);
-  const roles = role === undefined ? presentRoles(acls, name) : [role];
-  if (role !== undefined) demandRole(acls, role);
+  const roles = role === undefined ? currentRoles(acls, name) : [role];
+  if (role !== undefined) requireRole(acls, role);
   await changeUsers(client, by, (users) =>
     Object.hasOwn(users, name)
       ? users
@@ -100,7 +100,7 @@ async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise
 }
 
 /** @throws CommandFailure if the user has no role yet, so `--role` is required. */
-function presentRoles(acls: XmlElement, name: string): readonly string[] {
+function currentRoles(acls: XmlElement, name: string): readonly string[] {
   const target = targetOf(acls, name);
   const roles = target === null ? [] : rolesOf(target);
   if (roles.length > 0) return roles;
@@ -108,7 +108,7 @@ function presentRoles(acls: XmlElement, name: string): readonly string[] {
   throw new CommandFailure(EXIT.usage, message);
 }
 
-function demandRole(acls: XmlElement, role: string): void {
+function requireRole(acls: XmlElement, role: string): void {
   const isKnown =
     READY_ROLES.some((ready) => ready === role) ||
     children(acls, "acl_role").some((one) => attribute(one, "id") === role);
@@ -141,11 +141,11 @@ async function giveRole(
     by,
   );
   if (areListsOn(cib)) return;
-  await client.cibApply(enableLists(cib.root), by);
+  await client.cibApply(enableAclOperation(cib.root), by);
   cli.printText("Set the cluster property enable-acl=true, so roles are now enforced.");
 }
 
-function enableLists(root: XmlElement): Parameters<QuorateClient["cibApply"]>[0] {
+function enableAclOperation(root: XmlElement): Parameters<QuorateClient["cibApply"]>[0] {
   const options =
     child(child(root, "configuration") ?? root, "crm_config") ?? makeElement("crm_config");
   const sets = children(options, "cluster_property_set");

@@ -22,9 +22,9 @@ Kinds:
   <actions><action name="start" timeout="20s"/><action name="monitor" timeout="20s" interval="10s"/>
   <action name="meta-data" timeout="5s"/></actions></resource-agent>`;
 
-let folder = "";
+let directory = "";
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-agents-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-agents-"));
   const agents = [
     ["shop", "Shelf", SHELF],
     ["shop", "Till", `<resource-agent name="Till"><shortdesc>Rings</shortdesc></resource-agent>`],
@@ -33,19 +33,19 @@ beforeAll(() => {
     ["shop", "Stall", `<resource-agent name="Stall"/>`],
   ] as const;
   for (const [provider, type, xml] of agents) {
-    mkdirSync(join(folder, provider), { recursive: true });
+    mkdirSync(join(directory, provider), { recursive: true });
     const text = `#!/bin/sh\ncat <<'END'\n${xml}\nEND\n`;
-    writeFileSync(join(folder, provider, type), text, { mode: 0o755 });
+    writeFileSync(join(directory, provider, type), text, { mode: 0o755 });
   }
-  writeFileSync(join(folder, "shop/notes"), "not a program");
-  mkdirSync(join(folder, "shop/lib"));
+  writeFileSync(join(directory, "shop/notes"), "not a program");
+  mkdirSync(join(directory, "shop/lib"));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 async function agent(...args: readonly string[]) {
   let [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({
-    agentDirectories: [folder],
+    agentDirectories: [directory],
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
   });

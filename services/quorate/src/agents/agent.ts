@@ -21,7 +21,7 @@ import type { Command } from "commander";
 import { isRequired, oneLine, renderAgent } from "./render-agent.ts";
 
 /** The number of agents queried concurrently. Most are CPU-bound scripts. */
-const ASKED_AT_ONCE = 4;
+const CONCURRENT_QUERIES = 4;
 /** Descriptions wrap at this width, even when piped to a pager. */
 const PROSE_COLUMNS = 80;
 
@@ -68,7 +68,7 @@ async function listAgents(cli: Cli, given: string, outputAs: OutputAs): Promise<
   if (names.length === 0) throw new CommandFailure(EXIT.notFound, noneText(given, standard, all));
   const width = Math.max(...names.map((name) => name.length));
   const listed: { readonly name: string; readonly description: string }[] = [];
-  for await (const [name, metaData] of answersOf(cli, names)) {
+  for await (const [name, metaData] of fetchMetaData(cli, names)) {
     const description = oneLine(metaData?.shortDescription ?? ownText(name));
     listed.push({ name, description });
     if (outputAs === "json") continue;
@@ -94,13 +94,13 @@ function noneText(given: string, standard: AgentClass, all: readonly string[]): 
 }
 
 /** Fetches the agents' metadata concurrently, and yields the results in the order of `names`. */
-async function* answersOf(
+async function* fetchMetaData(
   { environment }: Cli,
   names: readonly string[],
 ): AsyncGenerator<readonly [name: string, metaData: AgentMetaData | null]> {
   const asked: Promise<AgentMetaData | null>[] = [];
   for (const [at, name] of names.entries()) {
-    while (asked.length < Math.min(names.length, at + ASKED_AT_ONCE)) {
+    while (asked.length < Math.min(names.length, at + CONCURRENT_QUERIES)) {
       asked.push(metaDataOf(environment, names[asked.length]!));
     }
     yield [name, await asked[at]!];

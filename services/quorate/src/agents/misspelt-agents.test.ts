@@ -22,24 +22,24 @@ const META_DATA = `<resource-agent name="Shelf"><parameters>
   <actions><action name="start" timeout="20s"/><action name="stop" timeout="20s"/>
   <action name="monitor" timeout="20s" interval="10s"/></actions></resource-agent>`;
 
-let folder = "";
+let directory = "";
 let errors = "";
-const cibFile = (): string => join(folder, "cib.xml");
+const cibFile = (): string => join(directory, "cib.xml");
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-misspelt-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-misspelt-"));
   writeFileSync(cibFile(), CIB);
-  writeFileSync(join(folder, "asked"), "");
-  mkdirSync(join(folder, "agents/shop"), { recursive: true });
+  writeFileSync(join(directory, "asked"), "");
+  mkdirSync(join(directory, "agents/shop"), { recursive: true });
   for (const name of ["Shelf", "Till"]) {
     const script = `#!/bin/sh
 [ "$1" = meta-data ] && [ "$OCF_RESOURCE_TYPE" = ${name} ] || exit 1
-echo ${name} >> '${folder}/asked'
+echo ${name} >> '${directory}/asked'
 cat <<'END'\n${META_DATA}\nEND\n`;
-    writeFileSync(join(folder, "agents/shop", name), script, { mode: 0o755 });
+    writeFileSync(join(directory, "agents/shop", name), script, { mode: 0o755 });
   }
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Runs a command against the CIB file instead of a cluster. */
 async function quorate(
@@ -48,9 +48,9 @@ async function quorate(
 ): Promise<number> {
   errors = "";
   const environment = fakeCliEnvironment({
-    agentDirectories: [join(folder, "agents")],
+    agentDirectories: [join(directory, "agents")],
     env: { CIB_file: cibFile(), ...env },
-    cwd: folder,
+    cwd: directory,
     writeError: (text: string) => void (errors += text),
   });
   return runCli(args, environment, "1.2.3");
@@ -59,7 +59,7 @@ async function quorate(
 const primitive = (type: string, parameter: string): string =>
   `<primitive id="rack" class="ocf" provider="shop" type="${type}"><instance_attributes id="ri">
     <nvpair id="ri1" name="${parameter}" value="7"/></instance_attributes></primitive>`;
-const asked = (): string => readFileSync(join(folder, "asked"), "utf8");
+const asked = (): string => readFileSync(join(directory, "asked"), "utf8");
 
 const BOARD = "rack: ocf:shop:Shelf has no parameter baord; did you mean board?";
 const AGENT = "rack: ocf:shop:Shlef is not installed on this machine; did you mean ocf:shop:Shelf?";
@@ -91,7 +91,7 @@ test.each([
 
 test("cib replace does not repeat warnings about existing problems", async () => {
   const text = CIB.replace("<resources>", `<resources>${primitive("Shlef", "board")}`);
-  writeFileSync(join(folder, "new.xml"), text.replace(`value="1"/>`, `value="2"/>`));
+  writeFileSync(join(directory, "new.xml"), text.replace(`value="1"/>`, `value="2"/>`));
   expect(await quorate(["cib", "replace", "new.xml"])).toBe(0);
   expect(errors).toBe(`new.xml:5:16: warning: ${AGENT}\n`);
 });

@@ -47,8 +47,8 @@ function parameterLines(parameter: AgentParameter): readonly string[] {
     ...(uniqueGroup === null ? [] : ["unique"]),
   ];
   const text = longDescription === "" ? [oneLine(shortDescription)] : paragraphs(longDescription);
-  const told = text.filter((line) => line !== "").map((line) => `      ${line}`);
-  return [`  ${name} (${about.join(", ")})`, ...told];
+  const indented = text.filter((line) => line !== "").map((line) => `      ${line}`);
+  return [`  ${name} (${about.join(", ")})`, ...indented];
 }
 
 function operationLines(actions: readonly AgentAction[]): readonly string[] {

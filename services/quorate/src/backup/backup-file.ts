@@ -25,7 +25,7 @@ export interface BackupOrigin {
 }
 
 /** Runtime attributes of <cib>, which are stripped so that a restore cannot bring them back. */
-const OF_THE_MOMENT = { "have-quorum": null, "dc-uuid": null, "execution-date": null };
+const RUNTIME_ATTRIBUTES = { "have-quorum": null, "dc-uuid": null, "execution-date": null };
 
 /** Describes whether the backup includes the whole configuration and its secrets. */
 export function contentText(cib: Cib, isPartial: boolean): string {
@@ -47,7 +47,7 @@ export function backupText(cib: Cib, origin: BackupOrigin): string {
     ...(isPartial ? { partial: "true" } : {}),
   };
   const head = serializeXml(makeElement("quorate-backup", facts)).slice(1, -2);
-  const root = withSection(withAttributes(cib.root, OF_THE_MOMENT), makeElement("status"));
+  const root = withSection(withAttributes(cib.root, RUNTIME_ATTRIBUTES), makeElement("status"));
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<!-- Configuration of a Quorate cluster, ${contentText(cib, isPartial)}. To restore: quorate restore FILE -->`,

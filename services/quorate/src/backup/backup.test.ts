@@ -44,17 +44,17 @@ const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_up
   <status><node_state id="node1" uname="node1" crmd="online"/></status>
 </cib>`;
 
-let folder: string;
+let directory: string;
 let cib: Cib;
 let cluster: string;
 let out: string;
 let errors: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-backup-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-backup-"));
   [cib, cluster, out, errors] = [load(CIB), "pvfs", "", ""];
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function load(text: string): Cib {
   const loaded = parseCib(text);
@@ -89,7 +89,7 @@ const client: Partial<QuorateClient> = {
 async function run(...args: string[]): Promise<number> {
   [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({
-    cwd: folder,
+    cwd: directory,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () => client as QuorateClient,
@@ -105,7 +105,7 @@ async function change(
   await client.cibApply?.({ kind: "modify", section, xml, allowCreate: true }, "root");
 }
 
-const path = (name: string): string => join(folder, name);
+const path = (name: string): string => join(directory, name);
 const read = (name: string): string => readFileSync(path(name), "utf8");
 const valueOf = (id: string): string | null => {
   const found = [...descendants(cib.root)].find((element) => attribute(element, "id") === id);
@@ -156,7 +156,7 @@ describe("restore", () => {
   });
 
   /** Makes several changes for the restore to undo. */
-  async function spoil(): Promise<void> {
+  async function makeChanges(): Promise<void> {
     await change(
       "resources",
       `<primitive id="web_ip"><instance_attributes id="w"><nvpair id="w1" value="10.0.0.2"/></instance_attributes></primitive>`,
@@ -176,7 +176,7 @@ describe("restore", () => {
   }
 
   test("lists the changes without secrets and keeps the status section", async () => {
-    await spoil();
+    await makeChanges();
     const [before, status] = [cib.version, statusText()];
     expect(await run("restore", "b.xml")).toBe(0);
     expect(out).toBe(
@@ -191,14 +191,14 @@ describe("restore", () => {
   });
 
   test("--dry-run prints the changes without applying them", async () => {
-    await spoil();
+    await makeChanges();
     const before = cib;
     expect(await run("restore", "--dry-run", "b.xml")).toBe(0);
     expect([out.includes("group web: web_ip ip"), cib]).toEqual([true, before]);
   });
 
   test("rejects another cluster's backup and a file without a header", async () => {
-    await spoil();
+    await makeChanges();
     cluster = "other";
     const before = cib;
     expect(await run("restore", "b.xml")).toBe(107);
@@ -251,7 +251,7 @@ describe("restore", () => {
   ];
   test.each(encodings)("reads %s", async (_, encode) => {
     const text = read("b.xml");
-    await spoil();
+    await makeChanges();
     writeFileSync(path("b.xml"), encode(text));
     expect(await run("restore", "b.xml"), errors).toBe(0);
     expect(["10.0.0.1", "M\u00fcnchen"]).toContain(valueOf("w1"));
@@ -268,7 +268,7 @@ describe("restore", () => {
   }
 
   test("does not overwrite a concurrent configuration change", async () => {
-    await spoil();
+    await makeChanges();
     meanwhile(() => change("constraints", `<rsc_location id="here" score="5"/>`));
     expect(await run("restore", "b.xml")).toBe(1);
     expect(errors).toContain("somebody else changed the configuration just now. Try again");
@@ -276,7 +276,7 @@ describe("restore", () => {
   });
 
   test("succeeds despite a concurrent status change", async () => {
-    await spoil();
+    await makeChanges();
     meanwhile(() => change("status", `<node_state id="node1" crmd="offline"/>`));
     expect(await run("restore", "b.xml"), errors).toBe(0);
     expect([valueOf("w1"), statusText()]).toEqual(["10.0.0.1", expect.stringContaining("offline")]);

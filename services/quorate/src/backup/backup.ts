@@ -30,7 +30,7 @@ import { QuorateError } from "@quorate/core";
 import { ATTEMPTS_MAX, configurationOf, replaceCib } from "@quorate/service-crmsh";
 import type { Command } from "commander";
 import { backupText, contentText, originOf } from "./backup-file.ts";
-import { restored } from "./restored.ts";
+import { restored } from "./merge-backup.ts";
 
 interface RestoreOptions {
   readonly dryRun?: boolean;
@@ -39,14 +39,14 @@ interface RestoreOptions {
 }
 
 export function addBackupCommands(program: Command, cli: Cli): void {
-  const saving = program
+  const backupCommand = program
     .command("backup <file>")
     .description(
       "save the cluster configuration to a file (- for standard output); only administrators get the passwords",
     );
   addChangeAction(
     cli,
-    saving,
+    backupCommand,
     (on, file: string, { outputAs }: { readonly outputAs?: OutputAs }) => {
       if (file === "-" && outputAs === "json") {
         const message = "cannot write both the backup and JSON to standard output: give a FILE";
@@ -97,23 +97,23 @@ async function restore(cli: Cli, file: string, options: RestoreOptions): Promise
   const saved = readBackup(cli, name, text);
   const client = await cli.client();
   const status = await client.status();
-  if (!force) refuseOther(name, text, status.cluster);
+  if (!force) requireSameCluster(name, text, status.cluster);
   if (!force) refusePartial(name, text);
   const running = await fetchCib(client);
   const members = status.nodes.map((node) => node.name);
-  const { root: asSaved, strangers } = restored(running.root, saved.root, members);
+  const { root: asSaved, unknownNodes } = restored(running.root, saved.root, members);
   const { element: root, issues } = keepMaskedValues(asSaved, running.root);
   for (const issue of issues) cli.environment.writeError(`${issueLine(name, issue)}\n`);
   if (issues.length > 0)
     throw new QuorateError("QUORATE_CIB_INVALID", `${name} lacks secrets; nothing was changed`);
   const changes = changesBetween(running.root, root);
   if (dryRun && options.outputAs === "json") {
-    cli.printJson({ changes, leftOut: strangers });
+    cli.printJson({ changes, leftOut: unknownNodes });
     return EXIT.ok;
   }
   for (const line of changes) cli.printLine(`  * ${line}`);
-  if (strangers.length > 0) {
-    const nodes = strangers.join(", ");
+  if (unknownNodes.length > 0) {
+    const nodes = unknownNodes.join(", ");
     cli.printText(`Skipped the settings of nodes that are not in the cluster: ${nodes}`);
   }
   if (changes.length === 0) cli.print("No changes: the cluster already has this configuration");
@@ -135,7 +135,7 @@ function readBackup(cli: Cli, name: string, text: string): Cib {
   throw new QuorateError("QUORATE_CIB_INVALID", `${name} is not valid (${countText(issues)})`);
 }
 
-function refuseOther(name: string, text: string, cluster: string): void {
+function requireSameCluster(name: string, text: string, cluster: string): void {
   const origin = originOf(text);
   if (origin?.cluster === cluster) return;
   const what =

@@ -13,10 +13,10 @@ interface Options {
   readonly cluster?: string;
 }
 
-const DOING = "quorate recover --force-new-cluster";
+const RECOVER_COMMAND = "quorate recover --force-new-cluster";
 /** How long to wait for the policy-engine to restart and elect itself. */
 const WAIT_MS = 30_000;
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 export function addRecoverCommand(program: Command, cli: Cli): void {
   const command = program
@@ -43,7 +43,7 @@ async function recover(cli: Cli, { forceNewCluster = false, cluster }: Options):
   if (!forceNewCluster) {
     const next =
       plan.refused === null
-        ? `To recover, run: ${DOING}`
+        ? `To recover, run: ${RECOVER_COMMAND}`
         : `Recovery is not possible now: ${plan.refused}`;
     cli.printText(`Nothing was changed. ${next}`);
     return EXIT.ok;
@@ -98,7 +98,7 @@ async function isLeading(client: QuorateClient, node: string): Promise<boolean> 
     } catch (error) {
       if (!isQuorateError(error)) throw error; // the policy-engine is restarting
     }
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
   }
   return false;
 }

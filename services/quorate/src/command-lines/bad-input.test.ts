@@ -22,20 +22,21 @@ const FILES: Readonly<Record<string, string | Buffer>> = {
   "latin.xml": Buffer.from(CIB("K\u{f6}ln"), "latin1"),
 };
 
-let folder = "";
+let directory = "";
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-bad-input-"));
-  for (const [name, content] of Object.entries(FILES)) writeFileSync(join(folder, name), content);
-  mkdirSync(join(folder, "folder"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-bad-input-"));
+  for (const [name, content] of Object.entries(FILES))
+    writeFileSync(join(directory, name), content);
+  mkdirSync(join(directory, "folder"));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 async function run(
   args: readonly string[],
 ): Promise<{ readonly exit: number; readonly errors: string }> {
   let errors = "";
   const environment = fakeCliEnvironment({
-    cwd: folder,
+    cwd: directory,
     writeError: (text: string) => void (errors += text),
   });
   return { exit: await runCli(args, environment, "1.2.3"), errors };

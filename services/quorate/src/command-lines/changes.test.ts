@@ -72,7 +72,7 @@ let errors: string;
 let isStuck: boolean;
 let failures: PretendedResult[];
 let interrupt: () => void;
-let onLook: () => void;
+let onPoll: () => void;
 
 /** Runs one transition. */
 function work(): void {
@@ -113,7 +113,7 @@ const client = {
     } as object as ClusterStatus;
   },
   async cibQuery() {
-    onLook();
+    onPoll();
     if (calls.length > 0) work();
     return { xml: serializeCib(cib), version: cib.version, dc: "node1", haveQuorum: true };
   },
@@ -155,7 +155,7 @@ const run = (line: string): Promise<number> => runCli(line.split(" "), environme
 
 beforeEach(() => {
   [calls, out, errors, isStuck, failures] = [[], "", "", false, []];
-  [interrupt, onLook] = [() => {}, () => {}];
+  [interrupt, onPoll] = [() => {}, () => {}];
   begin();
 });
 
@@ -398,7 +398,7 @@ describe("resource move", () => {
 
   test("keeps the constraint after Ctrl-C, and says so", async () => {
     isStuck = true;
-    onLook = () => void (calls.length > 0 && interrupt());
+    onPoll = () => void (calls.length > 0 && interrupt());
     expect(await run("resource move server0 node3")).toBe(130);
     expect(errors).toMatch(/may still be moving to node3.*until 15:05.*resource clear server0/s);
     expect(left()).toStrictEqual(["cli-prefer-server0 1"]);
@@ -407,9 +407,9 @@ describe("resource move", () => {
   test("leaves a concurrent move by another user in place", async () => {
     const other =
       '<rsc_location id="cli-prefer-server0" rsc="server0" node="node2" score="INFINITY"/>';
-    onLook = () => {
+    onPoll = () => {
       if (calls.length === 0) return;
-      onLook = () => {};
+      onPoll = () => {};
       change({ kind: "replace", section: "constraints", xml: other, force: false });
     };
     expect(await run("resource move server0 node3")).toBe(1);
@@ -431,10 +431,10 @@ describe("resource move", () => {
 
   test("prints progress on a terminal", async () => {
     isStuck = true;
-    let looks = 0;
-    onLook = () => {
-      looks += 1;
-      isStuck = looks < 3;
+    let polls = 0;
+    onPoll = () => {
+      polls += 1;
+      isStuck = polls < 3;
     };
     expect(
       await runCli(

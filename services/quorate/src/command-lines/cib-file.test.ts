@@ -32,18 +32,18 @@ const CIB = `<?xml version="1.0"?>
   <status/>
 </cib>`;
 
-let folder: string;
+let directory: string;
 let file: string;
 let out: string;
 let errors: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-crm-"));
-  file = join(folder, "cib.xml");
+  directory = mkdtempSync(join(tmpdir(), "quorate-crm-"));
+  file = join(directory, "cib.xml");
   writeFileSync(file, CIB);
   [out, errors] = ["", ""];
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function run(args: readonly string[], path = file): Promise<number> {
   return runCrm(args, environmentFor(path), { version: "1" });
@@ -52,7 +52,7 @@ function run(args: readonly string[], path = file): Promise<number> {
 function environmentFor(path: string): CliEnvironment {
   return fakeCliEnvironment({
     env: { CIB_file: path },
-    cwd: folder,
+    cwd: directory,
     user: "root@n1",
     write: (text) => void (out += text),
     writeError: (text) => void (errors += text),
@@ -61,12 +61,12 @@ function environmentFor(path: string): CliEnvironment {
 
 test("a change preserves mode, symlink, comments and schema, and leaves no temporary file", async () => {
   chmodSync(file, 0o664);
-  const link = join(folder, "link.xml");
+  const link = join(directory, "link.xml");
   symlinkSync(file, link);
   expect(await run(["crm_standby", "-v", "on"], link)).toBe(0);
   const text = readFileSync(file, "utf8");
   expect(statSync(file).mode & 0o777).toBe(0o664);
-  expect(readdirSync(folder)).toStrictEqual(["cib.xml", "link.xml"]);
+  expect(readdirSync(directory)).toStrictEqual(["cib.xml", "link.xml"]);
   expect(text).toContain('validate-with="pacemaker-3.2"');
   expect(text).toContain('name="standby" value="on"');
   expect(text).toMatch(/^<!-- kept by hand -->\n<cib/);
@@ -193,7 +193,7 @@ test("--scope uses only that section of a whole document", async () => {
   const option = '<nvpair id="o1" name="stonith-enabled" value="false"/>';
   const options = `<crm_config><cluster_property_set id="o">${option}</cluster_property_set></crm_config>`;
   const other = CIB.replace("IPaddr2", "IPaddr").replace("<crm_config/>", options);
-  writeFileSync(join(folder, "other.xml"), other.replace('epoch="4"', 'epoch="9"'));
+  writeFileSync(join(directory, "other.xml"), other.replace('epoch="4"', 'epoch="9"'));
   expect(await run("cibadmin -R -o resources -x other.xml".split(" "))).toBe(0);
   const text = readFileSync(file, "utf8");
   expect(text).toContain('type="IPaddr"');
@@ -242,10 +242,10 @@ test("crm_mon says that a group is not managed, though its members are", async (
 });
 
 test("crm_mon creates a world-readable HTML page and preserves an existing page's mode", async () => {
-  const mode = (name: string): number => statSync(join(folder, name)).mode & 0o777;
+  const mode = (name: string): number => statSync(join(directory, name)).mode & 0o777;
   expect(await run(["crm_mon", "--as-html=page.html"])).toBe(0);
   expect(mode("page.html")).toBe(0o644 & ~process.umask());
-  chmodSync(join(folder, "page.html"), 0o664);
+  chmodSync(join(directory, "page.html"), 0o664);
   expect(await run(["crm_mon", "--as-html=page.html"])).toBe(0);
   expect(mode("page.html")).toBe(0o664);
 });

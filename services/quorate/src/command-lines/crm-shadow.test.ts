@@ -7,28 +7,32 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
-let folder: string;
+let directory: string;
 let out: string;
 let errors: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-shadow-"));
-  writeFileSync(join(folder, "live.xml"), serializeCib(emptyCib()));
+  directory = mkdtempSync(join(tmpdir(), "quorate-shadow-"));
+  writeFileSync(join(directory, "live.xml"), serializeCib(emptyCib()));
   [out, errors] = ["", ""];
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function run(line: string, env: Readonly<Record<string, string>> = {}): Promise<number> {
   const environment = fakeCliEnvironment({
-    env: { CIB_file: join(folder, "live.xml"), CIB_shadow_dir: join(folder, "shadows"), ...env },
-    cwd: folder,
+    env: {
+      CIB_file: join(directory, "live.xml"),
+      CIB_shadow_dir: join(directory, "shadows"),
+      ...env,
+    },
+    cwd: directory,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
   });
   return runCli(line.split(" "), environment, "1");
 }
 
-const live = (): string => readFileSync(join(folder, "live.xml"), "utf8");
+const live = (): string => readFileSync(join(directory, "live.xml"), "utf8");
 const shadow = { CIB_shadow: "try" };
 
 test("changes go to the shadow CIB and are committed all at once", async () => {
@@ -44,7 +48,7 @@ test("changes go to the shadow CIB and are committed all at once", async () => {
   expect(live()).toMatch(/type="Dummy"[^]*name="monitor"/);
   expect(live()).toContain(`name="stonith-enabled" value="false"`);
   expect(await run("crm crm_shadow -D try --force", shadow)).toBe(0);
-  expect(readdirSync(join(folder, "shadows"))).toEqual([]);
+  expect(readdirSync(join(directory, "shadows"))).toEqual([]);
 });
 
 test("refuses to commit over a concurrent change", async () => {

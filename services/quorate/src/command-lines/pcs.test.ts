@@ -7,23 +7,23 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
-let folder: string;
+let directory: string;
 let [out, errors] = ["", ""];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-pcs-"));
-  writeFileSync(join(folder, "cib.xml"), serializeCib(emptyCib()));
+  directory = mkdtempSync(join(tmpdir(), "quorate-pcs-"));
+  writeFileSync(join(directory, "cib.xml"), serializeCib(emptyCib()));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Runs a pcs command line, split at spaces (quotes are not supported). */
 function pcs(
   line: string,
-  env: Record<string, string> = { CIB_file: join(folder, "cib.xml") },
+  env: Record<string, string> = { CIB_file: join(directory, "cib.xml") },
 ): Promise<number> {
   [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({
     env,
-    cwd: folder,
+    cwd: directory,
     user: "root@n1",
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
@@ -158,10 +158,10 @@ test("creates fence devices and updates resources and properties", async () => {
 test("edits a copy of the CIB and pushes it", async () => {
   expect(await pcs("cluster cib copy.xml")).toBe(0);
   expect(await pcs("-f copy.xml resource create a Dummy", {})).toBe(0);
-  expect(readFileSync(join(folder, "copy.xml"), "utf8")).toContain('id="a"');
-  expect(readFileSync(join(folder, "cib.xml"), "utf8")).not.toContain('id="a"');
+  expect(readFileSync(join(directory, "copy.xml"), "utf8")).toContain('id="a"');
+  expect(readFileSync(join(directory, "cib.xml"), "utf8")).not.toContain('id="a"');
   expect(await pcs("cluster cib-push copy.xml"), errors).toBe(0);
-  expect(readFileSync(join(folder, "cib.xml"), "utf8")).toContain('id="a"');
+  expect(readFileSync(join(directory, "cib.xml"), "utf8")).toContain('id="a"');
 });
 
 test("shows and deletes constraints and resources", async () => {

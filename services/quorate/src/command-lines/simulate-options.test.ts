@@ -37,20 +37,20 @@ const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_e
   <constraints><rsc_ticket id="t" rsc="db" ticket="site" loss-policy="stop"/><rsc_location id="l" rsc="web" node="n1" score="50"/></constraints></configuration>
   <status>${state("n1")}${state("n2")}<tickets><ticket_state id="site" granted="true" standby="false"/></tickets></status></cib>`;
 
-let folder: string;
+let directory: string;
 let out: string;
 let errors: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-simulate-"));
-  writeFileSync(join(folder, "cib.xml"), CIB);
-  writeFileSync(join(folder, "pe-input-1.bz2"), "BZh91AY&SY");
+  directory = mkdtempSync(join(tmpdir(), "quorate-simulate-"));
+  writeFileSync(join(directory, "cib.xml"), CIB);
+  writeFileSync(join(directory, "pe-input-1.bz2"), "BZh91AY&SY");
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 async function run(...args: readonly string[]): Promise<number> {
   [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({
-    cwd: folder,
+    cwd: directory,
     user: "root@n1",
     write: (text) => void (out += text),
     writeError: (text) => void (errors += text),
@@ -117,7 +117,7 @@ describe("injected events", () => {
   ])("%s", async (args, want) => expect(await plan(...args)).toStrictEqual(want));
 
   test("a ticket that was never granted is granted", async () => {
-    writeFileSync(join(folder, "cib.xml"), CIB.replace(/<tickets>.*<\/tickets>/, ""));
+    writeFileSync(join(directory, "cib.xml"), CIB.replace(/<tickets>.*<\/tickets>/, ""));
     expect(await plan()).toStrictEqual(["Stop db n2"]);
     expect(await plan("-g", "site")).toStrictEqual([]);
   });
@@ -130,9 +130,9 @@ describe("injected events", () => {
       "  * Pretending web_start_0@n2=1 failed with rc=1; nothing more is done\n    * Injecting attribute fail-count-web#start_0=INFINITY into the state of n2\n",
     );
     expect(out).not.toContain("web             monitor");
-    const after = parseCib(readFileSync(join(folder, "after.xml"), "utf8"));
+    const after = parseCib(readFileSync(join(directory, "after.xml"), "utf8"));
     expect(after.ok).toBe(true);
-    expect(readFileSync(join(folder, "after.xml"), "utf8")).toMatch(
+    expect(readFileSync(join(directory, "after.xml"), "utf8")).toMatch(
       /id="web_last_failure_0"[^>]*rc-code="1"/,
     );
   });
@@ -190,7 +190,10 @@ describe("output", () => {
   test("--set-datetime affects date rules", async () => {
     const rule =
       '<rsc_location id="l2" rsc="web"><rule id="r" score="-INFINITY" boolean-op="and"><date_expression id="de" operation="gt" start="2027-01-01"/><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>';
-    writeFileSync(join(folder, "cib.xml"), CIB.replace("</constraints>", `${rule}</constraints>`));
+    writeFileSync(
+      join(directory, "cib.xml"),
+      CIB.replace("</constraints>", `${rule}</constraints>`),
+    );
     expect(await plan()).toStrictEqual([]);
     expect(await plan("-t", "2027-06-01 12:00:00Z")).toStrictEqual(["Move web n1 n2"]);
   });
@@ -200,8 +203,8 @@ describe("output", () => {
       expect(out).not.toContain("geheim");
     }
     await run("-x", "cib.xml", "-G", "graph.xml");
-    expect(readFileSync(join(folder, "graph.xml"), "utf8")).toContain("geheim");
-    expect(statSync(join(folder, "graph.xml")).mode & 0o777).toBe(0o600);
+    expect(readFileSync(join(directory, "graph.xml"), "utf8")).toContain("geheim");
+    expect(statSync(join(directory, "graph.xml")).mode & 0o777).toBe(0o600);
   });
   test("XML output is well-formed and reports success", async () => {
     await run("-x", "cib.xml", "--output-as", "xml", "-f", "n1", "-s", "-U");
@@ -218,7 +221,7 @@ describe("failures, fail counts and attributes", () => {
     '<transient_attributes id="n1"><instance_attributes id="a1"><nvpair id="a2" name="pingd" value="100"/><nvpair id="a3" name="fail-count-web#monitor_10000" value="2"/></instance_attributes></transient_attributes>';
   beforeEach(() =>
     writeFileSync(
-      join(folder, "cib.xml"),
+      join(directory, "cib.xml"),
       CIB.replace('<lrm id="n1">', `${attributes}<lrm id="n1">`).replace(
         "</lrm_resource>",
         `${failed}</lrm_resource>`,
@@ -255,7 +258,7 @@ describe("the file's execution-date", () => {
     '<rsc_location id="l2" rsc="web"><rule id="r" score="-INFINITY"><date_expression id="de" operation="gt" start="2027-01-01"/><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>';
   beforeEach(() =>
     writeFileSync(
-      join(folder, "cib.xml"),
+      join(directory, "cib.xml"),
       CIB.replace("</constraints>", `${rule}</constraints>`).replace(
         "<cib ",
         `<cib execution-date="${Date.UTC(2027, 5, 1) / 1000}" `,
@@ -293,19 +296,19 @@ describe("files", () => {
   });
   test("--save-input holds what was injected", async () => {
     await run("-x", "cib.xml", "-R", "-r", "site", "-I", "in.xml");
-    expect(readFileSync(join(folder, "in.xml"), "utf8")).toMatch(
+    expect(readFileSync(join(directory, "in.xml"), "utf8")).toMatch(
       /<ticket_state id="site" granted="false"/,
     );
   });
   test("--save-dotfile", async () => {
     await run("-x", "cib.xml", "-R", "-f", "n1", "-D", "graph.dot");
-    const dot = readFileSync(join(folder, "graph.dot"), "utf8");
+    const dot = readFileSync(join(directory, "graph.dot"), "utf8");
     expect(dot).toContain(`"stonith 'reboot' n1" [ style=bold color="green" fontcolor="black"]\n`);
     expect(dot).toContain(`"web_start_0 n2" -> "web_monitor_10000 n2" [ style = bold]\n`);
   });
   test("--save-svg draws every action and has no external references", async () => {
     await run("-x", "cib.xml", "-R", "-f", "n1", "--save-svg", "graph.svg");
-    const svg = readFileSync(join(folder, "graph.svg"), "utf8");
+    const svg = readFileSync(join(directory, "graph.svg"), "utf8");
     expectBalanced(svg);
     expect(svg.replace('xmlns="http://www.w3.org/2000/svg"', "")).not.toMatch(
       /https?:|href|<script|<image/,

@@ -37,22 +37,22 @@ function cib({
     </configuration><status>${status}</status></cib>`;
 }
 
-let folder = "";
+let directory = "";
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-verify-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-verify-"));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Installs the fence agents and returns the path of a quorate.yaml that uses them. */
 function configWith(agents: Readonly<Record<string, string>>): string {
   for (const [name, script] of Object.entries(agents)) {
-    writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`);
-    chmodSync(join(folder, name), 0o755);
+    writeFileSync(join(directory, name), `#!/bin/sh\n${script}\n`);
+    chmodSync(join(directory, name), 0o755);
   }
-  const file = join(folder, "quorate.yaml");
+  const file = join(directory, "quorate.yaml");
   const node = "cluster: c\nnode: n1\nnodes: [{ name: n1, address: 127.0.0.1 }]";
   const nats = "nats: { servers: [nats://127.0.0.1:4222] }";
-  writeFileSync(file, `${node}\n${nats}\npaths: { fenceAgents: [${folder}] }\n`);
+  writeFileSync(file, `${node}\n${nats}\npaths: { fenceAgents: [${directory}] }\n`);
   return file;
 }
 
@@ -61,11 +61,11 @@ async function verify(
   ...args: readonly string[]
 ): Promise<{ exit: number; out: string; errors: string }> {
   const { agents } = given;
-  writeFileSync(join(folder, "c.xml"), cib(given));
+  writeFileSync(join(directory, "c.xml"), cib(given));
   const said = { out: "", errors: "" };
   const environment = fakeCliEnvironment({
     env: agents === undefined ? {} : { QUORATE_CONFIG: configWith(agents) },
-    cwd: folder,
+    cwd: directory,
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
   });
@@ -117,22 +117,22 @@ test("--live reports unsupported features with line and column", async () => {
 });
 
 test("--live says when an alert agent cannot be run here", async () => {
-  const agent = join(folder, "alert.sh");
+  const agent = join(directory, "alert.sh");
   writeFileSync(agent, "#!/bin/sh\n", { mode: 0o644 });
-  const paths = [agent, join(folder, "none.sh"), "mail.sh", "/bin/true"];
+  const paths = [agent, join(directory, "none.sh"), "mail.sh", "/bin/true"];
   const alerts = paths.map((path, at) => `<alert id="a${at}" path="${path}"/>`).join("");
   const given = { options: NO_FENCING, more: `<alerts>${alerts}</alerts>` };
   expect(await verify(given)).toMatchObject({ exit: 0, errors: "" });
   const { exit, errors } = await verify(given, "--live");
-  const told = errors.trim().split("\n");
+  const output = errors.trim().split("\n");
   expect([
     exit,
-    told.map((line) => line.replace(/^.*warning: /, "").replace(/^\/cib\S+ /, "")),
+    output.map((line) => line.replace(/^.*warning: /, "").replace(/^\/cib\S+ /, "")),
   ]).toEqual([
     0,
     [
       `alert a0: ${agent} is not executable on this machine: chmod +x ${agent}`,
-      `alert a1: there is no ${folder}/none.sh on this machine; each node needs it`,
+      `alert a1: there is no ${directory}/none.sh on this machine; each node needs it`,
       "alert a2: mail.sh is not an absolute path, so the agent is never run",
     ],
   ]);

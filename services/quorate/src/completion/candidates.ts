@@ -5,7 +5,7 @@ import { managerParameters, builtInDeviceParameters } from "@quorate/fencing-gat
 import type { AgentParameter } from "@quorate/ocf";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import { oneLine } from "../agents/render-agent.ts";
-import { type Candidate, type Wanted, texts } from "./word-hints.ts";
+import { type Candidate, type Wanted, texts } from "./pcs-arguments.ts";
 
 /**
  * Timeout for cluster queries, since the user is waiting. A healthy cluster answers in
@@ -42,7 +42,7 @@ export async function candidatesFor(cli: Cli, wanted: Wanted): Promise<readonly 
       return texts(...new Set(types), ...names);
     }
     case "parameters":
-      return inTime(START_MS, parametersOf(cli, wanted), []);
+      return withTimeout(START_MS, parametersOf(cli, wanted), []);
   }
 }
 
@@ -89,8 +89,8 @@ async function resourcesOf(cli: Cli): Promise<readonly ResourceStatus[]> {
 }
 
 async function recipientsOf(cli: Cli): Promise<readonly Candidate[]> {
-  const client = await inTime(START_MS, cli.client(), null);
-  const all = client === null ? [] : await inTime(CLUSTER_MS, client.listRecipients(), []);
+  const client = await withTimeout(START_MS, cli.client(), null);
+  const all = client === null ? [] : await withTimeout(CLUSTER_MS, client.listRecipients(), []);
   return all.map(({ name, kind }) => ({ value: name, about: kind }));
 }
 
@@ -98,18 +98,18 @@ async function recipientsOf(cli: Cli): Promise<readonly Candidate[]> {
 const asked = new WeakMap<Cli, Promise<ClusterStatus | null>>();
 
 function statusOf(cli: Cli): Promise<ClusterStatus | null> {
-  const known = asked.get(cli) ?? askStatus(cli);
+  const known = asked.get(cli) ?? queryStatus(cli);
   asked.set(cli, known);
   return known;
 }
 
-async function askStatus(cli: Cli): Promise<ClusterStatus | null> {
-  const client = await inTime(START_MS, cli.client(), null);
-  return client === null ? null : inTime(CLUSTER_MS, client.status(), null);
+async function queryStatus(cli: Cli): Promise<ClusterStatus | null> {
+  const client = await withTimeout(START_MS, cli.client(), null);
+  return client === null ? null : withTimeout(CLUSTER_MS, client.status(), null);
 }
 
 /** Returns `otherwise` on a timeout or an error, because completion cannot display errors. */
-async function inTime<Value, Other>(
+async function withTimeout<Value, Other>(
   limitMs: number,
   work: Promise<Value>,
   otherwise: Other,

@@ -27,14 +27,14 @@ const STATUS = {
 };
 const BREAKS = ` \t\n"'><=;|&(:`;
 
-let folder: string;
+let directory: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-completion-"));
-  mkdirSync(join(folder, "agents/shop"), { recursive: true });
+  directory = mkdtempSync(join(tmpdir(), "quorate-completion-"));
+  mkdirSync(join(directory, "agents/shop"), { recursive: true });
   const text = `#!/bin/sh\ncat <<'END'\n${SHELF}\nEND\n`;
-  writeFileSync(join(folder, "agents/shop/Shelf"), text, { mode: 0o755 });
+  writeFileSync(join(directory, "agents/shop/Shelf"), text, { mode: 0o755 });
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Asked {
   readonly shell?: "bash" | "zsh";
@@ -44,7 +44,7 @@ interface Asked {
 async function complete(line: string, { shell = "bash", status }: Asked = {}) {
   let [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({
-    agentDirectories: [join(folder, "agents")],
+    agentDirectories: [join(directory, "agents")],
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () =>
@@ -118,7 +118,7 @@ test("offers no names if the cluster times out or returns an error", async () =>
 });
 
 test("the bash script fills COMPREPLY and stays silent if the command fails", async () => {
-  const program = join(folder, "quorate");
+  const program = join(directory, "quorate");
   const run = (answer: string, line: string): Promise<string> => {
     writeFileSync(program, `#!/bin/sh\n${answer}\n`, { mode: 0o755 });
     const script = `${SCRIPTS.bash}
@@ -131,8 +131,8 @@ _quorate; printf '<%s>' "\${COMPREPLY[@]}"`;
       });
     });
   };
-  const told = `[ "$1 $2" = "__complete bash" ] && printf 'a b\\n%s\\n' "$3"`;
-  expect(await run(told, "quorate x y")).toBe("<a b><quorate x y>");
+  const output = `[ "$1 $2" = "__complete bash" ] && printf 'a b\\n%s\\n' "$3"`;
+  expect(await run(output, "quorate x y")).toBe("<a b><quorate x y>");
   expect(await run("echo ip=", "quorate x")).toBe("compopt -o nospace\n<ip=>");
   expect(await run("echo :files", "quorate x")).toBe("compopt -o default\n<>");
   expect(await run("echo an error >&2; exit 1", "quorate x")).toBe("<>");

@@ -5,7 +5,7 @@ import { Argument, type Command } from "commander";
 import { candidatesFor } from "./candidates.ts";
 import { SCRIPTS, SHELLS, type Shell } from "./scripts.ts";
 import { readTypedLine } from "./typed-line.ts";
-import { expectedNext } from "./wanted.ts";
+import { expectedNext } from "./expected-next.ts";
 
 const HELP =
   `\n  source <(quorate completion bash)    this shell only; or add it to ~/.bashrc\n\n` +

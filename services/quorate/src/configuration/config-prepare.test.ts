@@ -10,18 +10,18 @@ import { addConfigCommands } from "./config.ts";
 const ADDRESSES = { node1: "10.77.0.1", node2: "10.77.0.2" };
 const NODES = Object.entries(ADDRESSES).map(([name, address]) => ({ name, address }));
 
-let folder = "";
+let directory = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-prepare-"));
-  mkdirSync(join(folder, "keys"));
-  writeFileSync(join(folder, "keys", "cluster.key"), `${"5a".repeat(32)}\n`, { mode: 0o600 });
+  directory = mkdtempSync(join(tmpdir(), "quorate-prepare-"));
+  mkdirSync(join(directory, "keys"));
+  writeFileSync(join(directory, "keys", "cluster.key"), `${"5a".repeat(32)}\n`, { mode: 0o600 });
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 async function prepare(more: object): Promise<string> {
-  const data = join(folder, "data");
-  const paths = { data, keyFile: join(folder, "keys", "cluster.key") };
-  const file = join(folder, "quorate.yaml");
+  const data = join(directory, "data");
+  const paths = { data, keyFile: join(directory, "keys", "cluster.key") };
+  const file = join(directory, "quorate.yaml");
   writeFileSync(file, JSON.stringify({ cluster: "web", node: "node2", paths, ...more }));
   let out = "";
   const environment = fakeCliEnvironment({
@@ -34,16 +34,16 @@ async function prepare(more: object): Promise<string> {
     createCli(environment, () => undefined),
   );
   await program.parseAsync(["config", "prepare"], { from: "user" });
-  return out.replaceAll(folder, "DIR");
+  return out.replaceAll(directory, "DIR");
 }
 
 test("writes the nats-server files for a node of a new cluster", async () => {
   const links = [{ name: "udp:lan", addresses: ADDRESSES }];
   const said = await prepare({ secure: true, initialNetwork: { nodes: NODES, links } });
   expect(said).toBe("nats-server of node2 can start with DIR/data/nats-server.conf\n");
-  const config = readFileSync(join(folder, "data", "nats-server.conf"), "utf8");
+  const config = readFileSync(join(directory, "data", "nats-server.conf"), "utf8");
   expect(config).toContain('"nats-route://10.77.0.1:6222"');
-  expect(statSync(join(folder, "data", "tls", "node.pem")).mode & 0o777).toBe(0o600);
+  expect(statSync(join(directory, "data", "tls", "node.pem")).mode & 0o777).toBe(0o600);
 });
 
 test("writes nothing if nats-server is configured manually", async () => {
@@ -51,5 +51,5 @@ test("writes nothing if nats-server is configured manually", async () => {
   expect(await prepare({ nodes: NODES, nats })).toContain(
     "you must write nats-server.conf yourself",
   );
-  expect(() => statSync(join(folder, "data"))).toThrow("ENOENT");
+  expect(() => statSync(join(directory, "data"))).toThrow("ENOENT");
 });

@@ -139,7 +139,7 @@ test("exits with 66 for a missing file, and reports problems as JSON", async () 
   const { out } = await verify(null, "--output-as", "json");
   expect(JSON.parse(out)).toMatchObject({ isValid: true, problems: [] });
   chmodSync(join(dir, "key"), 0o644);
-  const told = JSON.parse((await verify(null, "--output-as", "json")).out) as object;
+  const output = JSON.parse((await verify(null, "--output-as", "json")).out) as object;
   const problem = { severity: "warning", line: 8, field: "paths.keyFile" };
-  expect(told).toMatchObject({ isValid: true, problems: [problem] });
+  expect(output).toMatchObject({ isValid: true, problems: [problem] });
 });

@@ -60,7 +60,7 @@ async function verify(
     config === null || network === null ? null : differenceNote(config, network),
   ].filter((note) => note !== null);
   if (outputAs === "json") cli.printJson({ file, isValid, problems, notes });
-  else tell(cli, problems);
+  else printProblems(cli, problems);
   const summary = `${file}: ${isValid ? "valid" : "NOT valid"} (${countText(problems)})`;
   if (outputAs === "text" && !quiet) cli.printText([summary, ...notes].join("\n"));
   if (reading === null) return EXIT.noInput;
@@ -72,7 +72,7 @@ function asNode(environment: CliEnvironment, file: string): CliEnvironment {
   return { ...environment, env: { ...environment.env, QUORATE_CONFIG: file } };
 }
 
-function tell({ environment }: Cli, problems: readonly ConfigProblem[]): void {
+function printProblems({ environment }: Cli, problems: readonly ConfigProblem[]): void {
   for (const { severity, source, line, field, message } of problems) {
     const where = line === null ? source : `${source}:${line}`;
     const what = field === "" ? message : `${field}: ${message}`;

@@ -33,7 +33,7 @@ const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_up
   <status/>
 </cib>`;
 
-let folder: string;
+let directory: string;
 let cib: Cib;
 let operations: CibOperation[];
 /** A concurrent change to run just before each write arrives. */
@@ -42,10 +42,10 @@ let out: string;
 let errors: string;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-configure-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-configure-"));
   [cib, operations, meanwhile] = [load(CIB), [], null];
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 function load(text: string): Cib {
   const loaded = parseCib(text);
@@ -83,8 +83,8 @@ const client: Partial<QuorateClient> = {
 async function run(args: readonly string[], given: Partial<CliEnvironment> = {}): Promise<number> {
   [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({
-    env: { PATH: folder },
-    cwd: folder,
+    env: { PATH: directory },
+    cwd: directory,
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () => client as QuorateClient,
@@ -109,14 +109,14 @@ describe("a running cluster", () => {
   });
 
   describe("with a real agent, which is called only for its metadata", () => {
-    const given = (): Partial<CliEnvironment> => ({ agentDirectories: [folder] });
+    const given = (): Partial<CliEnvironment> => ({ agentDirectories: [directory] });
     beforeEach(() => {
-      mkdirSync(join(folder, "test"));
+      mkdirSync(join(directory, "test"));
       const actions = `<action name="start" timeout="60s"/><action name="stop" timeout="60s"/>
         <action name="monitor" timeout="30s" interval="15s" depth="0"/>`;
       const xml = `<resource-agent name="slow"><actions>${actions}</actions></resource-agent>`;
-      const text = `#!/bin/sh\necho "$@" >> '${folder}/calls'\necho '${xml}'\n`;
-      writeFileSync(join(folder, "test/slow"), text, { mode: 0o755 });
+      const text = `#!/bin/sh\necho "$@" >> '${directory}/calls'\necho '${xml}'\n`;
+      writeFileSync(join(directory, "test/slow"), text, { mode: 0o755 });
     });
 
     test("adds the agent's recommended operations and keeps explicit ones", async () => {
@@ -129,7 +129,7 @@ describe("a running cluster", () => {
         "op start timeout=60s",
         "op monitor interval=15s timeout=30s",
       ]);
-      expect(readFileSync(join(folder, "calls"), "utf8")).toBe("meta-data\n");
+      expect(readFileSync(join(directory, "calls"), "utf8")).toBe("meta-data\n");
     });
 
     test("accepts a shorter timeout than recommended, with a warning", async () => {
@@ -249,14 +249,14 @@ describe("a running cluster", () => {
   });
 
   test("is not changed when CIB_shadow names another CIB", async () => {
-    const environment = { env: { CIB_shadow: "try", CIB_shadow_dir: folder } };
+    const environment = { env: { CIB_shadow: "try", CIB_shadow_dir: directory } };
     expect(await run(["delete", "web"], environment)).toBe(66);
     expect(operations).toEqual([]);
   });
 });
 
 describe("a file", () => {
-  const path = (name: string): string => join(folder, name);
+  const path = (name: string): string => join(directory, name);
   const noCluster = { connect: () => Promise.reject(new Error("a cluster was asked")) };
 
   beforeEach(() =>

@@ -17,7 +17,7 @@ export async function machineProblems(
   if (config === null) return [];
   const found = [
     ...foreignAddresses(config),
-    ...(await missingFolders(config)),
+    ...(await missingDirectories(config)),
     ...(await clusterProblems(config)),
     ...(await missingPrograms(config, environment)),
   ];
@@ -53,19 +53,20 @@ function isOwn(address: string, own: ReadonlySet<string>): boolean {
   return address.startsWith("127.") || own.has(address);
 }
 
-async function missingFolders({ paths }: QuorateConfig): Promise<Found[]> {
-  const named: (readonly [folder: string, path: ConfigPath])[] = [
+async function missingDirectories({ paths }: QuorateConfig): Promise<Found[]> {
+  const named: (readonly [directory: string, path: ConfigPath])[] = [
     [paths.ocfRoot, ["paths", "ocfRoot"]],
-    ...paths.ocfAgents.map((folder, at) => [folder, ["paths", "ocfAgents", at]] as const),
-    ...paths.fenceAgents.map((folder, at) => [folder, ["paths", "fenceAgents", at]] as const),
+    ...paths.ocfAgents.map((directory, at) => [directory, ["paths", "ocfAgents", at]] as const),
+    ...paths.fenceAgents.map((directory, at) => [directory, ["paths", "fenceAgents", at]] as const),
   ];
   const found: Found[] = [];
-  for (const [folder, path] of named) {
-    const isFolder = await stat(folder).then(
+  for (const [directory, path] of named) {
+    const isDirectory = await stat(directory).then(
       (state) => state.isDirectory(),
       () => false,
     );
-    if (!isFolder) found.push([{ path, message: `there is no directory ${folder}` }, "warning"]);
+    if (!isDirectory)
+      found.push([{ path, message: `there is no directory ${directory}` }, "warning"]);
   }
   return found;
 }

@@ -5,7 +5,7 @@ import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import type { Command } from "commander";
 
 /** The npm package has the demo next to this module. A checkout has it in scripts/. */
-const PLACES = ["./demo.js", "../../../scripts/demo.mjs", "../../../../scripts/demo.mjs"];
+const DEMO_PATHS = ["./demo.js", "../../../scripts/demo.mjs", "../../../../scripts/demo.mjs"];
 
 export function addDemoCommand(program: Command, cli: Cli): void {
   program
@@ -28,8 +28,8 @@ export function addDemoCommand(program: Command, cli: Cli): void {
 }
 
 function becomeDemo({ keep = false, root }: { keep?: boolean; root: boolean }): number {
-  const file = PLACES.map((place) => fileURLToPath(new URL(place, import.meta.url))).find((place) =>
-    existsSync(place),
+  const file = DEMO_PATHS.map((place) => fileURLToPath(new URL(place, import.meta.url))).find(
+    (place) => existsSync(place),
   );
   if (file === undefined)
     throw new CommandFailure(

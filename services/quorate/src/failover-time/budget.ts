@@ -36,11 +36,11 @@ export function addBudgetCommand(program: Command, cli: Cli): void {
         "use this CIB (- for standard input) instead of the running one",
       ),
   ).action(
-    cli.action((group: string | undefined, options: Options) => tellBudget(cli, group, options)),
+    cli.action((group: string | undefined, options: Options) => printBudget(cli, group, options)),
   );
 }
 
-async function tellBudget(
+async function printBudget(
   cli: Cli,
   group: string | undefined,
   { file, outputAs }: Options,

@@ -52,12 +52,12 @@ function fencingRows(fencing: FailoverBudget["fencing"]): readonly Row[] {
   if (fencing === null) return [["Until it is fenced", "skipped: fencing is disabled"]];
   return [
     ["Until it is fenced, if the first attempt succeeds:", ""],
-    ...fencing.map((budget): Row => [`  ${budget.node}`, wayText(budget)]),
+    ...fencing.map((budget): Row => [`  ${budget.node}`, fencePathText(budget)]),
   ];
 }
 
 /** Describes a node's fencing path, for example `60s by ipmi2, else pdu1 and pdu2`. */
-function wayText({ steps, maxMs }: FenceBudget): string {
+function fencePathText({ steps, maxMs }: FenceBudget): string {
   if (steps.length === 0) return "never: no fence device covers it";
   const levels = [...new Set(steps.map(({ level }) => level))].map((level) =>
     steps

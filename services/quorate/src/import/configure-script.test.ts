@@ -12,20 +12,20 @@ const SCRIPT = join(PROJECT, "deploy", "pvfs2", "pvfs2-ha-heartbeat-configure.sh
 const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
 /** `import` connects to the other nodes, so use loopback addresses where nothing listens. */
 const NODES = ["node1=127.77.0.1", "node2=127.77.0.2", "node3=127.77.0.3"];
-const ALONE = "unshare --net";
+const ISOLATE_NETWORK = "unshare --net";
 
-let folder = "";
+let directory = "";
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-configure-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-configure-"));
   const main = join(import.meta.dirname, "..", "..", "dist", "quorate.js");
   // Pass --node, because the test machine is not one of the nodes
   const text = `#!/bin/sh
-if ${ALONE} true 2>/dev/null; then alone="${ALONE}"; fi
+if ${ISOLATE_NETWORK} true 2>/dev/null; then alone="${ISOLATE_NETWORK}"; fi
 exec $alone "${process.execPath}" "${main}" "$@" --node node2
 `;
-  writeFileSync(join(folder, "quorate"), text, { mode: 0o755 });
+  writeFileSync(join(directory, "quorate"), text, { mode: 0o755 });
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 interface Ended {
   readonly exit: number;
@@ -34,12 +34,12 @@ interface Ended {
 
 function run(shell: readonly string[], args: readonly string[], input = ""): Promise<Ended> {
   const [command = "sh", ...options] = shell;
-  const env = { ...process.env, QUORATE: join(folder, "quorate"), TMPDIR: folder };
+  const env = { ...process.env, QUORATE: join(directory, "quorate"), TMPDIR: directory };
   return new Promise((resolve) => {
     const child = execFile(
       command,
       [...options, SCRIPT, ...args],
-      { cwd: folder, env, timeout: 60_000 },
+      { cwd: directory, env, timeout: 60_000 },
       (error, _, errors) => resolve({ exit: error === null ? 0 : Number(error.code), errors }),
     );
     // the script does not read its input if it rejects its arguments
@@ -56,9 +56,9 @@ test.each(["sh", "dash", "busybox"])(
     const shell = name === "busybox" ? [program, "sh"] : [program];
     const ended = await run(shell, [name, "225.0.0.1", "-", ...NODES], `${KEY}\n`);
     expect(ended).toStrictEqual({ exit: 0, errors: "" });
-    const read = (file: string): string => readFileSync(join(folder, name, file), "utf8");
+    const read = (file: string): string => readFileSync(join(directory, name, file), "utf8");
     expect(read("authkeys")).toBe(`auth 1\n1 sha1 ${KEY}\n`);
-    expect(statSync(join(folder, name, "authkeys")).mode & 0o777).toBe(0o600);
+    expect(statSync(join(directory, name, "authkeys")).mode & 0o777).toBe(0o600);
     expect(read("ha.cf").trimEnd().split("\n")).toEqual([
       "logfacility user",
       "mcast eth0 225.0.0.1 3335 1 0",
@@ -71,7 +71,7 @@ test.each(["sh", "dash", "busybox"])(
     const { cluster, node, membership } = parseConfig({
       file: "quorate.yaml",
       text: read("quorate.yaml"),
-      env: { QUORATE_PATHS_DATA: folder },
+      env: { QUORATE_PATHS_DATA: directory },
     });
     expect([cluster, node]).toEqual(["pvfs2-ha", "node2"]);
     expect(membership.links.map(({ multicast }) => multicast)).toEqual([undefined, "225.0.0.1"]);
@@ -109,7 +109,7 @@ test.each([
   expect(ended.errors).toMatch(says);
   expect(ended.exit).toBe(exit);
   expect(ended.errors).not.toContain(KEY);
-  expect(readdirSync(folder).filter((file) => /^new|^tmp/.test(file))).toEqual([]);
+  expect(readdirSync(directory).filter((file) => /^new|^tmp/.test(file))).toEqual([]);
 });
 
 test("accepts the --address options that import suggests", async () => {
@@ -117,7 +117,7 @@ test("accepts the --address options that import suggests", async () => {
   const names = ["node1", "node2", "node3"];
   const ended = await run(["sh"], ["advised", "225.0.0.1", KEY, ...names, ...advised]);
   expect(ended).toStrictEqual({ exit: 0, errors: "" });
-  const text = readFileSync(join(folder, "advised", "ha.cf"), "utf8");
+  const text = readFileSync(join(directory, "advised", "ha.cf"), "utf8");
   expect(text.match(/^node .*$/gm)).toEqual(names.map((name) => `node ${name}`));
 });
 

@@ -26,9 +26,9 @@ import { Command } from "commander";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { findNatsServer } from "../../../../integration-tests/peers/nats-server.ts";
-import { cibFile } from "./cib-of-cluster.ts";
+import { cibFile } from "./initial-cib.ts";
 import { addImportCommand } from "./import.ts";
-import type { Machine } from "./this-machine.ts";
+import type { Machine } from "./local-machine.ts";
 
 const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
 const FILES: Readonly<Record<string, string | Uint8Array>> = {
@@ -64,7 +64,7 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
 const HEARTBEAT = ["--ha-cf", "ha.cf", "--authkeys", "authkeys"];
 const COROSYNC = ["--corosync-conf", "corosync.conf", "--authkey", "authkey"];
 
-let folder = "";
+let directory = "";
 let natsServer = "";
 beforeAll(async () => {
   natsServer = await findNatsServer(join(import.meta.dirname, "..", "..", "..", "..", ".cache"));
@@ -72,10 +72,11 @@ beforeAll(async () => {
 beforeEach(() => {
   plainAddress = "";
   oldData = null;
-  folder = mkdtempSync(join(tmpdir(), "quorate-import-"));
-  for (const [name, content] of Object.entries(FILES)) writeFileSync(join(folder, name), content);
+  directory = mkdtempSync(join(tmpdir(), "quorate-import-"));
+  for (const [name, content] of Object.entries(FILES))
+    writeFileSync(join(directory, name), content);
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** The address of a simulated node that was set up by version 0.2.0. */
 let plainAddress = "";
@@ -85,8 +86,8 @@ let oldData: string | null = null;
 const machine = (hostname: string): Machine => ({
   hostname,
   hasPlainBus: async (address) => address === plainAddress,
-  dataBeside: async () => oldData,
-  ownAddressNear: () => null,
+  existingDataDirectory: async () => oldData,
+  localAddressInSubnet: () => null,
   lookup: async (name) => {
     const [, number] = /^node([1-3])$/.exec(name) ?? [];
     return number === undefined ? [] : [`10.77.0.${number}`];
@@ -102,7 +103,7 @@ interface Ended {
 async function run(args: readonly string[], hostname = "node1.example.org"): Promise<Ended> {
   const said = { out: "", errors: "" };
   const environment = fakeCliEnvironment({
-    cwd: folder,
+    cwd: directory,
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
   });
@@ -121,10 +122,10 @@ async function run(args: readonly string[], hostname = "node1.example.org"): Pro
   }
 }
 
-const read = (...path: readonly string[]): string => readFileSync(join(folder, ...path), "utf8");
+const read = (...path: readonly string[]): string => readFileSync(join(directory, ...path), "utf8");
 /** Parses the generated quorate.yaml as a node would on its first start. */
 const config = (dir: string): QuorateConfig => {
-  const env = { QUORATE_PATHS_DATA: join(folder, dir, "data") };
+  const env = { QUORATE_PATHS_DATA: join(directory, dir, "data") };
   return parseConfig({ file: "quorate.yaml", text: read(dir, "quorate.yaml"), env });
 };
 
@@ -132,17 +133,17 @@ const config = (dir: string): QuorateConfig => {
 async function expectUsable(dir: string): Promise<void> {
   const { cluster, node, paths, initialNetwork, secure } = config(dir);
   expect(secure).toBe(true);
-  const key = await readSecret(join(folder, dir, "keys", "cluster.key"));
+  const key = await readSecret(join(directory, dir, "keys", "cluster.key"));
   expect(createPacketSeal(key).open(createPacketSeal(key).seal(Buffer.from("x")))).not.toBeNull();
   mkdirSync(paths.data, { recursive: true });
   const ring = { key, former: null };
   await writeBusFiles({ paths, cluster, node, network: initialNetwork!, ring, now: new Date() });
   // Use the same layout as the systemd unit: see bin/quorate-bus-files
-  const run = join(folder, dir, "run");
+  const run = join(directory, dir, "run");
   mkdirSync(join(run, "credentials", "unit"), { recursive: true });
   cpSync(paths.data, join(run, "quorate-bus"), { recursive: true });
   const conf = join(run, "credentials", "unit", "nats-server.conf");
-  cpSync(join(folder, dir, "nats-server.conf"), conf);
+  cpSync(join(directory, dir, "nats-server.conf"), conf);
   const options = { cwd: join(run, "quorate-bus"), stdio: "pipe", timeout: 10_000 } as const;
   execFileSync(natsServer, ["-t", "-c", conf], options);
 }
@@ -165,7 +166,7 @@ test("imports Heartbeat 2 files into a usable configuration and reports the chan
     [7_694, undefined],
     [3_335, "225.0.0.1"],
   ]);
-  expect(out.replaceAll(folder, "DIR")).toMatchInlineSnapshot(`
+  expect(out.replaceAll(directory, "DIR")).toMatchInlineSnapshot(`
     "Node node1 of the cluster linux-ha. All nodes: node1 10.77.0.1, node2 10.77.0.2, node3 10.77.0.3
 
     Imported:
@@ -205,7 +206,7 @@ test.each([
   },
   { name: "Latin-1", encode: (text: string) => Buffer.from(text, "latin1") },
 ])("reads ha.cf encoded as $name", async ({ encode }) => {
-  writeFileSync(join(folder, "ha.cf"), encode(`# Größe\r\n${String(FILES["ha.cf"])}`));
+  writeFileSync(join(directory, "ha.cf"), encode(`# Größe\r\n${String(FILES["ha.cf"])}`));
   expect((await run([...HEARTBEAT, "--output-dir", "new"])).failure).toBeNull();
   expect(config("new").nodes.length).toBe(3);
 });
@@ -287,16 +288,16 @@ test("generates compatible files for a node that rejoins a 0.2.0 cluster", async
   expect(read("new", "quorate.yaml")).toBe(FORMER);
   const password = read("new", "keys", "nats.password").trim();
   expect(read("new", "nats-server.conf")).toContain(`user: "quorate", password: "${password}"`);
-  execFileSync(natsServer, ["-t", "-c", join(folder, "new", "nats-server.conf")], {
+  execFileSync(natsServer, ["-t", "-c", join(directory, "new", "nats-server.conf")], {
     stdio: "pipe",
     timeout: 10_000,
   });
 });
 
 test("leaves the files unchanged when repeating an import made by 0.2.0", async () => {
-  mkdirSync(join(folder, "new"));
-  writeFileSync(join(folder, "new", "quorate.yaml"), FORMER);
-  writeFileSync(join(folder, "new", "nats-server.conf"), "# of that version");
+  mkdirSync(join(directory, "new"));
+  writeFileSync(join(directory, "new", "quorate.yaml"), FORMER);
+  writeFileSync(join(directory, "new", "nats-server.conf"), "# of that version");
   const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"], "node2");
   expect(failure).toBeNull();
   expect(out).toContain(
@@ -311,13 +312,13 @@ test("refuses to import on a machine that has another cluster's data", async () 
   expect((await run(args)).failure).toBeNull();
   oldData = "/var/lib/quorate";
   expect((await run(args)).failure).toBeNull(); // allowed: the data belongs to this cluster
-  rmSync(join(folder, "new"), { recursive: true });
+  rmSync(join(directory, "new"), { recursive: true });
   const { failure } = await run(args);
   expect(failure?.exit).toBe(108);
   expect(failure?.message).toMatch(
     /^\/var\/lib\/quorate contains data from an earlier node.*move the directory/,
   );
-  expect(readdirSync(folder)).not.toContain("new");
+  expect(readdirSync(directory)).not.toContain("new");
 });
 
 test("turns Corosync rings into links and takes missing node names from the CIB", async () => {
@@ -353,7 +354,7 @@ const cibOf = (...nodes: readonly (readonly [id: string, name: string])[]): stri
 
 test("preserves capitals and underscores in names, and matches them case-insensitively", async () => {
   const nodes = ["ring0_addr: 10.3.0.1\nname: ERP_App1", "ring0_addr: 10.3.0.2\nname: ERP_db2"];
-  writeFileSync(join(folder, "names.conf"), listOf(...nodes));
+  writeFileSync(join(directory, "names.conf"), listOf(...nodes));
   const args = ["--corosync-conf", "names.conf", "--output-dir", "new"];
   const { failure, errors } = await run(
     [...args, "--address", "erp_db2=10.3.0.9"],
@@ -376,8 +377,11 @@ test.each([
 ])("matches CIB nodes by the automatic node ids of $name", async (given) => {
   const { ids, net = "10.13.0" } = given;
   const [one = "", two = ""] = ids;
-  writeFileSync(join(folder, "auto.conf"), listOf(`ring0_addr: ${net}.1`, `ring0_addr: ${net}.2`));
-  writeFileSync(join(folder, "auto.xml"), cibOf([two, "beta"], [one, "alpha"]));
+  writeFileSync(
+    join(directory, "auto.conf"),
+    listOf(`ring0_addr: ${net}.1`, `ring0_addr: ${net}.2`),
+  );
+  writeFileSync(join(directory, "auto.xml"), cibOf([two, "beta"], [one, "alpha"]));
   const args = ["--corosync-conf", "auto.conf", "--cib", "auto.xml", "--output-dir", "new"];
   expect((await run(args, "beta")).failure).toBeNull();
   expect(config("new").nodes.map(({ name, address }) => `${name} ${address}`)).toEqual([
@@ -388,15 +392,15 @@ test.each([
 
 test("rejects two nodes that map to the same CIB node, and reports both lines", async () => {
   const nodes = ["ring0_addr: 10.3.0.1\nname: alpha", "ring0_addr: 10.3.0.2\nnodeid: 1"];
-  writeFileSync(join(folder, "one.conf"), listOf(...nodes));
-  writeFileSync(join(folder, "one.xml"), cibOf(["1", "alpha"]));
+  writeFileSync(join(directory, "one.conf"), listOf(...nodes));
+  writeFileSync(join(directory, "one.xml"), cibOf(["1", "alpha"]));
   const args = ["--corosync-conf", "one.conf", "--cib", "one.xml", "--output-dir", "new"];
   const { failure, errors } = await run(args, "alpha");
   expect(failure?.exit).toBe(65);
   expect(errors).toMatch(
     /^one\.conf:8:1: .*maps to the CIB node alpha, but so does the node in line 4\n$/,
   );
-  expect(readdirSync(folder)).not.toContain("new");
+  expect(readdirSync(directory)).not.toContain("new");
 });
 
 test("makes secret files owner-only and prints no secret", async () => {
@@ -408,7 +412,7 @@ test("makes secret files owner-only and prints no secret", async () => {
       expect(out + errors).not.toContain(secret);
     }
   }
-  const mode = (path: string): number => statSync(join(folder, "new", path)).mode & 0o777;
+  const mode = (path: string): number => statSync(join(directory, "new", path)).mode & 0o777;
   const secret = ["nats-server.conf", "keys/cluster.key", "keys/nats.password", "cib.xml"];
   expect(secret.map(mode)).toEqual([0o600, 0o600, 0o600, 0o600]);
   expect(mode("keys")).toBe(0o700);
@@ -416,24 +420,24 @@ test("makes secret files owner-only and prints no secret", async () => {
 
 test("a repeated import writes nothing but fixes the mode of a readable secret", async () => {
   await run([...HEARTBEAT, "--output-dir", "new"]);
-  chmodSync(join(folder, "new", "keys", "cluster.key"), 0o644);
+  chmodSync(join(directory, "new", "keys", "cluster.key"), 0o644);
   const { failure, out } = await run([...HEARTBEAT, "--output-dir", "new"]);
   expect(failure).toBeNull();
-  expect(out).toContain(`Already in ${folder}/new: quorate.yaml`);
-  expect(statSync(join(folder, "new", "keys", "cluster.key")).mode & 0o777).toBe(0o600);
+  expect(out).toContain(`Already in ${directory}/new: quorate.yaml`);
+  expect(statSync(join(directory, "new", "keys", "cluster.key")).mode & 0o777).toBe(0o600);
 });
 
 test.each(["quorate.yaml", "nats-server.conf", "keys/nats.password"])(
   "writes nothing if %s exists with different content",
   async (path) => {
-    mkdirSync(join(folder, "new", "keys"), { recursive: true });
-    writeFileSync(join(folder, "new", path), "mine");
-    const before = readdirSync(join(folder, "new"), { recursive: true });
+    mkdirSync(join(directory, "new", "keys"), { recursive: true });
+    writeFileSync(join(directory, "new", path), "mine");
+    const before = readdirSync(join(directory, "new"), { recursive: true });
     const { failure } = await run([...HEARTBEAT, "--output-dir", "new"]);
     expect(failure?.exit).toBe(73);
-    expect(failure?.message).toContain(`${folder}/new/${path} exists with different content`);
+    expect(failure?.message).toContain(`${directory}/new/${path} exists with different content`);
     expect(read("new", path)).toBe("mine");
-    expect(readdirSync(join(folder, "new"), { recursive: true })).toEqual(before);
+    expect(readdirSync(join(directory, "new"), { recursive: true })).toEqual(before);
   },
 );
 
@@ -540,16 +544,16 @@ test.each([
     says: /^nothing was written.*\n.*quorate\.yaml:\d+: initialNetwork: nodes\[1\]\.address: "10\.77\.0\.2" is listed twice/,
   },
 ])("rejects $name", async ({ args, exit, says, hostname }) => {
-  writeFileSync(join(folder, "large"), "node a\n".repeat(20_000));
-  writeFileSync(join(folder, "unknown.cf"), "bcast eth0\nnode web1 web2\ncrm yes");
+  writeFileSync(join(directory, "large"), "node a\n".repeat(20_000));
+  writeFileSync(join(directory, "unknown.cf"), "bcast eth0\nnode web1 web2\ncrm yes");
   const { failure } = await run([...args, "--output-dir", "new"], hostname);
   expect(failure?.message).toMatch(says);
   expect(failure?.exit).toBe(exit);
-  expect(readdirSync(folder)).not.toContain("new");
+  expect(readdirSync(directory)).not.toContain("new");
 });
 
 test("takes unlisted nodes from --address, and reports nodes missing from a network", async () => {
-  writeFileSync(join(folder, "any.cf"), "autojoin any\nbcast eth0 eth1\ncrm yes");
+  writeFileSync(join(directory, "any.cf"), "autojoin any\nbcast eth0 eth1\ncrm yes");
   const places = ["a=10.0.0.1", "a=10.1.0.1", "b=10.0.0.2", "b=10.1.0.2", "c=10.0.0.3"];
   const args = places.flatMap((place) => ["--address", place]);
   const files = ["--ha-cf", "any.cf", "--authkeys", "authkeys", "--output-dir", "new"];
@@ -564,7 +568,10 @@ test("takes unlisted nodes from --address, and reports nodes missing from a netw
 });
 
 test("quotes names that YAML would parse as numbers or booleans", async () => {
-  writeFileSync(join(folder, "odd.cf"), "bcast eth0:1\nnode 10 true 1e3 0x1f\ncrm yes\ncluster no");
+  writeFileSync(
+    join(directory, "odd.cf"),
+    "bcast eth0:1\nnode 10 true 1e3 0x1f\ncrm yes\ncluster no",
+  );
   const names = ["10", "true", "1e3", "0x1f"];
   const addresses = names.flatMap((name, at) => ["--address", `${name}=fd00::${at + 1}`]);
   const args = ["--ha-cf", "odd.cf", "--authkeys", "authkeys", "--node", "1e3", ...addresses];
@@ -579,7 +586,7 @@ test("quotes names that YAML would parse as numbers or booleans", async () => {
 const WITH_CIB = [...COROSYNC, "--cib", "old-cib.xml", "--output-dir", "new", "--node", "web1"];
 
 function importedTolerance(): string | null {
-  const parsed = parseCib(readFileSync(join(folder, "new", "cib.xml"), "utf8"));
+  const parsed = parseCib(readFileSync(join(directory, "new", "cib.xml"), "utf8"));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
   return clusterOption(parsed.value.cib, "pause-tolerance");
 }
@@ -593,7 +600,7 @@ test("the effective dead time becomes pause-tolerance", async () => {
 
 test("caps pause-tolerance at its maximum", async () => {
   const text = String(FILES["corosync.conf"]).replace("token: 5000", "token: 500000");
-  writeFileSync(join(folder, "corosync.conf"), text);
+  writeFileSync(join(directory, "corosync.conf"), text);
   expect((await run(WITH_CIB)).out).toContain("600s, the maximum");
   expect(importedTolerance()).toBe("600s");
 });
@@ -601,15 +608,15 @@ test("caps pause-tolerance at its maximum", async () => {
 test("a pause-tolerance in the old CIB is kept", async () => {
   const pair = '<nvpair id="o2" name="pause-tolerance" value="0"/>';
   const text = String(FILES["old-cib.xml"]).replace("<attributes>", `<attributes>${pair}`);
-  writeFileSync(join(folder, "old-cib.xml"), text);
+  writeFileSync(join(directory, "old-cib.xml"), text);
   expect((await run(WITH_CIB)).out).toContain("stays 0 as in the CIB");
   expect(importedTolerance()).toBe("0");
 });
 
 test("can repeat an import made by a version without pause-tolerance", async () => {
   const { cib } = checkText(String(FILES["old-cib.xml"]), true);
-  mkdirSync(join(folder, "new"));
-  writeFileSync(join(folder, "new", "cib.xml"), cibFile(cib!).text);
+  mkdirSync(join(directory, "new"));
+  writeFileSync(join(directory, "new", "cib.xml"), cibFile(cib!).text);
   expect((await run(WITH_CIB)).out).toContain("quorate property set pause-tolerance=11s");
   expect(importedTolerance()).toBeNull();
 });

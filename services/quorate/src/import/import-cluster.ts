@@ -5,7 +5,7 @@ import { type Issue, type NodeName, type Result, isSameNode } from "@quorate/cor
 import {
   type AddressSources,
   type CibNode,
-  CONFIG_FOLDER,
+  CONFIG_DIRECTORY,
   type CorosyncCluster,
   type ImportNote,
   type KnownNode,
@@ -22,9 +22,9 @@ import {
   weaknessOfKey,
 } from "@quorate/setup";
 import { resolve } from "node:path";
-import { cibNodes, readOldCib } from "./cib-of-cluster.ts";
+import { cibNodes, readOldCib } from "./initial-cib.ts";
 import { derivedSecrets } from "./derived-secrets.ts";
-import { filesOfNode } from "./files-of-node.ts";
+import { chooseNodeFiles } from "./choose-node-files.ts";
 import {
   type ImportOptions,
   type OldFiles,
@@ -35,11 +35,11 @@ import {
 } from "./import-options.ts";
 import type { ImportReport } from "./import-report.ts";
 import { importTolerance } from "./imported-tolerance.ts";
-import { writeNewFiles } from "./new-files.ts";
-import { readOldBytes, readOldFile } from "./old-file.ts";
-import type { Machine } from "./this-machine.ts";
+import { writeNewFiles } from "./write-new-files.ts";
+import { readOldBytes, readOldFile } from "./read-old-config.ts";
+import type { Machine } from "./local-machine.ts";
 
-const NO_FOLDER = "/dev/null";
+const NO_DIRECTORY = "/dev/null";
 
 /**
  * Writes the node's files.
@@ -67,13 +67,13 @@ export async function importCluster(
     knownNodes({ ...sources, given: [...typed.keys()].map(spell) }),
   );
   const names = [...nodes, ...witnesses].map((node) => node.name);
-  refuseStrangers([...typed.keys()], names);
+  rejectUnknownNodes([...typed.keys()], names);
   const given = new Map(
     [...typed].map(([one, all]) => [names.find((known) => isSameNode(known, one)) ?? one, all]),
   );
   const node = ownName(options.node, machine.hostname, names);
   const addresses = await findAddresses(nodes, old, { given, machine });
-  refuseUnknown(addresses);
+  requireAddresses(addresses);
 
   const keepTimes = options.keepTimes ?? false;
   const choices = { cluster: name, node, witnesses, keepTimes, hasCib: cib !== null };
@@ -81,16 +81,20 @@ export async function importCluster(
   const { env, cwd } = cli.environment;
   const folder = resolve(env["INIT_CWD"] ?? cwd, options.outputDir);
   const secret = derivedSecrets(key, setup.cluster);
-  const { files: ofNode, plainLike } = await filesOfNode(setup, { secret, folder, machine });
-  await refuseUnusable(ofNode);
+  const { files: ofNode, unencryptedPeer } = await chooseNodeFiles(setup, {
+    secret,
+    folder,
+    machine,
+  });
+  await validateGeneratedConfig(ofNode);
   const { file, note, ...pauseTolerance } = await importTolerance(old, cib, folder);
   const all = [...ofNode, ...(file === null ? [] : [file])];
   const written = await writeNewFiles(folder, all);
   return {
     setup,
-    plainLike,
+    unencryptedPeer,
     folder,
-    isInPlace: folder === CONFIG_FOLDER,
+    isInPlace: folder === CONFIG_DIRECTORY,
     files: all.map(({ path }) => ({ path, isNew: written.includes(path) })),
     pauseTolerance,
     notes: [...old.notes, ...notes, note, ...leftOver(sources.cib, names)],
@@ -139,10 +143,10 @@ function accept<T>(cli: Cli, file: string, read: Result<T, readonly Issue[]>): T
   throw new CommandFailure(EXIT.badData, message);
 }
 
-function refuseStrangers(given: readonly string[], names: readonly string[]): void {
-  const stranger = given.find((name) => !names.some((known) => isSameNode(known, name)));
-  if (stranger === undefined) return;
-  throw usage(`--address: ${stranger} is not one of the nodes ${names.join(", ")}`);
+function rejectUnknownNodes(given: readonly string[], names: readonly string[]): void {
+  const unknownNode = given.find((name) => !names.some((known) => isSameNode(known, name)));
+  if (unknownNode === undefined) return;
+  throw usage(`--address: ${unknownNode} is not one of the nodes ${names.join(", ")}`);
 }
 
 /** Finds the local node by `--node`, or else by the full or short host name. */
@@ -174,11 +178,12 @@ async function findAddresses(
     machine.hostname,
     nodes.map(({ name }) => name),
   );
-  const ownAddressNear = (address: string): string | null => machine.ownAddressNear(address);
-  return nodeAddresses(nodes, networks, { given, resolved, here, ownAddressNear });
+  const localAddressInSubnet = (address: string): string | null =>
+    machine.localAddressInSubnet(address);
+  return nodeAddresses(nodes, networks, { given, resolved, here, localAddressInSubnet });
 }
 
-function refuseUnknown(addresses: NodeAddresses): void {
+function requireAddresses(addresses: NodeAddresses): void {
   const unknown = [...addresses].filter(([, [first]]) => first === null).map(([name]) => name);
   if (unknown.length === 0) return;
   const advice = unknown.map((name) => `--address ${name}=ADDRESS`).join(" ");
@@ -189,11 +194,11 @@ function refuseUnknown(addresses: NodeAddresses): void {
 /**
  * Validates the generated quorate.yaml with the services' parser, to fail now and not at startup.
  */
-async function refuseUnusable(files: readonly SetupFile[]): Promise<void> {
+async function validateGeneratedConfig(files: readonly SetupFile[]): Promise<void> {
   const { parseConfig } = await import("@quorate/runtime");
   const text = files.find(({ path }) => path === "quorate.yaml")?.text ?? "";
   // ignore any network that another cluster stored on this machine
-  const env = { QUORATE_PATHS_DATA: NO_FOLDER };
+  const env = { QUORATE_PATHS_DATA: NO_DIRECTORY };
   try {
     parseConfig({ file: "quorate.yaml", text, env });
   } catch (error) {

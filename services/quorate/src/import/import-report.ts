@@ -1,12 +1,12 @@
 /** Formats the result of `quorate import` and the remaining manual steps. */
 import { DEFAULT_PORTS } from "@quorate/core";
 import type { ImportNote, NodeSetup } from "@quorate/setup";
-import { unitsOf } from "../founding/units.ts";
+import { unitsOf } from "../bootstrap/systemd-units.ts";
 
 export interface ImportReport {
   readonly setup: NodeSetup;
   /** The node whose unencrypted setup this node had to match, or null if the cluster is secure. */
-  readonly plainLike: string | null;
+  readonly unencryptedPeer: string | null;
   readonly folder: string;
   /** True if the files were written to /etc/quorate, where the services read them. */
   readonly isInPlace: boolean;
@@ -97,7 +97,7 @@ function unneededLines(notes: readonly ImportNote[]): readonly string[] {
 }
 
 function remainingSteps(report: ImportReport): readonly string[] {
-  const { setup, plainLike, folder, isInPlace, weakKey, keyFile } = report;
+  const { setup, unencryptedPeer, folder, isInPlace, weakKey, keyFile } = report;
   const { node, nodes, links, hasCib } = setup;
   const steps: string[] = [];
   if (weakKey !== null) {
@@ -108,8 +108,8 @@ function remainingSteps(report: ImportReport): readonly string[] {
     steps.push(`WEAK KEY: the old key ${weakKey}. ${advice}`);
   }
   steps.push("Import on every node, with the same files and addresses");
-  if (plainLike !== null) {
-    const text = `these files match the setup that an earlier version wrote on ${plainLike}`;
+  if (unencryptedPeer !== null) {
+    const text = `these files match the setup that an earlier version wrote on ${unencryptedPeer}`;
     steps.push(`NOT ENCRYPTED: ${text}. Once all nodes are running, run quorate init --adopt`);
   }
   if (nodes.length === 2) {
@@ -125,7 +125,8 @@ function remainingSteps(report: ImportReport): readonly string[] {
     steps.push(`Copy the files from ${folder} to /etc/quorate, including subdirectories`);
   const udp = [...new Set(links.map(({ port }) => port))].join(", ");
   const { nats, routes, control } = DEFAULT_PORTS;
-  const tcp = plainLike === null ? `${nats}, ${routes} and ${control}` : `${nats} and ${routes}`;
+  const tcp =
+    unencryptedPeer === null ? `${nats}, ${routes} and ${control}` : `${nats} and ${routes}`;
   steps.push(`Let the nodes reach each other on TCP ports ${tcp}, and on UDP ${udp}`);
   const witness = nodes.some((one) => one.name === node && one.witness);
   if (!hasCib)

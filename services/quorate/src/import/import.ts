@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { importCluster } from "./import-cluster.ts";
 import type { ImportOptions } from "./import-options.ts";
 import { type ImportReport, reportJson, reportText } from "./import-report.ts";
-import { type Machine, thisMachine } from "./this-machine.ts";
+import { type Machine, localMachine } from "./local-machine.ts";
 
 const EXAMPLES = `
 Examples:
@@ -18,7 +18,7 @@ Run it on every node: the same files give the same keys. No file is overwritten.
 export function addImportCommand(
   program: Command,
   cli: Cli,
-  machine: () => Machine = thisMachine,
+  machine: () => Machine = localMachine,
 ): void {
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [
     ...before,

@@ -10,7 +10,7 @@ import {
 } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import type { ImportNote, OldCluster, SetupFile } from "@quorate/setup";
-import { cibFile } from "./cib-of-cluster.ts";
+import { cibFile } from "./initial-cib.ts";
 
 export interface ImportedTolerance {
   readonly value: string;
@@ -23,11 +23,11 @@ export interface ImportedTolerance {
 
 const NAME = "pause-tolerance";
 
-/** `folder` is the output directory, which may hold the result of an earlier import. */
+/** `directory` is the output directory, which may hold the result of an earlier import. */
 export async function importTolerance(
   { times }: OldCluster,
   cib: Cib | null,
-  folder: string,
+  directory: string,
 ): Promise<ImportedTolerance> {
   const { ms, origin } = times.effectiveDeadTime;
   const note = (kind: ImportNote["kind"], text: string): ImportNote => {
@@ -41,7 +41,7 @@ export async function importTolerance(
   }
   const value = pauseToleranceText(Math.min(ms, PAUSE_TOLERANCE_MS_MAX));
   const reason = ms > PAUSE_TOLERANCE_MS_MAX ? `${value}, the maximum, for ${before}` : before;
-  if (cib === null || (await isAlreadyWritten(folder, cibFile(cib)))) {
+  if (cib === null || (await isAlreadyWritten(directory, cibFile(cib)))) {
     const file = cib === null ? null : cibFile(cib);
     const missing = note("changed", `not set yet; the command below sets it to ${reason}`);
     return { value, isInCib: false, file, note: missing };
@@ -59,7 +59,7 @@ function withTolerance(cib: Cib, value: string): Cib {
 }
 
 /** Releases before 0.4.0 did not write the property; repeating their import must still work. */
-async function isAlreadyWritten(folder: string, { path, text }: SetupFile): Promise<boolean> {
+async function isAlreadyWritten(directory: string, { path, text }: SetupFile): Promise<boolean> {
   const { readText } = await import("@quorate/runtime");
-  return (await readText(join(folder, path)).catch(() => null)) === text;
+  return (await readText(join(directory, path)).catch(() => null)) === text;
 }

@@ -9,9 +9,9 @@ const NO_CONFIGURATION = "/dev/null/none";
 const TIMEOUT_MS = 120_000;
 
 /** @throws CommandFailure naming the service that does not start, and the reason. */
-export async function checkVersion(folder: string): Promise<void> {
+export async function checkVersion(directory: string): Promise<void> {
   for (const program of PROGRAMS) {
-    const command = join(folder, "bin", `quorate-${program}`);
+    const command = join(directory, "bin", `quorate-${program}`);
     const { stderr, spawnError, timedOut } = await runProcess({
       command,
       args: [],

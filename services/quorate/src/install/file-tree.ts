@@ -34,14 +34,14 @@ interface Entry {
 /**
  * Returns the SHA-256 of the names, contents and executable bits. Ignores owners and timestamps.
  */
-export function digestOf(folder: string): string {
+export function digestOf(directory: string): string {
   const hash = createHash("sha256");
   const buffer = Buffer.allocUnsafe(READ_BYTES);
-  for (const { path, kind, isExecutable } of entriesOf(folder)) {
+  for (const { path, kind, isExecutable } of entriesOf(directory)) {
     hash.update(`${kind} ${isExecutable} ${path}\0`);
-    if (kind === "link") hash.update(`${readlinkSync(join(folder, path))}\0`);
+    if (kind === "link") hash.update(`${readlinkSync(join(directory, path))}\0`);
     if (kind !== "file") continue;
-    const file = openSync(join(folder, path), "r");
+    const file = openSync(join(directory, path), "r");
     try {
       for (let size = -1; size !== 0;) {
         size = readSync(file, buffer);
@@ -67,8 +67,8 @@ export function copyDurably(from: string, to: string): void {
     else copyFile(source, copy);
     if (kind !== "link") chmodSync(copy, kind === "folder" || isExecutable ? 0o755 : 0o644);
   }
-  const folders = entries.filter(({ kind }) => kind === "folder").map(({ path }) => path);
-  for (const path of [...folders, "."]) sync(join(to, path));
+  const directories = entries.filter(({ kind }) => kind === "folder").map(({ path }) => path);
+  for (const path of [...directories, "."]) sync(join(to, path));
 }
 
 function copyFile(source: string, copy: string): void {
@@ -101,17 +101,17 @@ export function sync(path: string): void {
 }
 
 /** Lists the tree recursively, with each directory before its contents. */
-function entriesOf(folder: string, below = ""): Entry[] {
-  return readdirSync(join(folder, below))
+function entriesOf(directory: string, below = ""): Entry[] {
+  return readdirSync(join(directory, below))
     .toSorted()
     .flatMap((name) => {
       const path = join(below, name);
-      const stat = lstatSync(join(folder, path));
+      const stat = lstatSync(join(directory, path));
       if (stat.isSymbolicLink()) return [{ path, kind: "link", isExecutable: false } as const];
       if (!stat.isDirectory()) {
         return [{ path, kind: "file", isExecutable: (stat.mode & EXECUTABLE) !== 0 } as const];
       }
       const entry = { path, kind: "folder", isExecutable: false } as const;
-      return [entry, ...entriesOf(folder, path)];
+      return [entry, ...entriesOf(directory, path)];
     });
 }

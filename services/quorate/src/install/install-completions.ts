@@ -3,14 +3,14 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { writeDurable } from "@quorate/runtime";
 import { SCRIPTS, SCRIPT_TITLE, SHELLS } from "../completion/scripts.ts";
-import type { Places } from "./places.ts";
+import type { InstallPaths } from "./install-paths.ts";
 
 const MODE = 0o644;
 
 /** Returns the existing files that Quorate did not write. They are left unchanged. */
 export async function installCompletions({
   completions,
-}: Pick<Places, "completions">): Promise<readonly string[]> {
+}: Pick<InstallPaths, "completions">): Promise<readonly string[]> {
   const foreign: string[] = [];
   for (const shell of SHELLS) {
     const file = completions[shell];

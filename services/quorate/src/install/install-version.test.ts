@@ -18,13 +18,13 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type Installed, installPrevious, installVersion } from "./install-version.ts";
-import { type Places, placesBelow } from "./places.ts";
+import { type InstallPaths, installPaths } from "./install-paths.ts";
 
 let root: string;
-let places: Places;
+let paths: InstallPaths;
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "quorate-install-"));
-  places = placesBelow(root);
+  paths = installPaths(root);
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
@@ -37,56 +37,56 @@ function write(path: string, text: string, mode = 0o644): void {
 const PROGRAMS = ["policy-engine", "membership", "executor", "fencing-gateway", "notifier"];
 
 /** Creates a fake package, with `text` in its files to identify the version. */
-function makePackage(text: string, folder = join(root, "new")): string {
-  rmSync(folder, { recursive: true, force: true });
-  write(join(folder, "package.json"), `{"version":"1.0.0"}`);
+function makePackage(text: string, directory = join(root, "new")): string {
+  rmSync(directory, { recursive: true, force: true });
+  write(join(directory, "package.json"), `{"version":"1.0.0"}`);
   for (const name of PROGRAMS) {
     const program = `#!/bin/sh\necho "quorate-${name} cannot start (" >&2\nexit 78\n`;
-    write(join(folder, "bin", `quorate-${name}`), program, 0o755);
+    write(join(directory, "bin", `quorate-${name}`), program, 0o755);
   }
-  write(join(folder, "dist/quorate.js"), text);
-  write(join(folder, "dist/man/quorate.1"), text);
-  write(join(folder, "node_modules/lmdb/index.js"), "");
-  write(join(folder, "deploy/ocf/quorate/Agent"), `#!/bin/sh\necho ${text}\n`, 0o755);
-  write(join(folder, "deploy/systemd/quorate-a.service"), `# ${text}\n`);
-  write(join(folder, "deploy/systemd/quorate-b.service"), "# always the same\n");
-  return folder;
+  write(join(directory, "dist/quorate.js"), text);
+  write(join(directory, "dist/man/quorate.1"), text);
+  write(join(directory, "node_modules/lmdb/index.js"), "");
+  write(join(directory, "deploy/ocf/quorate/Agent"), `#!/bin/sh\necho ${text}\n`, 0o755);
+  write(join(directory, "deploy/systemd/quorate-a.service"), `# ${text}\n`);
+  write(join(directory, "deploy/systemd/quorate-b.service"), "# always the same\n");
+  return directory;
 }
 
-const options = (): Parameters<typeof installPrevious>[0] => ({ places, say: () => {} });
+const options = (): Parameters<typeof installPrevious>[0] => ({ paths, printProgress: () => {} });
 const install = (text: string): Promise<Installed> => installVersion(makePackage(text), options());
-const used = (): string => readFileSync(join(places.current, "dist/quorate.js"), "utf8");
-const unit = (name: string): string => readFileSync(join(places.units, name), "utf8");
+const used = (): string => readFileSync(join(paths.current, "dist/quorate.js"), "utf8");
+const unit = (name: string): string => readFileSync(join(paths.units, name), "utf8");
 const versions = (): string[] =>
-  readdirSync(places.versions).filter(
-    (name) => !lstatSync(join(places.versions, name)).isSymbolicLink(),
+  readdirSync(paths.versions).filter(
+    (name) => !lstatSync(join(paths.versions, name)).isSymbolicLink(),
   );
 
 test("the first install creates the links, units and commands", async () => {
   const installed = await install("one");
-  expect(installed).toMatchObject({ before: null, removed: [], inTheWay: [] });
+  expect(installed).toMatchObject({ before: null, removed: [], foreignFiles: [] });
   expect(installed.units).toEqual({
     changed: ["quorate-a.service", "quorate-b.service"],
     edited: [],
   });
   expect(used()).toBe("one");
-  expect(readlinkSync(places.current)).toBe(`quorate-versions/${installed.version}`);
-  expect(readlinkSync(places.agents)).toBe("/usr/lib/quorate/deploy/ocf");
-  expect(readlinkSync(join(places.commands, "quorate"))).toBe("/usr/lib/quorate/bin/quorate");
-  expect(readlinkSync(join(places.manuals, "man1/quorate.1"))).toBe(
+  expect(readlinkSync(paths.current)).toBe(`quorate-versions/${installed.version}`);
+  expect(readlinkSync(paths.agents)).toBe("/usr/lib/quorate/deploy/ocf");
+  expect(readlinkSync(join(paths.commands, "quorate"))).toBe("/usr/lib/quorate/bin/quorate");
+  expect(readlinkSync(join(paths.manuals, "man1/quorate.1"))).toBe(
     "/usr/lib/quorate/dist/man/quorate.1",
   );
-  expect(readFileSync(places.completions.bash, "utf8")).toContain("complete -F _quorate quorate");
-  expect(readFileSync(places.completions.zsh, "utf8")).toMatch(/^#compdef quorate\n/);
+  expect(readFileSync(paths.completions.bash, "utf8")).toContain("complete -F _quorate quorate");
+  expect(readFileSync(paths.completions.zsh, "utf8")).toMatch(/^#compdef quorate\n/);
 });
 
 test("replaces an old Quorate completion script but keeps a foreign one", async () => {
-  write(places.completions.bash, "complete -W mine quorate\n");
-  write(places.completions.zsh, "#compdef quorate\n# Completion of quorate, of a former version\n");
-  const { inTheWay } = await install("one");
-  expect(inTheWay).toEqual([places.completions.bash]);
-  expect(readFileSync(places.completions.bash, "utf8")).toBe("complete -W mine quorate\n");
-  expect(readFileSync(places.completions.zsh, "utf8")).toContain("_quorate()");
+  write(paths.completions.bash, "complete -W mine quorate\n");
+  write(paths.completions.zsh, "#compdef quorate\n# Completion of quorate, of a former version\n");
+  const { foreignFiles } = await install("one");
+  expect(foreignFiles).toEqual([paths.completions.bash]);
+  expect(readFileSync(paths.completions.bash, "utf8")).toBe("complete -W mine quorate\n");
+  expect(readFileSync(paths.completions.zsh, "utf8")).toContain("_quorate()");
 });
 
 test("an upgrade keeps the previous version for rollback and removes older ones", async () => {
@@ -105,12 +105,12 @@ test("an upgrade keeps the previous version for rollback and removes older ones"
   expect(third.removed).toHaveLength(1);
   expect(versions().toSorted()).toEqual([second.version, third.version].toSorted());
   expect(await install("three")).toMatchObject({ before: null, units: { changed: [] } });
-  expect(readFileSync(join(places.previous, "dist/quorate.js"), "utf8")).toBe("two");
+  expect(readFileSync(join(paths.previous, "dist/quorate.js"), "utf8")).toBe("two");
 });
 
 test("a version that a process uses is kept", async () => {
   const { version } = await install("one");
-  const cwd = join(places.versions, version);
+  const cwd = join(paths.versions, version);
   const process = spawn("sleep", ["60"], { cwd });
   try {
     await install("two");
@@ -125,49 +125,49 @@ test.each([
   { name: "a symlink to npm's directory", isLink: true },
   { name: "a plain directory", isLink: false },
 ])("replaces an installation that is $name, and can roll back to it", async ({ isLink }) => {
-  const folder = isLink ? join(root, "usr/local/lib/node_modules/quorate") : places.current;
-  makePackage("old", folder);
+  const directory = isLink ? join(root, "usr/local/lib/node_modules/quorate") : paths.current;
+  makePackage("old", directory);
   if (isLink) {
-    mkdirSync(dirname(places.current), { recursive: true });
-    symlinkSync(folder, places.current);
+    mkdirSync(dirname(paths.current), { recursive: true });
+    symlinkSync(directory, paths.current);
   }
-  mkdirSync(places.commands, { recursive: true });
-  symlinkSync("../lib/node_modules/quorate/bin/quorate", join(places.commands, "quorate"));
-  write(join(places.commands, "quorate-node"), "somebody's");
-  const [tools = ""] = places.tools;
+  mkdirSync(paths.commands, { recursive: true });
+  symlinkSync("../lib/node_modules/quorate/bin/quorate", join(paths.commands, "quorate"));
+  write(join(paths.commands, "quorate-node"), "somebody's");
+  const [tools = ""] = paths.tools;
   mkdirSync(tools, { recursive: true });
   symlinkSync("/usr/local/lib/node_modules/quorate/bin/quorate", join(tools, "crm_mon"));
   symlinkSync("/usr/sbin/crm_mon", join(tools, "another"));
   for (const name of ["quorate-a.service", "quorate-b.service"]) {
-    write(join(places.units, name), readFileSync(join(folder, "deploy/systemd", name), "utf8"));
+    write(join(paths.units, name), readFileSync(join(directory, "deploy/systemd", name), "utf8"));
   }
   const installed = await install("new");
   expect([used(), installed.units.changed]).toEqual(["new", ["quorate-a.service"]]);
-  expect(readlinkSync(join(places.commands, "quorate"))).toBe("/usr/lib/quorate/bin/quorate");
+  expect(readlinkSync(join(paths.commands, "quorate"))).toBe("/usr/lib/quorate/bin/quorate");
   expect(readlinkSync(join(tools, "crm_mon"))).toBe("/usr/lib/quorate/bin/quorate");
   expect(readlinkSync(join(tools, "another"))).toBe("/usr/sbin/crm_mon");
-  expect(installed.inTheWay).toEqual([join(places.commands, "quorate-node")]);
-  if (isLink) expect(realpathSync(places.previous)).toBe(realpathSync(folder));
+  expect(installed.foreignFiles).toEqual([join(paths.commands, "quorate-node")]);
+  if (isLink) expect(realpathSync(paths.previous)).toBe(realpathSync(directory));
   await installPrevious(options());
   expect([used(), unit("quorate-a.service")]).toEqual(["old", "# old\n"]);
 });
 
 test("/usr/lib/quorate exists at every moment of a switch", async () => {
-  makePackage("old", places.current);
-  const look = `while :; do [ -e ${places.current}/dist/quorate.js ] || echo gone; done`;
-  const looker = spawn("sh", ["-c", look]);
+  makePackage("old", paths.current);
+  const script = `while :; do [ -e ${paths.current}/dist/quorate.js ] || echo gone; done`;
+  const watcher = spawn("sh", ["-c", script]);
   let said = "";
-  looker.stdout.on("data", (text) => (said += text));
+  watcher.stdout.on("data", (text) => (said += text));
   for (const text of ["one", "two", "three"]) await install(text);
   for (let count = 0; count < 100; count += 1) await installPrevious(options());
-  looker.kill();
+  watcher.kill();
   expect(said).toBe("");
 });
 
 test("saves locally edited units", async () => {
   await install("one");
-  write(join(places.units, "quorate-a.service"), "# mine\n");
-  write(join(places.units, "quorate-b.service"), "# mine too\n");
+  write(join(paths.units, "quorate-a.service"), "# mine\n");
+  write(join(paths.units, "quorate-b.service"), "# mine too\n");
   const { units } = await install("two");
   expect(units.edited).toEqual(["quorate-a.service", "quorate-b.service"]);
   expect([unit("quorate-a.service"), unit("quorate-a.service.old")]).toEqual([
@@ -189,8 +189,8 @@ test("rejects a version that cannot run, is incomplete or was modified", async (
   );
   rmSync(join(broken, "node_modules"), { recursive: true });
   await expect(installVersion(broken, options())).rejects.toThrow("is not the npm package");
-  write(join(places.versions, version, "dist/quorate.js"), "damaged");
+  write(join(paths.versions, version, "dist/quorate.js"), "damaged");
   await expect(install("one")).rejects.toThrow("was modified after installation");
   await expect(installPrevious(options())).rejects.toThrow("there is no version to go back to");
-  expect(readlinkSync(places.current)).toContain(version);
+  expect(readlinkSync(paths.current)).toContain(version);
 });

@@ -19,8 +19,8 @@ import { copyDurably, digestOf, sync } from "./file-tree.ts";
 import { installCompletions } from "./install-completions.ts";
 import { type InstalledUnits, installUnits } from "./install-units.ts";
 import { removeOldCache, removeOldVersions } from "./old-versions.ts";
-import type { Places } from "./places.ts";
-import { lookAt, replaceFolder, switchLink } from "./switch-link.ts";
+import type { InstallPaths } from "./install-paths.ts";
+import { inspectPath, replaceDirectory, switchLink } from "./switch-link.ts";
 
 /** The path that the units and the configuration use. It is not prefixed with `--root`. */
 const CURRENT = "/usr/lib/quorate";
@@ -38,18 +38,18 @@ export interface Installed {
   readonly units: InstalledUnits;
   readonly removed: readonly string[];
   /** Foreign files that occupy the path of a command, manual page or completion script. */
-  readonly inTheWay: readonly string[];
+  readonly foreignFiles: readonly string[];
 }
 
 export interface InstallOptions {
-  readonly places: Places;
+  readonly paths: InstallPaths;
   /** Prints a progress message. */
-  readonly say: (text: string) => void;
+  readonly printProgress: (text: string) => void;
 }
 
 /** `source` is the npm package's directory, including its dependencies. */
 export async function installVersion(source: string, options: InstallOptions): Promise<Installed> {
-  const { places, say } = options;
+  const { paths, printProgress } = options;
   const { version } = JSON.parse(readFileSync(join(source, "package.json"), "utf8")) as {
     version: string;
   };
@@ -60,29 +60,29 @@ export async function installVersion(source: string, options: InstallOptions): P
     throw new CommandFailure(
       EXIT.usage,
       `${source} is not the npm package with its dependencies. Build it with "npm pack", ` +
-        `and unpack it with "npm install -g --prefix ${places.versions}/new FILE"`,
+        `and unpack it with "npm install -g --prefix ${paths.versions}/new FILE"`,
     );
   }
   const digest = digestOf(source);
   const name = `${version}-${digest.slice(0, DIGEST_LENGTH)}`;
-  const folder = join(places.versions, name);
-  if (!existsSync(folder)) {
-    say(`Copying version ${name}`);
-    copyVersion(source, folder, digest);
-  } else if (digestOf(folder) !== digest) {
+  const directory = join(paths.versions, name);
+  if (!existsSync(directory)) {
+    printProgress(`Copying version ${name}`);
+    copyVersion(source, directory, digest);
+  } else if (digestOf(directory) !== digest) {
     throw new CommandFailure(
       EXIT.badData,
-      `${folder} was modified after installation. Remove it, and install again`,
+      `${directory} was modified after installation. Remove it, and install again`,
     );
   }
-  say("Checking that its services can run");
-  await checkVersion(folder);
-  return useVersion(folder, options);
+  printProgress("Checking that its services can run");
+  await checkVersion(directory);
+  return useVersion(directory, options);
 }
 
 /** Rolls back to the previous version. The current version becomes the new rollback target. */
 export async function installPrevious(options: InstallOptions): Promise<Installed> {
-  const { previous } = options.places;
+  const { previous } = options.paths;
   if (!existsSync(previous)) {
     throw new CommandFailure(
       EXIT.notFound,
@@ -92,59 +92,63 @@ export async function installPrevious(options: InstallOptions): Promise<Installe
   return useVersion(realpathSync(previous), options);
 }
 
-function copyVersion(source: string, folder: string, digest: string): void {
-  const fresh = `${folder}.new`;
-  mkdirSync(dirname(folder), { recursive: true });
+function copyVersion(source: string, directory: string, digest: string): void {
+  const fresh = `${directory}.new`;
+  mkdirSync(dirname(directory), { recursive: true });
   rmSync(fresh, { recursive: true, force: true });
   copyDurably(source, fresh);
   if (digestOf(fresh) !== digest) {
     throw new CommandFailure(EXIT.cannotCreate, `${fresh} differs from ${source}: try again`);
   }
-  renameSync(fresh, folder);
-  sync(dirname(folder));
+  renameSync(fresh, directory);
+  sync(dirname(directory));
 }
 
-async function useVersion(folder: string, { places, say }: InstallOptions): Promise<Installed> {
-  const present = existsSync(places.current) ? realpathSync(places.current) : null;
-  const isSame = present === realpathSync(folder);
+async function useVersion(
+  directory: string,
+  { paths, printProgress }: InstallOptions,
+): Promise<Installed> {
+  const present = existsSync(paths.current) ? realpathSync(paths.current) : null;
+  const isSame = present === realpathSync(directory);
   let before = isSame ? null : present;
-  say(`Switching ${places.current} to it`);
-  if (lookAt(places.current).kind === "other") {
-    before = join(places.versions, `replaced-${process.pid}`);
-    await replaceFolder(places.current, linkTo(folder, places.current), before);
+  printProgress(`Switching ${paths.current} to it`);
+  if (inspectPath(paths.current).kind === "other") {
+    before = join(paths.versions, `replaced-${process.pid}`);
+    await replaceDirectory(paths.current, linkTo(directory, paths.current), before);
   } else {
-    switchLink(places.current, linkTo(folder, places.current));
+    switchLink(paths.current, linkTo(directory, paths.current));
   }
-  if (before !== null) switchLink(places.previous, linkTo(before, places.previous));
-  if (lookAt(places.agents).kind === "absent") switchLink(places.agents, `${CURRENT}/deploy/ocf`);
-  const shipped = isSame ? folder : before;
-  const units = await installUnits(folder, { units: places.units, before: shipped });
-  const inTheWay = [...linkCommands(folder, places), ...(await installCompletions(places))];
+  if (before !== null) switchLink(paths.previous, linkTo(before, paths.previous));
+  if (inspectPath(paths.agents).kind === "absent")
+    switchLink(paths.agents, `${CURRENT}/deploy/ocf`);
+  const shipped = isSame ? directory : before;
+  const units = await installUnits(directory, { units: paths.units, before: shipped });
+  const foreignFiles = [...linkCommands(directory, paths), ...(await installCompletions(paths))];
   const kept = new Set(
-    [places.current, places.previous]
+    [paths.current, paths.previous]
       .filter((link) => existsSync(link))
       .map((link) => realpathSync(link)),
   );
-  const removed = removeOldVersions(places.versions, kept);
-  removeOldCache(places.cache, kept);
-  return { version: basename(folder), before, units, removed, inTheWay };
+  const removed = removeOldVersions(paths.versions, kept);
+  removeOldCache(paths.cache, kept);
+  return { version: basename(directory), before, units, removed, foreignFiles };
 }
 
 /** Returns a relative link target, which also works under `--root`. */
-function linkTo(folder: string, link: string): string {
-  return relative(dirname(link), folder);
+function linkTo(directory: string, link: string): string {
+  return relative(dirname(link), directory);
 }
 
 /** Symlinks the commands and manual pages system-wide. Returns the paths taken by foreign files. */
-function linkCommands(folder: string, { commands, tools, manuals }: Places): string[] {
-  const toolNames = [commands, ...tools].flatMap((place) =>
-    listOf(place).flatMap((name) => {
-      const present = lookAt(join(place, name));
+function linkCommands(directory: string, { commands, tools, manuals }: InstallPaths): string[] {
+  const toolNames = [commands, ...tools].flatMap((directory) =>
+    listOf(directory).flatMap((name) => {
+      const present = inspectPath(join(directory, name));
       const isOurs = present.kind === "link" && OUR_TOOL.test(present.target);
-      return isOurs ? [{ link: join(place, name), target: `${CURRENT}/bin/quorate` }] : [];
+      return isOurs ? [{ link: join(directory, name), target: `${CURRENT}/bin/quorate` }] : [];
     }),
   );
-  const pages = listOf(join(folder, "dist/man")).map((page) => ({
+  const pages = listOf(join(directory, "dist/man")).map((page) => ({
     link: join(manuals, `man${page.split(".").at(-1)}`, page),
     target: `${CURRENT}/dist/man/${page}`,
   }));
@@ -153,7 +157,7 @@ function linkCommands(folder: string, { commands, tools, manuals }: Places): str
     target: `${CURRENT}/bin/${name}`,
   }));
   return [...toolNames, ...programs, ...pages].flatMap(({ link, target }) => {
-    const present = lookAt(link);
+    const present = inspectPath(link);
     const isForeign =
       present.kind === "other" || (present.kind === "link" && !OUR_LINK.test(present.target));
     if (!isForeign) switchLink(link, target);
@@ -161,6 +165,6 @@ function linkCommands(folder: string, { commands, tools, manuals }: Places): str
   });
 }
 
-function listOf(folder: string): string[] {
-  return existsSync(folder) ? readdirSync(folder) : [];
+function listOf(directory: string): string[] {
+  return existsSync(directory) ? readdirSync(directory) : [];
 }

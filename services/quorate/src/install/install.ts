@@ -39,10 +39,10 @@ async function install(cli: Cli, { back = false, root }: Options): Promise<numbe
   setPriority(PRIORITY); // yield the CPU to the node's services
   // Import lazily: these modules take half a second to load
   const { installPrevious, installVersion } = await import("./install-version.ts");
-  const { placesBelow } = await import("./places.ts");
+  const { installPaths } = await import("./install-paths.ts");
   const options = {
-    places: placesBelow(root),
-    say: (text: string) => cli.printText(`${text} ...`),
+    paths: installPaths(root),
+    printProgress: (text: string) => cli.printText(`${text} ...`),
   };
   const installed = back
     ? await installPrevious(options)
@@ -79,7 +79,7 @@ async function systemctl(...args: readonly string[]): Promise<boolean> {
 }
 
 function report(
-  { version, before, units, removed, inTheWay }: Installed,
+  { version, before, units, removed, foreignFiles }: Installed,
   isReloaded: boolean,
 ): string {
   const { changed, edited } = units;
@@ -94,7 +94,7 @@ function report(
         `${name} had local edits, now saved in ${name}.old. Move them to a drop-in: systemctl edit ${name}`,
     ),
     ...(isReloaded ? [] : ["systemd did not reload the units: run systemctl daemon-reload"]),
-    ...inTheWay.map((file) => `${file} was not installed by Quorate, and was left unchanged`),
+    ...foreignFiles.map((file) => `${file} was not installed by Quorate, and was left unchanged`),
     ...(removed.length === 0 ? [] : [`Removed: ${removed.join(", ")}`]),
     ...(before === null ? [] : ["Running services use the old version until they are restarted"]),
   ].join("\n");

@@ -4,12 +4,12 @@ import { dirname, join } from "node:path";
 import { sync } from "./file-tree.ts";
 
 /** The kind of file found at a path. */
-export type Present =
+export type PathState =
   | { readonly kind: "absent" }
   | { readonly kind: "link"; readonly target: string }
   | { readonly kind: "other" };
 
-export function lookAt(path: string): Present {
+export function inspectPath(path: string): PathState {
   const stat = lstatSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return { kind: "absent" };
   return stat.isSymbolicLink() ? { kind: "link", target: readlinkSync(path) } : { kind: "other" };
@@ -17,7 +17,7 @@ export function lookAt(path: string): Present {
 
 /** `path` must be a symlink or absent. Returns true if the link was changed. */
 export function switchLink(path: string, target: string): boolean {
-  const present = lookAt(path);
+  const present = inspectPath(path);
   if (present.kind === "link" && present.target === target) return false;
   mkdirSync(dirname(path), { recursive: true });
   const fresh = newLink(path, target);
@@ -30,7 +30,7 @@ export function switchLink(path: string, target: string): boolean {
  * Moves the directory at `path` to `aside` and puts a symlink in its place. Uses Perl for an atomic
  * exchange, which Node.js lacks. Falls back to two renames if the exchange fails.
  */
-export async function replaceFolder(path: string, target: string, aside: string): Promise<void> {
+export async function replaceDirectory(path: string, target: string, aside: string): Promise<void> {
   const fresh = newLink(path, target);
   if (await exchange(fresh, path)) {
     renameSync(fresh, aside);

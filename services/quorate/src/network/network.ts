@@ -22,8 +22,8 @@ import {
   withoutLink,
 } from "@quorate/core";
 import type { Command } from "commander";
-import { cutOffNodes } from "./cut-off.ts";
-import { isAnswering } from "./is-answering.ts";
+import { cutOffNodes } from "./cut-off-nodes.ts";
+import { acceptsConnections } from "./probe-port.ts";
 import { networkChanges, renderNetwork } from "./render-network.ts";
 
 const DOCUMENT = "network";
@@ -108,7 +108,7 @@ async function setAddress(
   const { network } = await present(cli);
   const possible = withAddress(network, wanted);
   if (!possible.ok) throw new CommandFailure(EXIT.usage, possible.error);
-  const isThere = link === null && (await isAnswering(address, network.ports.nats));
+  const isThere = link === null && (await acceptsConnections(address, network.ports.nats));
   const exit = await change(cli, { ...options, isHarmless: isThere }, (before) =>
     withAddress(before, wanted),
   );

@@ -151,7 +151,7 @@ async function fenceHistory(
 async function rehearse(cli: Cli, device: string | null, outputAs: OutputAs): Promise<number> {
   const proofs = await (await cli.client()).rehearseFencing({ device });
   if (outputAs === "json") cli.printJson(proofs);
-  else for (const line of proofs.map(proofLine)) cli.printLine(line);
+  else for (const line of proofs.map(deviceCheckLine)) cli.printLine(line);
   const open = proofs.filter(({ isProven }) => !isProven);
   if (open.length === 0) return EXIT.ok;
   const nodes = [...new Set(open.map(({ node }) => node))].join(", ");
@@ -159,7 +159,7 @@ async function rehearse(cli: Cli, device: string | null, outputAs: OutputAs): Pr
   throw new CommandFailure(EXIT.error, `the fence test failed for ${nodes}: ${why}`);
 }
 
-function proofLine({ node, device, gateway, isProven, detail }: FencingProof): string {
+function deviceCheckLine({ node, device, gateway, isProven, detail }: FencingProof): string {
   const way = device === null ? "" : ` ${device}${gateway === null ? "" : ` by ${gateway}`}:`;
   return `${node.padEnd(12)} ${isProven ? "proven    " : "NOT proven"}${way} ${visibleLine(detail)}`;
 }

@@ -9,7 +9,7 @@ import {
 } from "@quorate/cli";
 import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
-import { awaitDisarmed, armedWarning } from "./await-disarmed.ts";
+import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
 
 /** The node attribute that requests a shutdown, as in Pacemaker. Its value is the request time. */
 const REQUEST = "shutdown";
@@ -18,7 +18,7 @@ const WAIT_SECONDS = 600;
  * The consecutive polls for which an offline node must stay offline: about as long as the DC takes
  * to admit a joining node.
  */
-const LOOKS_OUT = 4;
+const OFFLINE_POLLS = 4;
 
 interface Waiting {
   readonly wait: number;
@@ -37,17 +37,17 @@ export function addLeaveCommands(node: Command, cli: Cli): void {
     )
     .addOption(wait());
   addChangeAction(cli, leave, stop);
-  const comeBack = node
+  const startCommand = node
     .command("start [node]")
     .description("let a stopped node rejoin the cluster (a reboot also does this)")
     .addOption(wait());
-  addChangeAction(cli, comeBack, start);
+  addChangeAction(cli, startCommand, start);
 }
 
 async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
   const client = await cli.client();
   const before = await client.status();
-  if (isUnfounded(before, wanted)) {
+  if (isAwaitingBootstrap(before, wanted)) {
     cli.printText("there is no cluster yet, so there is nothing to stop");
     return EXIT.ok;
   }
@@ -71,17 +71,17 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     cli.printText(`${name} will leave as soon as its resources have moved`);
     return EXIT.ok;
   }
-  let told = -1;
-  let looksOut = 0;
+  let printedCount = -1;
+  let offlinePolls = 0;
   let latest = before;
-  const said = await until(cli, wait, (status) => {
+  const outcome = await until(cli, wait, (status) => {
     latest = status;
     const node = nodeOf(status, name);
     const isOut = !node.online && !node.pending;
     wasOut &&= isOut;
     if (wasOut && !node.unclean) {
-      looksOut += 1;
-      return looksOut < LOOKS_OUT ? null : outText(name);
+      offlinePolls += 1;
+      return offlinePolls < OFFLINE_POLLS ? null : outText(name);
     }
     // Fencing clears all transient attributes, so an offline node without the request was fenced
     if (node.unclean || (isOut && !node.shutdown)) {
@@ -90,28 +90,28 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     if (isOut) return leftText(name);
     if (node.resourceCount === 0 && isLast(status, name))
       return lastText(name) + armedWarning(node);
-    if (node.resourceCount !== told && node.resourceCount > 0) {
+    if (node.resourceCount !== printedCount && node.resourceCount > 0) {
       const resources =
         node.resourceCount === 1 ? "1 resource is" : `${node.resourceCount} resources are`;
       cli.printText(`${resources} still active on ${name}`);
     }
-    told = node.resourceCount;
+    printedCount = node.resourceCount;
     return null;
   });
-  if (said === null) {
+  if (outcome === null) {
     const message =
       `${name} has not left within ${wait} s, and is still trying: see \`quorate status\` for its ` +
       `active resources. If you power it off now, it will be fenced. To cancel: quorate node start ${name}`;
     throw new CommandFailure(EXIT.timeout, message);
   }
   await awaitDisarmed(cli, latest, { name, seconds: wait });
-  cli.printText(said);
+  cli.printText(outcome);
   return EXIT.ok;
 }
 
 async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
   const client = await cli.client();
-  const before = await founded(cli, wanted, wait);
+  const before = await waitForBootstrap(cli, wanted, wait);
   const target = nodeOf(before, wanted);
   if (isWitness(target)) return reportWitness(cli, target);
   const { name, shutdown, online } = target;
@@ -144,23 +144,26 @@ function reportWitness(cli: Cli, { name }: NodeStatus): number {
 /**
  * Waits for the cluster to bootstrap and returns its status. On timeout, returns the first status.
  */
-async function founded(
+async function waitForBootstrap(
   cli: Cli,
   wanted: string | undefined,
   seconds: number,
 ): Promise<ClusterStatus> {
   const client = await cli.client();
   const first = await client.status();
-  if (!isUnfounded(first, wanted) || seconds === 0) return first;
+  if (!isAwaitingBootstrap(first, wanted) || seconds === 0) return first;
   cli.printText(`there is no cluster yet: ${first.warnings[0] ?? "waiting for the other nodes"}`);
   const later = await until(cli, seconds, (status) =>
-    isUnfounded(status, wanted) ? null : status,
+    isAwaitingBootstrap(status, wanted) ? null : status,
   );
   return later ?? first;
 }
 
 /** True if the target is the connected node, and it is still waiting to bootstrap the cluster. */
-function isUnfounded({ nodes, node: own, view }: ClusterStatus, wanted: string = own): boolean {
+function isAwaitingBootstrap(
+  { nodes, node: own, view }: ClusterStatus,
+  wanted: string = own,
+): boolean {
   return wanted === own && view === null && !nodes.some(({ name }) => name === own);
 }
 
@@ -168,10 +171,10 @@ function isUnfounded({ nodes, node: own, view }: ClusterStatus, wanted: string =
 async function until<T>(
   cli: Cli,
   seconds: number,
-  look: (status: ClusterStatus) => T | null,
+  poll: (status: ClusterStatus) => T | null,
 ): Promise<T | null> {
   const client = await cli.client();
-  return pollUntil(async () => look(await client.status()), { seconds });
+  return pollUntil(async () => poll(await client.status()), { seconds });
 }
 
 /** True if no other node remains online to commit this node's departure. */

@@ -12,7 +12,7 @@ import { textOfLines } from "@quorate/terminal";
 import type { NodeStatus } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { addExpectPauseCommand } from "./expect-pause.ts";
-import { leaveNetwork } from "./leave-network.ts";
+import { removeFromNetwork } from "./remove-from-network.ts";
 import { addLeaveCommands } from "./node-leave.ts";
 
 export function addNodeCommands(program: Command, cli: Cli): void {
@@ -92,7 +92,7 @@ function addMemberCommands(node: Command, cli: Cli): void {
       const client = await on.client();
       const by = on.environment.user;
       await client.changeNode({ change, node: name, by });
-      const hasNetwork = change === "remove" && (await leaveNetwork(client, name, by));
+      const hasNetwork = change === "remove" && (await removeFromNetwork(client, name, by));
       on.printText(hasNetwork ? `${name} was removed from the cluster` : done(name));
       if (change === "remove") on.printText(rotationAdvice(name));
       return EXIT.ok;

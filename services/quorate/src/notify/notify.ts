@@ -12,7 +12,7 @@ import {
 } from "@quorate/cli";
 import { LOCAL_TIMES } from "@quorate/terminal";
 import type { Command } from "commander";
-import { letterLines, recipientLines } from "./render-recipients.ts";
+import { deadLetterLines, recipientLines } from "./render-recipients.ts";
 
 export function addNotifyCommands(program: Command, cli: Cli): void {
   const notify = program.command("notify").description("manage event notifications");
@@ -30,7 +30,7 @@ export function addNotifyCommands(program: Command, cli: Cli): void {
   );
   withOutputAs(
     notify.command("deadletters").description("list events whose delivery failed and was given up"),
-  ).action(cli.action(({ outputAs }: Output) => letters(cli, outputAs)));
+  ).action(cli.action(({ outputAs }: Output) => printDeadLetters(cli, outputAs)));
   const again = notify
     .command("retry [id...]")
     .description("retry the delivery of dead letters")
@@ -99,12 +99,12 @@ function namesOf(all: readonly RecipientStatus[], names: readonly string[]): rea
   return all.filter(isMeant).map(({ name }) => name);
 }
 
-async function letters(cli: Cli, outputAs: OutputAs): Promise<number> {
+async function printDeadLetters(cli: Cli, outputAs: OutputAs): Promise<number> {
   const found = await (await cli.client()).listDeadLetters();
   if (outputAs === "json") cli.printJson(found);
   else if (found.length === 0) cli.printText("There are no dead letters.");
   else {
-    for (const line of letterLines(found, LOCAL_TIMES.time)) cli.printLine(line);
+    for (const line of deadLetterLines(found, LOCAL_TIMES.time)) cli.printLine(line);
     cli.printText("\nTo retry a delivery, run `quorate notify retry ID`.");
   }
   return EXIT.ok;
@@ -127,7 +127,7 @@ async function retry(cli: Cli, ids: readonly string[], options: RetryOptions): P
   }
   const client = await cli.client();
   const present = await client.listDeadLetters();
-  const taken = lettersMeant(present, { ids, recipients });
+  const taken = selectDeadLetters(present, { ids, recipients });
   if (taken.length === 0) {
     cli.printText("There are no matching dead letters.");
     return EXIT.ok;
@@ -140,7 +140,7 @@ async function retry(cli: Cli, ids: readonly string[], options: RetryOptions): P
   return EXIT.ok;
 }
 
-function lettersMeant(
+function selectDeadLetters(
   letters: readonly DeadLetterStatus[],
   { ids, recipients }: { readonly ids: readonly string[]; readonly recipients: readonly string[] },
 ): readonly DeadLetterStatus[] {

@@ -76,7 +76,7 @@ function filterText({ match, severityMin, nodes, resources }: EventFilter): stri
   return parts.join(" ");
 }
 
-export function letterLines(
+export function deadLetterLines(
   letters: readonly DeadLetterStatus[],
   time: TimeText,
 ): readonly string[] {

@@ -23,8 +23,8 @@ import {
 import { schedulerWarnings } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
 import { longestFailover } from "../failover-time/longest-failover.ts";
-import { foundingMachine } from "../founding/machine.ts";
-import { writeNewFiles } from "./new-files.ts";
+import { bootstrapMachine } from "../bootstrap/bootstrap-machine.ts";
+import { writeNewFiles } from "./write-new-files.ts";
 
 interface GenerateOptions {
   readonly outputDir?: string;
@@ -97,7 +97,7 @@ interface Tolerance {
 
 async function chooseTolerance({ pauseTolerance }: ClusterDescription): Promise<Tolerance> {
   if (pauseTolerance !== null) return { value: pauseTolerance, reason: "as in the YAML file" };
-  const platform = await foundingMachine().platform();
+  const platform = await bootstrapMachine().platform();
   return {
     value: recommendedPauseTolerance(platform),
     reason: `because this command runs ${platformText(platform)}; pauseTolerance in the YAML file changes it`,

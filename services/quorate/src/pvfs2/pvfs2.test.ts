@@ -6,13 +6,13 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { runCli } from "../run-cli.ts";
 
-let folder = "";
+let directory = "";
 let hosts = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-pvfs2-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-pvfs2-"));
   hosts = "";
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 async function run(
   ...args: readonly string[]
@@ -22,7 +22,7 @@ async function run(
   const environment = fakeCliEnvironment({
     // The generated CIB uses the timeouts that Quorate's own agents recommend
     agentDirectories: [join(import.meta.dirname, "../../../../deploy/ocf")],
-    cwd: folder,
+    cwd: directory,
     readFile: async (path: string) => (path === "/etc/hosts" ? hosts : ordinary.readFile(path)),
     write: (text: string) => void (said.out += text),
     writeError: (text: string) => void (said.errors += text),
@@ -30,8 +30,8 @@ async function run(
   return { exit: await runCli(args, environment, "1.2.3"), ...said };
 }
 
-const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
-const read = (name: string): string => readFileSync(join(folder, name), "utf8");
+const write = (name: string, text: string): void => writeFileSync(join(directory, name), text);
+const read = (name: string): string => readFileSync(join(directory, name), "utf8");
 
 async function generateExample(): Promise<void> {
   const { out } = await run("pvfs2", "generate", "--example");
@@ -91,14 +91,14 @@ function placesOf(simulation: string): readonly string[] {
 
 test("writes nothing if one of the files exists", async () => {
   await generateExample();
-  rmSync(join(folder, "new/ha/cib.xml"));
+  rmSync(join(directory, "new/ha/cib.xml"));
   const conf = read("new/ha/pvfs2-fs.conf");
   const again = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new/ha");
   expect(again).toMatchObject({
     exit: 73,
     errors: expect.stringMatching(/pvfs2-fs\.conf already exists/),
   });
-  expect([readdirSync(join(folder, "new/ha")), read("new/ha/pvfs2-fs.conf")]).toStrictEqual([
+  expect([readdirSync(join(directory, "new/ha")), read("new/ha/pvfs2-fs.conf")]).toStrictEqual([
     ["pvfs2-fs.conf"],
     conf,
   ]);
@@ -109,7 +109,7 @@ test("makes the CIB owner-only and keeps the value 007 as a string", async () =>
   write("cluster.yaml", out.replace('community: "secret:pdu"', "community: 007"));
   await run("pvfs2", "generate", "cluster.yaml", "--output-dir", ".");
   expect(read("cib.xml")).toContain('name="community" value="007"');
-  expect(statSync(join(folder, "cib.xml")).mode & 0o777).toBe(0o600);
+  expect(statSync(join(directory, "cib.xml")).mode & 0o777).toBe(0o600);
 });
 
 test("fences a node with two power supplies by its BMC first, then by both PDUs", async () => {
@@ -158,7 +158,7 @@ test.each([
   const { exit, errors } = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new");
   expect([exit, errors]).toStrictEqual([65, expect.stringMatching(want)]);
   expect(errors).toMatch(/^quorate: cluster\.yaml has \d errors?: nothing was written$/m);
-  expect(readdirSync(folder)).toStrictEqual(["cluster.yaml"]);
+  expect(readdirSync(directory)).toStrictEqual(["cluster.yaml"]);
 });
 
 test.each([3, 120])(
@@ -267,6 +267,6 @@ test.each([
   const example = await run("pvfs2", "generate", "--example");
   write("cluster.yaml", example.out.replace("pauseTolerance: 3s", line));
   const { out } = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new");
-  const xml = readFileSync(join(folder, "new", "cib.xml"), "utf8");
+  const xml = readFileSync(join(directory, "new", "cib.xml"), "utf8");
   expect(xml).toContain(`name="pause-tolerance" value="${want.exec(out)?.[1]}"`);
 });

@@ -12,12 +12,12 @@ export interface ArchiveOptions {
   /** The archive's absolute path, which must not exist yet. */
   readonly path: string;
   /** The name of the top-level directory inside the archive. */
-  readonly folder: string;
+  readonly directory: string;
   readonly files: readonly ReportFile[];
 }
 
 /** @throws CommandFailure, in which case no partial archive remains. */
-export async function writeArchive({ path, folder, files }: ArchiveOptions): Promise<void> {
+export async function writeArchive({ path, directory, files }: ArchiveOptions): Promise<void> {
   const place = await open(path, "wx", 0o600).catch((error: NodeJS.ErrnoException) => {
     const { code } = error;
     if (code === "EEXIST") throw new CommandFailure(EXIT.exists, `${path} already exists`);
@@ -27,10 +27,10 @@ export async function writeArchive({ path, folder, files }: ArchiveOptions): Pro
   let work = "";
   try {
     work = await mkdtemp(join(tmpdir(), "quorate-report-"));
-    await mkdir(join(work, folder));
-    for (const { name, text } of files) await writeFile(join(work, folder, name), text);
+    await mkdir(join(work, directory));
+    for (const { name, text } of files) await writeFile(join(work, directory, name), text);
     const { runProcess } = await import("@quorate/runtime");
-    const args = ["-czf", path, "--owner=0", "--group=0", "-C", work, folder];
+    const args = ["-czf", path, "--owner=0", "--group=0", "-C", work, directory];
     const limits = { env: { PATH }, timeoutMs: TAR_MS };
     const { code, stderr, spawnError } = await runProcess({ command: "tar", args, ...limits })
       .result;

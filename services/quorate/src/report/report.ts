@@ -46,8 +46,8 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
   const nowMs = environment.wallMs();
   const sinceMs = since ?? nowMs - DAY_MS;
   const time = new Date(nowMs).toISOString().slice(0, 19).replaceAll(/[-:]/g, "");
-  const folder = `quorate-report-${hostname()}-${time}`;
-  const name = file ?? `${folder}.tar.gz`;
+  const directory = `quorate-report-${hostname()}-${time}`;
+  const name = file ?? `${directory}.tar.gz`;
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, name);
   const address = await cli.address();
   const isHere = address.startsWith("unix:");
@@ -74,7 +74,7 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
     timeoutMs: PART_MS,
   });
   const files = [{ name: "README.txt", text: coverText(collected) }, ...collected.files];
-  await writeArchive({ path, folder, files });
+  await writeArchive({ path, directory, files });
   forget();
   for (const remark of collected.remarks) environment.writeError(`${remark}\n`);
   cli.note({ file: path });

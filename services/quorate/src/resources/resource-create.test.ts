@@ -15,14 +15,14 @@ const SHELF = `<resource-agent name="Shelf"><parameters>
   <actions><action name="start" timeout="30s"/><action name="stop" timeout="30s"/>
   <action name="monitor" timeout="20s" interval="10s"/><action name="validate-all"/></actions></resource-agent>`;
 
-let folder: string;
+let directory: string;
 let [out, errors] = ["", ""];
-const file = (): string => join(folder, "cib.xml");
+const file = (): string => join(directory, "cib.xml");
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-create-"));
+  directory = mkdtempSync(join(tmpdir(), "quorate-create-"));
   writeFileSync(file(), serializeCib(emptyCib()));
-  mkdirSync(join(folder, "agents/heartbeat"), { recursive: true });
+  mkdirSync(join(directory, "agents/heartbeat"), { recursive: true });
   const text = `#!/bin/sh
 [ "$1" = meta-data ] && { cat <<'END'\n${SHELF}\nEND\nexit 0; }
 say() { echo "ocf-exit-reason:$1" >&2; exit $2; }
@@ -32,18 +32,18 @@ glass) echo "Dec 21 18:14:18 ERROR: glass breaks" >&2; say failed 6 ;;
 /*) say "$OCF_RESKEY_board does not exist" 6 ;;
 wet) say "it must dry" 1 ;;
 esac\n`;
-  writeFileSync(join(folder, "agents/heartbeat/Shelf"), text, { mode: 0o755 });
+  writeFileSync(join(directory, "agents/heartbeat/Shelf"), text, { mode: 0o755 });
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** `words` is an argument list, or a string to split at spaces. */
 function quorate(words: string | readonly string[], client?: QuorateClient): Promise<number> {
   [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({
-    agentDirectories: [join(folder, "agents")],
+    agentDirectories: [join(directory, "agents")],
     env: client === undefined ? { CIB_file: file() } : {},
-    cwd: folder,
-    etcDirectory: join(folder, "etc"),
+    cwd: directory,
+    etcDirectory: join(directory, "etc"),
     write: (text: string) => void (out += text),
     writeError: (text: string) => void (errors += text),
     connect: async () => client ?? Promise.reject(new Error("a cluster was asked")),
@@ -230,17 +230,23 @@ describe("a running cluster", () => {
       "resource create b Shelf board=oak --group wall",
     );
     const client = running();
-    const told = async (words: string): Promise<readonly string[]> => {
+    const plannedActions = async (words: string): Promise<readonly string[]> => {
       expect(await quorate(`${words} --dry-run`, client), errors).toBe(0);
       return out.split("\n").filter((line) => line.startsWith("  * would "));
     };
-    expect(await told("resource create c Shelf board=oak")).toEqual(["  * would start c on n2"]);
-    expect(await told("resource update a board=pine")).toEqual(["  * would restart wall on n1"]);
-    expect(await told("constraint location wall avoids n1")).toEqual([
+    expect(await plannedActions("resource create c Shelf board=oak")).toEqual([
+      "  * would start c on n2",
+    ]);
+    expect(await plannedActions("resource update a board=pine")).toEqual([
+      "  * would restart wall on n1",
+    ]);
+    expect(await plannedActions("constraint location wall avoids n1")).toEqual([
       "  * would stop wall on n1, start it on n2",
     ]);
-    writeFileSync(join(folder, "u.crm"), "primitive a Shelf params board=pine\n");
-    expect(await told("configure load update u.crm")).toEqual(["  * would restart wall on n1"]);
+    writeFileSync(join(directory, "u.crm"), "primitive a Shelf params board=pine\n");
+    expect(await plannedActions("configure load update u.crm")).toEqual([
+      "  * would restart wall on n1",
+    ]);
     await quorate("resource create c Shelf board=oak --dry-run --output-as json", client);
     expect(JSON.parse(out)).toMatchObject({
       configuration: ["primitive c: added"],
@@ -270,12 +276,15 @@ describe("a running cluster", () => {
   });
 
   test("warns if the daemon's systemd unit is enabled, but accepts the resource", async () => {
-    copyFileSync(join(folder, "agents/heartbeat/Shelf"), join(folder, "agents/heartbeat/nginx"));
+    copyFileSync(
+      join(directory, "agents/heartbeat/Shelf"),
+      join(directory, "agents/heartbeat/nginx"),
+    );
     const create = "resource create web nginx board=oak --dry-run";
     const client = running();
     expect(await quorate(create, client), errors).toBe(0);
     expect(errors).not.toContain("nginx.service");
-    const wants = join(folder, "etc/systemd/system/multi-user.target.wants");
+    const wants = join(directory, "etc/systemd/system/multi-user.target.wants");
     mkdirSync(wants, { recursive: true });
     writeFileSync(join(wants, "nginx.service"), "");
     expect(await quorate(create, client), errors).toBe(0);

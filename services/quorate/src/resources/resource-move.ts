@@ -5,7 +5,7 @@ import { moveSubject } from "@quorate/scheduler";
 import { type MoveWish, findResource, movesOf, clearOperation } from "@quorate/cib";
 import { nodePlace } from "@quorate/service-pacemaker-tools";
 import { type Command, Option } from "commander";
-import { keepThere, moveAndWait } from "./carry-out.ts";
+import { moveAndKeep, moveAndWait } from "./perform-move.ts";
 
 const WAIT_SECONDS = 600;
 const LIFETIME = "1h";
@@ -79,9 +79,9 @@ async function moveResource(
     ? ({ role: "Started", nodes: [node] } as const)
     : moveSubject(cib, cli.environment.wallMs(), id);
   const place = node ?? onlyNode(id, subject.nodes);
-  const wish: MoveWish = { resource: id, node: place, kind, role: subject.role, endMs };
-  const move = { cli, client, wish };
-  return keep ? keepThere(move, cib) : moveAndWait(move, cib, wait === false ? 0 : wait);
+  const request: MoveWish = { resource: id, node: place, kind, role: subject.role, endMs };
+  const move = { cli, client, request };
+  return keep ? moveAndKeep(move, cib) : moveAndWait(move, cib, wait === false ? 0 : wait);
 }
 
 function endOf({ environment }: Cli, lifetime: string): number {

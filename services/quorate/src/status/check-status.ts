@@ -8,14 +8,14 @@ import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quora
 export function checkStatus(status: ClusterStatus): SimpleStatus {
   const { nodes, dc, haveQuorum, node, problems = [] } = status;
   const text = `${node} has no quorum: it starts nothing`;
-  const alone = { kind: "quorum", severity: "critical", node, resource: null, text } as const;
+  const noQuorum = { kind: "quorum", severity: "critical", node, resource: null, text } as const;
   const verdict = simpleStatus({
     nodes,
     dc,
     counts: countResources(status.resources),
     live: {
       nodes,
-      problems: haveQuorum ? problems : [{ ...alone, sinceMs: status.atMs }, ...problems],
+      problems: haveQuorum ? problems : [{ ...noQuorum, sinceMs: status.atMs }, ...problems],
     },
   });
   return { ...verdict, line: `${verdict.line} | ${measuredValues(status).join(" ")}` };

@@ -130,7 +130,7 @@ function printOutline(cli: Cli, outline: DecisionOutline): void {
 }
 
 /** Reruns the scheduler with the same input and time, so only the version can change the result. */
-function decideAgain({ cib, decision, outline }: FetchedDecision): OutlineDifference[] {
+function replayDecision({ cib, decision, outline }: FetchedDecision): OutlineDifference[] {
   return compareOutlines(outline, outlineOf(schedule(cib, decision.atMs)));
 }
 
@@ -139,7 +139,7 @@ async function replay(
   id: number,
   { outputAs }: { readonly outputAs: OutputAs },
 ): Promise<number> {
-  const differences = decideAgain(await fetchDecision(await cli.client(), id));
+  const differences = replayDecision(await fetchDecision(await cli.client(), id));
   const same = differences.length === 0;
   if (outputAs === "json") cli.printJson({ id, same, differences });
   else
@@ -171,7 +171,7 @@ async function diff(
   const made = await fetchDecision(client, id);
   const differences =
     other === undefined
-      ? decideAgain(made)
+      ? replayDecision(made)
       : compareOutlines(made.outline, (await fetchDecision(client, other)).outline);
   if (outputAs === "json") cli.printJson({ id, other: other ?? null, differences });
   else if (differences.length === 0)

@@ -9,7 +9,7 @@ export type WaitGoal =
 /**
  * Returns why the goal is not met, or null if it is. `unknown` means that the name does not exist.
  */
-export function lackOf(
+export function unmetCondition(
   goal: WaitGoal,
   status: ClusterStatus,
 ): { readonly unknown: boolean; readonly text: string } | null {
@@ -24,37 +24,37 @@ export function lackOf(
   }
   if (goal.kind === "resource") {
     const resource = findResource(status.resources, goal.name);
-    if (resource !== null) return textLack(lackOfResource(resource));
+    if (resource !== null) return toCondition(unmetResourceCondition(resource));
     return { unknown: true, text: `the CIB has no resource ${goal.name}` };
   }
   const away = status.nodes.find((node) => !isUp(node));
   if (away !== undefined) return lack(`${away.name} is ${away.state}`);
   const [fencing] = status.pendingFencing;
   if (fencing !== undefined) return lack(`${fencing.target} is being fenced`);
-  const wanted = status.resources.filter((one) => !isOff(one));
-  return textLack(wanted.map(lackOfResource).find((text) => text !== null) ?? null);
+  const wanted = status.resources.filter((one) => !isDisabled(one));
+  return toCondition(wanted.map(unmetResourceCondition).find((text) => text !== null) ?? null);
 }
 
-function textLack(text: string | null): ReturnType<typeof lackOf> {
+function toCondition(text: string | null): ReturnType<typeof unmetCondition> {
   return text === null ? null : { unknown: false, text };
 }
 
-function lackOfResource(resource: ResourceStatus): string | null {
+function unmetResourceCondition(resource: ResourceStatus): string | null {
   const { id, kind, nodes, pendingTask, children } = resource;
   if (resource.failed) return `${id} has failed`;
   if (resource.blocked) return `${id} is blocked`;
   if (pendingTask !== null && pendingTask !== "Monitoring") return `${id}: ${pendingTask}`;
-  if (isOff(resource)) return `${id} is disabled`;
+  if (isDisabled(resource)) return `${id} is disabled`;
   // A clone may have more instances than there are nodes for it
   const parts = kind === "clone" ? children.filter((one) => one.nodes.length > 0) : children;
-  const lack = parts.map(lackOfResource).find((text) => text !== null);
+  const lack = parts.map(unmetResourceCondition).find((text) => text !== null);
   if (lack !== undefined) return lack;
   return nodes.length === 0 ? `${id} is not running` : null;
 }
 
 /** True if the resource, or all of its children, is disabled. */
-function isOff({ disabled, children }: ResourceStatus): boolean {
-  return disabled || (children.length > 0 && children.every(isOff));
+function isDisabled({ disabled, children }: ResourceStatus): boolean {
+  return disabled || (children.length > 0 && children.every(isDisabled));
 }
 
 function findResource(resources: readonly ResourceStatus[], id: string): ResourceStatus | null {

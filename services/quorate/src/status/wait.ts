@@ -2,7 +2,7 @@
 import { type Cli, CommandFailure, EXIT, pollUntil, parseDuration } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type WaitGoal, lackOf } from "./wait-goal.ts";
+import { type WaitGoal, unmetCondition } from "./wait-goal.ts";
 
 const TIMEOUT_MS = 60_000;
 
@@ -40,9 +40,9 @@ export function addWaitCommands(program: Command, cli: Cli): void {
 
 async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<number> {
   let lack = "the cluster has not answered yet";
-  const look = async (): Promise<true | null> => {
+  const poll = async (): Promise<true | null> => {
     try {
-      const found = lackOf(goal, await (await cli.client()).status());
+      const found = unmetCondition(goal, await (await cli.client()).status());
       if (found === null) return true;
       if (found.unknown) throw new CommandFailure(EXIT.notFound, found.text);
       lack = found.text;
@@ -57,7 +57,7 @@ async function waitFor(cli: Cli, goal: WaitGoal, timeoutMs: number): Promise<num
   };
   const stop = new AbortController();
   const forget = cli.environment.onInterrupt(() => stop.abort());
-  const found = await pollUntil(look, { seconds: timeoutMs / 1000, signal: stop.signal });
+  const found = await pollUntil(poll, { seconds: timeoutMs / 1000, signal: stop.signal });
   forget();
   if (found !== null) return EXIT.ok;
   if (stop.signal.aborted) return EXIT.interrupted;

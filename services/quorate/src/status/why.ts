@@ -99,7 +99,7 @@ async function readAnswer(
     if (atMs !== null) printEvaluationTime(cli, atMs);
     return { cib, nowMs: atMs ?? cli.environment.wallMs(), history: null };
   }
-  if (transition === undefined) return askCluster(cli, subject);
+  if (transition === undefined) return queryCluster(cli, subject);
   const { cib, decision } = await fetchTransition(await cli.client(), transition);
   const lines = [
     `  It was decided at ${localTimeText(decision.atMs)}, because ${decision.trigger}.`,
@@ -107,7 +107,7 @@ async function readAnswer(
   return { cib, nowMs: decision.atMs, history: { lines, json: decision } };
 }
 
-async function askCluster(
+async function queryCluster(
   cli: Cli,
   subject: { readonly resource: string; readonly node?: string },
 ): Promise<Answer> {

@@ -2,7 +2,7 @@
 import type { ClusterStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { checkStatus } from "./check-status.ts";
-import { lackOf } from "./wait-goal.ts";
+import { unmetCondition } from "./wait-goal.ts";
 
 function statusWith(state: string): ClusterStatus {
   const nodes = [
@@ -16,13 +16,13 @@ function statusWith(state: string): ClusterStatus {
 
 test("a voting witness is healthy", () => {
   const status = statusWith("witness");
-  expect(lackOf({ kind: "healthy" }, status)).toBeNull();
-  expect(lackOf({ kind: "node", name: "n2" }, status)).toBeNull();
+  expect(unmetCondition({ kind: "healthy" }, status)).toBeNull();
+  expect(unmetCondition({ kind: "node", name: "n2" }, status)).toBeNull();
   expect(checkStatus(status).line).toMatch(/^CLUSTER OK: 2 nodes online.* nodes_online=2;/);
 });
 
 test.each(["OFFLINE (witness)", "witness (no vote)"])("%s is not healthy", (state) => {
   const status = statusWith(state);
-  expect(lackOf({ kind: "healthy" }, status)?.text).toBe(`n2 is ${state}`);
+  expect(unmetCondition({ kind: "healthy" }, status)?.text).toBe(`n2 is ${state}`);
   expect(checkStatus(status).line).toMatch(/^CLUSTER WARN: offline node: n2 /);
 });

@@ -1,0 +1,49 @@
+/** Builds the CIB to restore: the running CIB with a backup's configuration section. Pure. */
+import {
+  type XmlElement,
+  attribute,
+  child,
+  children,
+  makeElement,
+  withAttributes,
+  withSection,
+} from "@quorate/cib";
+
+export interface Restored {
+  readonly root: XmlElement;
+  /** Nodes in the backup that are not in the cluster. Their settings are skipped. */
+  readonly unknownNodes: readonly string[];
+}
+
+/** `members` lists the cluster's nodes, including any that are not in the running CIB yet. */
+export function restored(
+  running: XmlElement,
+  saved: XmlElement,
+  members: readonly string[],
+): Restored {
+  const configuration = child(saved, "configuration") ?? makeElement("configuration");
+  const here = nodesOf(running);
+  const there = nodesOf(saved);
+  const known = new Set([...here.map(nameOf), ...members]);
+  const kept = here.map((node) => {
+    const old = there.find((one) => nameOf(one) === nameOf(node));
+    // Keep the node's current id, because the status section refers to it
+    return old === undefined ? node : withAttributes(old, { id: attribute(node, "id") ?? "" });
+  });
+  const missing = there.filter(
+    (node) => known.has(nameOf(node)) && !here.some((one) => nameOf(one) === nameOf(node)),
+  );
+  const nodes = makeElement("nodes", {}, [...kept, ...missing]);
+  const unknownNodes = there.map(nameOf).filter((name) => !known.has(name));
+  return { root: withSection(running, withSection(configuration, nodes)), unknownNodes };
+}
+
+function nodesOf(root: XmlElement): readonly XmlElement[] {
+  const configuration = child(root, "configuration");
+  const nodes = configuration === null ? null : child(configuration, "nodes");
+  return nodes === null ? [] : children(nodes, "node");
+}
+
+function nameOf(node: XmlElement): string {
+  return attribute(node, "uname") ?? attribute(node, "id") ?? "";
+}

@@ -1,0 +1,160 @@
+/** The host checks and actions that `quorate init` and `join` need. */
+import { createSocket } from "node:dgram";
+import { access } from "node:fs/promises";
+import { createServer, isIPv6 } from "node:net";
+import { networkInterfaces } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Platform } from "@quorate/preflight";
+import { type Machine, localMachine } from "../import/local-machine.ts";
+import type { OwnAddress } from "./node-identity.ts";
+import {
+  isActive,
+  restartServices,
+  run,
+  startUnits,
+  systemctl,
+  unitVariables,
+} from "./systemd-units.ts";
+
+export interface BootstrapMachine extends Machine {
+  addresses(): readonly OwnAddress[];
+  platform(): Promise<Platform>;
+  /** Returns the local source address for packets to `address`, or null if there is no route. */
+  addressTowards(address: string): Promise<string | null>;
+  /** Returns the problems that prevent starting the services here, each with its remedy. */
+  obstacles(ports: BusPorts): Promise<readonly string[]>;
+  /** Enables the units and starts them. */
+  startUnits(options: { readonly witness: boolean }): Promise<void>;
+  /** Restarts the running services one by one, waiting for each to be ready. */
+  restartServices(printProgress: (text: string) => void): Promise<void>;
+  isActive(unit: string): Promise<boolean>;
+  /** Returns the names of the QUORATE_* variables that the systemd units set. */
+  unitVariables(): Promise<readonly string[]>;
+}
+
+export interface BusPorts {
+  readonly tcp: readonly number[];
+  readonly udp: readonly number[];
+}
+
+const BUS = "/usr/sbin/nats-server";
+/** The directories where `quorate install` and the Debian package put the systemd units. */
+const UNIT_DIRECTORIES = ["/etc/systemd/system", "/usr/lib/systemd/system"];
+const DISTRIBUTION_BUS = "nats-server.service";
+/** A server that was just stopped may keep its port for a moment. */
+const PORT_TRIES = 20;
+const PORT_PAUSE_MS = 100;
+
+export function bootstrapMachine(): BootstrapMachine {
+  const units = { startUnits, restartServices, isActive, unitVariables };
+  return { ...localMachine(), addresses, addressTowards, obstacles, platform, ...units };
+}
+
+async function platform(): Promise<Platform> {
+  const { detectPlatform } = await import("@quorate/machine");
+  const { runProcess } = await import("@quorate/runtime");
+  return detectPlatform(runProcess);
+}
+
+function addresses(): readonly OwnAddress[] {
+  return Object.entries(networkInterfaces()).flatMap(([device, all = []]) =>
+    all
+      .filter(({ internal, address }) => !internal && !address.startsWith("fe80:"))
+      .map(({ address }) => ({ address, device })),
+  );
+}
+
+/** Connecting a UDP socket sends no packets: the kernel only selects a route. */
+async function addressTowards(address: string): Promise<string | null> {
+  const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
+  try {
+    return await new Promise<string | null>((resolve) => {
+      socket.on("error", () => resolve(null));
+      socket.connect(9, address, () => resolve(socket.address().address));
+    });
+  } finally {
+    socket.close();
+  }
+}
+
+async function obstacles(ports: BusPorts): Promise<readonly string[]> {
+  if (process.getuid?.() !== 0) return ["this command must be run as root"];
+  const found: string[] = [];
+  if (!(await isThere("/run/systemd/system"))) {
+    const advice = "write quorate.yaml by hand, based on the example deploy/quorate.yaml";
+    found.push(`this command needs systemd, which is not running here: ${advice}`);
+  }
+  const targets = UNIT_DIRECTORIES.map((directory) => isThere(`${directory}/quorate.target`));
+  if (!(await Promise.all(targets)).includes(true)) {
+    found.push("the systemd units are not installed: run `quorate install` first");
+  }
+  if (!(await isThere(BUS))) found.push(`${BUS} is missing: apt install nats-server`);
+  if (found.length > 0) return found;
+  const inUse = await stopDistributionBus();
+  if (inUse !== null) return [inUse];
+  const taken = [
+    ...(await Promise.all(ports.tcp.map(tcpObstacle))),
+    ...(await Promise.all(ports.udp.map(udpObstacle))),
+  ];
+  return taken.filter((text) => text !== null);
+}
+
+/**
+ * Stops Debian's default nats-server.service, which occupies the cluster's ports. If the server has
+ * clients, leaves it running and returns an error message. Otherwise returns null.
+ */
+async function stopDistributionBus(): Promise<string | null> {
+  const { code } = await systemctl("is-enabled", "--quiet", DISTRIBUTION_BUS);
+  const { code: isActive } = await systemctl("is-active", "--quiet", DISTRIBUTION_BUS);
+  if (code !== 0 && isActive !== 0) return null;
+  const { stdout } = await run("ss", ["-Hntp", "state", "established"]);
+  const clients = stdout.split("\n").filter((line) => line.includes('("nats-server",')).length;
+  if (clients > 0) {
+    const advice = "move it to other ports and another unit, or stop it";
+    return `${DISTRIBUTION_BUS} uses the cluster's ports and has ${clients} connections: ${advice}`;
+  }
+  await systemctl("disable", "--now", DISTRIBUTION_BUS);
+  return null;
+}
+
+async function tcpObstacle(port: number): Promise<string | null> {
+  for (let tries = 1; ; tries += 1) {
+    const error = await new Promise<NodeJS.ErrnoException | null>((resolve) => {
+      const server = createServer();
+      server.on("error", resolve);
+      server.listen({ port, host: "0.0.0.0" }, () => server.close(() => resolve(null)));
+    });
+    if (error === null) return null;
+    if (tries === PORT_TRIES) return portText("tcp", port, error);
+    await sleep(PORT_PAUSE_MS);
+  }
+}
+
+async function udpObstacle(port: number): Promise<string | null> {
+  const error = await new Promise<NodeJS.ErrnoException | null>((resolve) => {
+    const socket = createSocket("udp4");
+    socket.on("error", (reason: NodeJS.ErrnoException) => resolve(reason));
+    socket.bind({ port, address: "0.0.0.0" }, () => socket.close(() => resolve(null)));
+  });
+  return error === null ? null : portText("udp", port, error);
+}
+
+async function portText(
+  protocol: "tcp" | "udp",
+  port: number,
+  { code = "error" }: NodeJS.ErrnoException,
+): Promise<string> {
+  if (code !== "EADDRINUSE") return `${protocol} port ${port} cannot be opened (${code})`;
+  const flag = protocol === "tcp" ? "-Hlntp" : "-Hlnup";
+  const { stdout } = await run("ss", [flag, `sport = :${port}`]);
+  const user = /users:\(\("([^"]+)",pid=(\d+)/.exec(stdout);
+  const who = user === null ? "" : ` by ${user[1]} (process ${user[2]})`;
+  return `${protocol} port ${port} is in use${who}: stop the process that uses it`;
+}
+
+async function isThere(path: string): Promise<boolean> {
+  return access(path).then(
+    () => true,
+    () => false,
+  );
+}

@@ -1,0 +1,173 @@
+/** `quorate init` and `quorate join`: create a cluster and add nodes to it. */
+import type { JoinClient } from "@quorate/client";
+import {
+  type Cli,
+  CommandFailure,
+  EXIT,
+  addChangeAction,
+  exitOfCode,
+  pollUntil,
+} from "@quorate/cli";
+import { type QuorateError, isQuorateError } from "@quorate/core";
+import type { Command } from "commander";
+import { adoptCluster } from "./adopt-cluster.ts";
+import { type InitOptions, createCluster } from "./create-cluster.ts";
+import { toleranceText } from "./initial-tolerance.ts";
+import { type JoinOptions, type Joining, joinCluster } from "./join-cluster.ts";
+import { type BootstrapMachine, bootstrapMachine } from "./bootstrap-machine.ts";
+import { joinCommand } from "./create-join-token.ts";
+
+const INIT_HELP = `
+Creates a single-node cluster with new keys and certificates, and prints the
+command that other machines run to join. Safe to repeat after an interruption.
+
+The cluster property pause-tolerance sets how long a silent node may take to
+resume before it is fenced. Its default depends on this machine: 3s on
+hardware, 10s on a virtual machine or in a container, 30s in a public cloud.
+The timing of an existing cluster is never changed.
+
+--adopt converts a cluster whose addresses, keys and nats-servers are configured
+in files into one that manages them itself. Run it on each node in turn;
+resources keep running. The old files are kept as *.before-adopt.`;
+
+const JOIN_HELP = `
+HOST is any node of the cluster. Run \`quorate token\` on a node to get the full
+command. Use --token - to read the token from standard input. Safe to repeat
+after an interruption.`;
+
+export function addInitCommands(
+  program: Command,
+  cli: Cli,
+  machine: () => BootstrapMachine = bootstrapMachine,
+): void {
+  const collect = (value: string, before: readonly string[] = []): readonly string[] => [
+    ...before,
+    value,
+  ];
+  const initCommand = program
+    .command("init")
+    .description("create a cluster on this machine for others to join")
+    .option("--cluster <name>", "cluster name (default: quorate)")
+    .option("--node <name>", "node name (default: the host name)")
+    .option("--address <address>", "address at which other nodes reach this one")
+    .option("--link <name=address>", "address on an additional network (repeatable)", collect)
+    .option("--pause-tolerance <time>", "how long a node may pause (default: by platform)")
+    .option("--adopt", "convert this node's cluster, which is configured in files")
+    .addHelpText("after", INIT_HELP);
+  addChangeAction(cli, initCommand, (on, options: GivenInitOptions) =>
+    options.adopt === true ? adoption(on, options, machine()) : init(on, options, machine()),
+  );
+  const joining = program
+    .command("join <host[:port]>")
+    .description("add this machine to a running cluster")
+    .requiredOption("--token <token>", "join token from `quorate init` or `quorate token`")
+    .option("--node <name>", "node name (default: the host name)")
+    .option("--address <address>", "address at which other nodes reach this one")
+    .option("--link <name=address>", "address on an additional network (repeatable)", collect)
+    .option("--replace", "replace the existing node of the same name")
+    .option("--witness", "join as a witness, which votes but runs no resources")
+    .option("--force", "join even if the preflight checks find errors")
+    .addHelpText("after", JOIN_HELP);
+  addChangeAction(cli, joining, (on, host: string, options: JoinOptions) =>
+    join(on, host, { options, machine: machine(), version: program.version() ?? "" }),
+  );
+}
+
+interface GivenInitOptions extends InitOptions {
+  readonly adopt?: boolean;
+}
+
+async function init(cli: Cli, options: InitOptions, machine: BootstrapMachine): Promise<number> {
+  const { cluster, node, tolerance } = await createCluster(cli, options, machine);
+  const { command, until, expiresAt } = await joinCommand(cli);
+  cli.note({ cluster, node, command, expiresAt, pauseTolerance: tolerance });
+  cli.print(`The cluster ${cluster} is running on ${node}. To add a machine, run this on it:`);
+  cli.print(`\n  ${command}\n`);
+  cli.printText(`The token is valid until ${until}; \`quorate token\` prints a new one.`);
+  cli.printText(`\n${toleranceText(tolerance)}`);
+  return EXIT.ok;
+}
+
+async function adoption(
+  cli: Cli,
+  { cluster: name, node: own, address, link, pauseTolerance }: InitOptions,
+  machine: BootstrapMachine,
+): Promise<number> {
+  if (pauseTolerance !== undefined) {
+    const advice = `run \`quorate property set pause-tolerance=${pauseTolerance}\` afterwards`;
+    throw new CommandFailure(EXIT.usage, `--adopt does not change the cluster's timing: ${advice}`);
+  }
+  if ([name, own, address, link].some((given) => given !== undefined)) {
+    throw new CommandFailure(
+      EXIT.usage,
+      "--adopt reads its settings from quorate.yaml: omit --cluster, --node, --address and --link",
+    );
+  }
+  const { cluster, node, left } = await adoptCluster(cli, machine);
+  cli.note({ cluster, node, left });
+  if (left.length > 0) {
+    cli.printText(`${node} is ready. Run the same command on ${left.join(", ")}`);
+    return EXIT.ok;
+  }
+  cli.printText(`The cluster ${cluster} now manages its own addresses and keys, and is encrypted.`);
+  // The bus has just restarted, so the cluster may still be electing a leader
+  const invitation = await pollUntil(() => joinCommand(cli), { seconds: ELECTION_SECONDS });
+  if (invitation === null) {
+    cli.printText("To add a machine, run `quorate token` for a join command.");
+    return EXIT.ok;
+  }
+  const { command, expiresAt } = invitation;
+  cli.note({ command, expiresAt });
+  cli.print(`To add a machine, run this on it:\n\n  ${command}\n`);
+  return EXIT.ok;
+}
+
+async function join(
+  cli: Cli,
+  host: string,
+  own: Pick<Joining, "options" | "machine" | "version">,
+): Promise<number> {
+  const { options } = own;
+  const typed = options.token === "-" ? await cli.environment.readInput() : options.token;
+  const given = typed.trim();
+  const { pinnedAuthority, readToken } = await import("@quorate/runtime");
+  const { connectToJoin } = await import("@quorate/client");
+  const address = addressOf(host);
+  let calls: JoinClient | null = null;
+  try {
+    const authority = await pinnedAuthority(address, readToken(given));
+    calls = connectToJoin(address, authority);
+    const asked = { calls, host: hostOf(address), options: { ...options, token: given } };
+    const { cluster, node, online } = await joinCluster(cli, { ...own, ...asked });
+    cli.note({ cluster, node, online });
+    cli.printText(`${node} has joined the cluster ${cluster}. Online: ${online.join(", ")}`);
+    return EXIT.ok;
+  } catch (error) {
+    throw isQuorateError(error) ? refusal(error, address) : error;
+  } finally {
+    calls?.close();
+  }
+}
+
+/** Drops the error code's standard advice, which assumes that this machine is already a node. */
+function refusal({ code, message }: QuorateError, address: string): CommandFailure {
+  const isNoControlPort = code === "QUORATE_DISCONNECTED" && /SSL|TLS/.test(message);
+  const text = isNoControlPort
+    ? `${address} is not a node's control port (the default is ${CONTROL_PORT})`
+    : message;
+  return new CommandFailure(exitOfCode(code), text);
+}
+
+const ELECTION_SECONDS = 30;
+const CONTROL_PORT = 7_421;
+
+/** Appends the default port if there is none. Accepts an IPv6 address without brackets. */
+function addressOf(host: string): string {
+  if (/^[^:]*:\d+$|^\[.*\]:\d+$/.test(host)) return host;
+  const isBare = host.includes(":") && !host.startsWith("[");
+  return `${isBare ? `[${host}]` : host}:${CONTROL_PORT}`;
+}
+
+function hostOf(address: string): string {
+  return address.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
+}

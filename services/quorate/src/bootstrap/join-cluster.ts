@@ -1,0 +1,166 @@
+/** `quorate join`: adds this machine to a running cluster. */
+import type { JoinClient } from "@quorate/client";
+import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
+import { type ClusterNetwork, parseNetwork } from "@quorate/core";
+import { isParticipating } from "@quorate/wire";
+import { accept } from "./create-cluster.ts";
+import type { BootstrapMachine } from "./bootstrap-machine.ts";
+import { runJoinPreflight } from "./join-preflight.ts";
+import { type ExistingNode, findNode, writeNodeFiles } from "./node-files.ts";
+import { chooseAddress, chooseName, readLinks } from "./node-identity.ts";
+
+export interface JoinOptions {
+  readonly token: string;
+  readonly node?: string;
+  readonly address?: string;
+  readonly link?: readonly string[];
+  readonly replace?: boolean;
+  readonly witness?: boolean;
+  /** Join even if the preflight checks find errors. */
+  readonly force?: boolean;
+}
+
+export interface Joined {
+  readonly cluster: string;
+  readonly node: string;
+  /** Nodes of the cluster that are online or vote as a witness, including this one. */
+  readonly online: readonly string[];
+}
+
+const JOIN_SECONDS = 180;
+/** Maximum clock offset. Certificates, tokens and log timestamps all depend on the clock. */
+const CLOCK_MS_MAX = 60_000;
+
+export interface Joining {
+  readonly calls: JoinClient;
+  /** The host of the cluster node being contacted. */
+  readonly host: string;
+  readonly options: JoinOptions;
+  readonly machine: BootstrapMachine;
+  /** The Quorate version on this machine. */
+  readonly version: string;
+}
+
+/** Safe to repeat: resumes where it was interrupted. */
+export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
+  const { calls, host, options, machine } = joining;
+  const { token, witness = false, replace = false } = options;
+  const printProgress = (text: string): void => cli.environment.writeError(`${text} ...\n`);
+  const askedMs = cli.environment.wallMs();
+  const description = await calls.describeCluster({ token });
+  const uncertaintyMs = (cli.environment.wallMs() - askedMs) / 2;
+  const clock = { aheadMs: askedMs + uncertaintyMs - description.wallMs, uncertaintyMs };
+  checkClockOffset(clock.aheadMs, host);
+  const { cluster } = description;
+  const network = readNetwork(description.network);
+  const present = await findNode();
+  if (present !== null) requireSameCluster(present, cluster);
+  const node = present?.node ?? accept(chooseName(options.node, machine.hostname));
+  const place = { node, ...(await localAddresses(network, joining, node)) };
+  if (present === null) {
+    await checkPrerequisites(network, machine);
+    printProgress("Running preflight checks on this machine");
+    const own = { cluster, node, description, clock };
+    await runJoinPreflight(cli, joining, own);
+  }
+  printProgress(`Joining the cluster ${cluster} as ${node} (${place.address})`);
+  const hasStore = present?.hasStore ?? false;
+  const entry = await calls.enterCluster({ token, ...place, hasStore, replaces: replace, witness });
+  const { clusterKey } = entry;
+  await writeNodeFiles({ cluster, node, clusterKey, network: readNetwork(entry.network) });
+  printProgress("Starting the services");
+  await machine.startUnits({ witness });
+  printProgress("Fetching the cluster's data");
+  const online = await becomeMember(cli, () => calls.admitNode({ token, node }));
+  return { cluster, node, online };
+}
+
+function requireSameCluster({ cluster, node, secure }: ExistingNode, wanted: string): void {
+  if (cluster === wanted && secure) return;
+  const advice = "to leave that cluster permanently, move /etc/quorate and /var/lib/quorate away";
+  const message = `this machine is already ${node} of the cluster ${cluster}; ${advice}`;
+  throw new CommandFailure(EXIT.exists, message);
+}
+
+async function checkPrerequisites(
+  { ports, links }: ClusterNetwork,
+  machine: BootstrapMachine,
+): Promise<void> {
+  const udp = [...new Set(links.map(({ port }) => port))];
+  const obstacles = await machine.obstacles({ tcp: Object.values(ports), udp });
+  if (obstacles.length > 0) throw new CommandFailure(EXIT.unavailable, obstacles.join("\n"));
+}
+
+async function localAddresses(
+  network: ClusterNetwork,
+  { host, options, machine }: Joining,
+  node: string,
+): Promise<{ readonly address: string; readonly links: Readonly<Record<string, string>> }> {
+  const given = options.address;
+  const address =
+    given === undefined
+      ? await machine.addressTowards(host)
+      : accept(chooseAddress(machine.addresses(), { given, named: [] }));
+  if (address === null) {
+    throw new CommandFailure(
+      EXIT.usage,
+      `no route to ${host}: give this machine's address with --address`,
+    );
+  }
+  const links = { ...ownLinks(network, node, machine), ...accept(readLinks(options.link ?? [])) };
+  return { address, links };
+}
+
+/** Returns this machine's address on each cluster link whose subnet it is connected to. */
+function ownLinks(
+  { links }: ClusterNetwork,
+  node: string,
+  machine: BootstrapMachine,
+): Readonly<Record<string, string>> {
+  const found = links.flatMap(({ name, addresses }) => {
+    const peer = Object.keys(addresses).find((other) => other !== node);
+    const own = peer === undefined ? null : machine.localAddressInSubnet(addresses[peer] ?? "");
+    return own === null ? [] : [[name, own] as const];
+  });
+  return Object.fromEntries(found);
+}
+
+async function becomeMember(cli: Cli, admit: () => Promise<void>): Promise<readonly string[]> {
+  const client = await cli.client();
+  let isAdmitted = false;
+  let why = "";
+  const online = await pollUntil(
+    async () => {
+      const { nodes, node } = await client.status();
+      const names = nodes.filter(isParticipating).map(({ name }) => name);
+      if (names.includes(node)) return names;
+      if (isAdmitted) return null;
+      await admit().then(
+        () => (isAdmitted = true),
+        (error: Error) => (why = error.message),
+      );
+      return null;
+    },
+    { seconds: JOIN_SECONDS },
+  );
+  if (online !== null) return online;
+  const reason = isAdmitted || why === "" ? "see `quorate status`" : why;
+  const message = `this machine is not online after ${JOIN_SECONDS} s: ${reason}. Run the same command again to resume`;
+  throw new CommandFailure(EXIT.timeout, message);
+}
+
+function checkClockOffset(differenceMs: number, host: string): void {
+  if (Math.abs(differenceMs) <= CLOCK_MS_MAX) return;
+  const seconds = Math.round(Math.abs(differenceMs) / 1_000);
+  const side = differenceMs > 0 ? "ahead of" : "behind";
+  const advice = "synchronize the clocks first, for example with chrony";
+  const message = `this machine's clock is ${seconds} s ${side} the clock of ${host}: ${advice}`;
+  throw new CommandFailure(EXIT.unsafe, message);
+}
+
+function readNetwork(text: string): ClusterNetwork {
+  const parsed = parseNetwork(text);
+  if (parsed.ok) return parsed.value;
+  const message = `this version cannot parse the cluster's network configuration: ${parsed.error.join("; ")}`;
+  throw new CommandFailure(EXIT.badData, message);
+}

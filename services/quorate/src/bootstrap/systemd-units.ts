@@ -1,0 +1,92 @@
+/** Starts, restarts and inspects the node's systemd units. */
+import { CommandFailure, EXIT } from "@quorate/cli";
+import type { RunResult } from "@quorate/runtime";
+
+const UNITS = [
+  "quorate.target",
+  "quorate-nats-server",
+  "quorate-membership",
+  "quorate-policy-engine",
+];
+const WORKERS = [
+  "quorate-executor",
+  "quorate-fencing-gateway",
+  "quorate-notifier",
+  "quorate-leave",
+];
+/** The restart order, as documented in deploy/README.md. */
+const SERVICES = [
+  "policy-engine",
+  "membership",
+  "executor",
+  "fencing-gateway",
+  "notifier",
+  "watchdog",
+  "node",
+];
+const SYSTEMCTL_MS = 90_000;
+
+/** Returns the units that a full node or a witness runs. */
+export function unitsOf({ witness }: { readonly witness: boolean }): readonly string[] {
+  return witness ? UNITS : [...UNITS, ...WORKERS];
+}
+
+export async function startUnits(
+  node: { readonly witness: boolean },
+  call: typeof systemctl = systemctl,
+): Promise<void> {
+  const ended = await call("enable", "--now", "--quiet", ...unitsOf(node));
+  if (ended.code === 0) return;
+  const advice = "Check `journalctl -u 'quorate-*' -n 50`, then run this command again";
+  throw new CommandFailure(
+    EXIT.error,
+    `the services did not start: ${startFailure(ended)}\n${advice}`,
+  );
+}
+
+export async function isActive(unit: string): Promise<boolean> {
+  const { code } = await systemctl("is-active", "--quiet", unit);
+  return code === 0;
+}
+
+/** Returns the names of the QUORATE_* variables that the units set. They override quorate.yaml. */
+export async function unitVariables(): Promise<readonly string[]> {
+  const units = SERVICES.map((name) => `quorate-${name}.service`);
+  const { stdout } = await systemctl("show", "--property=Environment", ...units);
+  return [...stdout.matchAll(/\b(QUORATE_\w+)=/g)].map(([, name = ""]) => name);
+}
+
+export async function restartServices(printProgress: (text: string) => void): Promise<void> {
+  for (const name of SERVICES) {
+    const unit = `quorate-${name}.service`;
+    if (!(await isActive(unit))) continue;
+    printProgress(`Restarting quorate-${name}`);
+    const ended = await systemctl("restart", unit);
+    if (ended.code === 0) continue;
+    const advice = `Check \`journalctl -u ${unit} -n 50\`, then run this command again`;
+    throw new CommandFailure(
+      EXIT.error,
+      `${unit} did not start: ${startFailure(ended)}\n${advice}`,
+    );
+  }
+}
+
+/** systemctl prints nothing while it waits for a job, and its jobs continue after it is killed. */
+function startFailure({ timedOut, spawnError, stderr, code, signal }: RunResult): string {
+  if (spawnError !== null) return `systemctl cannot be run: ${spawnError}`;
+  if (timedOut) {
+    const waited = `systemd was still starting them after ${SYSTEMCTL_MS / 1_000} s`;
+    return `${waited}, and keeps trying. See \`systemctl list-jobs\``;
+  }
+  return stderr.trim() || `systemctl ended with ${signal ?? `exit code ${code}`}`;
+}
+
+export function systemctl(...args: readonly string[]): Promise<RunResult> {
+  return run("systemctl", args);
+}
+
+export async function run(command: string, args: readonly string[]): Promise<RunResult> {
+  const { runProcess } = await import("@quorate/runtime");
+  const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" };
+  return runProcess({ command, args, env, timeoutMs: SYSTEMCTL_MS }).result;
+}

@@ -1,0 +1,42 @@
+/** The file system paths of an installation. */
+import { join } from "node:path";
+import type { Shell } from "../completion/scripts.ts";
+
+export interface InstallPaths {
+  /** The symlink to the current version. The units and the configuration use this path. */
+  readonly current: string;
+  /** Holds one directory per version, and the `previous` symlink. */
+  readonly versions: string;
+  readonly previous: string;
+  /** The directory where the configuration expects Quorate's resource agents. */
+  readonly agents: string;
+  readonly units: string;
+  readonly commands: string;
+  /** Directories that may contain the optional symlinks for Pacemaker's tools. */
+  readonly tools: readonly string[];
+  readonly manuals: string;
+  /** The completion script's path for each shell on Debian. */
+  readonly completions: Readonly<Record<Shell, string>>;
+  /** The services' compile cache directory. */
+  readonly cache: string;
+}
+
+/** `root` is "/" unless installing into another system's image. */
+export function installPaths(root: string): InstallPaths {
+  const versions = join(root, "usr/lib/quorate-versions");
+  return {
+    current: join(root, "usr/lib/quorate"),
+    versions,
+    previous: join(versions, "previous"),
+    agents: join(root, "usr/share/quorate/ocf"),
+    units: join(root, "etc/systemd/system"),
+    commands: join(root, "usr/local/bin"),
+    tools: [join(root, "usr/sbin"), join(root, "usr/local/sbin")],
+    manuals: join(root, "usr/local/share/man"),
+    completions: {
+      bash: join(root, "usr/local/share/bash-completion/completions/quorate"),
+      zsh: join(root, "usr/local/share/zsh/site-functions/_quorate"),
+    },
+    cache: join(root, "var/cache/quorate"),
+  };
+}

@@ -1,0 +1,228 @@
+/**
+ * Performs a resource move: sets the constraint, waits for the move, and removes the constraint.
+ */
+import {
+  type Cib,
+  type CibOperation,
+  type MoveWish,
+  type XmlElement,
+  applyOperation,
+  endOfMove,
+  findById,
+  moveConstraint,
+  moveId,
+  moveOperations,
+  nodeOfMove,
+  putConstraint,
+  removeConstraints,
+} from "@quorate/cib";
+import type { QuorateClient } from "@quorate/client";
+import { type Cli, CommandFailure, EXIT, fetchCib, pollUntil } from "@quorate/cli";
+import { localMomentText } from "@quorate/terminal";
+import { placeOfMove } from "@quorate/status-view";
+import { QuorateError, isQuorateError } from "@quorate/core";
+import {
+  type MoveOutlook,
+  explainResource,
+  explanationLines,
+  moveOutlook,
+} from "@quorate/scheduler";
+
+export interface Move {
+  readonly cli: Cli;
+  readonly client: QuorateClient;
+  readonly request: MoveWish;
+}
+
+/** Sets the constraint and returns without waiting (`--keep`). */
+export async function moveAndKeep(move: Move, cib: Cib): Promise<number> {
+  const { cli, request } = move;
+  const { resource, node, kind, endMs } = request;
+  await send(move, moveOperations(cib.root, request, cli.environment.wallMs()));
+  const now = kind === "ban" ? `avoids ${node}` : `prefers ${node}`;
+  const until = endMs === null ? "" : ` until ${endText(move)}`;
+  const how = `To undo: quorate resource clear ${resource}`;
+  cli.printText(`${resource} now ${now}${until}. ${how}`);
+  return EXIT.ok;
+}
+
+/**
+ * The constraint is created with an expiry, so an interrupted command leaves nothing permanent. It
+ * is removed early if the resource arrives and would stay without it, or cannot arrive.
+ */
+export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promise<number> {
+  const { cli, client, request } = move;
+  const { environment } = cli;
+  const operations = moveOperations(cib.root, request, environment.wallMs());
+  const withConstraint = operations.reduce(changed, cib);
+  const { kind } = moveOutlook(withConstraint, environment.wallMs(), request);
+  if (kind === "refused") {
+    const why = whyNot(withConstraint, move);
+    if (request.kind === "ban") throw new CommandFailure(EXIT.error, `${why}\nNothing was changed`);
+    // Set the constraint anyway: scripts often move first, then take the node out of standby
+    await send(move, operations);
+    cli.printText(`Cannot move yet: ${why}\n${remainingConstraintText(move)}`);
+    if (seconds === 0) return EXIT.ok;
+    const [reason = ""] = why.split("\n");
+    throw new CommandFailure(EXIT.error, `${reason} Use --no-wait to treat this as success`);
+  }
+  const stop = new AbortController();
+  const forget = environment.onInterrupt(() => stop.abort());
+  let isSet = false;
+  try {
+    await send(move, operations.slice(0, 1));
+    isSet = true;
+    await send(move, operations.slice(1));
+    const isAwaited = seconds > 0 && kind !== "disabled";
+    if (!isAwaited) return leave(move, kind);
+    const pollOptions = { seconds, signal: stop.signal };
+    const found = await pollUntil(movePoller(move), pollOptions);
+    if (found !== null) return await finish(move, found);
+    if (stop.signal.aborted) {
+      const still = `${request.resource} may still be moving ${directionOf(request)}`;
+      environment.writeError(`quorate: interrupted: ${still}.\n${remainingConstraintText(move)}\n`);
+      return EXIT.interrupted;
+    }
+    const why = whyNot(await fetchCib(client), move);
+    const late = `the move is still in progress after ${seconds} s. ${why}`;
+    throw new CommandFailure(EXIT.timeout, `${late}\n${remainingConstraintText(move)}`);
+  } catch (error) {
+    const isRefused = isQuorateError(error) && error.code === "QUORATE_FORBIDDEN" && !isSet;
+    if (isQuorateError(error) && !isRefused)
+      environment.writeError(`quorate: ${unknownOutcomeText(move)}\n`);
+    throw error;
+  } finally {
+    forget();
+  }
+}
+
+async function send({ cli, client }: Move, operations: readonly CibOperation[]): Promise<void> {
+  for (const operation of operations) await client.cibApply(operation, cli.environment.user);
+}
+
+function changed(cib: Cib, operation: CibOperation): Cib {
+  const result = applyOperation(cib, operation);
+  if (result.ok) return result.value;
+  const { code, issues } = result.error;
+  throw new QuorateError(code, issues.map(({ message }) => message).join("; "));
+}
+
+/** Reports that the move will happen after this command exits. */
+function leave(move: Move, kind: MoveOutlook["kind"]): number {
+  const { cli, request } = move;
+  const { resource } = request;
+  const goes = `it will move ${directionOf(request)}`;
+  const isOff = `${resource} is disabled. If you enable it before ${endText(move)}, ${goes}:`;
+  if (kind === "disabled") cli.printText(`${isOff}\n  quorate resource enable ${resource}`);
+  else cli.printText(`Not waiting for ${resource}: ${goes}.\n${remainingConstraintText(move)}`);
+  return EXIT.ok;
+}
+
+interface Found {
+  readonly cib: Cib;
+  readonly outlook: MoveOutlook;
+}
+
+/** Returns a poll function that yields null during the move, and prints progress on a terminal. */
+function movePoller({ cli, client, request }: Move): () => Promise<Found | null> {
+  let printed = "";
+  return async () => {
+    const cib = await fetchCib(client);
+    const outlook = moveOutlook(cib, cli.environment.wallMs(), request);
+    if (outlook.kind !== "coming") return { cib, outlook };
+    const { progress } = outlook;
+    if (cli.environment.isTerminal && progress !== printed) {
+      cli.printText(`${request.resource} is ${progress}`);
+    }
+    printed = progress;
+    return null;
+  };
+}
+
+async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
+  const { cli, request } = move;
+  const { resource, role } = request;
+  const places = outlook.places.join(", ");
+  const runs = `${resource} ${role === "Promoted" ? "is promoted" : "runs"}`;
+  if (!isOurs(findById(cib.root, moveId(request)), request)) {
+    const other = "another user changed or cleared the move";
+    const now = places === "" ? "is not assigned to any node" : `is assigned to ${places}`;
+    const text = `${resource} ${now}: ${other}`;
+    if (outlook.kind !== "there") throw new CommandFailure(EXIT.error, text);
+    cli.printText(text);
+    return EXIT.ok;
+  }
+  const removal = removeConstraints([moveId(request)]);
+  if (outlook.kind !== "there") {
+    await remove(move, removal);
+    throw new CommandFailure(EXIT.error, `${whyNot(cib, move)}\nThe move constraint was removed`);
+  }
+  const later = moveOutlook(changed(cib, removal), cli.environment.wallMs(), request);
+  if (later.kind === "there") {
+    await remove(move, removal);
+    cli.printText(`${runs} on ${places}, and stays there`);
+    return EXIT.ok;
+  }
+  const back = later.places.join(", ");
+  if (back === "") {
+    // Make the constraint permanent, or the resource would be stopped when it expires
+    const lasting = { ...move, request: { ...request, endMs: null } };
+    await send(lasting, [putConstraint(cib.root, moveConstraint(lasting.request))]);
+    const why = "No node may run it without the move constraint";
+    cli.printText(
+      `${runs} on ${places}. ${why}, so the constraint is kept.\n${remainingConstraintText(lasting)}`,
+    );
+    return EXIT.ok;
+  }
+  const why = `Its stickiness is too low, so it would move straight back to ${back}`;
+  cli.printText(`${runs} on ${places}. ${why}.\n${remainingConstraintText(move)}`);
+  return EXIT.ok;
+}
+
+/**
+ * Ignores "not found", because another user may have cleared the constraint since the last poll.
+ */
+async function remove(move: Move, removal: CibOperation): Promise<void> {
+  await send(move, [removal]).catch((error: unknown) => {
+    if (!isQuorateError(error) || error.code !== "QUORATE_NOT_FOUND") throw error;
+  });
+}
+
+/** False if another move has since replaced the constraint, which has the same id. */
+function isOurs(constraint: XmlElement | null, { node, endMs }: MoveWish): boolean {
+  return constraint !== null && nodeOfMove(constraint) === node && endOfMove(constraint) === endMs;
+}
+
+/** Returns the first line of `quorate why`, and the command that prints the rest. */
+function whyNot(cib: Cib, { cli, request }: Move): string {
+  const { resource, kind, node } = request;
+  const question = { resource, node: kind === "ban" ? null : node, trialsMax: 0 };
+  const explained = explainResource(cib, cli.environment.wallMs(), question);
+  const [why = ""] = explained.ok ? explanationLines(explained.value) : [explained.error];
+  const more = `quorate why ${resource}${kind === "ban" ? "" : ` --node ${node}`}`;
+  return `${why}.\nFor details: ${more}`;
+}
+
+function directionOf({ kind, node }: MoveWish): string {
+  return kind === "ban" ? `away from ${node}` : `to ${node}`;
+}
+
+function endText({ cli, request: { endMs } }: Move): string {
+  if (endMs === null) return "it is cleared";
+  return localMomentText(endMs, cli.environment.wallMs());
+}
+
+/** Describes the remaining constraint, its expiry and how to clear it. */
+function remainingConstraintText(move: Move): string {
+  const { resource, role, endMs } = move.request;
+  const place = placeOfMove({ ...move.request, isPromotedOnly: role === "Promoted" });
+  const how = endMs === null ? "To end that" : "To end that sooner";
+  return `It is kept ${place} until ${endText(move)}. ${how}:\n  quorate resource clear ${resource}`;
+}
+
+/** After an error, it is unknown whether the constraint was written or removed. */
+function unknownOutcomeText(move: Move): string {
+  const { resource } = move.request;
+  const end = endText(move);
+  return `the move constraint may remain until ${end}. To remove it: quorate resource clear ${resource}`;
+}
