@@ -106,7 +106,7 @@ test("resources of an unsupported class, and Heartbeat 2 fencing libraries, stay
   await create("resources", `<primitive id="library" class="stonith" type="apcmastersnmp"/>`);
   const reported = await warnings();
   expect(reported).toContain("resources of class upstart cannot be run");
-  expect(reported).toContain("apcmastersnmp is a library of Heartbeat, which is not loaded");
+  expect(reported).toContain("apcmastersnmp is a Heartbeat 2 library, which Quorate cannot load");
   await stopsWith("job", /./);
   await stopsWith("library", /./);
   await remove("resources", `<primitive id="job"/>`);

@@ -94,7 +94,10 @@ describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => 
 
   test("a removed user gets a clear error", async () => {
     await runAsRoot("node1", "quorate user remove bob");
-    await refused(as("bob", "quorate status"), /does not know you, or not any more/);
+    await refused(
+      as("bob", "quorate status"),
+      /does not recognize your credentials; they may have been revoked/,
+    );
   });
 
   test("after a key rotation, the error explains how to log in again", async () => {

@@ -1,7 +1,7 @@
 /**
- * Which access a list of permissions gives to each element of a document. A permission holds for an
- * element and all below it, until one further down says otherwise. On the same element a denial
- * wins, then the right to write. Where no permission holds there is no access. Pure.
+ * Computes the access that a list of permissions gives to each element of a document. A permission
+ * applies to an element and its descendants, unless a deeper one overrides it. On the same element,
+ * deny wins over write, and write over read. Without a permission there is no access. Pure.
  */
 import { type XmlElement, XpathError, findByXpath } from "@quorate/cib";
 
@@ -17,11 +17,13 @@ export interface Permission {
   readonly accepts?: (element: XmlElement) => boolean;
 }
 
-/** `none` and `deny` differ only for whoever asks why. */
+/** `none` (no permission applies) and `deny` have the same effect. */
 export type Access = PermissionKind | "none";
 
 export interface AccessMap {
-  /** What the permissions say of this very element; null: nothing, so it has that of its parent. */
+  /**
+   * Returns the permission set directly on this element, or null if it inherits from its parent.
+   */
   own(element: XmlElement): PermissionKind | null;
 }
 
@@ -36,7 +38,7 @@ export function accessMap(
   const kinds = new Map<XmlElement, PermissionKind>();
   for (const { kind, xpath, accepts } of permissions) {
     const found = matches(root, xpath);
-    // What it was to protect is not known
+    // Fail closed: it is unknown what an unparsable deny rule was meant to protect
     if (found === null && kind === "deny") return { own: () => "deny" };
     for (const element of found ?? []) {
       if (document === "proposed" && accepts?.(element) === false) continue;
@@ -56,7 +58,7 @@ export function mayRead(access: Access): boolean {
   return access === "read" || access === "write";
 }
 
-/** Null: the path is not understood. */
+/** Returns null if the XPath is invalid or unsupported. */
 function matches(root: XmlElement, xpath: string): readonly XmlElement[] | null {
   try {
     return findByXpath(root, xpath).map(({ element }) => element);

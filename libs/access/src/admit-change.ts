@@ -1,8 +1,8 @@
 /**
  * Decides whether a CIB operation from a client may enter the log, and in which form. Pure.
  *
- * A change by a non-administrator is first applied to the masked CIB, so that neither an
- * error message nor the difference between "refused" and "unchanged" reveals a secret.
+ * A change by a non-administrator is first applied to the masked CIB, so that neither an error
+ * message nor the difference between "rejected" and "unchanged" reveals a secret.
  */
 import {
   type Cib,
@@ -64,7 +64,7 @@ function admitRestricted(request: ChangeRequest): Result<CibOperation | null, Re
   if (!asShown.ok) return asShown;
   const preview = applyOperation(masked, asShown.value);
   if (!preview.ok) {
-    // The warnings may be about the masks
+    // Omit the warnings, which may be caused by the masks
     const issues = preview.error.issues.filter(({ severity }) => severity === "error");
     return err(rejectionOf({ ...preview.error, issues }));
   }
@@ -84,11 +84,14 @@ function admitRestricted(request: ChangeRequest): Result<CibOperation | null, Re
     refusalOfChange(cib, changed.value, caller) ??
     refusalOfEffects({ before: cib, after: changed.value }, caller, privateParameters);
   if (refused !== null) return err({ code: "QUORATE_FORBIDDEN", message: refused });
-  // With `force` the document would also undo changes made after this judgement
+  // With `force`, the document could also undo changes made after this check
   return ok(real.value.kind === "replace" ? { ...real.value, force: false } : real.value);
 }
 
-/** Only the cluster raises the counters: a newer document counts as one of the current version. */
+/**
+ * Only the cluster increments the version counters, so a newer document is reset to the current
+ * version.
+ */
 function withCurrentCounters({ cib, operation }: ChangeRequest): CibOperation {
   if (operation.kind !== "replace" || operation.section !== "all") return operation;
   const { epoch, numUpdates } = cib.version;
@@ -114,14 +117,17 @@ function withRealValues(
   return issues.length === 0 ? ok(real) : err(rejectionOf({ code: "QUORATE_CIB_INVALID", issues }));
 }
 
-/** A quick test that spares most operations a parse. XML may write `*` as a character reference. */
+/**
+ * A cheap test that avoids parsing most operations. XML may encode `*` as a character reference.
+ */
 export function mayHaveMask({ xml }: CibOperation): boolean {
   return xml.includes("*") || xml.includes("&#");
 }
 
 /**
- * A whole document may carry these attributes, because it was read with them. A `modify` may
- * repeat their current values, which are removed because they can change before it is applied.
+ * Keeps clients from setting `LIVE_ATTRIBUTES`. A whole document may contain them, because it was
+ * read with them. A `modify` may repeat their current values, which are stripped because they can
+ * change before it is applied.
  */
 function withoutLiveAttributes(
   operation: CibOperation,
@@ -141,11 +147,11 @@ function withoutLiveAttributes(
     return withAttributes(root, Object.fromEntries(removed.map((name) => [name, null])));
   });
   if (changed.length === 0) return ok(cleaned);
-  const message = `only the cluster sets ${changed.join(", ")}; leave that out of <cib>`;
+  const message = `only the cluster may set ${changed.join(", ")}; remove that from <cib>`;
   return err({ code: "QUORATE_UNSAFE", message });
 }
 
-/** XML that cannot be parsed stays as it is: applying it reports the error with its position. */
+/** Unparsable XML is left unchanged. Applying it later reports the error with its position. */
 function editXml(operation: CibOperation, edit: (root: XmlElement) => XmlElement): CibOperation {
   const parsed = parseXml(operation.xml);
   if (!parsed.ok) return operation;

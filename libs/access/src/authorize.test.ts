@@ -46,9 +46,9 @@ const idsRead = (cib: Cib, caller: Caller): string => {
 
 // Pacemaker Explained, "Access Control Lists"
 test.each([
-  { name: "no entry: nothing", acls: "", want: "" },
+  { name: "nothing without an ACL entry", acls: "", want: "" },
   {
-    name: "by xpath, with all below",
+    name: "by xpath, including descendants",
     acls: roleOf(`kind="read" xpath="/cib"`),
     want: "n1 web web-t off-ip",
   },
@@ -57,14 +57,14 @@ test.each([
     acls: roleOf(`kind="read" reference="web"`),
     want: "web web-t",
   },
-  { name: "by its kind", acls: roleOf(`kind="read" object-type="node"`), want: "n1" },
+  { name: "by object type", acls: roleOf(`kind="read" object-type="node"`), want: "n1" },
   {
-    name: "by its kind and an attribute that it has",
+    name: "by object type and attribute",
     acls: roleOf(`kind="read" object-type="nvpair" attribute="value"`),
     want: "web web-t off-ip",
   },
   {
-    name: "by an attribute: the elements that have it",
+    name: "an attribute path selects the elements that have it",
     acls: roleOf(`kind="read" xpath="//@uname"`),
     want: "n1",
   },
@@ -84,12 +84,12 @@ test.each([
     want: "",
   },
   {
-    name: "a denial that is not understood denies everything",
+    name: "an unparsable denial denies everything",
     acls: roleOf(`kind="write" xpath="/cib"`, `kind="deny" xpath="//x[count(y)=1]"`),
     want: "",
   },
   {
-    name: "a right that is not understood gives nothing",
+    name: "an unparsable permission grants nothing",
     acls: roleOf(`kind="read" xpath="//x[["`),
     want: "",
   },
@@ -99,7 +99,7 @@ test.each([
     want: "n1 web web-t off-ip",
   },
   {
-    name: "whose id alone is no name then",
+    name: "not by the id of a target that has a name",
     acls: `<acl_target id="eve" name="x"><role id="observer"/></acl_target>`,
     want: "",
   },
@@ -114,22 +114,22 @@ test.each([
     want: "",
   },
   {
-    name: "a ready role that the CIB defines otherwise",
+    name: "a built-in role that the CIB overrides",
     acls: `<acl_target id="eve"><role id="observer"/></acl_target><acl_role id="observer"><acl_permission id="p" kind="read" reference="web"/></acl_role>`,
     want: "web web-t",
   },
   {
-    name: "who may write everything sees passwords",
+    name: "an administrator sees passwords",
     acls: `<acl_target id="eve"><role id="administrator"/></acl_target>`,
     want: "n1 web web-t off-ip geheim",
   },
   {
-    name: "but not if anything is denied",
+    name: "any denial hides passwords",
     acls: roleOf(`kind="write" xpath="/cib"`, `kind="deny" reference="web-m"`),
     want: "n1 web off-ip",
   },
   {
-    name: "the grammar of Pacemaker 1.0",
+    name: "Pacemaker 1.0 syntax",
     acls: `<acl_user id="eve"><read id="a" xpath="/cib"/><deny id="b" ref="off"/></acl_user>`,
     want: "n1 web web-t",
   },
@@ -152,7 +152,7 @@ function upgraded(acls: string): Cib {
   return parsed.value.cib;
 }
 
-test("the lists count only with enable-acl; root and hacluster need none", () => {
+test("ACLs apply only with enable-acl; root and hacluster always have full access", () => {
   const off = cibOf(READY, "");
   expect(idsRead(off, user("administrator1"))).toBe("");
   expect(
@@ -180,7 +180,7 @@ test.each([
     operator: "",
   },
   {
-    name: "standby, in a set that is new",
+    name: "standby, in a new set",
     section: "nodes",
     xml: `<node id="1" uname="n1"><instance_attributes id="n-i">${pair("n-s", "standby", "on")}</instance_attributes></node>`,
     operator: "",
@@ -193,7 +193,7 @@ test.each([
     operator: "/cib/configuration/constraints/rsc_location[@id='web-here']",
   },
   {
-    name: "a pair that gets a name it may write",
+    name: "a pair renamed to a writable name",
     section: "resources",
     xml: `<primitive id="off" class="stonith" type="fence_ipmilan"><instance_attributes id="off-i">${pair("off-ip", "target-role", "x")}</instance_attributes></primitive>`,
     operator: "nvpair[@id='off-ip']",
@@ -205,7 +205,7 @@ test.each([
     operator: "nvpair[@id='w-s']",
   },
   {
-    name: "its own role",
+    name: "the user's own role",
     section: "acls",
     xml: `<acl_target id="operator1"><role id="administrator"/></acl_target>`,
     operator: "role[@id='administrator']",
@@ -242,14 +242,19 @@ test.each([
 test.each([
   { kind: "delete", section: "resources", xml: `<primitive id="web"/>` },
   { kind: "replace", section: "resources", xml: `<resources/>`, force: false },
-] as const)("an operator may not $kind a resource, though its target-role is his", (operation) => {
-  const before = cibOf(READY);
-  const after = applyOperation(before, operation);
-  if (!after.ok) throw new Error(JSON.stringify(after.error));
-  expect(refusalOfChange(before, after.value, user("operator1"))).toContain("primitive[@id='web']");
-});
+] as const)(
+  "an operator may not $kind a resource, despite being allowed to set its target-role",
+  (operation) => {
+    const before = cibOf(READY);
+    const after = applyOperation(before, operation);
+    if (!after.ok) throw new Error(JSON.stringify(after.error));
+    expect(refusalOfChange(before, after.value, user("operator1"))).toContain(
+      "primitive[@id='web']",
+    );
+  },
+);
 
-test("another order of a group's members is a change of the group", () => {
+test("reordering a group's members counts as a change of the group", () => {
   const acls = roleOf(`kind="read" xpath="/cib"`, `kind="write" object-type="primitive"`);
   const member = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`;
@@ -274,7 +279,7 @@ test("another order of a group's members is a change of the group", () => {
 
 const PROTO = new URL("../../../proto/quorate/", import.meta.url);
 
-/** `/quorate.cib.v1.CibService/Query` for each `rpc` in the contracts. */
+/** Returns a path such as `/quorate.cib.v1.CibService/Query` for each `rpc` in the proto files. */
 function contractCalls(): string[] {
   const files = readdirSync(PROTO, { recursive: true, encoding: "utf8" }).filter((name) =>
     name.endsWith(".proto"),
@@ -290,11 +295,11 @@ function contractCalls(): string[] {
   });
 }
 
-test("every call of the contracts has a right, and no other is listed", () => {
+test("the rights table lists exactly the calls in the proto files", () => {
   expect(listedCalls().toSorted()).toEqual(contractCalls().toSorted());
 });
 
-test("who may call what", () => {
+test("each call is allowed for the expected roles", () => {
   const cib = cibOf(READY);
   const rows = listedCalls().map((path) => {
     const subject = { resource: "web", node: "n1", name: "standby" };
@@ -368,7 +373,7 @@ test("who may call what", () => {
   `);
 });
 
-test("an operator cleans up and puts in standby, and cannot have a node fenced by an attribute", () => {
+test("an operator may set standby, but not the terminate attribute", () => {
   const cib = cibOf(READY);
   const attributeCall = (name: string): string | null =>
     refusalOf(
@@ -382,14 +387,14 @@ test("an operator cleans up and puts in standby, and cannot have a node fenced b
   ]);
 });
 
-test("whoever may not see a resource does not get the status", () => {
+test("a user who may not read every resource cannot get the status", () => {
   const cib = cibOf(roleOf(`kind="read" xpath="/cib"`, `kind="deny" reference="off"`));
   expect(
     refusalOf({ path: "/quorate.policy.v1.PolicyService/Status", subject: {} }, user("eve"), cib),
   ).toMatch(/may not read all/);
 });
 
-test("a call that is not listed is for the node itself", () => {
+test("an unlisted call is allowed only locally", () => {
   expect(
     ["/quorate.cib.v1.CibService/New", "/x/y", "/quorate.__proto__/toString"].map(rightOf),
   ).toEqual(["local", "local", "local"]);

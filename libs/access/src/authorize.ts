@@ -1,6 +1,6 @@
 /**
- * Whether a caller may make a call. Everything that is asked by anybody but the node itself comes
- * through here before it is done. Pure.
+ * Decides whether a caller may make a gRPC call. Every call that does not come from the node itself
+ * is checked here first. Pure.
  */
 import {
   type Cib,
@@ -29,14 +29,17 @@ import { type ReadableCib, readablePart, unreadableElements } from "./readable-c
 import { refusedChange } from "./refused-change.ts";
 
 export type Caller =
-  /** Came by the main socket of the node: its services, root, and whom root lets open it. */
+  /**
+   * Connected through the node's main socket: its services, root, and users whom root gave access
+   * to the socket.
+   */
   | { readonly kind: "local" }
-  /** Has a certificate of the cluster's authority. */
+  /** Presented a certificate from the cluster's certificate authority. */
   | { readonly kind: "node" }
   | { readonly kind: "user"; readonly user: User }
   | { readonly kind: "stranger" };
 
-/** What calls say about themselves; each has some of it. */
+/** The request fields that authorization depends on. Each call has only some of them. */
 export interface CallSubject {
   readonly resource?: string | undefined;
   readonly node?: string | null | undefined;
@@ -45,11 +48,11 @@ export interface CallSubject {
   readonly value?: string | null | undefined;
 }
 
-const STRANGER = "this cluster does not know you, or not any more";
+const STRANGER = "this cluster does not recognize your credentials; they may have been revoked";
 
 /**
- * `path`: as in `rightOf`. Null: the caller may. A change of the CIB is looked at by
- * `admitChange` as well.
+ * Returns why the caller may not make the call, or null if it is allowed. `path` is as in
+ * `rightOf`. CIB changes are also checked by `admitChange`.
  */
 export function refusalOf(
   call: { readonly path: string; readonly subject: CallSubject },
@@ -58,7 +61,8 @@ export function refusalOf(
 ): string | null {
   const right = rightOf(call.path);
   if (caller.kind === "local" || right === "anyone") return null;
-  if (right === "local") return "this can be asked only on a node itself, by its administrators";
+  if (right === "local")
+    return "this call is allowed only locally on a node, for its administrators";
   if (caller.kind === "node") return null;
   if (caller.kind === "stranger") return STRANGER;
   const { user } = caller;
@@ -91,16 +95,19 @@ export function refusalOf(
       ? null
       : `only operators and administrators may do this, and ${user.name} is neither`;
   }
-  return `only administrators may do this, and ${user.name} is none`;
+  return `only administrators may do this, and ${user.name} is not one`;
 }
 
-/** True if the caller may neither read secrets nor write the whole CIB. */
+/**
+ * True if the caller is not an administrator, and so may neither read secrets nor write the whole
+ * CIB.
+ */
 export function isRestricted(cib: Cib, caller: Caller): boolean {
   if (caller.kind === "local" || caller.kind === "node") return false;
   return caller.kind === "stranger" || !isAdministrator(cib, permissionsOf(cib, caller.user));
 }
 
-/** The CIB as the caller may read it. Only administrators see secrets. */
+/** Returns the CIB as the caller may read it. Only administrators see secrets. */
 export function readableCib(
   cib: Cib,
   caller: Caller,
@@ -110,7 +117,7 @@ export function readableCib(
   return readablePart(cib.root, accessMapOf(cib, caller), privateParameters);
 }
 
-/** The elements that a restricted caller may not read. */
+/** Returns the elements that a restricted caller may not read. */
 export function hiddenFrom(cib: Cib, caller: Caller): ReadonlySet<XmlElement> {
   return unreadableElements(cib.root, accessMapOf(cib, caller));
 }
@@ -154,11 +161,14 @@ function isAdministrator({ root }: Cib, permissions: readonly Permission[]): boo
 
 function withoutRights(cib: Cib, { name }: User): string {
   if (!areListsOn(cib))
-    return "the cluster property enable-acl is not true, so only administrators of its nodes have rights";
+    return "the cluster property enable-acl is not true, so only the nodes' administrators have access";
   return `${name} has no role in this cluster`;
 }
 
-/** Parameters may be hidden, things and their states may not. */
+/**
+ * True if the user may read all nodes, resources and status entries. Individual nvpairs may be
+ * hidden.
+ */
 function seesAll(root: XmlElement, map: AccessMap): boolean {
   const sees = (element: XmlElement, above: Access): boolean => {
     const access = accessBelow(map, element, above);
@@ -188,15 +198,22 @@ function mayMaintain(root: XmlElement, permissions: readonly Permission[]): bool
 }
 
 interface StatusChange {
-  /** Null: all. */
+  /** Null means all nodes. */
   readonly node: string | null;
-  /** What would be written below the state of the node; its last descendant is meant. */
+  /**
+   * The chain of elements to be written under `node_state`. Access to its deepest element decides.
+   */
   readonly branch: XmlElement;
-  /** True if the branch holds the content to be written, and does not just name a place. */
+  /**
+   * True if the branch holds the content to be written, and false if it only identifies a position.
+   */
   readonly hasContent: boolean;
 }
 
-/** The element may not be there yet: it is looked at as if it were. */
+/**
+ * Checks write access to a status element that may not exist yet, by evaluating the permissions on
+ * a document that contains it.
+ */
 function mayWriteStatus(
   root: XmlElement,
   { node, branch, hasContent }: StatusChange,

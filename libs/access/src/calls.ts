@@ -1,26 +1,28 @@
 /**
- * The right that each gRPC call needs. Pure; a test compares the table with the contracts in
- * proto/.
+ * The right that each gRPC call needs. Pure; a test compares the table with the files in proto/.
  */
 
 export type CallRight =
-  /** None: the handler asks for a token, or for a proof. */
+  /** No right is needed. The handler itself checks a token or another credential. */
   | "anyone"
-  /** Some right in the CIB; the answer holds what the user may read. */
+  /** Needs any permission in the CIB. The response contains only what the user may read. */
   | "readCib"
-  /** The change must stay within what the user may write. */
+  /** Needs write access to everything that the call changes. */
   | "changeCib"
-  /** To read all nodes, all resources and the status. */
+  /** Needs read access to all nodes, all resources and the status. */
   | "observe"
-  /** To write the history of the resource. */
+  /** Needs write access to the resource's operation history. */
   | "cleanUp"
-  /** To write the transient attribute of the node. */
+  /** Needs write access to the node's transient attribute. */
   | "setAttribute"
-  /** To put the whole cluster in maintenance: so much as that changes who is notified of what. */
+  /**
+   * Needs write access to `maintenance-mode`, which identifies operators. Used for calls that
+   * affect notifications.
+   */
   | "operate"
-  /** To write everything. */
+  /** Needs write access to everything. */
   | "administer"
-  /** For the services and the administrators of the node itself: its main socket. */
+  /** Allowed only through the node's main socket, for its services and administrators. */
   | "local";
 
 const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
@@ -39,7 +41,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     ChangeNode: "administer",
     FinishUpgrade: "administer",
     ListDecisions: "observe",
-    GetDecision: "administer", // with the passwords of that time
+    GetDecision: "administer", // includes the passwords stored at that time
   },
   "policy.v1.OperateService": {
     MoveResource: "changeCib",
@@ -84,8 +86,8 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
 };
 
 /**
- * `path`: of the call, such as `/quorate.cib.v1.CibService/Query`. One that is not listed is for
- * nobody from outside.
+ * Returns the right needed for a call path such as `/quorate.cib.v1.CibService/Query`. Unlisted
+ * calls are "local".
  */
 export function rightOf(path: string): CallRight {
   const [, service = "", method = ""] = /^\/quorate\.([\w.]+)\/(\w+)$/.exec(path) ?? [];
@@ -93,7 +95,7 @@ export function rightOf(path: string): CallRight {
   return calls !== undefined && Object.hasOwn(calls, method) ? calls[method]! : "local";
 }
 
-/** All of them, as paths. */
+/** Returns the paths of all calls in the table. */
 export function listedCalls(): readonly string[] {
   return Object.entries(CALLS).flatMap(([service, calls]) =>
     Object.keys(calls).map((method) => `/quorate.${service}/${method}`),

@@ -30,7 +30,7 @@ export interface Change {
   readonly privateParameters: PrivateParameters;
 }
 
-/** Returns what the user may not do, such as "change /cib/...", or null. */
+/** Returns the forbidden effect, such as "change /cib/...", or null if there is none. */
 export function refusedEffect(change: Change): string | null {
   const [before, after] = [expanded(change.before), expanded(change.after)];
   const isExpanded = before !== change.before || after !== change.after;
@@ -46,7 +46,10 @@ function expanded(root: XmlElement): XmlElement {
   return hasReferences(root) ? expandReferences(root, referenceResolver(root)) : root;
 }
 
-/** A new reference copies its target to another place, so the user must be able to read it. */
+/**
+ * A new reference exposes its target at another position, so the user must be allowed to read the
+ * target.
+ */
 function refusedReference({
   before,
   after,
@@ -75,7 +78,7 @@ function refusedReference({
 
 interface Reference {
   readonly element: XmlElement;
-  /** Identifies the reference by its place and its attributes. */
+  /** Identifies the reference by its path and its attributes. */
   readonly key: string;
 }
 
@@ -101,7 +104,8 @@ function refusedSharedChange(
 function revealedSecret({ before, after, privateParameters }: Change): string | null {
   const [was, is] = [indexElements(before), indexElements(after)];
   const wasShown = indexElements(maskSecrets(before, { privateParameters }));
-  // An agent that is new to a resource has not been asked, and may mark nothing private
+  // The metadata of a newly assigned agent has not been read yet, so assume that it marks nothing
+  // as private
   const assumed: PrivateParameters = (definition) => {
     const old = was.get(`${definition.name} ${attribute(definition, "id")}`);
     const names = privateParameters(definition);
@@ -131,7 +135,7 @@ function disabledDevice(before: XmlElement, after: XmlElement): string | null {
     const previous = old.get(id);
     if (previous === undefined || JSON.stringify(previous) === JSON.stringify(roles)) continue;
     if (roles.some(({ value }) => value.toLowerCase() === "stopped"))
-      return `disable the fence device ${id}: only administrators may`;
+      return `disable the fence device ${id}: that needs the administrator role`;
   }
   return null;
 }
@@ -142,7 +146,7 @@ interface RoleSetting {
   readonly condition: readonly unknown[];
 }
 
-/** Every `target-role` that can apply to each fence device, by device id. */
+/** Returns every `target-role` setting that can apply to each fence device, by device id. */
 function deviceRoles(root: XmlElement): ReadonlyMap<string, readonly RoleSetting[]> {
   const configuration = child(root, "configuration") ?? root;
   const resources = children(configuration, "resources").flatMap((section) => section.children);

@@ -1,7 +1,7 @@
 /**
- * Recognizes the location constraints that a move or a ban creates, with our commands or with
- * Pacemaker's. Other features of a constraint are more than a move: `resource-discovery` switches
- * probes off, and a rule can compare against a resource's password. Pure.
+ * Recognizes the location constraints that a move or ban creates, in Quorate or Pacemaker. Any
+ * other feature disqualifies a constraint: `resource-discovery` disables probes, and a rule could
+ * compare against a resource's password. Pure.
  */
 import { BAN_PREFIX, PREFER_PREFIX, type XmlElement, attribute } from "@quorate/cib";
 
@@ -19,7 +19,7 @@ export function isMoveConstraint(constraint: XmlElement): boolean {
   );
 }
 
-/** A rule that names one node and may end at some time. */
+/** True for a rule that names one node and has at most date conditions besides. */
 function isLifetimeRule(rule: XmlElement): boolean {
   const [node, ...ends] = rule.children;
   return (

@@ -1,4 +1,4 @@
-/** What the section `acls` of a CIB allows and denies to one user. Pure. */
+/** Reads one user's permissions from the `acls` section of a CIB. Pure. */
 import {
   type Cib,
   type XmlElement,
@@ -13,11 +13,11 @@ import { readyPermissions } from "./ready-roles.ts";
 
 export interface User {
   readonly name: string;
-  /** Groups of the operating system; a user from elsewhere has none. */
+  /** The user's operating system groups. A remote user has none. */
   readonly groups: readonly string[];
 }
 
-/** Accounts that no list restrains, as in Pacemaker. */
+/** Accounts that ACLs do not restrict, as in Pacemaker. */
 const UNRESTRAINED: ReadonlySet<string> = new Set(["root", "hacluster"]);
 const KINDS: ReadonlySet<string | null> = new Set(["read", "write", "deny"]);
 
@@ -25,15 +25,12 @@ function isUnrestrained({ name }: User): boolean {
   return UNRESTRAINED.has(name);
 }
 
-/**
- * The lists count only when an administrator has switched them on; without them nobody else has any
- * right.
- */
+/** True if `enable-acl` is set. Otherwise ACLs are ignored and ordinary users have no access. */
 export function areListsOn(cib: Cib): boolean {
   return clusterValue(cib, "enable-acl");
 }
 
-/** In the order of the document; those of all roles that the user and its groups have. */
+/** Returns the permissions of all roles of the user and the user's groups, in document order. */
 export function permissionsOf(cib: Cib, user: User): readonly Permission[] {
   if (isUnrestrained(user)) return [{ kind: "write", xpath: "/cib" }];
   const acls = child(child(cib.root, "configuration") ?? cib.root, "acls");
@@ -66,7 +63,7 @@ function permissionsIn(holder: XmlElement): readonly Permission[] {
   });
 }
 
-/** `reference` and `object-type` say the same in fewer words. */
+/** Returns the permission's XPath. `reference` and `object-type` are shorthands for one. */
 function placeOf(permission: XmlElement): string | null {
   const [xpath, reference, type, named] = ["xpath", "reference", "object-type", "attribute"].map(
     (name) => attribute(permission, name),

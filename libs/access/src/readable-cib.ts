@@ -1,4 +1,4 @@
-/** The CIB as a user who is not an administrator may read it. Pure. */
+/** Filters the CIB down to the parts that a non-administrator may read. Pure. */
 import {
   type PrivateParameters,
   type XmlElement,
@@ -41,7 +41,7 @@ export function readablePart(
   return { root: part, isPartial };
 }
 
-/** The elements that the user may not read. */
+/** Returns the elements that the user may not read. */
 export function unreadableElements(root: XmlElement, map: AccessMap): ReadonlySet<XmlElement> {
   const found = new Set<XmlElement>();
   const visit = (element: XmlElement, above: Access): void => {

@@ -63,7 +63,7 @@ function write(xpath: string, accepts: (element: XmlElement) => boolean): Permis
   return { kind: "write", xpath, accepts };
 }
 
-/** Accepts an `nvpair` that has a valid value of its own and is no reference. */
+/** Accepts an `nvpair` that has a valid value and no `id-ref`. */
 function pairWith(isValid: (value: string) => boolean): (pair: XmlElement) => boolean {
   return (pair) => attribute(pair, "id-ref") === null && isValid(attribute(pair, "value") ?? "");
 }

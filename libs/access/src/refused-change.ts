@@ -23,7 +23,7 @@ interface Maps {
   readonly after: AccessMap;
 }
 
-/** Returns the path of the first element that the user may not change so, or null. */
+/** Returns the path of the first element whose change is forbidden, or null. */
 export function refusedChange(
   before: XmlElement,
   after: XmlElement,
@@ -41,7 +41,7 @@ export function refusedChange(
   );
 }
 
-/** Removes the counters that the cluster raises with every change. */
+/** Removes the version counters that the cluster increments with every change. */
 export function withoutCounters(root: XmlElement): XmlElement {
   return withAttributes(root, { epoch: null, num_updates: null });
 }
@@ -96,7 +96,7 @@ function refusedSubtree(
 
 /**
  * A new element that has only an id needs no permission if it has children, such as the set around
- * a new `nvpair`. The children are judged in turn, so every branch ends in a writable element.
+ * a new `nvpair`. The children are checked in turn, so every branch ends in a writable element.
  */
 function isScaffolding(element: XmlElement, path: string): boolean {
   return (
@@ -118,7 +118,7 @@ function sameAttributes(a: XmlElement, b: XmlElement): boolean {
 
 type Keyed = ReadonlyMap<string, XmlElement>;
 
-/** True if the remaining children have another order, which matters for the members of a group. */
+/** True if the remaining children changed their order, which matters for the members of a group. */
 function isReordered(olds: Keyed, news: Keyed): boolean {
   const before = [...olds.keys()].filter((key) => news.has(key));
   const after = [...news.keys()].filter((key) => olds.has(key));

@@ -1,6 +1,6 @@
 /**
- * The document `users` of a cluster: who may come from elsewhere, and with which keys. What they
- * may do stands in the CIB. Pure.
+ * The replicated document `users`, which lists the remote users and their keys. Their permissions
+ * are in the CIB. Pure.
  */
 import { type Result, err, ok } from "@quorate/core";
 
@@ -9,12 +9,12 @@ export interface UserKey {
   readonly key: string;
   /** Milliseconds since the Unix epoch. */
   readonly addedAt: number;
-  /** Machine that has it, for people. */
+  /** The machine that holds the key, for display only. */
   readonly from: string;
 }
 
 export interface KnownUser {
-  /** Another one after the user was removed and added again: tokens of the former count no more. */
+  /** Changes if the user is removed and added again, which invalidates the earlier tokens. */
   readonly id: string;
   readonly certificates: readonly UserKey[];
 }
@@ -23,19 +23,19 @@ export type UserList = Readonly<Record<string, KnownUser>>;
 
 export const USERS_DOCUMENT = "users";
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}$/;
-/** Who logs in from more machines loses the oldest key. */
+/** Beyond this many keys per user, the oldest key is dropped. */
 const KEYS_MAX = 16;
 
-/** Why nobody from elsewhere can have this name; null: it is good. */
+/** Returns why a remote user cannot have this name, or null if it is valid. */
 export function userNameProblem(name: string): string | null {
   if (name === "root" || name === "hacluster") {
-    return `${name} may do everything on the nodes: choose another name`;
+    return `${name} is reserved, because it has full access on the nodes: choose another name`;
   }
   if (NAME.test(name)) return null;
-  return `"${name}" is no name of a user: use letters, digits and . _ @ -, 64 characters at most`;
+  return `"${name}" is not a valid user name: use at most 64 letters, digits and . _ @ -`;
 }
 
-/** `text` null: there is no such document yet. */
+/** `text` is null if the document does not exist yet. */
 export function parseUsers(text: string | null): Result<UserList, string> {
   if (text === null) return ok({});
   try {
@@ -44,9 +44,9 @@ export function parseUsers(text: string | null): Result<UserList, string> {
       return ok(read as UserList);
     }
   } catch {
-    // said below
+    // reported below
   }
-  return err(`the document "${USERS_DOCUMENT}" of the cluster is damaged`);
+  return err(`the cluster's "${USERS_DOCUMENT}" document is corrupt`);
 }
 
 export function usersText(users: UserList): string {
@@ -54,7 +54,7 @@ export function usersText(users: UserList): string {
   return `${JSON.stringify(Object.fromEntries(sorted), null, 2)}\n`;
 }
 
-/** Null: nobody has this key. */
+/** Returns the user who has this key, or null. */
 export function userOfKey(users: UserList, key: string): string | null {
   const found = Object.entries(users).find(([, { certificates }]) =>
     certificates.some((one) => one.key === key),
@@ -62,7 +62,7 @@ export function userOfKey(users: UserList, key: string): string | null {
   return found?.[0] ?? null;
 }
 
-/** A key belongs to one user: who had it loses it. */
+/** Adds a key to a user. A key belongs to one user, so it is removed from any other. */
 export function withUserKey(users: UserList, name: string, added: UserKey): UserList {
   const changed = Object.entries(users).map(([user, known]): [string, KnownUser] => {
     const others = known.certificates.filter(({ key }) => key !== added.key);

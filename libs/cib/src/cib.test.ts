@@ -23,7 +23,7 @@ function load(text: string): Cib {
   return result.value.cib;
 }
 
-test("a document written and read again is equal", () => {
+test("a document survives serializing and parsing", () => {
   const cib = load(COMPLETE);
   const again = load(serializeCib(cib));
   expect(equalElements(again.root, cib.root)).toBe(true);
@@ -42,7 +42,7 @@ test("the empty document is valid and has its sections", () => {
   ]);
 });
 
-test("missing sections are added where the schema wants them; what is there stays", () => {
+test("missing sections are added in schema order, and existing ones are kept", () => {
   const tags = makeElement("tags");
   const nodes = makeElement("nodes", {}, [makeElement("node", { id: "1", uname: "a" })]);
   const { root } = makeCib(
@@ -75,7 +75,7 @@ test.each<[string, string, -1 | 0 | 1]>([
   expect(Math.sign(compareVersions(version(a), version(b)))).toBe(want);
 });
 
-test("options: bootstrap set first, then higher score, then the later; sets with rules do not count", () => {
+test("option precedence: bootstrap set, then higher score, then later set; sets with rules are skipped", () => {
   const set = (
     attributes: Record<string, string>,
     pairs: Record<string, string>,
@@ -102,7 +102,7 @@ test("options: bootstrap set first, then higher score, then the later; sets with
   ]);
 });
 
-test("pairs of a set: the first of a name, wrapped or not, complete ones only", () => {
+test("readNvpairs takes the first pair of each name, wrapped or not, and skips incomplete pairs", () => {
   const pair = (attributes: Record<string, string>): XmlElement =>
     makeElement("nvpair", attributes);
   const set = makeElement("meta_attributes", {}, [
@@ -118,14 +118,14 @@ test("pairs of a set: the first of a name, wrapped or not, complete ones only", 
   ]);
 });
 
-test("digest: equal for equal documents however they were written, different for any other", () => {
+test("the digest ignores formatting and changes with any attribute", () => {
   const cib = load(COMPLETE);
   const compact = COMPLETE.replace(/>\s+</g, "><");
   expect(digestCib(load(compact))).toBe(digestCib(cib));
   expect(digestCib(cib)).toMatch(/^[0-9a-f]{16}$/);
   const digests = new Set([digestCib(cib)]);
   let count = 1;
-  // Each attribute of each element, one at a time.
+  // Change each attribute of each element, one at a time.
   const visit = (element: XmlElement, rebuild: (changed: XmlElement) => XmlElement): void => {
     for (const name of Object.keys(element.attributes)) {
       digests.add(
@@ -147,7 +147,7 @@ test.each([
   ["nesting", `<a><b/><c/></a>`, `<a><b><c/></b></a>`],
   ["where a value ends", `<a b="1" c="2"/>`, `<a b="1c" d="2"/>`],
   ["name and value", `<a bc="d"/>`, `<a b="cd"/>`],
-])("digest tells apart: %s", (_, one, other) => {
+])("the digest distinguishes %s", (_, one, other) => {
   const digest = (text: string): string => {
     const parsed = parseXml(text);
     return parsed.ok ? digestCib({ root: parsed.value, version: emptyCib().version }) : "";
@@ -155,7 +155,7 @@ test.each([
   expect(digest(one)).not.toBe(digest(other));
 });
 
-test("digest: the order of attributes does not count", () => {
+test("the digest ignores attribute order", () => {
   const cib = load(COMPLETE);
   const swapped = {
     ...cib.root,
@@ -164,9 +164,9 @@ test("digest: the order of attributes does not count", () => {
   expect(digestCib(makeCib(swapped))).toBe(digestCib(cib));
 });
 
-// Goal: nothing an administrator or another program writes can stop the program that reads it.
+// No input from an administrator or another program may crash the parser.
 test.each(["complete", "heartbeat-2.0", "pacemaker-1.2"])(
-  "property: %s with words exchanged is loaded or refused, and what is loaded can be written and loaded again",
+  "property: %s with mutated words is either rejected, or loads and round-trips",
   (name) => {
     const text = readFileSync(new URL(`../testdata/${name}.xml`, import.meta.url), "utf8");
     const words = text.split(/([<>="\s/]+)/);

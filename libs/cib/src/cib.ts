@@ -1,6 +1,5 @@
 /**
- * The document as a whole: made from a tree or a text, brought to its standard sections, written
- * out, compared.
+ * Whole-document functions: parse, load, add the standard sections, serialize and compare versions.
  */
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
@@ -17,9 +16,8 @@ import { serializeXml } from "./xml/serialize-xml.ts";
 const CONFIGURATION_SECTIONS = ["crm_config", "nodes", "resources", "constraints"] as const;
 
 /**
- * A document from its text: parsed, upgraded to the newest schema and checked. What the upgrade
- * changed, and what the schema only warns about, comes with it. An error says everything that is
- * wrong, with places.
+ * Parses a document, upgrades it to the newest schema and validates it. The result includes upgrade
+ * notes and schema warnings. An error lists every problem with its source position.
  */
 export function parseCib(text: string): Result<LoadedCib, CibError> {
   const parsed = parseXml(text);
@@ -27,7 +25,7 @@ export function parseCib(text: string): Result<LoadedCib, CibError> {
   return loadCib(withUsualCase(parsed.value));
 }
 
-/** As `parseCib`, for a tree that exists already. */
+/** Like `parseCib`, for an already parsed tree. */
 export function loadCib(root: XmlElement): Result<LoadedCib, CibError> {
   const wrong = rootIssues(root);
   if (wrong.length > 0) return err({ code: "QUORATE_CIB_INVALID", issues: wrong });
@@ -39,17 +37,15 @@ export function loadCib(root: XmlElement): Result<LoadedCib, CibError> {
   return ok({ cib: makeCib(complete), issues });
 }
 
-/** A `Cib` around a tree that is known to be valid. Missing standard sections are added. */
+/** Wraps a tree that is known to be valid, adding any missing standard sections. */
 export function makeCib(root: XmlElement): Cib {
   return { root: withStandardSections(root), version: readVersion(root) };
 }
 
-/**
- * Which conventions the status section follows, in Pacemaker's counting: those of Pacemaker 2.1.5.
- */
+/** The `crm_feature_set` of Pacemaker 2.1.5, whose conventions the status section follows. */
 export const FEATURE_SET = "3.16.1";
 
-/** A valid document without content, version 0.0.0. */
+/** Returns a valid empty document with version 0.0.0. */
 export function emptyCib(): Cib {
   const version = { admin_epoch: "0", epoch: "0", num_updates: "0" };
   return makeCib(
@@ -57,19 +53,19 @@ export function emptyCib(): Cib {
   );
 }
 
-/** The whole document as text, one element per line. */
+/** Serializes the document with one element per line. */
 export function serializeCib(cib: Cib): string {
   return serializeXml(cib.root, { indent: true });
 }
 
-/** Missing or unreadable parts count as 0. */
+/** Reads the version attributes. A missing or unparsable attribute counts as 0. */
 export function readVersion(root: XmlElement): CibVersion {
   const part = (name: string): number =>
     Math.max(0, leadingInteger(attribute(root, name) ?? "") ?? 0);
   return { adminEpoch: part("admin_epoch"), epoch: part("epoch"), numUpdates: part("num_updates") };
 }
 
-/** The document with this version, in the tree too. */
+/** Returns a `Cib` with this version, which is also written to the root's attributes. */
 export function withVersion(root: XmlElement, version: CibVersion): Cib {
   const attributes = {
     admin_epoch: `${version.adminEpoch}`,
@@ -84,7 +80,7 @@ export function compareVersions(a: CibVersion, b: CibVersion): number {
   return a.adminEpoch - b.adminEpoch || a.epoch - b.epoch || a.numUpdates - b.numUpdates;
 }
 
-/** `admin_epoch.epoch.num_updates`, as people write it. */
+/** Formats the version as `admin_epoch.epoch.num_updates`. */
 export function formatVersion(version: CibVersion): string {
   return `${version.adminEpoch}.${version.epoch}.${version.numUpdates}`;
 }
@@ -101,7 +97,9 @@ function rootIssues(root: XmlElement): Issue[] {
   ];
 }
 
-/** Adds what every document has: `configuration` with its standard children, and `status`. */
+/**
+ * Adds any missing mandatory sections: `configuration` with its standard children, and `status`.
+ */
 export function withStandardSections(root: XmlElement): XmlElement {
   let configuration = child(root, "configuration") ?? makeElement("configuration");
   for (const name of CONFIGURATION_SECTIONS) {
@@ -115,10 +113,7 @@ export function withStandardSections(root: XmlElement): XmlElement {
     : configured;
 }
 
-/**
- * The new section stands where the schema's order wants it, before the first section that comes
- * after it.
- */
+/** Inserts an empty section at its position in schema order. */
 function withStandardSection(
   configuration: XmlElement,
   name: (typeof CONFIGURATION_SECTIONS)[number],

@@ -18,7 +18,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Name and text of each document of an archive. */
+/** Unpacks an archive and returns the name and text of each document. */
 function unpack(archive: URL, name: string): [name: string, text: string][] {
   execFileSync("sh", [
     "-c",
@@ -36,7 +36,7 @@ function unpack(archive: URL, name: string): [name: string, text: string][] {
 }
 
 describe.runIf(existsSync(MODERN))("the 799 documents of Pacemaker's regression suite", () => {
-  test("all load, and what is written of every third is read back equal", () => {
+  test("all load, and every third is checked to round-trip", () => {
     const documents = unpack(MODERN, "modern");
     const refused = documents.flatMap(([name, text], at) => {
       const loaded = parseCib(text);
@@ -55,14 +55,14 @@ describe.runIf(existsSync(MODERN))("the 799 documents of Pacemaker's regression 
   });
 });
 
-/** What was upgraded is valid and stays as it is when it is read again. */
+/** True if the upgraded document is valid and unchanged when it is parsed again. */
 function settled(cib: Cib): boolean {
   const again = parseCib(serializeCib(cib));
   return again.ok && equalElements(again.value.cib.root, cib.root);
 }
 
 describe.runIf(existsSync(HEARTBEAT))("the 157 documents of Heartbeat 2.0.8", () => {
-  test("all but 12 load; those say why not", () => {
+  test("all but 12 load, and those 12 are rejected with a reason", () => {
     const documents = unpack(HEARTBEAT, "heartbeat");
     const refused: Record<string, string> = {};
     for (const [name, text] of documents) {

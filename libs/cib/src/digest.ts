@@ -1,7 +1,7 @@
 /**
- * A fingerprint of a document, so that replicas can compare what they hold. Two lanes of 32-bit
- * FNV-1a with different primes, over names, attributes sorted by name, and children; places and the
- * order of attributes do not count. Not cryptographic.
+ * A document fingerprint, so that replicas can compare their CIBs. Two lanes of 32-bit FNV-1a with
+ * different primes hash the names, the attributes sorted by name, and the children. Source
+ * positions and attribute order are ignored. Not cryptographic.
  */
 import type { Cib, XmlElement } from "./types.ts";
 
@@ -10,15 +10,10 @@ interface Digest {
   readonly low: number;
 }
 
-/**
- * Elements never change, so the fingerprint of a shared one is computed once. Entries go with their
- * elements.
- */
+/** Caches the digest of each element. This is safe because elements are immutable. */
 const known = new WeakMap<XmlElement, Digest>();
 
-/**
- * 16 hexadecimal digits. Costs what changed since the last call on a document that shares the rest.
- */
+/** Returns 16 hexadecimal digits. Only elements that were not hashed before cost time. */
 export function digestCib(cib: Cib): string {
   return digestElement(cib.root);
 }
@@ -37,7 +32,7 @@ function fingerprint(element: XmlElement): Digest {
     lanes.text(name);
     lanes.text(element.attributes[name] ?? "");
   }
-  // Separates attributes from children, so that one cannot pass for the other.
+  // Separates attributes from children, so that the two cannot be confused.
   lanes.unit(0x10001);
   for (const inner of element.children) lanes.digest(fingerprint(inner));
   const result = lanes.result();
@@ -54,7 +49,7 @@ class Lanes {
     this.#low = Math.imul((this.#low ^ unit) + (this.#low >>> 15), 0x85ebca6b);
   }
 
-  /** Length first: "ab" and "c" differ from "a" and "bc". */
+  /** Hashes the length first, so that "ab" + "c" differs from "a" + "bc". */
   text(text: string): void {
     this.unit(text.length);
     for (let at = 0; at < text.length; at += 1) this.unit(text.charCodeAt(at));

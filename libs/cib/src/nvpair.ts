@@ -7,9 +7,9 @@ import { parseScore } from "./values.ts";
 import { attribute, children } from "./xml/element.ts";
 
 /**
- * The pairs of one set, first of each name wins; rules and references to other sets are not looked
- * at. An inner `attributes` wrapper (Heartbeat 2.0) is stepped over; pairs without name or value
- * are left out. In document order.
+ * Returns the pairs of one set in document order. The first pair of each name wins. Rules,
+ * references to other sets, and pairs without a name or value are ignored. An inner `attributes`
+ * wrapper (Heartbeat 2.0) is accepted.
  */
 export function readNvpairs(set: XmlElement): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
@@ -29,8 +29,8 @@ export function readNvpairs(set: XmlElement): ReadonlyMap<string, string> {
 }
 
 /**
- * Sets of one kind in the order in which they win: higher score first, among equals the later in
- * the document first.
+ * Returns the sets of one kind in order of precedence: higher score first, then later in the
+ * document first.
  */
 export function setsByPrecedence(parent: XmlElement, name: string): readonly XmlElement[] {
   return children(parent, name)
@@ -40,9 +40,9 @@ export function setsByPrecedence(parent: XmlElement, name: string): readonly Xml
 }
 
 /**
- * A cluster option as written, or null when it is not set. Simple: `cib-bootstrap-options` first,
- * then the other sets by score; sets with rules are skipped. What depends on the time of day is for
- * the scheduler to decide.
+ * Returns the raw value of a cluster option, or null if it is not set. `cib-bootstrap-options`
+ * wins, then the other sets by score. Sets with rules are skipped, because only the scheduler
+ * evaluates time-dependent rules.
  */
 export function clusterOption(cib: Cib, name: string): string | null {
   const configuration = cib.root.children.find((section) => section.name === "configuration");
@@ -55,7 +55,7 @@ export function clusterOption(cib: Cib, name: string): string | null {
   let found: string | null = null;
   for (const set of [...sets.filter(isFirst), ...sets.filter((one) => !isFirst(one))]) {
     const value = readNvpairs(set).get(name) ?? null;
-    // Takes back what a set before it says (1-state B3)
+    // `#default` cancels the value from a higher-precedence set (1-state B3)
     if (value?.toLowerCase() === "#default") found = null;
     else found ??= value;
   }

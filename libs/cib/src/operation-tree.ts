@@ -1,6 +1,6 @@
 /**
- * The four kinds of change inside one section. Each returns the section itself when nothing
- * changes.
+ * Implements replace, modify, create and delete within one section. Each returns the same section
+ * object if nothing changes.
  */
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
@@ -10,14 +10,12 @@ import { attribute, descendants, findById, sameIdentity, setAttribute } from "./
 
 export type TreeChange = Result<XmlElement, CibError>;
 
-/**
- * The section becomes the given one; an element below it is replaced by one with its name and id.
- */
+/** Replaces the whole section, or the descendant with the same name and id as `xml`. */
 export function replaceIn(section: XmlElement, xml: XmlElement): TreeChange {
   return xml.name === section.name ? ok(xml) : changeMatch(section, xml, () => xml);
 }
 
-/** Merges attributes, and children by name and id; children that are new are added. */
+/** Merges attributes, and merges children by name and id. New children are appended. */
 export function modifyIn(section: XmlElement, xml: XmlElement, allowCreate: boolean): TreeChange {
   if (xml.name === section.name) return ok(merge(section, xml));
   const merged = changeMatch(section, xml, (element) => merge(element, xml));
@@ -26,8 +24,9 @@ export function modifyIn(section: XmlElement, xml: XmlElement, allowCreate: bool
 }
 
 /**
- * Adds the element (or, given the section itself, its children) below the parent, by default the
- * section. An id of its own must be new in `scope`; anything else must be new among its siblings.
+ * Adds `xml` under the parent, which defaults to the section. If `xml` is the section element, its
+ * children are added. An element that defines an id needs one that is unique in `scope`. Any other
+ * element must be unique among its siblings.
  */
 export function createIn(
   section: XmlElement,
@@ -48,21 +47,21 @@ export function createIn(
       return failure(
         "QUORATE_EXISTS",
         element,
-        `${describe(element)} exists already in <${section.name}>`,
+        `${describe(element)} already exists in <${section.name}>`,
       );
     const owner = section.name === "status" ? null : ownerOfId(scope, element);
     if (owner !== null)
       return failure(
         "QUORATE_EXISTS",
         element,
-        `${describe(element)}: the id belongs to an element <${owner.name}>`,
+        `${describe(element)}: the id is already used by an element <${owner.name}>`,
       );
   }
   const grown: XmlElement = { ...parent, children: [...parent.children, ...added] };
   return ok(replaceElement(section, parent, grown));
 }
 
-/** Another element that has the id of this one. */
+/** Returns the element in `scope` that already defines this element's id, or null. */
 function ownerOfId(scope: XmlElement, element: XmlElement): XmlElement | null {
   const id = attribute(element, "id");
   if (id === null || !definesId(element.name)) return null;
@@ -72,8 +71,8 @@ function ownerOfId(scope: XmlElement, element: XmlElement): XmlElement | null {
 }
 
 /**
- * Removes what matches (given the section itself, what matches its children): by name and id,
- * without id by name and attributes.
+ * Removes the elements that match `xml` by name and id, or by name and attributes if it has no id.
+ * If `xml` is the section element, its children are the patterns.
  */
 export function deleteIn(section: XmlElement, xml: XmlElement): TreeChange {
   const patterns = xml.name === section.name ? xml.children : [xml];
@@ -81,7 +80,7 @@ export function deleteIn(section: XmlElement, xml: XmlElement): TreeChange {
     return failure(
       "QUORATE_CIB_INVALID",
       xml,
-      `<${section.name}> itself cannot be deleted: name what is to go`,
+      `<${section.name}> itself cannot be deleted: specify the elements to delete`,
     );
   let result = section;
   for (const pattern of patterns) {
@@ -116,8 +115,8 @@ function matches(element: XmlElement, pattern: XmlElement): boolean {
 }
 
 /**
- * Changes the one element with the name and id of `xml`. Of several levels that have one, the
- * nearest to the section counts.
+ * Changes the element with the same name and id as `xml`. The shallowest match wins, and several
+ * matches at that depth are an error.
  */
 function changeMatch(
   section: XmlElement,
@@ -132,7 +131,7 @@ function changeMatch(
       return failure(
         "QUORATE_CIB_INVALID",
         xml,
-        `${describe(xml)} matches ${found.length} elements: give the one around it too`,
+        `${describe(xml)} matches ${found.length} elements: include its parent element`,
       );
     if (match !== undefined) return ok(replaceElement(section, match, change(match)));
     level = level.flatMap((element) => element.children);
@@ -140,7 +139,7 @@ function changeMatch(
   return notFound(section, xml);
 }
 
-/** The tree with one of its elements (the object itself, not an equal one) replaced. */
+/** Returns the tree with `old` replaced. The element is matched by identity, not by equality. */
 function replaceElement(tree: XmlElement, old: XmlElement, replacement: XmlElement): XmlElement {
   if (tree === old) return replacement;
   for (const [at, inner] of tree.children.entries()) {

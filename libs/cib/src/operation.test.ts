@@ -36,8 +36,8 @@ function load(text: string): Cib {
 }
 
 /**
- * `version section` after the change (the section without its parents), or the code and the first
- * message.
+ * Applies the operation. Returns the new version and the element named `show`, or the error code
+ * and first message.
  */
 function outcome(operation: CibOperation, show: string, cib: Cib = BASE): string {
   const result = applyOperation(cib, operation);
@@ -79,7 +79,7 @@ describe("modify", () => {
       want: `1.6.0 <op id="y-m" name="monitor" interval="20s" timeout="5s"/>`,
     },
     {
-      name: "children that are new are added",
+      name: "new children are added",
       operation: modify(
         "crm_config",
         `<cluster_property_set id="options"><nvpair id="o1" value="false"/><nvpair id="o2" name="cluster-name" value="c"/></cluster_property_set>`,
@@ -94,43 +94,43 @@ describe("modify", () => {
       want: `1.6.0 <nodes><node id="1" uname="a"/><node id="2" uname="b" type="member"/></nodes>`,
     },
     {
-      name: "what does not exist is an error",
+      name: "a missing element is an error",
       operation: modify("nodes", `<node id="3" uname="c"/>`),
       show: "nodes",
       want: `QUORATE_NOT_FOUND <node id="3"> does not exist in <nodes>`,
     },
     {
-      name: "unless it may be created",
+      name: "allowCreate adds a missing element",
       operation: modify("nodes", `<node id="3" uname="c"/>`, true),
       show: "nodes",
       want: `1.6.0 <nodes><node id="1" uname="a"/><node id="2" uname="b"/><node id="3" uname="c"/></nodes>`,
     },
     {
-      name: "a section that does not exist yet comes into being",
+      name: "a missing section is created",
       operation: modify("alerts", `<alert id="mail" path="/x"/>`, true),
       show: "alerts",
       want: `1.6.0 <alerts><alert id="mail" path="/x"/></alerts>`,
     },
     {
-      name: "no change, no new version",
+      name: "a no-op keeps the version",
       operation: modify("nodes", `<node id="1" uname="a"/>`),
       show: "nodes",
       want: `1.5.7 <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>`,
     },
     {
-      name: "status counts updates only and is not checked",
+      name: "a status change increments only num_updates and is not validated",
       operation: modify("status", `<node_state id="1" crmd="online" strange="1"/>`),
       show: "node_state",
       want: `1.5.8 <node_state id="1" uname="a" crmd="online" strange="1"><lrm id="1"><lrm_resources><lrm_resource id="x"/></lrm_resources></lrm></node_state>`,
     },
     {
-      name: "in status, ids repeat: one that fits twice is refused",
+      name: "an ambiguous id in the status section is rejected",
       operation: modify("status", `<lrm_resource id="x" type="t"/>`),
       show: "status",
-      want: `QUORATE_CIB_INVALID <lrm_resource id="x"> matches 2 elements: give the one around it too`,
+      want: `QUORATE_CIB_INVALID <lrm_resource id="x"> matches 2 elements: include its parent element`,
     },
     {
-      name: "attributes of the document count updates",
+      name: "a root attribute change increments num_updates",
       operation: modify("all", `<cib have-quorum="0"/>`),
       show: "nodes",
       want: `1.5.8 <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>`,
@@ -142,7 +142,7 @@ describe("modify", () => {
       want: `1.5.8 <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>`,
     },
     {
-      name: "but the admin epoch can be raised",
+      name: "the admin epoch can be raised",
       operation: modify("all", `<cib admin_epoch="4"/>`),
       show: "tags",
       want: `4.6.0 <tags><tag id="t"><obj_ref id="x"/></tag></tags>`,
@@ -192,13 +192,13 @@ describe("create", () => {
       name: "an existing element",
       operation: create("nodes", `<node id="1" uname="a"/>`),
       show: "nodes",
-      want: `QUORATE_EXISTS <node id="1"> exists already in <nodes>`,
+      want: `QUORATE_EXISTS <node id="1"> already exists in <nodes>`,
     },
     {
       name: "an id used elsewhere in the configuration",
       operation: create("constraints", `<rsc_order id="y-m" first="x" then="y"/>`),
       show: "nodes",
-      want: `QUORATE_EXISTS <rsc_order id="y-m">: the id belongs to an element <op>`,
+      want: `QUORATE_EXISTS <rsc_order id="y-m">: the id is already used by an element <op>`,
     },
     {
       name: "a node may have the name of a resource",
@@ -207,28 +207,28 @@ describe("create", () => {
       want: `1.6.0 <node id="1" uname="a"/>`,
     },
     {
-      name: "an id inside what is created is checked too",
+      name: "a duplicate id in a nested element",
       operation: create("resources", `<group id="h"><primitive id="x" ${DUMMY}/></group>`),
       show: "nodes",
       want: expect.stringContaining("QUORATE_CIB_INVALID id x is used twice") as string,
     },
     {
-      name: "another reference to the same thing",
+      name: "a second reference to the same resource",
       operation: create("tags", `<tag id="u"><obj_ref id="x"/></tag>`),
       show: "tags",
       want: `1.6.0 <tags><tag id="t"><obj_ref id="x"/></tag><tag id="u"><obj_ref id="x"/></tag></tags>`,
     },
     {
-      name: "state of a node",
+      name: "a new node_state",
       operation: create("status", `<node_state id="3"/>`),
       show: "nodes",
       want: `1.5.8 <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>`,
     },
     {
-      name: "state that is there",
+      name: "an existing node_state",
       operation: create("status", `<node_state id="2"/>`),
       show: "nodes",
-      want: `QUORATE_EXISTS <node_state id="2"> exists already in <status>`,
+      want: `QUORATE_EXISTS <node_state id="2"> already exists in <status>`,
     },
   ])("$name", ({ operation, show, want }) => expect(outcome(operation, show)).toEqual(want));
 });
@@ -248,25 +248,25 @@ describe("delete", () => {
       want: "1.6.0 <operations/>",
     },
     {
-      name: "everywhere it matches",
+      name: "all matches",
       operation: remove("status", `<lrm_resource id="x"/>`),
       show: "status",
       want: `1.5.8 <status><node_state id="1" uname="a"><lrm id="1"><lrm_resources/></lrm></node_state><node_state id="2" uname="b"><lrm id="2"><lrm_resources/></lrm></node_state></status>`,
     },
     {
-      name: "several, given inside the section",
+      name: "several elements wrapped in their section",
       operation: remove("nodes", `<nodes><node id="1"/><node id="2"/></nodes>`),
       show: "nodes",
       want: "1.6.0 <nodes/>",
     },
     {
-      name: "nothing there",
+      name: "a missing element",
       operation: remove("nodes", `<node id="9"/>`),
       show: "nodes",
       want: `QUORATE_NOT_FOUND <node id="9"> does not exist in <nodes>`,
     },
     {
-      name: "no description of what",
+      name: "a pattern without attributes",
       operation: remove("nodes", `<node/>`),
       show: "nodes",
       want: "QUORATE_CIB_INVALID <node> without id or attributes would match everything",
@@ -275,7 +275,7 @@ describe("delete", () => {
       name: "a whole section",
       operation: remove("nodes", `<nodes/>`),
       show: "nodes",
-      want: "QUORATE_CIB_INVALID <nodes> itself cannot be deleted: name what is to go",
+      want: "QUORATE_CIB_INVALID <nodes> itself cannot be deleted: specify the elements to delete",
     },
     {
       name: "the last member of a group leaves an invalid document",
@@ -305,7 +305,7 @@ describe("replace", () => {
       want: `1.6.0 <group id="g"><primitive id="y" class="lsb" type="s"/></group>`,
     },
     {
-      name: "an element that is not there",
+      name: "a missing element",
       operation: replace("resources", `<primitive id="z" class="lsb" type="s"/>`),
       show: "group",
       want: `QUORATE_NOT_FOUND <primitive id="z"> does not exist in <resources>`,
@@ -317,7 +317,7 @@ describe("replace", () => {
       want: `1.5.8 <status><node_state id="1"/></status>`,
     },
     {
-      name: "by an equal section changes nothing",
+      name: "an equal section changes nothing",
       operation: replace(
         "nodes",
         `<nodes>\n<node uname="a" id="1"/><node id="2" uname="b"/></nodes>`,
@@ -326,25 +326,25 @@ describe("replace", () => {
       want: `1.5.7 <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>`,
     },
     {
-      name: "the document by a newer one: its version counts",
+      name: "a newer document keeps its version",
       operation: replace("all", document("1.6.0")),
       show: "nodes",
       want: "1.6.0 <nodes/>",
     },
     {
-      name: "the document by one of the same version: the next version",
+      name: "a document of the same version gets the next epoch",
       operation: replace("all", document("1.5.7")),
       show: "nodes",
       want: "1.6.0 <nodes/>",
     },
     {
-      name: "the document by an older one",
+      name: "an older document is rejected",
       operation: replace("all", document("1.5.6")),
       show: "nodes",
-      want: "QUORATE_CIB_STALE the document has version 1.5.6, older than the present 1.5.7",
+      want: "QUORATE_CIB_STALE the document has version 1.5.6, older than the current 1.5.7",
     },
     {
-      name: "the document by an older one with force: the next version",
+      name: "an older document with force gets the next epoch",
       operation: replace("all", document("0.1.0"), true),
       show: "nodes",
       want: "1.6.0 <nodes/>",
@@ -358,20 +358,20 @@ describe("replace", () => {
       ) as string,
     },
     {
-      name: "another document element",
+      name: "a wrong root element",
       operation: replace("all", "<configuration/>"),
       show: "nodes",
       want: "QUORATE_CIB_INVALID the document element is <configuration>; expected <cib>",
     },
     {
-      name: "status and what the cluster knows of itself survive a new document",
+      name: "the status section survives a new document",
       operation: replace("all", document("2.0.0")),
       show: "node_state",
       want: `2.0.0 <node_state id="1" uname="a"><lrm id="1"><lrm_resources><lrm_resource id="x"/></lrm_resources></lrm></node_state>`,
     },
   ])("$name", ({ operation, show, want }) => expect(outcome(operation, show)).toEqual(want));
 
-  test("attributes that the cluster writes itself survive, others come with the document", () => {
+  test("keeps the root attributes that the cluster maintains", () => {
     const result = applyOperation(BASE, replace("all", document("2.0.0")));
     expect(
       result.ok && [
@@ -381,7 +381,7 @@ describe("replace", () => {
     ).toEqual(["1", "1"]);
   });
 
-  test("a Heartbeat 2.0 document is upgraded on its way in", () => {
+  test("upgrades a Heartbeat 2.0 document", () => {
     const text = readFileSync(new URL("../testdata/heartbeat-2.0.xml", import.meta.url), "utf8");
     expect(outcome(replace("all", text), "rsc_colocation", emptyCib())).toBe(
       `0.7.2 <rsc_colocation id="together" rsc="files" with-rsc="mirror" with-rsc-role="Promoted" score="INFINITY"/>`,
@@ -389,7 +389,7 @@ describe("replace", () => {
   });
 });
 
-test("an error changes nothing: the document is the same object with the same digest", () => {
+test("a rejected operation leaves the document unchanged", () => {
   const before = digestCib(BASE);
   for (const operation of [
     modify("nodes", `<node id="1" score="x"/>`),
@@ -401,7 +401,7 @@ test("an error changes nothing: the document is the same object with the same di
   expect(digestCib(BASE)).toBe(before);
 });
 
-test("a change shares what it does not touch", () => {
+test("a change shares untouched subtrees", () => {
   const result = applyOperation(BASE, modify("status", `<node_state id="1" crmd="online"/>`));
   const [before, after] = [BASE, result.ok ? result.value : emptyCib()].map(({ root }) => root) as [
     XmlElement,
@@ -411,7 +411,7 @@ test("a change shares what it does not touch", () => {
   expect(child(after, "status")?.children[1]).toBe(child(before, "status")?.children[1]);
 });
 
-test("updateStatus counts one update, or none when nothing changed", () => {
+test("updateStatus increments num_updates only if something changed", () => {
   const after = updateStatus(BASE, (status) => withAttribute(status, "mark", "1"));
   expect([
     formatVersion(after.version),
@@ -421,7 +421,7 @@ test("updateStatus counts one update, or none when nothing changed", () => {
   expect(updateStatus(BASE, (status) => status)).toBe(BASE);
 });
 
-test("a status update shares with the document before all that it does not change, so that its cost does not grow with the cluster", () => {
+test("a status update shares unchanged subtrees, so its cost does not grow with the cluster", () => {
   const changed = applyOperation(
     BASE,
     modify(
@@ -448,7 +448,7 @@ const aSection = fc.constantFrom<CibSection>(
   "tags",
   "status",
 );
-/** XML with the section it belongs to, most of the time. */
+/** Generates an XML fragment with a section, usually the one that it belongs to. */
 const content: fc.Arbitrary<readonly [CibSection, string]> = fc.oneof(
   anId.map((id) => ["resources", `<primitive id="${id}" ${DUMMY}/>`] as const),
   fc
@@ -496,7 +496,7 @@ const anOperation: fc.Arbitrary<CibOperation> = fc
     return kind === "create" ? create(section, xml, parentId) : remove(section, xml);
   });
 
-test("property: whatever is applied, ids stay unique, versions grow, and replicas agree with a document read from disk", () => {
+test("property: after any operations, ids stay unique, versions grow, and the digest survives a round trip", () => {
   let applied = 0;
   fc.assert(
     fc.property(fc.array(anOperation, { minLength: 8, maxLength: 16 }), (operations) => {

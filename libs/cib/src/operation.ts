@@ -1,8 +1,8 @@
 /**
- * Changes of the document, as cibadmin makes them. Pure and deterministic: every replica that
- * applies the same operation to the same document gets the same document. A change of the
- * configuration raises `epoch`, any other raises `num_updates`. All are checked against the schema
- * but those of the status section, which cost only what they touch. On an error nothing changes.
+ * Applies cibadmin-style changes to the document. Pure and deterministic: all replicas that apply
+ * the same operation to the same document get the same result. A configuration change increments
+ * `epoch`, and any other change `num_updates`. Changes are validated against the schema, except
+ * status changes, which must stay cheap. On an error nothing changes.
  */
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
@@ -31,10 +31,13 @@ import {
 import { parseXml } from "./xml/parse-xml.ts";
 
 /**
- * QUORATE_CIB_INVALID: the XML, or the document it would lead to, is not valid. QUORATE_CIB_STALE:
- * the document for `all` is older and `force` is not set. QUORATE_NOT_FOUND and QUORATE_EXISTS as
- * told with each kind of operation. Replacing `all` keeps what the cluster itself knows, and no
- * administrator's file may overwrite: the status section and the attributes of `LIVE_ATTRIBUTES`.
+ * Applies one operation. Errors:
+ * - QUORATE_CIB_INVALID: the XML or the resulting document is invalid.
+ * - QUORATE_CIB_STALE: the document for `all` is older and `force` is not set.
+ * - QUORATE_NOT_FOUND, QUORATE_EXISTS: see `CibOperation`.
+ *
+ * Replacing `all` keeps the state that the cluster maintains: the status section and
+ * `LIVE_ATTRIBUTES`.
  */
 export function applyOperation(cib: Cib, operation: CibOperation): Result<Cib, CibError> {
   const parsed = parseXml(operation.xml);
@@ -46,8 +49,8 @@ export function applyOperation(cib: Cib, operation: CibOperation): Result<Cib, C
 }
 
 /**
- * Changes the status section; `num_updates` grows by 1. The same element back means no change and
- * the same document.
+ * Changes the status section and increments `num_updates`. If `change` returns its argument, the
+ * document is returned unchanged.
  */
 export function updateStatus(cib: Cib, change: (status: XmlElement) => XmlElement): Cib {
   const before = child(cib.root, "status") ?? makeElement("status");
@@ -56,12 +59,12 @@ export function updateStatus(cib: Cib, change: (status: XmlElement) => XmlElemen
   return nextUpdate(cib, withSection(cib.root, after));
 }
 
-/** Written by the cluster into its own document. */
+/** The root attributes that the cluster maintains itself. */
 export const LIVE_ATTRIBUTES: readonly string[] = ["crm_feature_set", "have-quorum", "dc-uuid"];
 
 /**
- * The version becomes that of the document when it is newer, else the next after the present one,
- * so that it always grows.
+ * Replaces the whole document. The version always grows: it becomes the new document's version if
+ * that is newer, and otherwise the next epoch.
  */
 function replaceAll(cib: Cib, root: XmlElement, force: boolean): Result<Cib, CibError> {
   const loaded = loadCib(
@@ -74,7 +77,7 @@ function replaceAll(cib: Cib, root: XmlElement, force: boolean): Result<Cib, Cib
   const next = loaded.value.cib;
   const order = compareVersions(next.version, cib.version);
   if (order < 0 && !force) {
-    const message = `the document has version ${formatVersion(next.version)}, older than the present ${formatVersion(cib.version)}`;
+    const message = `the document has version ${formatVersion(next.version)}, older than the current ${formatVersion(cib.version)}`;
     return failure("QUORATE_CIB_STALE", root, message);
   }
   const status = child(cib.root, "status") ?? makeElement("status");
@@ -90,7 +93,7 @@ function nextEpoch(cib: Cib): Cib["version"] {
   return { ...cib.version, epoch: cib.version.epoch + 1, numUpdates: 0 };
 }
 
-/** The root with the section changed. */
+/** Applies the operation to its section and returns the new root. */
 function changeSection(root: XmlElement, operation: CibOperation, xml: XmlElement): TreeChange {
   const { section } = operation;
   if (section === "all") return changeElement(root, root, operation, xml);
@@ -101,7 +104,7 @@ function changeSection(root: XmlElement, operation: CibOperation, xml: XmlElemen
   return changed.ok ? ok(withSection(root, changed.value)) : changed;
 }
 
-/** A section that does not exist yet comes into being with its first content. */
+/** Changes a child section of `parent`, creating the section if it does not exist yet. */
 function changeBelow(
   parent: XmlElement,
   section: Exclude<CibSection, "all">,
@@ -114,7 +117,7 @@ function changeBelow(
   return ok(withSection(parent, changed.value));
 }
 
-/** `scope` is where an id must not exist twice. */
+/** Ids must be unique within `scope`. */
 function changeElement(
   scope: XmlElement,
   section: XmlElement,
@@ -133,7 +136,10 @@ function changeElement(
   }
 }
 
-/** Decides which counter grows, and checks the document unless only its status is another. */
+/**
+ * Validates the changed document, unless only its status changed, and increments the right version
+ * counter.
+ */
 function finish(cib: Cib, changed: XmlElement): Result<Cib, CibError> {
   if (changed === cib.root) return ok(cib);
   if (sameBut("status", changed, cib.root)) return ok(nextUpdate(cib, changed));
@@ -154,7 +160,10 @@ function finish(cib: Cib, changed: XmlElement): Result<Cib, CibError> {
   return ok(withVersion(root, { ...nextEpoch(cib), adminEpoch }));
 }
 
-/** The very same attributes and children in the same places, but for the child of that name. */
+/**
+ * True if both elements share the same attribute and child objects, except for the child called
+ * `name`.
+ */
 function sameBut(name: string, a: XmlElement, b: XmlElement): boolean {
   if (a.attributes !== b.attributes || a.children.length !== b.children.length) return false;
   return a.children.every(

@@ -1,6 +1,6 @@
 /**
- * One attribute of a node or resource as XML for a `modify`. A pair that exists already is changed
- * where it stands, whatever its ids.
+ * Builds the XML for a `modify` operation that sets one attribute of a node or resource. An
+ * existing nvpair is updated in place, whatever its id.
  */
 import type { XmlElement } from "./types.ts";
 import { attribute, child, children, findById, makeElement } from "./xml/element.ts";
@@ -10,7 +10,7 @@ export interface PairSetting {
   readonly kind: "cluster_property_set" | "instance_attributes" | "meta_attributes" | "utilization";
   readonly name: string;
   readonly value: string;
-  /** When the owner has no set yet. */
+  /** The id for a new set, used if the owner has none yet. */
   readonly newSetId: string;
 }
 
@@ -20,7 +20,10 @@ interface NodeSetting {
   readonly value: string;
 }
 
-/** `<node>` with the attribute, for section `nodes`; null when the CIB has no such node. */
+/**
+ * Returns the `<node>` element that sets the attribute, for the `nodes` section, or null if the
+ * node does not exist.
+ */
 export function nodeAttributeXml(root: XmlElement, setting: NodeSetting): string | null {
   const node = configuredNode(root, setting.node);
   const id = node === null ? null : attribute(node, "id");
@@ -29,7 +32,7 @@ export function nodeAttributeXml(root: XmlElement, setting: NodeSetting): string
   return serializeXml(makeElement("node", { id, uname: setting.node }, [pairIn(root, node, pair)]));
 }
 
-/** The pairs of a permanent node attribute; the first counts. */
+/** Returns the nvpairs that define a permanent node attribute. The first one takes effect. */
 export function nodeAttributePairs(
   root: XmlElement,
   { node, name }: { readonly node: string; readonly name: string },
@@ -46,7 +49,10 @@ function configuredNode(root: XmlElement, name: string): XmlElement | null {
   return all.find((one) => (attribute(one, "uname") ?? attribute(one, "id")) === name) ?? null;
 }
 
-/** The set with just this pair. Sets with rules and references to other sets are left alone. */
+/**
+ * Returns a set that contains only this pair, reusing existing ids. Sets with rules and references
+ * to other sets are not touched.
+ */
 export function pairIn(
   root: XmlElement,
   owner: XmlElement,

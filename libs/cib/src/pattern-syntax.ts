@@ -1,21 +1,21 @@
 /**
- * The text of a pattern (see pattern.ts) to instructions. What POSIX leaves open is read as by
- * glibc, but for word boundaries (`\<`, `\b`) and collating symbols (`[.a.]`): a pattern with these
- * is none.
+ * Compiles a regular expression to the instructions that pattern.ts runs. Behaviour that POSIX
+ * leaves undefined follows glibc. Word boundaries (`\<`, `\b`) and collating symbols (`[.a.]`) are
+ * not supported and make the pattern invalid.
  */
 
 export type Instruction =
   | { readonly kind: "character"; readonly accepts: (character: string) => boolean }
-  /** Goes on at several points; the first is preferred. */
+  /** Continues at several instructions. The first has priority. */
   | { readonly kind: "fork"; to: readonly number[] }
   | { readonly kind: "mark"; readonly index: number }
   | { readonly kind: "start" | "end" };
 
-/** Writes instructions behind those that are there. */
+/** Appends the instructions for one part of the pattern to `out`. */
 type Part = (out: Instruction[]) => void;
 
 const REPEAT_MAX = 255;
-/** Repeats multiply; what would become longer is no pattern anybody needs. */
+/** Limits the number of instructions, because nested repeats multiply it. */
 const LENGTH_MAX = 5_000;
 const DEPTH_MAX = 50;
 
@@ -42,7 +42,7 @@ const ESCAPES: Readonly<Record<string, RegExp>> = {
 
 class NoPattern extends Error {}
 
-/** Null when the text is no pattern. `groups`: pairs of parentheses. */
+/** Returns null if the pattern is invalid. `groups` is the number of capture groups. */
 export function readPattern(
   text: string,
   ignoreCase: boolean,
@@ -106,7 +106,7 @@ class Reader {
     return part;
   }
 
-  /** 1 to 0 when there is none. */
+  /** Reads a repeat operator and returns its bounds, or [1, 0] if there is none. */
   #readRepeat(): readonly [least: number, most: number] {
     if (this.#take("*")) return [0, Infinity];
     if (this.#take("+")) return [1, Infinity];
@@ -176,7 +176,7 @@ class Reader {
     };
   }
 
-  /** Behind `[`. A `]` in the first place stands for itself, and so does a backslash. */
+  /** Reads a bracket expression after its `[`. A leading `]` and any backslash are literals. */
   #readBracket(): (character: string) => boolean {
     const negated = this.#take("^"),
       tests: ((character: string) => boolean)[] = [];

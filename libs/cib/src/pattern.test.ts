@@ -2,13 +2,14 @@ import { Prng } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { compilePattern } from "./pattern.ts";
 
-/** `whole|group|group`, or what it is instead. */
+/** Returns the match as `whole|group|group`, or "no pattern" or "no match". */
 function outcome(pattern: string, text: string, ignoreCase = false): string {
   const compiled = compilePattern(pattern, { ignoreCase });
   return compiled === null ? "no pattern" : (compiled.match(text)?.join("|") ?? "no match");
 }
 
-// Answers are those of `grep -E` and of `[[ =~ ]]` in bash, which ask the same library as Pacemaker
+// The expected results come from `grep -E` and bash's `[[ =~ ]]`, which use the same library as
+// Pacemaker
 test.each<readonly [pattern: string, text: string, want: string]>([
   ["web", "my-web-1", "web"],
   ["^web", "my-web", "no match"],
@@ -51,19 +52,19 @@ test.each<readonly [pattern: string, text: string, want: string]>([
   ["(".repeat(100_000), "", "no pattern"],
 ])("%s in %s: %s", (pattern, text, want) => expect(outcome(pattern, text)).toBe(want));
 
-test("case can be left out of account", () =>
+test("can match case-insensitively", () =>
   expect(["web[a-c]", "WEB[A-C]"].map((pattern) => outcome(pattern, "WebB", true))).toEqual([
     "WebB",
     "WebB",
   ]));
 
-describe("patterns over which a search that tries and goes back would sit for years", () => {
+describe("patterns that take exponential time in a backtracking matcher", () => {
   test.each(["^(a+)+$", "^(a|a)*$", "^(a|aa)+$", "(.*)*(.*)*(.*)*x$"])("%s", (pattern) =>
     expect(outcome(pattern, `${"a".repeat(2_000)}!`)).toBe("no match"),
   );
 });
 
-test("property: finds a match where JavaScript's own expressions do, at the same place", () => {
+test("property: matches at the same position as JavaScript's RegExp", () => {
   const pieces = [
     "a",
     "b",
@@ -90,7 +91,7 @@ test("property: finds a match where JavaScript's own expressions do, at the same
     const theirs = new RegExp(pattern).exec(text),
       ours = compilePattern(pattern)?.match(text) ?? null;
     expect(ours === null, `${pattern} in ${text}`).toBe(theirs === null);
-    // Theirs is the first that is found, ours the longest
+    // JavaScript returns the first match found, and POSIX the longest
     if (ours !== null && theirs !== null)
       expect(ours[0]?.startsWith(theirs[0]), `${pattern} in ${text}: ${ours[0]}`).toBe(true);
   }

@@ -1,22 +1,21 @@
 /**
- * POSIX extended regular expressions, as Pacemaker reads the patterns of a CIB (`rsc-pattern`,
- * `target-pattern`): unanchored, the leftmost match and of these the longest. All ways are followed
- * at once, character by character, so that no pattern takes more than its own length times that of
- * the text; JavaScript's own expressions can take years, and know no `[[:digit:]]`. Source:
- * POSIX.1, XBD 9.4; R. Cox, "Regular Expression Matching".
+ * POSIX extended regular expressions, as Pacemaker uses them in `rsc-pattern` and `target-pattern`:
+ * unanchored and leftmost-longest. The matcher simulates an NFA, so its time is bounded by pattern
+ * length times text length. JavaScript's RegExp can take exponential time and lacks `[[:digit:]]`.
+ * Source: POSIX.1, XBD 9.4; R. Cox, "Regular Expression Matching".
  */
 import { readPattern } from "./pattern-syntax.ts";
 import type { Instruction } from "./pattern-syntax.ts";
 
 export interface Pattern {
   /**
-   * The match and what its parentheses matched ("" for one that did not take part); null when there
-   * is none.
+   * Returns the match and its capture groups ("" for an unused group), or null if there is no
+   * match.
    */
   match(text: string): readonly string[] | null;
 }
 
-/** Null when the text is no pattern. */
+/** Returns null if the pattern is invalid. */
 export function compilePattern(
   text: string,
   options: { readonly ignoreCase?: boolean } = {},
@@ -28,8 +27,8 @@ export function compilePattern(
 }
 
 /**
- * One way through the pattern. `marks`: where the match and each group begin and end, by twos; -1
- * when they do not.
+ * One thread of the NFA simulation. `marks` holds the start and end offsets of the match and of
+ * each group, or -1 if unset.
  */
 interface Way {
   readonly at: number;
@@ -70,8 +69,8 @@ function better(old: readonly number[] | null, found: readonly number[]): readon
 }
 
 /**
- * Everything that can be reached at one place without a further character; of several ways to one
- * point the first counts.
+ * The threads that are reachable at one text position without consuming a character. If several
+ * reach the same instruction, the first wins.
  */
 class Reach {
   readonly ways: Way[] = [];

@@ -2,7 +2,10 @@
 import type { XmlElement } from "./types.ts";
 import { attribute, descendants, withChildren } from "./xml/element.ts";
 
-/** Returns the target of a reference, the element itself if it is none, or null if it dangles. */
+/**
+ * Returns the target of a reference, the element itself if it has no `id-ref`, or null if the
+ * reference dangles.
+ */
 export type ResolveReference = (element: XmlElement) => XmlElement | null;
 
 export function referenceResolver(root: XmlElement): ResolveReference {

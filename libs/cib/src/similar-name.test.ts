@@ -14,7 +14,7 @@ test.each([
   { given: "cidr-netmask", want: "cidr_netmask" },
   { given: "netmask", want: "cidr_netmask" },
   { given: "", want: null },
-])("$given may mean $want", ({ given, want }) => expect(similarName(given, NAMES)).toBe(want));
+])("suggests $want for $given", ({ given, want }) => expect(similarName(given, NAMES)).toBe(want));
 
 test("a name that is too long is not compared", () => {
   expect(similarName("Filesystem".repeat(9_999), NAMES)).toBeNull();

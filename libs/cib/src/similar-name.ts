@@ -1,14 +1,14 @@
-/** Which of the names that exist somebody may have meant. */
+/** Suggests the existing name that a misspelt name probably means. */
 import { editDistance } from "@quorate/core";
 
-/** Nobody misspells a longer one by a letter or two, and comparing costs its square. */
+/** Longer names are not compared: they are unlikely to be typos, and the cost is quadratic. */
 const LENGTH_MAX = 64;
-/** Shorter parts stand in too many names. */
+/** Minimum length for a substring match. Shorter substrings occur in too many names. */
 const PART_MIN = 4;
 
 /**
- * Letter case, `_` and `-` do not count. A part is enough where no name is near: `netmask` for
- * `cidr_netmask`. Null: nothing is like it.
+ * Returns the closest name, ignoring case, `_` and `-`, or null if none is similar. If no name is
+ * close, a substring match is enough: `netmask` finds `cidr_netmask`.
  */
 export function similarName(given: string, names: Iterable<string>): string | null {
   const plain = plainOf(given);
@@ -28,7 +28,7 @@ function plainOf(name: string): string {
   return name.toLowerCase().replaceAll(/[_-]/g, "");
 }
 
-/** Two neighbours that changed places are one mistake. */
+/** Edit distance, where swapping two adjacent letters counts as one edit. */
 function distanceOf(name: string, given: string): number {
   let at = 0;
   while (at < name.length && name[at] === given[at]) at += 1;
@@ -36,7 +36,10 @@ function distanceOf(name: string, given: string): number {
   return swapped === given && name !== given ? 1 : editDistance(name, given);
 }
 
-/** Of two letters both are right: `ipp` may be `ip`, and `io` may be anything. */
+/**
+ * Returns the number of typos to tolerate. A two-letter name must be a prefix of the input: `ipp`
+ * suggests `ip`, but `io` does not.
+ */
 function lettersWrong(name: string, given: string): number {
   if (name.length < 3) return given.startsWith(name) ? 1 : 0;
   return Math.min(2, Math.floor(name.length / 3));

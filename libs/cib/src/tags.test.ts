@@ -10,7 +10,7 @@ function cib(tags: string): XmlElement {
 }
 const SSD = `<tag id="ssd"><obj_ref id="n1"/><obj_ref id="n2"/><obj_ref id="n1"/></tag>`;
 
-test("a tag names each thing once; others are not there", () => {
+test("a tag lists each member once, and an unknown tag is null", () => {
   const root = cib(`<tags>${SSD}<tag id="old"><obj_ref id="n3"/></tag></tags>`);
   expect([...readTags(root)]).toEqual([
     ["ssd", ["n1", "n2"]],

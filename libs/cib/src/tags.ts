@@ -1,13 +1,13 @@
-/** Tags: each is a name for several resources or nodes. */
+/** Reads CIB tags. A tag is a name for a set of resources or nodes. */
 import type { XmlElement } from "./types.ts";
 import { attribute, child, children } from "./xml/element.ts";
 
-/** What each tag names. `root`: of a CIB, or its `configuration`. */
+/** Maps each tag to its members. `root` is the CIB or its `configuration` section. */
 export function readTags(root: XmlElement): ReadonlyMap<string, readonly string[]> {
   return new Map(tagsOf(root).map((tag) => [attribute(tag, "id") ?? "", namesIn(tag)]));
 }
 
-/** What the tag names; null: there is no such tag. */
+/** Returns the tag's members, or null if the tag does not exist. */
 export function findTag(root: XmlElement, id: string): readonly string[] | null {
   const tag = tagsOf(root).find((one) => attribute(one, "id") === id);
   return tag === undefined ? null : namesIn(tag);

@@ -1,23 +1,24 @@
 /**
- * The CIB as a tree of elements. One immutable value; a change makes a new one that shares what is
- * equal.
+ * The CIB as an immutable tree of elements. A change creates a new tree that shares the unchanged
+ * subtrees.
  */
 import type { Issue, Place } from "@quorate/core";
 
 export interface XmlElement {
   readonly name: string;
-  /** In document order. */
+  /** The attributes, in document order. */
   readonly attributes: Readonly<Record<string, string>>;
   readonly children: readonly XmlElement[];
   /**
-   * Where the start tag begins; null for elements made by the program. Never part of equality or
-   * digests.
+   * Source position of the start tag, or null for elements built in code. Equality and digests
+   * ignore it.
    */
   readonly place: Place | null;
 }
 
 /**
- * Compared in this order: a document with a smaller version never replaces one with a greater one.
+ * Fields are compared in this order. A document never replaces one with a higher version unless
+ * forced.
  */
 export interface CibVersion {
   readonly adminEpoch: number;
@@ -34,13 +35,13 @@ export interface Cib {
   readonly version: CibVersion;
 }
 
-/** What a load says beside the document: notes of the upgrade and warnings of the schema. */
+/** A loaded document with its upgrade notes and schema warnings. */
 export interface LoadedCib {
   readonly cib: Cib;
   readonly issues: readonly Issue[];
 }
 
-/** Sections that can be named in a change; `configuration` and `all` hold others. */
+/** The sections that an operation can target. `configuration` and `all` contain other sections. */
 export type CibSection =
   | "all"
   | "configuration"
@@ -56,11 +57,13 @@ export type CibSection =
   | "op_defaults"
   | "status";
 
-/** One change, applied by every replica alike. XML is text so that it can travel in a log entry. */
+/**
+ * One change, applied identically by every replica. The XML is text so that it fits in a log entry.
+ */
 export type CibOperation =
   /**
-   * `section` is replaced by the given element (for `all`: the document; refused when its version
-   * is older unless `force`).
+   * Replaces `section` with the given element. For `all`, an older document is rejected unless
+   * `force` is set.
    */
   | {
       readonly kind: "replace";
@@ -69,8 +72,8 @@ export type CibOperation =
       readonly force: boolean;
     }
   /**
-   * Elements are merged by name and id (as `cibadmin --modify`); an element that does not exist is
-   * an error unless `allowCreate`.
+   * Merges elements by name and id, like `cibadmin --modify`. A missing element is an error unless
+   * `allowCreate` is set.
    */
   | {
       readonly kind: "modify";
@@ -79,7 +82,7 @@ export type CibOperation =
       readonly allowCreate: boolean;
     }
   /**
-   * Added below the section, or below the parent named by `parentId`; an existing id is
+   * Adds the element to the section, or to the parent named by `parentId`. A duplicate id gives
    * QUORATE_EXISTS.
    */
   | {
@@ -88,7 +91,7 @@ export type CibOperation =
       readonly xml: string;
       readonly parentId: string | null;
     }
-  /** Elements that match name and id of `xml` are removed; none is QUORATE_NOT_FOUND. */
+  /** Removes the elements with the name and id of `xml`. No match gives QUORATE_NOT_FOUND. */
   | { readonly kind: "delete"; readonly section: CibSection; readonly xml: string };
 
 export interface CibError {

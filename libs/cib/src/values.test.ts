@@ -13,8 +13,7 @@ import {
   scoreText,
 } from "./values.ts";
 
-// Expectations of this file were asked of Pacemaker 2.1.5 (crm_simulate), unless they only repeat
-// its documentation.
+// The expected values come from running Pacemaker 2.1.5 (crm_simulate), or from its documentation.
 
 test.each<[string | null, boolean | null]>([
   ["true", true],
@@ -79,7 +78,7 @@ describe("scores", () => {
     [2 * INFINITY_SCORE, "INFINITY"],
   ])("%j is written as %s", (score, want) => expect(scoreText(score)).toBe(want));
 
-  test("colours give the present health scores", () => {
+  test("colours map to the configured health scores", () => {
     const health = { red: -INFINITY_SCORE, yellow: -10, green: 3_000_000 };
     expect(["Red", "yellow", "green"].map((colour) => parseScore(colour, health))).toEqual([
       -INFINITY_SCORE,
@@ -95,7 +94,7 @@ describe("scores", () => {
     [-INFINITY_SCORE, 5, -INFINITY_SCORE],
     [999_999, 5, INFINITY_SCORE],
     [-999_999, -5, -INFINITY_SCORE],
-  ])("%j and %j are %j", (a, b, want) => {
+  ])("%j plus %j is %j", (a, b, want) => {
     expect(addScores(a, b)).toBe(want);
     expect(addScores(b, a)).toBe(want);
   });
@@ -196,6 +195,6 @@ test.each<[string | null, number]>([
   ["P0001-00-00T00:00:10", 0],
 ])("interval %j is %j ms", (text, want) => expect(parseIntervalMs(text)).toBe(want));
 
-test("a time that cannot be read is null, so that options can fall back to their own default", () => {
+test("an unparsable time is null, so that options can fall back to their own default", () => {
   expect([parseTimeMs("5s"), parseTimeMs("soon"), parseTimeMs(null)]).toEqual([5000, null, null]);
 });

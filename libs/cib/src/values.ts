@@ -1,23 +1,23 @@
 /**
- * Values as they stand in attributes, read exactly as Pacemaker's scheduler reads them,
- * leniencies included. Source: its regression cases; the rules are quoted in values.test.ts.
+ * Parses attribute values exactly as Pacemaker's scheduler does, including its leniencies. Source:
+ * its regression cases; values.test.ts lists the rules.
  */
 
-/** The score that is "always" (and, negative, "never"). */
+/** The score that means "always". Its negative means "never". */
 export const INFINITY_SCORE = 1_000_000;
 
-/** What a timeout that cannot be read counts as. */
+/** The timeout that applies if the configured one is missing or unparsable. */
 export const DEFAULT_TIMEOUT_MS = 20_000;
 
-/** Intervals are capped here. */
+/** The upper limit for intervals. */
 export const INTERVAL_MS_MAX = 4_294_967_295;
 
 const TRUE_WORDS = new Set(["true", "on", "yes", "y", "1"]);
 const FALSE_WORDS = new Set(["false", "off", "no", "n", "0"]);
 
 /**
- * True and false in any case and spelling; null when the text is neither (also when it is absent or
- * empty).
+ * Parses any of Pacemaker's boolean spellings, ignoring case. Returns null for anything else,
+ * including missing or empty text.
  */
 export function parseBoolean(text: string | null): boolean | null {
   if (text === null) return null;
@@ -26,7 +26,7 @@ export function parseBoolean(text: string | null): boolean | null {
   return FALSE_WORDS.has(word) ? false : null;
 }
 
-/** The word that is meant, in any letter case, as it stands in the list; null: none of them. */
+/** Returns the entry of `words` that matches the text, ignoring case, or null if none does. */
 export function parseWord<T extends string>(
   text: string | null | undefined,
   words: readonly T[],
@@ -35,7 +35,7 @@ export function parseWord<T extends string>(
   return words.find((word) => word.toLowerCase() === lower) ?? null;
 }
 
-/** A plain test: only a true word is true. */
+/** Like `parseBoolean`, but invalid text counts as false. */
 export function isTrue(text: string | null): boolean {
   return parseBoolean(text) === true;
 }
@@ -50,9 +50,9 @@ export interface HealthScores {
 const NO_HEALTH: HealthScores = { red: 0, yellow: 0, green: 0 };
 
 /**
- * A score in -1000000 to 1000000. Absent is 0; `INFINITY` counts only in capitals; a colour gives
- * its health score; else the leading integer counts, and what has none, or one too large for 64
- * bits, is 0.
+ * Parses a score in the range -1000000 to 1000000. `INFINITY` must be in capitals, and a colour
+ * gives its health score. Otherwise the leading integer is used. The result is 0 if the text is
+ * missing, has no leading integer, or exceeds 64 bits.
  */
 export function parseScore(text: string | null, health: HealthScores = NO_HEALTH): number {
   if (text === null) return 0;
@@ -63,21 +63,21 @@ export function parseScore(text: string | null, health: HealthScores = NO_HEALTH
   return clip(leadingInteger(text) ?? 0);
 }
 
-/** As administrators write it. */
+/** Formats a score, writing the extremes as INFINITY and -INFINITY. */
 export function scoreText(score: number): string {
   if (score >= INFINITY_SCORE) return "INFINITY";
   return score <= -INFINITY_SCORE ? "-INFINITY" : String(score);
 }
 
 /**
- * Whether a cluster option takes it as a number: one that begins with an integer, or `INFINITY` in
- * capitals with any sign.
+ * True if a cluster option accepts the text as a number: it starts with an integer, or is
+ * `INFINITY` in capitals with an optional sign.
  */
 export function isNumber(text: string): boolean {
   return /^[+-]?INFINITY$/.test(text) || leadingInteger(text) !== null;
 }
 
-/** Sum of scores: never beats always, and both beat every number. */
+/** Adds scores. -INFINITY overrides INFINITY, and both override any finite score. */
 export function addScores(a: number, b: number): number {
   if (a <= -INFINITY_SCORE || b <= -INFINITY_SCORE) return -INFINITY_SCORE;
   if (a >= INFINITY_SCORE || b >= INFINITY_SCORE) return INFINITY_SCORE;
@@ -85,9 +85,9 @@ export function addScores(a: number, b: number): number {
 }
 
 /**
- * A span of time with an optional unit (`20`, `20s`, `5 min`, `100ms`), in milliseconds from 0.
- * Only the whole part of the number counts, and signs are not understood, nor are ISO 8601
- * durations. Null when it cannot be read.
+ * Parses a duration with an optional unit (`20`, `20s`, `5 min`, `100ms`) to milliseconds.
+ * Fractions are dropped. Signs and ISO 8601 durations are not accepted. Returns null if the text is
+ * unparsable.
  */
 export function parseTimeMs(text: string | null): number | null {
   const [, plain, unit] = /^(\d{1,9})(m?s)?$/.exec(text ?? "") ?? [];
@@ -97,8 +97,8 @@ export function parseTimeMs(text: string | null): number | null {
 }
 
 /**
- * A timeout or delay of an operation in milliseconds: 20 s when it cannot be read, or does not fit
- * 32 bits after their cut.
+ * Parses an operation timeout or delay to milliseconds, truncated to 32 signed bits. Returns 20 s
+ * if the text is unparsable or the truncated value is negative.
  */
 export function parseTimeoutMs(text: string | null): number {
   const ms = Number(BigInt.asIntN(32, readTime(text) ?? -1n));
@@ -106,14 +106,16 @@ export function parseTimeoutMs(text: string | null): number {
 }
 
 /**
- * An interval in milliseconds: as a time, or an ISO 8601 duration such as `PT30S`. What cannot be
- * read is 0.
+ * Parses an interval to milliseconds, from a time or an ISO 8601 duration such as `PT30S`. Returns
+ * 0 if the text is unparsable.
  */
 export function parseIntervalMs(text: string | null): number {
   return Math.min(readIntervalMs(text) ?? 0, INTERVAL_MS_MAX);
 }
 
-/** As `parseIntervalMs`, but null for what cannot be read, and without the cap. */
+/**
+ * Like `parseIntervalMs`, but without the upper limit, and returns null if the text is unparsable.
+ */
 export function readIntervalMs(text: string | null): number | null {
   return text?.startsWith("P") === true ? readDurationMs(text) : parseTimeMs(text);
 }
@@ -125,8 +127,8 @@ function clip(value: number): number {
 const INT64_MAX = 2n ** 63n - 1n;
 
 /**
- * The integer at the beginning of a text after blanks; null when there is none or it exceeds 64
- * bits.
+ * Returns the integer at the start of the text, after any whitespace, or null if there is none or
+ * it exceeds 64 bits.
  */
 export function leadingInteger(text: string): number | null {
   if (/^-?\d{1,15}$/.test(text)) return Number(text) + 0; // no negative zero
@@ -137,16 +139,13 @@ export function leadingInteger(text: string): number | null {
   return found[1] === "-" ? -Number(size) : Number(size);
 }
 
-/**
- * More digits than 64 bits have are not read, for that takes long: any such number is as good as
- * the next.
- */
+/** Caps the number at 20 digits. Longer numbers are slow to parse and overflow 64 bits anyway. */
 function readDigits(digits: string): bigint {
   const start = /^0*/.exec(digits)![0].length;
   return BigInt(digits.length - start > 20 ? "9".repeat(20) : digits.slice(start));
 }
 
-/** Milliseconds; what exceeds 64 bits stays at their maximum. */
+/** Parses a time to milliseconds, saturating at the 64-bit maximum. */
 function readTime(text: string | null): bigint | null {
   const found = /^[ \t]*(\d+)[\d.]*[ \t]*(.*)$/s.exec(text ?? "");
   const factor = unitFactor((found?.[2] ?? "").toLowerCase());
@@ -156,7 +155,8 @@ function readTime(text: string | null): bigint | null {
 }
 
 /**
- * Microseconds in one unit. Units go by their beginning, as in `seconds`; no unit means seconds.
+ * Returns the microseconds per unit. Units match by prefix, as in `seconds`, and default to
+ * seconds.
  */
 function unitFactor(unit: string): bigint | null {
   if (unit === "") return 1_000_000n;
@@ -172,9 +172,9 @@ const DAY_MS = 86_400_000;
 const INT32_MAX = 2 ** 31 - 1;
 
 /**
- * A duration is measured like a date, where the first day is day 1: `P1D` is 0 and `P1W` six days.
- * A month has 30 days, and of years only those before the last count. Parts may stand in any order;
- * `T` only decides whether `M` means months or minutes. The text ends at a blank.
+ * Parses an ISO 8601 duration as Pacemaker does, like a date whose first day is day 1: `P1D` is 0
+ * and `P1W` is six days. A month has 30 days, and the last year does not count. Parts may come in
+ * any order; `T` only decides whether `M` means months or minutes. Parsing stops at whitespace.
  */
 function readDurationMs(text: string): number | null {
   const parts = (/^P([^\s]+)/.exec(text)?.[1] ?? "").match(/T|\+?\d+[YMWDHS]|./gs);
@@ -189,7 +189,7 @@ function readDurationMs(text: string): number | null {
   return wholeDays * DAY_MS + sums.seconds * 1000;
 }
 
-/** False when the part is none. */
+/** Adds one part, such as `5M`, to `sums`. Returns false if the part is invalid. */
 function addDurationPart(
   sums: { years: number; months: number; days: number; seconds: number },
   part: string,

@@ -1,6 +1,7 @@
 /**
- * The notice by which a node announces its watchdog in the status section, and whether the cluster
- * counts on it. The scheduler and the DC both read it here. Source: docs/adr/0024-watchdog.md.
+ * Reads the notice with which a node announces its watchdog in the status section, and decides
+ * whether the cluster may rely on that watchdog. Used by the scheduler and the DC. Source:
+ * docs/adr/0024-watchdog.md.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import { makeCib } from "./cib.ts";
@@ -11,24 +12,29 @@ import { attribute, child, children } from "./xml/element.ts";
 /** The watchdog that a node has announced for its current boot. */
 export interface WatchdogNotice {
   readonly bootId: BootId;
-  /** After a sentence the machine is reset within this time, by its own clocks. */
+  /**
+   * After a fence intent is committed, the machine resets within this time, measured by its own
+   * clocks.
+   */
   readonly resetsWithinMs: number;
 }
 
 /** Transient node attribute that holds the notice. */
 export const WATCHDOG_ATTRIBUTE = "quorate-watchdog";
 
-/** Devices count in whole seconds, and some are a moment late. */
+/** Watchdog devices count in whole seconds, and some fire slightly late. */
 const SLACK_MS = 1_000;
-/** Two clocks that are off by more than a hundredth are out of order. */
+/** The maximum assumed drift between two clocks (1%). */
 const DRIFT = 0.01;
 
-/** Least time that another node must wait, by its own clock. */
+/**
+ * Returns the minimum time that another node must wait for the reset, measured by its own clock.
+ */
 export function leastWaitMs(notice: Pick<WatchdogNotice, "resetsWithinMs">): number {
   return Math.ceil(notice.resetsWithinMs * (1 + DRIFT)) + SLACK_MS;
 }
 
-/** The longest notice that a wait of `waitMs` covers. */
+/** Returns the largest `resetsWithinMs` that a wait of `waitMs` covers. */
 export function longestNoticeMs(waitMs: number): number {
   return Math.max(Math.floor((waitMs - SLACK_MS - 1) / (1 + DRIFT)), 0);
 }
@@ -37,18 +43,21 @@ export function noticeText({ bootId, resetsWithinMs: withinMs }: WatchdogNotice)
   return `${withinMs}ms/${bootId}`;
 }
 
-/** Replaces a withdrawn notice until the device is closed. It is not a notice itself. */
+/**
+ * Returns the attribute value that replaces a withdrawn notice until the device is closed. It does
+ * not parse as a notice.
+ */
 export function disarmingText(bootId: BootId): string {
   return `disarming/${bootId}`;
 }
 
-/** Whether this value of the attribute says that the device still runs in this boot. */
+/** True if the attribute value shows that the watchdog device is still running in this boot. */
 export function isWatchdogArmed(text: string | null, bootId: BootId | null): boolean {
   if (bootId === null) return false;
   return text === disarmingText(bootId) || parseNotice(text)?.bootId === bootId;
 }
 
-/** Null for anything that is no notice. */
+/** Returns null if the text is not a valid notice. */
 export function parseNotice(text: string | null): WatchdogNotice | null {
   const match = /^([1-9]\d{0,8})ms\/(\S+)$/.exec(text ?? "");
   return match === null ? null : { resetsWithinMs: Number(match[1]), bootId: match[2]! };
@@ -68,20 +77,24 @@ export function noticeOf(root: XmlElement, node: NodeName): WatchdogNotice | nul
 }
 
 /**
- * `stonith-watchdog-timeout`. 0: watchdogs are not counted on. "as needed": a negative value, for
- * which Pacemaker takes twice the time-out of the device, and this cluster what the node needs.
+ * Returns `stonith-watchdog-timeout`. 0 disables watchdog fencing. A negative value gives "as
+ * needed": Quorate then waits as long as the node's notice requires, while Pacemaker uses twice the
+ * device's timeout.
  */
 export function configuredWait(root: XmlElement): number | "as needed" {
   const waitMs = clusterValue(makeCib(root), "stonith-watchdog-timeout");
   return waitMs < 0 ? "as needed" : waitMs;
 }
 
-/** How long a node is waited for until it counts as off, or why it never does. */
+/**
+ * How long to wait until a node counts as fenced by its watchdog, or why the watchdog cannot be
+ * used.
+ */
 export type WatchdogWait =
   | { readonly ok: true; readonly waitMs: number }
   | { readonly ok: false; readonly why: string };
 
-/** `bootId`: the life that is to end. */
+/** `bootId` identifies the boot of the node that is to be fenced. */
 export function watchdogWait(
   root: XmlElement,
   { node, bootId }: { readonly node: NodeName; readonly bootId: BootId | null },
@@ -90,7 +103,7 @@ export function watchdogWait(
   if (configured === 0) return { ok: false, why: "stonith-watchdog-timeout is 0" };
   const notice = noticeOf(root, node);
   if (notice === null || notice.bootId !== bootId) {
-    return { ok: false, why: `${node} has not said in this life that it has a watchdog` };
+    return { ok: false, why: `${node} has not announced a watchdog since it last booted` };
   }
   const leastMs = leastWaitMs(notice);
   if (configured === "as needed") return { ok: true, waitMs: leastMs };
@@ -98,13 +111,13 @@ export function watchdogWait(
   return { ok: true, waitMs: configured };
 }
 
-/** Whether the node is fenced by its watchdog if nothing else can do it. */
+/** True if the node's watchdog can fence it when no fence device does. */
 export function isSelfFencing(root: XmlElement, node: NodeName): boolean {
   const notice = noticeOf(root, node);
   return notice !== null && watchdogWait(root, { node, bootId: notice.bootId }).ok;
 }
 
-/** Whether any node is. */
+/** True if at least one node can be fenced by its watchdog. */
 export function hasSelfFencing(root: XmlElement): boolean {
   const status = child(root, "status");
   const states = status === null ? [] : children(status, "node_state");
@@ -113,7 +126,8 @@ export function hasSelfFencing(root: XmlElement): boolean {
 
 export function tooShortText(node: NodeName, configuredMs: number, leastMs: number): string {
   return (
-    `stonith-watchdog-timeout is ${configuredMs} ms, and the watchdog of ${node} needs up to ` +
-    `${leastMs} ms: it is not counted on. Make it longer, or -1 for as long as each node needs`
+    `stonith-watchdog-timeout is ${configuredMs} ms, but the watchdog of ${node} needs up to ` +
+    `${leastMs} ms, so it is not used for fencing. Increase the timeout, or set it to -1 to ` +
+    "wait as long as each node needs"
   );
 }

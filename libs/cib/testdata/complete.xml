@@ -1,5 +1,5 @@
 <?xml version="1.0"?>
-<!-- Every element of the schema stands here at least once, each with most of its attributes. -->
+<!-- Every element of the schema appears here at least once, each with most of its attributes. -->
 <cib validate-with="pacemaker-3.9" admin_epoch="1" epoch="20" num_updates="3" crm_feature_set="3.16.1" have-quorum="1" dc-uuid="1" remote-tls-port="0" cib-last-written="Mon Jan  5 10:00:00 2026" no-quorum-panic="false" update-origin="alpha" update-client="cli" update-user="root" execution-date="1767600000">
   <configuration>
     <crm_config>

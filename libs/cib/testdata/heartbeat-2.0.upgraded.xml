@@ -150,11 +150,11 @@
 
 <!--
 warning /cib 3:1
-  Heartbeat 2.0 document: upgraded to the schema of today; the notes below say what was changed in meaning
+  Heartbeat 2.0 document: upgraded to the current schema; the notes below list changes in meaning
 warning /cib/configuration/crm_config 5:5
-  stonith-enabled was not set: set to false because that was Heartbeat's default; without fencing a lost node's resources are not safe to start elsewhere
+  stonith-enabled was not set: set to false because that was Heartbeat 2's default; without fencing it is unsafe to start a lost node's resources elsewhere
 warning /cib/configuration/crm_config 5:5
-  placement-strategy was not set: set to balanced so that idle spare nodes are chosen first, as Heartbeat's users expect
+  placement-strategy was not set: set to balanced so that idle spare nodes are chosen first, as in Heartbeat 2
 warning /cib/configuration/resources/group[@id="files"]/primitive[@id="files-disk"] 28:9
   ocf:external:Filesystem is kept; on nodes without that script it is mapped to ocf:heartbeat:Filesystem
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o3"] 10:11
@@ -166,13 +166,13 @@ warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-op
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o6"] 13:11
   is_managed_default=true became is-managed=true in rsc_defaults
 warning /cib/configuration/resources/group[@id="files"]/primitive[@id="files-disk"]/operations/op[@id="n"] 32:13
-  requires=fencing of operation stop was dropped: it only counts for start and promote
+  requires=fencing of operation stop was dropped: it applies only to start and promote
 warning /cib/configuration/resources 25:5
-  priority=-1 was set for fencing: fence devices get their place after everything else, so that a node with nothing but fence devices counts as an idle spare
+  priority=-1 was set for fencing: fence devices are placed last, so that a node with only fence devices counts as an idle spare
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o2"] 9:11
   cluster option cluster-delay has no effect
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o7"] 14:11
-  cluster option suppress_cib_writes is of the past and has no effect
+  cluster option suppress_cib_writes is obsolete and has no effect
 warning /cib/configuration/resources/group[@id="files"]/meta_attributes[@id="files-meta-2"]/nvpair[@id="files-meta-2-restart-type"] 0:0
-  meta-attribute restart-type is of the past and has no effect
+  meta-attribute restart-type is obsolete and has no effect
 -->

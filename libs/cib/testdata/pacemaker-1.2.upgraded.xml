@@ -98,25 +98,25 @@
 
 <!--
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o1"] 5:9
-  cluster-infrastructure=openais was dropped: it says nothing any more
+  cluster-infrastructure=openais was dropped: it is obsolete
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o2"] 6:9
   default-resource-stickiness=10 became resource-stickiness=10 in rsc_defaults
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o3"] 7:9
-  default-action-timeout=45s was dropped: op_defaults sets timeout already
+  default-action-timeout=45s was dropped: op_defaults already sets timeout
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o4"] 8:9
-  expected-quorum-votes=2 was dropped: quorum follows from the nodes of the configuration
+  expected-quorum-votes=2 was dropped: quorum is derived from the configured nodes
 warning /cib/configuration/crm_config/cluster_property_set[@id="cib-bootstrap-options"]/nvpair[@id="o6"] 10:9
   is-managed-default=false became is-managed=false in rsc_defaults
 warning /cib/configuration/crm_config/cluster_property_set[@id="night"]/nvpair[@id="n1"] 14:9
   default-resource-stickiness=1000 became resource-stickiness=1000 in rsc_defaults
 warning /cib/configuration/resources/primitive[@id="fence"]/instance_attributes[@id="fence-params"]/nvpair[@id="f4"] 27:48
-  pcmk_arg_map=port:a,b:c was dropped: pcmk_host_argument names the parameter that gets the target
+  pcmk_arg_map=port:a,b:c was dropped: use pcmk_host_argument to name the parameter that receives the target node
 warning /cib/configuration/resources/primitive[@id="web"]/meta_attributes[@id="web-meta"]/nvpair[@id="w2"] 32:11
-  isolation-wrapper is gone, bundles do this; the resource is disabled (target-role=Stopped)
+  isolation-wrapper was replaced by bundles; the resource is now disabled (target-role=Stopped)
 warning /cib/configuration/resources/primitive[@id="web"]/operations/op[@id="web-monitor"] 36:11
-  requires=nothing of operation monitor was dropped: it only counts for start and promote
+  requires=nothing of operation monitor was dropped: it applies only to start and promote
 warning /cib/configuration/resources/primitive[@id="slow"]/meta_attributes[@id="slow-meta"]/nvpair[@id="s1"] 42:41
-  resource-failure-stickiness=-10 was dropped: migration-threshold says after how many failures a resource moves
+  resource-failure-stickiness=-10 was dropped: use migration-threshold to move a resource after a number of failures
 warning /cib/configuration/resources/primitive[@id="slow"]/operations/op[@id="slow-stop"] 43:21
-  requires=fencing of operation stop was dropped: it only counts for start and promote
+  requires=fencing of operation stop was dropped: it applies only to start and promote
 -->

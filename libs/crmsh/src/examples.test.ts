@@ -1,4 +1,4 @@
-/** The configurations that users copy. */
+/** Checks the example configurations that users copy. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { emptyCib, loadCib } from "@quorate/cib";

@@ -1,4 +1,4 @@
-/** Configurations in the shape of those that how-tos have, from the first line to the last. */
+/** Tests complete configurations written in the style of published how-tos. */
 import { emptyCib, equalElements, loadCib, parseXml, serializeXml } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
 import { changeConfiguration } from "./change/change-configuration.ts";
@@ -8,7 +8,7 @@ import { readStatements } from "./read/read-statements.ts";
 interface HowTo {
   readonly name: string;
   readonly text: string;
-  /** How it is printed afterwards. */
+  /** The expected output when the resulting CIB is printed. */
   readonly printed: string;
 }
 
@@ -69,7 +69,7 @@ rsc_defaults rsc-options: \\
 `,
   },
   {
-    name: "a web server with its address, typed at the prompt of crmsh",
+    name: "a web server with its address, typed at the crmsh prompt",
     text: `
 crm(live)# configure
 crm(live)configure# property stonith-enabled=false
@@ -96,7 +96,7 @@ property cib-bootstrap-options: \\
 `,
   },
   {
-    name: "PostgreSQL that is promoted where its data are newest",
+    name: "PostgreSQL that is promoted on the node with the newest data",
     text: `
       node db1 attributes pgsql-data-status="LATEST"
       node db2
@@ -194,7 +194,7 @@ describe.each(HOW_TOS)("$name", ({ text, printed }) => {
     expect(found.filter(({ severity }) => severity === "error")).toEqual([]);
   });
 
-  test("is printed in the same words, which change nothing when they are read again", () => {
+  test("prints as expected, and loading the printed text changes nothing", () => {
     const again = printConfiguration(root).text;
     expect(`\n${again}`).toBe(printed);
     const parsed = parseXml(serializeXml(root));

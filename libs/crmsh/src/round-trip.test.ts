@@ -1,4 +1,4 @@
-/** What is printed of a CIB and read again is the same CIB, with every id. */
+/** Tests that printing a CIB and loading the text gives the same CIB, including all ids. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,27 +22,29 @@ function load(text: string): XmlElement {
   return loaded.value.cib.root;
 }
 
-/** What is wrong with the way there and back; null: nothing. */
+/** Describes how the round trip fails, or returns null if it succeeds. */
 function flawOf(root: XmlElement): string | null {
   const { text } = printConfiguration(root);
   const { statements, issues } = readStatements(text);
   if (issues.some(({ severity }) => severity === "error"))
-    return `is not read: ${issues[0]?.message}`;
+    return `cannot be parsed: ${issues[0]?.message}`;
   const same = changeConfiguration(root, statements, "replace");
-  if (!same.ok || !equalElements(same.value, root)) return "changes the CIB that it was made of";
+  if (!same.ok || !equalElements(same.value, root)) return "changes the original CIB";
   const empty = child(emptyCib().root, "configuration") as XmlElement;
   const anew = changeConfiguration(withSection(root, empty), statements, "create");
   if (!anew.ok) return `cannot be applied: ${anew.error.issues[0]?.message}`;
-  return printConfiguration(anew.value).text === text ? null : "makes another CIB of an empty one";
+  return printConfiguration(anew.value).text === text
+    ? null
+    : "gives a different CIB when applied to an empty one";
 }
 
 const RULE = `<rule id="r" score="INFINITY"><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule>`;
 const DUMMY = `class="ocf" provider="heartbeat" type="Dummy"`;
 
-/** Each in a resource or constraint of its own; `xml`: there are no words for it. */
+/** Edge cases. A `want` that starts with `xml` means that crmsh syntax cannot express the case. */
 const PARTS: readonly { readonly name: string; readonly xml: string; readonly want: RegExp }[] = [
   {
-    name: "values with blanks, quotes and backslashes",
+    name: "values with spaces, quotes and backslashes",
     xml: `<primitive id="a" ${DUMMY}><instance_attributes id="s"><nvpair id="p" name="x" value="a &quot;b&quot; \\ 'c' #"/></instance_attributes></primitive>`,
     want: /x="a \\"b\\" \\\\ 'c' #"/,
   },
@@ -57,7 +59,7 @@ const PARTS: readonly { readonly name: string; readonly xml: string; readonly wa
     want: /^xml .*value="a&#10;b"/ms,
   },
   {
-    name: "a name that looks like a part",
+    name: "a name that looks like a keyword",
     xml: `<primitive id="a" ${DUMMY}><instance_attributes id="s"><nvpair id="p" name="op" value="meta"/></instance_attributes></primitive>`,
     want: /params op=meta/,
   },
@@ -77,12 +79,12 @@ const PARTS: readonly { readonly name: string; readonly xml: string; readonly wa
     want: /op monitor interval=0 op_params rule inf: #uname eq n1 depth=1/,
   },
   {
-    name: "two sets that only their brackets part",
+    name: "two sets separated only by brackets",
     xml: `<primitive id="a" ${DUMMY}/><primitive id="b" ${DUMMY}/></resources><constraints><rsc_order id="o"><resource_set id="s1"><resource_ref id="a"/></resource_set><resource_set id="s2"><resource_ref id="b"/></resource_set></rsc_order></constraints><resources>`,
     want: /order o a \( b sequential=true \)/,
   },
   {
-    name: "a group with a member that has no words",
+    name: "a group with a member that needs XML",
     xml: `<group id="g"><primitive id="a" ${DUMMY}/><primitive id="b" ${DUMMY}><instance_attributes id="s"><nvpair id="p" name="x"/></instance_attributes></primitive></group>`,
     want: /^primitive a [^]*^xml <primitive id="b"[^]*^group g a b$/m,
   },
@@ -111,7 +113,7 @@ const ALERTS = `<alerts>
   <alert id="plain" path="/x"><select><select_attributes/></select></alert>
 </alerts>`;
 
-test("alerts", () => {
+test("alerts round-trip", () => {
   const root = load(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">
     <configuration><crm_config/><nodes/><resources/><constraints/>${ALERTS}</configuration><status/></cib>`);
   expect(printConfiguration(root).text.replaceAll(/\s*\\\n\s*/g, " ")).toBe(
@@ -125,7 +127,7 @@ alert plain /x select attributes
 const SHARED = new URL("../../../../shared/conformance/xml.tar.xz", import.meta.url);
 
 describe.runIf(existsSync(SHARED))("the documents of Pacemaker's regression suite", () => {
-  test("all of them come back", () => {
+  test("all of them round-trip", () => {
     const folder = mkdtempSync(join(tmpdir(), "quorate-crmsh-"));
     try {
       execFileSync("tar", ["-xJf", SHARED.pathname, "-C", folder]);

@@ -3,27 +3,27 @@ import { agentCandidates } from "./agent-candidates.ts";
 
 test.each([
   {
-    name: "an agent goes by its own name",
+    name: "an agent is found under its own name",
     agent: { provider: "quorate", type: "PVFS2" },
     want: ["quorate:PVFS2"],
   },
   {
-    name: "without a provider it is heartbeat's",
+    name: "the provider defaults to heartbeat",
     agent: { provider: null, type: "IPaddr" },
     want: ["heartbeat:IPaddr"],
   },
   {
-    name: "heartbeat's Filesystem stands in for the copy of 2007",
+    name: "external:Filesystem falls back to the heartbeat agent",
     agent: { provider: "external", type: "Filesystem" },
     want: ["external:Filesystem", "heartbeat:Filesystem"],
   },
   {
-    name: "our PVFS2 stands in for that of 2007",
+    name: "external:PVFS2 falls back to the quorate agent",
     agent: { provider: "external", type: "PVFS2" },
     want: ["external:PVFS2", "quorate:PVFS2"],
   },
   {
-    name: "nothing stands in for other scripts",
+    name: "other external scripts have no fallback",
     agent: { provider: "external", type: "constructor" },
     want: ["external:constructor"],
   },

@@ -1,4 +1,4 @@
-/** Under which names an agent is looked for. */
+/** Lists the names under which an agent is searched for. */
 
 export interface CandidateName {
   readonly provider: string;
@@ -6,8 +6,8 @@ export interface CandidateName {
 }
 
 /**
- * Scripts of the 2007 document that administrators copied to each node, and what does the same
- * where they did not.
+ * Maps the scripts that the 2007 PVFS2 guide had administrators copy to each node to equivalent
+ * installed agents.
  */
 const STAND_INS: ReadonlyMap<string, CandidateName> = new Map([
   ["Filesystem", { provider: "heartbeat", type: "Filesystem" }],
@@ -16,7 +16,7 @@ const STAND_INS: ReadonlyMap<string, CandidateName> = new Map([
   ["PVFS2-notify", { provider: "quorate", type: "PVFS2-notify" }],
 ]);
 
-/** The name as configured, then what stands in for it. */
+/** Returns the configured name, followed by its fallback if there is one. */
 export function agentCandidates(agent: {
   readonly provider: string | null;
   readonly type: string;

@@ -6,10 +6,7 @@ import { describe, expect, test } from "vitest";
 import { operationDigest } from "./digest.ts";
 import { timeToMs } from "./meta-data.ts";
 
-/**
- * Inputs of Pacemaker's regression cases, with the digests that real clusters wrote into their
- * status sections.
- */
+/** Pacemaker's regression inputs, whose status sections hold digests written by real clusters. */
 const CASES = join(import.meta.dirname, "../../../../shared/conformance/xml.tar.xz");
 
 interface Recorded {
@@ -29,8 +26,8 @@ function named(root: XmlElement, name: string): XmlElement[] {
 }
 
 /**
- * Every start and monitor whose time-out stands with it: each with the digest of the cluster and
- * ours.
+ * Returns the recorded and the computed digest of every start, and of every monitor with an
+ * explicit timeout.
  */
 function recorded(root: XmlElement): Recorded[] {
   const primitives = new Map(
@@ -56,7 +53,8 @@ function recorded(root: XmlElement): Recorded[] {
       );
       const recurringTimeoutMs =
         interval === "0" ? null : timeToMs(op?.attributes["timeout"] ?? "");
-      if (interval !== "0" && recurringTimeoutMs === null) return []; // a default that stands elsewhere
+      // the timeout comes from a default
+      if (interval !== "0" && recurringTimeoutMs === null) return [];
       const extra = Object.fromEntries(
         (op === undefined ? [] : named(op, "nvpair")).map((pair) => [
           pair.attributes["name"]!,

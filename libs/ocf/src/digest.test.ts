@@ -4,11 +4,11 @@ import { operationDigest } from "./digest.ts";
 
 const md5 = (text: string): string => createHash("md5").update(text, "utf8").digest("hex");
 
-test("without parameters it is the digest known from every Pacemaker CIB", () => {
+test("the digest without parameters equals Pacemaker's well-known value", () => {
   expect(operationDigest({})).toBe("f2317cad3d54cec5d7d7aa7d0bf35cf8");
 });
 
-describe("what is hashed", () => {
+describe("the hashed text", () => {
   test.each([
     {
       name: "names in byte order",
@@ -22,12 +22,12 @@ describe("what is hashed", () => {
       text: ` <parameters a="&lt;b c=&quot;d&quot; e=&apos;f&apos;&gt;&amp;" t="x    y\\nz\\rw" u="\\001"/>\n`,
     },
     {
-      name: "after the first character outside ASCII nothing is, and markup ends it",
+      name: "after the first non-ASCII character, nothing is escaped and markup truncates",
       parameters: { a: `"é" 'x' <y`, b: "ü&z" },
       text: ` <parameters a="&quot;é" 'x' " b="ü"/>\n`,
     },
     {
-      name: "what is no parameter of the agent is left out",
+      name: "scheduler attributes are excluded",
       parameters: {
         a: "1",
         CRM_meta_timeout: "5",
@@ -42,13 +42,13 @@ describe("what is hashed", () => {
     },
   ])("$name", ({ parameters, text }) => expect(operationDigest(parameters)).toBe(md5(text)));
 
-  test("a recurring operation adds its time-out", () => {
+  test("a recurring operation includes its timeout", () => {
     expect(operationDigest({ a: "1", D: "2" }, { recurringTimeoutMs: 20_000 })).toBe(
       md5(` <parameters CRM_meta_timeout="20000" D="2" a="1"/>\n`),
     );
   });
 
-  test("a restart digest counts the named parameters only", () => {
+  test("a restart digest includes only the named parameters", () => {
     const only = new Set(["a", "absent"]);
     expect(operationDigest({ a: "1", b: "2" }, { only, recurringTimeoutMs: 5 })).toBe(
       md5(` <parameters a="1"/>\n`),

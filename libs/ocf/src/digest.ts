@@ -1,24 +1,24 @@
 /**
- * Digests of operation parameters: equal digests mean that a resource runs with the parameters it
- * is configured with. The text that is hashed is Pacemaker's (digest_calculate_operation of 2.1),
- * so that digests in an existing CIB stay valid.
+ * Digests of operation parameters, used to detect that a resource runs with outdated parameters.
+ * The hashed text matches Pacemaker's (digest_calculate_operation in 2.1), so that digests in an
+ * existing CIB stay valid.
  */
 import { md5Hex } from "./md5.ts";
 
 export interface DigestOptions {
   /**
-   * Time-out of a recurring operation in ms, which is part of its digest; null or absent for one
-   * that runs once.
+   * The timeout of a recurring operation, which is part of its digest. Null or absent for a one-off
+   * operation.
    */
   readonly recurringTimeoutMs?: number | null;
   /**
-   * Parameters that need a restart when they change; gives the restart digest. If absent, all of
-   * them.
+   * Limits the digest to these parameters, to compute the restart digest. By default, all are
+   * included.
    */
   readonly only?: ReadonlySet<string>;
 }
 
-/** Written beside the parameters by the scheduler, and no parameters of the agent. */
+/** Attributes that the scheduler adds to the parameters but that are not agent parameters. */
 const NOT_PARAMETERS: ReadonlySet<string> = new Set([
   "id",
   "crm_feature_set",
@@ -29,8 +29,8 @@ const NOT_PARAMETERS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * MD5 of ` <parameters name="value" …/>` and a newline, names in byte order, 32 hexadecimal digits.
- * `CRM_meta_*` and the scheduler's own attributes do not count.
+ * Returns the MD5 (32 hexadecimal digits) of ` <parameters name="value" …/>` plus a newline, with
+ * names in byte order. `CRM_meta_*` and the scheduler's own attributes are excluded.
  */
 export function operationDigest(
   parameters: Readonly<Record<string, string>>,
@@ -49,8 +49,7 @@ export function operationDigest(
 }
 
 /**
- * Most of a cluster's operations have a few texts between them, and the same ones from one decision
- * to the next.
+ * Caches digests by text. Most operations share a few texts, which recur in every scheduler run.
  */
 const KNOWN = new Map<string, string>();
 const KNOWN_MAX = 20_000;
@@ -76,12 +75,12 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "\r": "\\r",
 };
 
-/** Nothing to escape: what nearly all values are. */
+/** Matches values that need no escaping, which is nearly all of them. */
 const PLAIN = /^[ !#-%(-;=?-~]*$/;
 
 /**
- * Pacemaker's own way: beyond the first character outside ASCII nothing is escaped, and a `<` or
- * `&` there ends the value.
+ * Reproduces Pacemaker's escaping, quirks included: after the first non-ASCII character nothing is
+ * escaped, and a `<` or `&` truncates the value.
  */
 function escapeValue(value: string): string {
   if (PLAIN.test(value)) return value;

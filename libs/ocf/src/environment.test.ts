@@ -12,7 +12,7 @@ const call: AgentCall = {
 };
 const host = { node: "node1", ocfRoot: "/usr/lib/ocf", stateDirectory: "/run/quorate/agents" };
 
-test("is exactly what the standard and the field's shell functions read", () => {
+test("contains exactly the variables that the OCF standard and shell functions read", () => {
   expect(operationEnvironment(call, host)).toEqual({
     PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     LC_ALL: "C",
@@ -37,7 +37,7 @@ test("is exactly what the standard and the field's shell functions read", () => 
   });
 });
 
-test("the check level of the operation, a feature set and a place for tools are passed on; no provider, no variable", () => {
+test("passes the check level, feature set and tool directory, and omits a missing provider", () => {
   const environment = operationEnvironment(
     {
       ...call,
@@ -55,7 +55,7 @@ test("the check level of the operation, a feature set and a place for tools are 
   expect(environment).not.toHaveProperty("OCF_RESOURCE_PROVIDER");
 });
 
-test("a name or value that no environment can hold is left out", () => {
+test("omits names and values that are illegal in an environment", () => {
   const environment = operationEnvironment(
     { ...call, parameters: { "a=b": "1", "c\0": "2", d: "3\0", "e-f": "4" } },
     host,

@@ -1,51 +1,48 @@
 /**
- * The environment an OCF agent is run with. It is built from nothing: what stands in the
- * environment of the executor does not reach an agent. Source: OCF Resource Agent API 1.1,
- * "Parameters"; the `HA_*` and `CRM_meta_*` names are those that the shell functions of the field's
- * agents read.
+ * Builds the environment for an OCF agent from scratch, so that the executor's own environment
+ * never reaches it. Source: OCF Resource Agent API 1.1, "Parameters". The `HA_*` and `CRM_meta_*`
+ * names are those that the common OCF shell functions read.
  *
- * HA_LOGFACILITY and HA_LOGFILE name the log of the cluster manager. Ours is neither syslog nor a
- * file, so they are unset, as with Pacemaker's `logfacility=none`: the agents' `ocf_log` then
- * writes to stderr, and the executor logs that without secrets, whether there is a syslog or not.
+ * HA_LOGFACILITY and HA_LOGFILE are left unset, as with Pacemaker's `logfacility=none`. The agents'
+ * `ocf_log` then writes to stderr, which the executor logs with secrets masked, with or without
+ * syslog.
  */
 
 import { EXIT_REASON_PREFIX } from "./agent-words.ts";
 
-/** What of an operation matters to its agent. */
+/** The parts of an operation that are passed to its agent. */
 export interface AgentCall {
   readonly resource: string;
   readonly agent: { readonly provider: string | null; readonly type: string };
   readonly task: string;
   readonly intervalMs: number;
   readonly timeoutMs: number;
-  /** Become OCF_RESKEY_<name>. */
+  /** Passed as OCF_RESKEY_<name>. */
   readonly parameters: Readonly<Record<string, string>>;
-  /** Become OCF_RESKEY_CRM_meta_<name>, with `-` written `_`. */
+  /** Passed as OCF_RESKEY_CRM_meta_<name>, with `-` replaced by `_`. */
   readonly meta: Readonly<Record<string, string>>;
 }
 
-/** What an agent is told of the place it runs in. */
+/** Facts about the node that are passed to the agent. */
 export interface AgentHost {
   readonly node: string;
-  /** Directory with `resource.d` and `lib`; OCF_ROOT. */
+  /** OCF_ROOT: the directory that contains `resource.d` and `lib`. */
   readonly ocfRoot: string;
   /**
-   * Where agents keep state that a reboot must clear; HA_RSCTMP. One per node, for nodes may share
-   * a file system.
+   * HA_RSCTMP: the directory for agent state that a reboot must clear. Each node has its own,
+   * because nodes may share a file system.
    */
   readonly stateDirectory: string;
   /**
-   * Where agents look for `crm_attribute` and its like; HA_SBIN_DIR. If absent, the agents' own
-   * default.
+   * HA_SBIN_DIR: the directory of `crm_attribute` and similar tools. If absent, agents use their
+   * own default.
    */
   readonly sbinDirectory?: string;
 }
 
 export const AGENT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/**
- * Which dialect of Pacemaker's tools agents may expect; a parameter of the same name overrides it.
- */
+/** The Pacemaker feature set that agents may assume. A `crm_feature_set` parameter overrides it. */
 const CRM_FEATURE_SET = "3.16.2";
 
 export function operationEnvironment(call: AgentCall, host: AgentHost): Record<string, string> {
@@ -79,7 +76,7 @@ export function operationEnvironment(call: AgentCall, host: AgentHost): Record<s
 }
 
 /**
- * A name with `=`, or a NUL anywhere, cannot stand in an environment; the kernel would cut or
+ * Skips a variable with `=` in its name or a NUL anywhere, because the kernel would truncate or
  * misread it.
  */
 function put(environment: Record<string, string>, name: string, value: string): void {

@@ -1,6 +1,6 @@
 /**
- * Exit codes of resource agents. Source: OCF Resource Agent API 1.1, section "Exit status codes";
- * degraded ones are Pacemaker's, and `neverRun` is our own.
+ * Exit codes of resource agents. Source: OCF Resource Agent API 1.1, section "Exit status codes".
+ * The degraded codes are Pacemaker's, and `neverRun` is specific to Quorate.
  */
 
 export const OCF_EXIT = {
@@ -16,11 +16,11 @@ export const OCF_EXIT = {
   promotedFailed: 9,
   degraded: 190,
   promotedDegraded: 191,
-  /** No agent says it: there was none, or it could not be run. */
+  /** Never returned by an agent: the agent was missing or could not be run. */
   neverRun: 192,
 } as const;
 
-/** What status displays call a code. */
+/** The name of each exit code in status output. */
 const NAMES: ReadonlyMap<number, string> = new Map([
   [OCF_EXIT.ok, "ok"],
   [OCF_EXIT.error, "error"],
@@ -41,7 +41,7 @@ export function ocfExitName(rc: number): string {
   return NAMES.get(rc) ?? `unknown (${rc})`;
 }
 
-/** Codes by which a monitor says that the resource is active, in whatever health. */
+/** True if a monitor's exit code means that the resource is active, even if degraded. */
 export function meansActive(rc: number): boolean {
   return (
     rc === OCF_EXIT.ok ||
@@ -51,7 +51,7 @@ export function meansActive(rc: number): boolean {
   );
 }
 
-/** 150 and 151 are Pacemaker's own, from the range that the standard leaves to applications. */
+/** 150 and 151 are Pacemaker's, from the range that LSB reserves for applications. */
 const LSB_STATUS: Readonly<Record<number, number>> = {
   0: OCF_EXIT.ok,
   1: OCF_EXIT.notRunning,
@@ -71,10 +71,9 @@ const LSB_ACTION: Readonly<Record<number, number>> = {
 };
 
 /**
- * OCF code for what an init script answered. `status` has codes of its own: 3 is stopped, 1 and 2
- * are stopped with a pid or lock file left over, 4 is unknown, which is an error like all codes
- * without a meaning. For the other actions both standards agree. Source: LSB 5.0, "Init Script
- * Actions".
+ * Maps an init script's exit code to an OCF code. `status` has its own codes: 3 is stopped, 1 and 2
+ * are stopped with a leftover pid or lock file, and 4 (unknown) is an error, like any undefined
+ * code. For other actions the two standards agree. Source: LSB 5.0, "Init Script Actions".
  */
 export function ocfCodeOfLsb(action: string, code: number): number {
   return (action === "status" ? LSB_STATUS[code] : LSB_ACTION[code]) ?? OCF_EXIT.error;

@@ -13,7 +13,7 @@ test.each([
   [77, "unknown (77)"],
 ])("code %i is called %s", (code, name) => expect(ocfExitName(code)).toBe(name));
 
-test("active are those that run, in any role and health", () => {
+test("running, promoted and degraded codes mean active", () => {
   expect([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 190, 191].filter(meansActive)).toEqual([0, 8, 190, 191]);
 });
 
@@ -24,7 +24,7 @@ test.each([
     want: [0, 7, 7, 7, 1, 1, 1, 5, 4, 1],
   },
   { action: "start", codes: [0, 1, 2, 3, 4, 5, 6, 7, 150], want: [0, 1, 2, 3, 4, 5, 6, 7, 1] },
-])("init script codes of $action", ({ action, codes, want }) =>
+])("maps the init script codes of $action", ({ action, codes, want }) =>
   expect(codes.map((code) => ocfCodeOfLsb(action, code))).toEqual(want),
 );
 
@@ -34,8 +34,9 @@ test.each([
   { stderr: "ocf-exit-reason:first\nocf-exit-reason:last", want: "last" },
   { stderr: "said ocf-exit-reason:not at the start", want: "" },
   { stderr: `ocf-exit-reason:${"x".repeat(600)}`, want: "x".repeat(512) },
-])("the reason is in the last line of its kind: $want.length characters", ({ stderr, want }) =>
-  expect(exitReason(stderr)).toBe(want),
+])(
+  "takes the exit reason from the last line with the prefix: $want.length characters",
+  ({ stderr, want }) => expect(exitReason(stderr)).toBe(want),
 );
 
 test.each([
@@ -44,11 +45,11 @@ test.each([
   { stderr: "ocf-exit-reason:\n", want: "" },
   { stderr: "Dec  7 22:29:00 ERROR: no lock\n", want: "ERROR: no lock" },
   { stderr: "x".repeat(600), want: "x".repeat(512) },
-])("the last words of an agent: $want.length characters", ({ stderr, want }) => {
+])("falls back to the last stderr line: $want.length characters", ({ stderr, want }) => {
   expect(lastWords(stderr)).toBe(want);
 });
 
-test("what a terminal would obey is taken out of what agents say; lines stay", () => {
+test("strips terminal control sequences and keeps line breaks", () => {
   const said = "\u001B[1;31mfailed\u001B[0m\r\na\tb\u0007\u009B2J\u202Egpj\nend";
   expect(printable(said)).toBe("failed\na b  2J gpj\nend");
 });

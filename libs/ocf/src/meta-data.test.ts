@@ -103,7 +103,7 @@ test("reads parameters and actions in the agent's order", () => {
   });
 });
 
-test("of a fence agent: which name took the place of which", () => {
+test("reads the obsoletes attribute of a fence agent's parameters", () => {
   const parameters = `<parameter name="ip" required="1" obsoletes="ipaddr"/><parameter name="ipaddr" required="1" deprecated="1"/>`;
   const read = parseMetaData(
     `<resource-agent name="fence_x" shortdesc="Fences x"><parameters>${parameters}</parameters></resource-agent>`,
@@ -115,24 +115,24 @@ test("of a fence agent: which name took the place of which", () => {
   ]);
 });
 
-describe("refuses", () => {
+describe("rejects invalid metadata", () => {
   test.each([
-    { name: "nothing", xml: "", message: /root element/i, line: 1 },
+    { name: "empty input", xml: "", message: /root element/i, line: 1 },
     {
-      name: "a wrong end tag, with its place",
+      name: "a wrong end tag, with its position",
       xml: "<resource-agent name='a'>\n <parameters></parameter></resource-agent>",
       message: /end tag/i,
       line: 2,
     },
     {
-      name: "another document",
+      name: "a wrong root element",
       xml: "<cib/>",
       message: /expected <resource-agent>, found <cib>/,
       line: null,
     },
     { name: "an agent without a name", xml: "<resource-agent/>", message: /no name/, line: null },
     {
-      name: "more than it could need",
+      name: "oversized input",
       xml: `<resource-agent name="${"x".repeat(1_048_576)}"/>`,
       message: /longer than/,
       line: null,
@@ -146,7 +146,7 @@ describe("refuses", () => {
   });
 });
 
-test("an entity of the document's own type declaration is never expanded", () => {
+test("never expands entities from the document type declaration", () => {
   const result = parseMetaData(
     `<!DOCTYPE resource-agent [<!ENTITY e SYSTEM "file:///etc/passwd">]><resource-agent name="a"><shortdesc>&e;</shortdesc></resource-agent>`,
   );

@@ -1,17 +1,17 @@
 /**
- * Reads what an agent answers to `meta-data`. Source: OCF Resource Agent API 1.1, "Metadata
- * schema"; ra-api-1.dtd of 1.0 agents.
+ * Parses the output of an agent's `meta-data` action. Source: OCF Resource Agent API 1.1, "Metadata
+ * schema", and ra-api-1.dtd for 1.0 agents.
  */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { XmlElement, XmlError, parseXml } from "@rgrove/parse-xml";
 
 export interface AgentMetaData {
   readonly name: string;
-  /** Version of the agent itself; "" when it has none. */
+  /** The agent's own version, or "" if it has none. */
   readonly version: string;
   readonly shortDescription: string;
   readonly longDescription: string;
-  /** In the agent's order. */
+  /** In the order in which the agent lists them. */
   readonly parameters: readonly AgentParameter[];
   readonly actions: readonly AgentAction[];
 }
@@ -20,19 +20,19 @@ export interface AgentParameter {
   readonly name: string;
   readonly required: boolean;
   /**
-   * Instances whose values of all parameters of a group agree collide; `unique="1"` is a group of
-   * one. Null: may repeat.
+   * Two resources must not have equal values for all parameters of a group. `unique="1"` forms a
+   * group of one. Null if the value need not be unique.
    */
   readonly uniqueGroup: string | null;
-  /** string, integer, boolean, select, time …, as the agent says it. */
+  /** The declared type: string, integer, boolean, select, time, ... */
   readonly type: string;
-  /** The values that a `select` takes; empty: the agent does not list them. */
+  /** The allowed values of a `select`. Empty if the agent does not list them. */
   readonly options: readonly string[];
   readonly default: string | null;
   readonly deprecated: boolean;
-  /** The older name that this one took the place of; fence agents take both. */
+  /** The deprecated name that this parameter replaces. Fence agents accept both. */
   readonly obsoletes: string | null;
-  /** May change without a restart (`reload-agent`). */
+  /** True if the value can change without a restart (`reload-agent`). */
   readonly reloadable: boolean;
   /** The value is a secret. */
   readonly private: boolean;
@@ -40,13 +40,13 @@ export interface AgentParameter {
   readonly longDescription: string;
 }
 
-/** What an agent advises; absent advice is null. */
+/** An agent's advice for one operation. Values that it does not give are null. */
 export interface AgentAction {
   readonly name: string;
   readonly timeoutMs: number | null;
   readonly intervalMs: number | null;
   readonly startDelayMs: number | null;
-  /** OCF_CHECK_LEVEL this entry is meant for. */
+  /** The OCF_CHECK_LEVEL that this entry applies to. */
   readonly depth: number;
   readonly role: string | null;
 }
@@ -54,8 +54,7 @@ export interface AgentAction {
 const LENGTH_MAX = 1_048_576;
 
 /**
- * Reads the document; unknown elements and attributes are passed over. Never resolves anything
- * outside it.
+ * Parses the metadata, ignoring unknown elements and attributes. Never resolves external entities.
  */
 export function parseMetaData(xml: string): Result<AgentMetaData, Issue> {
   if (xml.length > LENGTH_MAX) return failed(`longer than ${LENGTH_MAX} characters`);
@@ -73,7 +72,7 @@ export function parseMetaData(xml: string): Result<AgentMetaData, Issue> {
   return ok({
     name,
     version: root.attributes["version"] ?? textOf(root, "version"),
-    // Fence agents have it in an attribute
+    // Fence agents put the short description in an attribute
     shortDescription: textOf(root, "shortdesc") || (root.attributes["shortdesc"] ?? ""),
     longDescription: textOf(root, "longdesc"),
     parameters: named(root, "parameters", "parameter").map(readParameter),
@@ -81,7 +80,10 @@ export function parseMetaData(xml: string): Result<AgentMetaData, Issue> {
   });
 }
 
-/** The names of the parameters that hold secrets, or null if `xml` is no agent metadata. */
+/**
+ * Returns the names of the parameters that hold secrets, or null if `xml` is not valid agent
+ * metadata.
+ */
 export function privateParameterNames(xml: string): ReadonlySet<string> | null {
   const parsed = parseMetaData(xml);
   if (!parsed.ok) return null;
@@ -90,8 +92,8 @@ export function privateParameterNames(xml: string): ReadonlySet<string> | null {
 }
 
 /**
- * Milliseconds of a time as agents and CIBs write it: a number and a unit (ms, msec, us, usec, s,
- * sec, m, min, h, hr; none: seconds). Null when it is no time.
+ * Parses a number with an optional unit (ms, msec, us, usec, s, sec, m, min, h, hr; default
+ * seconds) to milliseconds. Returns null if the text is invalid.
  */
 export function timeToMs(text: string): number | null {
   const match = /^\s*(\d+)\s*([a-z]*)\s*$/i.exec(text);
@@ -155,7 +157,7 @@ function childElements(element: XmlElement): XmlElement[] {
   return element.children.filter((child): child is XmlElement => child instanceof XmlElement);
 }
 
-/** Elements `item` with a name below the list `list`. */
+/** Returns the `item` elements inside `list` that have a `name` attribute. */
 function named(root: XmlElement, list: string, item: string): XmlElement[] {
   const parents = childElements(root).filter((child) => child.name === list);
   return parents

@@ -8,7 +8,7 @@ test.each([
     { name: "/bin/ping", package: "iputils-ping" },
   ],
   ["pvfs2-server is not installed", { name: "pvfs2-server", package: null }],
-  // Of Debian's agents exportfs, nginx, apache and redis
+  // Messages from Debian's exportfs, nginx, apache and redis agents
   ["exportfs: required binary not installed", { name: "exportfs", package: "nfs-kernel-server" }],
   [
     "nginx binary not found! Please verify you've installed it",
@@ -19,8 +19,8 @@ test.each([
     "ERROR: validate: /usr/bin/redis-server does not exist or is not executable",
     { name: "/usr/bin/redis-server", package: "redis-server" },
   ],
-  ["/srv/shared/db does not exist or is not executable", null], // perhaps on another node's disk
-  ["Setup problem: couldn't find command: crm_master", null], // the executor has it for agents
+  ["/srv/shared/db does not exist or is not executable", null], // may be on another node's disk
+  ["Setup problem: couldn't find command: crm_master", null], // the executor provides it
   ["the configuration is not installed", null],
   ["couldn't find command: $(reboot)", null],
   ["", null],

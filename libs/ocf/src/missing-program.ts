@@ -1,13 +1,18 @@
-/** Which program an agent lacks, by the reason that it gives, and where Debian has it. */
+/**
+ * Infers from an agent's exit reason which program is missing, and which Debian package provides
+ * it.
+ */
 
 export interface MissingProgram {
   readonly name: string;
-  /** Debian's package; null: it is not one of those that agents often lack. */
+  /**
+   * The Debian package, or null if the program is not in the table of commonly missing programs.
+   */
   readonly package: string | null;
 }
 
 /**
- * The first is what `check_binary` of the field's shell functions says; others are of single
+ * The first pattern matches `check_binary` in the OCF shell functions. The others match individual
  * agents.
  */
 const REASONS: readonly RegExp[] = [
@@ -19,10 +24,10 @@ const REASONS: readonly RegExp[] = [
   /(\S+\/s?bin\/\S+) does not exist or is not executable/i,
 ];
 const PROGRAM = /^[\w./+-]{1,100}$/;
-/** The executor gives them to each agent. */
+/** Tools that the executor provides to every agent. */
 const GIVEN = /^(?:crm_\w+|crmadmin|cibadmin|attrd_updater|stonith_admin|send_arp|send_ua|findif)$/;
 
-/** Null: the reason is another one. */
+/** Returns null if the reason is not about a missing program. */
 export function missingProgram(reason: string): MissingProgram | null {
   const name = REASONS.flatMap((pattern) => pattern.exec(reason)?.[1] ?? [])[0];
   if (name === undefined || !PROGRAM.test(name)) return null;

@@ -1,2 +1,2 @@
-/** The version of Pacemaker whose tools, variables and outputs ours follow. */
+/** The Pacemaker version whose tools, variables and output Quorate imitates. */
 export const PACEMAKER_VERSION = "2.1.5";

@@ -1,4 +1,4 @@
-/** Several servers on one node must each listen on their own address only. */
+/** Checks that servers bind only to their own address, so that several can run on one node. */
 import type { Finding } from "./finding.ts";
 import { type Pvfs2Config, type Pvfs2Server, lastSetting } from "./pvfs2-config.ts";
 
@@ -12,9 +12,9 @@ export function checkBinding({ servers, defaultsAt }: Pvfs2Config): readonly Fin
     if (isValid && rival === undefined) continue;
     const { file, line } = setting ?? defaultsAt ?? { file: server.file, line: null };
     const message = isValid
-      ? `a server takes its port on all addresses: where ${server.alias} runs, no other server ` +
-        `can start (such as ${rival?.alias})`
-      : `pvfs2-server does not start: TCPBindSpecific is yes or no, not "${setting.value}"`;
+      ? `${server.alias} binds its port on all addresses, so no other server (such as ` +
+        `${rival?.alias}) can start on the same node`
+      : `pvfs2-server will not start: TCPBindSpecific must be yes or no, not "${setting.value}"`;
     const key = `${file}:${line}`;
     if (found.has(key)) continue;
     found.set(key, { severity: "error", file, line, message, instead: ["TCPBindSpecific yes"] });

@@ -4,7 +4,7 @@ import { checkPvfs2 } from "./check-pvfs2.ts";
 import type { FailoverTime } from "./check-retries.ts";
 import { type ConfFile, readPvfs2Config } from "./pvfs2-config.ts";
 
-/** A file system of two servers with which nothing is wrong; a test changes one thing. */
+/** A valid file system with two servers. Each test changes one detail. */
 const GOOD = `<Defaults>
   ClientRetryLimit 480
   ClientRetryDelayMilliSecs 250
@@ -86,11 +86,11 @@ function linesOf({ findings }: Pick<ReturnType<typeof check>, "findings">): stri
     .join("\n");
 }
 
-test("a good configuration: nothing is found, and all was checked", () => {
+test("a valid configuration has no findings and nothing unchecked", () => {
   expect(check({})).toStrictEqual({ findings: [], unchecked: [] });
 });
 
-/** `change`: what is written in the place of what. */
+/** `change` holds the text to replace and its replacement. */
 test.each([
   {
     name: "data that is not synchronized",
@@ -103,9 +103,9 @@ test.each([
     want: /^fs\.conf:24 error: changes of names and attributes are .*\n > TroveSyncMeta yes$/,
   },
   {
-    name: "a value that pvfs2-server does not take",
+    name: "a value that pvfs2-server does not accept",
     change: ["TroveSyncMeta yes", "TroveSyncMeta on"],
-    want: /^fs\.conf:24 error: pvfs2-server does not start: TroveSyncMeta is yes or no, not "on"/,
+    want: /^fs\.conf:24 error: pvfs2-server will not start: TroveSyncMeta must be yes or no, not "on"/,
   },
   {
     name: "without the option pvfs2-server synchronizes",
@@ -115,17 +115,17 @@ test.each([
   {
     name: "an option in the wrong section",
     change: ["  TCPBindSpecific yes", "  TCPBindSpecific yes\nTroveSyncData yes"],
-    want: /^fs\.conf:7 error: TroveSyncData stands in <defaults>.* move it to <StorageHints> within/,
+    want: /^fs\.conf:7 error: TroveSyncData is in <defaults>.* move it to <StorageHints> within/,
   },
   {
-    name: "servers that take all addresses",
+    name: "servers that bind all addresses",
     change: ["  TCPBindSpecific yes\n", ""],
-    want: /^fs\.conf:1 error: a server takes its port on all addresses: where v1 runs.*\n > TCPBindSpecific yes$/,
+    want: /^fs\.conf:1 error: v1 binds its port on all addresses, so no other server.*\n > TCPBindSpecific yes$/,
   },
   {
-    name: "the same for one of them",
+    name: "one server that binds all addresses",
     change: ["  Server v2", "  Server v2\n  TCPBindSpecific no"],
-    want: /^fs\.conf:19 error: .* where v2 runs/,
+    want: /^fs\.conf:19 error: v2 binds its port on all addresses/,
   },
   {
     name: "two servers with one storage space",
@@ -133,9 +133,9 @@ test.each([
     want: /^fs\.conf:14 error: v1 and v2 keep their data in \/san\/1\/data: /,
   },
   {
-    name: "a storage space that stays behind",
+    name: "a storage space that does not fail over",
     change: ["/san/1/meta", "/san/10/meta"],
-    want: /^fs\.conf:15 error: no Filesystem resource mounts what \/san\/10\/meta lies on: another node does not have the data of v1$/,
+    want: /^fs\.conf:15 error: no Filesystem resource mounts a file system that holds \/san\/10\/meta: after a failover, v1 would not find its data$/,
   },
   {
     name: "a storage space that another group mounts",
@@ -158,14 +158,14 @@ test.each([
     want: /^fs\.conf:11 error: no IPaddr2 resource brings up 10\.0\.0\.3: the address stays on its node/,
   },
   {
-    name: "a resource whose server is not there",
+    name: "a resource whose server is not configured",
     change: ["Alias v2 tcp://virtualnode2:3334", "Alias V2 tcp://virtualnode2:3334"],
-    want: /^fs\.conf:10 error: no PVFS2 resource starts V2: it does not fail over\nfs\.conf:18 error: pvfs2-server does not start: Server names "v2", which is no Alias\ncib:\d+ error: pvfs2 starts the server v2, which the configuration does not have$/,
+    want: /^fs\.conf:10 error: no PVFS2 resource starts V2: it does not fail over\nfs\.conf:18 error: pvfs2-server will not start: Server refers to "v2", which is not an Alias\ncib:\d+ error: pvfs2 starts the server v2, which is not in the PVFS2 configuration$/,
   },
   {
-    name: "a file system that the agent does not ask for",
+    name: "a file system that the agent does not monitor",
     change: ["Name pvfs2-fs", "Name orangefs"],
-    want: /^cib:\d+ error: pvfs1 asks .* file system pvfs2-fs, and it has orangefs.*\n > .*value="orangefs"\/>\ncib:\d+ error: pvfs2 /,
+    want: /^cib:\d+ error: pvfs1 monitors the file system pvfs2-fs, but its server has only orangefs.*\n > .*value="orangefs"\/>\ncib:\d+ error: pvfs2 /,
   },
   {
     name: "clients that give up too early",
@@ -178,7 +178,7 @@ test.each([
     want: /^fs\.conf:1 warning: clients may give up after 10s /,
   },
   {
-    name: "clients that take a busy server for a lost one",
+    name: "clients that mistake a busy server for a lost one",
     change: [
       "480\n  ClientRetryDelayMilliSecs 250\n  ClientJobBMITimeoutSecs 5",
       "60\n  ClientRetryDelayMilliSecs 2000\n  ClientJobBMITimeoutSecs 1",
@@ -186,26 +186,26 @@ test.each([
     want: /^fs\.conf:2 warning: clients may give up after 1m0s .*\n > ClientRetryLimit 440\n > ClientRetryDelayMilliSecs 250\n > ClientJobBMITimeoutSecs 5\nfs\.conf:3 advice: /,
   },
   {
-    name: "clients that look for a server too seldom: the limit fits the new delay",
+    name: "clients that retry too rarely get a limit that fits the new delay",
     change: ["480\n  ClientRetryDelayMilliSecs 250", "60\n  ClientRetryDelayMilliSecs 2000"],
-    want: /^fs\.conf:3 advice: clients look for a lost server only every 2s.*\n > ClientRetryLimit 440\n > ClientRetryDelayMilliSecs 250$/,
+    want: /^fs\.conf:3 advice: clients retry a lost server only every 2s.*\n > ClientRetryLimit 440\n > ClientRetryDelayMilliSecs 250$/,
   },
   {
     name: "clients that wait for an answer that never comes",
     change: ["ClientJobBMITimeoutSecs 5", "ClientJobBMITimeoutSecs 300"],
-    want: /^fs\.conf:4 advice: a client that waits for an answer .* waiting for 5m0s\n > ClientJobBMITimeoutSecs 5$/,
+    want: /^fs\.conf:4 advice: a client that is waiting for an answer .* waiting for 5m0s\n > ClientJobBMITimeoutSecs 5$/,
   },
   {
-    name: "clients that wait for data for ever",
+    name: "clients that wait for data forever",
     change: ["ClientJobFlowTimeoutSecs 5", "ClientJobFlowTimeoutSecs -1"],
-    want: /^fs\.conf:5 advice: a client that waits for data .* for ever\n > ClientJobFlowTimeoutSecs 5$/,
+    want: /^fs\.conf:5 advice: a client that is waiting for data .* forever\n > ClientJobFlowTimeoutSecs 5$/,
   },
 ] as const)("$name", ({ change: [old, now], want }) => {
   expect(GOOD).toContain(old);
   expect(linesOf(check({ conf: GOOD.replace(old, now) }))).toMatch(want);
 });
 
-test("an address that no resource brings up", () => {
+test("reports an address that no resource brings up", () => {
   const resources = CLUSTER.replace('type="IPaddr2"', 'type="Dummy"');
   expect(linesOf(check({ resources }))).toBe(
     "fs.conf:9 error: no IPaddr2 resource brings up 10.0.0.1, on which pvfs1 listens",
@@ -223,21 +223,23 @@ test("resources without a group may be held together by colocation constraints",
   expect(check({ resources, constraints })).toStrictEqual({ findings: [], unchecked: [] });
 });
 
-test("a name whose address is not known is not called good", () => {
+test("an unresolvable host name is reported as unchecked", () => {
   const { findings, unchecked } = check({ hosts: {} });
   expect([findings, unchecked]).toStrictEqual([
     [],
-    ["whether names lead to the virtual addresses: /etc/hosts here does not have virtualnode2"],
+    [
+      "whether host names resolve to the virtual addresses: the local /etc/hosts lacks virtualnode2",
+    ],
   ]);
 });
 
-test("without a CIB it is said what was not checked", () => {
+test("lists the checks that were skipped without a CIB", () => {
   const config = readPvfs2Config([{ name: "fs.conf", text: GOOD }]);
   const { findings, unchecked } = checkPvfs2(config, { cib: null, budget: null });
   expect([findings, unchecked.length]).toStrictEqual([[], 3]);
 });
 
-/** PVFS2 2.6: a file for each server, which its resource names. */
+/** PVFS2 2.6 has one file per server, named in the server's resource. */
 const OLD_FORM = GOOD.replaceAll(/<ServerOptions>[^]*?<\/ServerOptions>\n/g, "");
 const serverFile = (at: number, host: string): ConfFile => ({
   name: `conf/server.conf-v${at}`,
@@ -248,26 +250,24 @@ const oldResources = CLUSTER.replaceAll(
   'name="serverconfig" value="/etc/server.conf-v$1"',
 );
 
-test("the files of PVFS2 2.6, in any order", () => {
+test("accepts PVFS2 2.6 files in any order", () => {
   const more = [serverFile(2, "virtualnode2"), serverFile(1, "10.0.0.1")];
   const given = { conf: OLD_FORM, more, resources: oldResources };
   expect(check(given)).toStrictEqual({ findings: [], unchecked: [] });
   expect(check({ ...given, hosts: {} }).findings, "found by its file").toStrictEqual([]);
   const moved = more.map((file) => ({ ...file, text: file.text.replace("/san/1", "/data") }));
   expect(linesOf(check({ ...given, more: moved }))).toMatch(
-    /^conf\/server\.conf-v1:1 error: no Filesystem resource mounts what \/data\/pvfs2 lies on/,
+    /^conf\/server\.conf-v1:1 error: no Filesystem resource mounts a file system that holds \/data\/pvfs2:/,
   );
 });
 
-test("PVFS2 2.6: a server whose file is missing, and a file whose server is", () => {
+test("PVFS2 2.6: reports a server without a file, and a file without a server", () => {
   const more = [serverFile(1, "10.0.0.1"), serverFile(3, "elsewhere")];
   const found = check({ conf: OLD_FORM, more, resources: oldResources });
   expect(linesOf(found)).toBe(
     "conf/server.conf-v3:2 error: no alias of fs.conf has the address tcp://elsewhere:3334",
   );
-  expect(found.unchecked).toStrictEqual([
-    "the storage of v2: give the server.conf of each server, too",
-  ]);
+  expect(found.unchecked).toStrictEqual(["the storage of v2: also pass each server's server.conf"]);
 });
 
 test.each([
@@ -291,7 +291,7 @@ test.each([
     text: "<Aliases>\nAlias v1\n</Aliases>",
     want: /^x:2 error: an alias needs/,
   },
-])("what is no configuration: $name", ({ text, want }) => {
+])("rejects input that is not a configuration: $name", ({ text, want }) => {
   const config = readPvfs2Config([{ name: "x", text }]);
   expect(linesOf(checkPvfs2(config, { cib: null, budget: null }))).toMatch(want);
 });

@@ -1,6 +1,6 @@
 /**
- * Whether a PVFS2 file system survives the failover of its servers: "PVFS2 High-Availability
- * Clustering using Heartbeat 2.0" (2007), section 3. Pure.
+ * Checks whether a PVFS2 file system survives a failover of its servers. Source: "PVFS2
+ * High-Availability Clustering using Heartbeat 2.0" (2007), section 3. Pure.
  */
 import type { Cib } from "@quorate/cib";
 import { checkBinding } from "./check-binding.ts";
@@ -11,22 +11,22 @@ import type { Finding } from "./finding.ts";
 import type { Pvfs2Config } from "./pvfs2-config.ts";
 
 export interface ClusterFacts {
-  /** Null: what it would say is not checked. */
+  /** If null, the checks that need the CIB are skipped. */
   readonly cib: Cib | null;
-  /** Null: it is not known. */
+  /** The longest failover time, or null if it is unknown. */
   readonly budget: FailoverTime | null;
   readonly addressesOf?: AddressesOf;
 }
 
 export interface Pvfs2Check {
-  /** By file and line; those of the CIB last. */
+  /** Sorted by file and line. Findings about the CIB come last. */
   readonly findings: readonly Finding[];
   readonly unchecked: readonly string[];
 }
 
 export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check {
   const { cib, budget, addressesOf = () => [] } = facts;
-  // Without servers nothing of this was understood
+  // Without servers the input was not understood, so further checks are pointless
   if (config.servers.length === 0 && config.findings.length > 0) {
     return { findings: inOrder(config.findings), unchecked: [] };
   }
@@ -46,10 +46,10 @@ export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check
     ...config.includes.map(({ value, file, line }) => `${value}, which ${file}:${line} includes`),
     ...(lacking.length === 0
       ? []
-      : [`the storage of ${lacking.join(", ")}: give the server.conf of each server, too`]),
+      : [`the storage of ${lacking.join(", ")}: also pass each server's server.conf`]),
     ...cluster.unchecked,
     ...(cib !== null && budget === null
-      ? ["whether clients outlast a failover: quorate budget has no time for one by this CIB"]
+      ? ["whether clients outlast a failover: quorate budget finds no failover time in this CIB"]
       : []),
   ];
   return { findings: inOrder(findings), unchecked };
@@ -58,19 +58,19 @@ export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check
 const NO_CLUSTER = {
   findings: [],
   unchecked: [
-    "whether the addresses of the servers are virtual ones",
+    "whether the servers use virtual addresses",
     "whether their storage moves with them",
     "whether clients outlast a failover",
   ],
 } as const;
 
 function noServers({ fileSystems }: Pvfs2Config): Finding {
-  const message = "there are no servers: <Aliases> with an Alias for each is missing";
+  const message = "there are no servers: add <Aliases> with an Alias for each server";
   const instead = ["<Aliases>", "  Alias virtualnode1 tcp://virtualnode1:3334", "</Aliases>"];
   return { severity: "error", file: fileSystems[0]?.file ?? "", line: null, message, instead };
 }
 
-/** Files stay in the order in which they come up. */
+/** Sorts by file, in order of first appearance, and then by line. */
 function inOrder(findings: readonly Finding[]): readonly Finding[] {
   const files = [
     ...new Set(findings.map(({ file }) => file).filter((file) => file !== null)),

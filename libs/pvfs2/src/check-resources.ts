@@ -1,6 +1,6 @@
 /**
- * Whether the cluster moves all that a server needs: the address that clients know it by, and the
- * file system that its storage space lies on.
+ * Checks that the cluster moves everything a server needs along with it: the address that clients
+ * use, and the file system that holds its storage space.
  */
 import { type ClusterPart, type ClusterParts, clusterParts } from "./cluster-parts.ts";
 import type { Cib } from "@quorate/cib";
@@ -8,16 +8,16 @@ import type { Finding } from "./finding.ts";
 import type { Pvfs2Config, Pvfs2Server, ServerAddress } from "./pvfs2-config.ts";
 import { liesIn, ownersByPath, pathsOf, plainPath } from "./storage-paths.ts";
 
-/** Numeric addresses of a host; empty: they are not known here. */
+/** Resolves a host name to numeric addresses. Returns an empty list if the name is unknown. */
 export type AddressesOf = (host: string) => readonly string[];
 
 export interface ResourceCheck {
   readonly findings: readonly Finding[];
-  /** What could not be checked, and why. */
+  /** The checks that were skipped, and why. */
   readonly unchecked: readonly string[];
 }
 
-/** Of the agent, when its parameters do not say otherwise. */
+/** The PVFS2 agent's defaults for its `port` and `fsname` parameters. */
 const PORT_DEFAULT = "3334";
 const NAME_DEFAULT = "pvfs2-fs";
 
@@ -53,23 +53,28 @@ function namesText(hosts: readonly string[]): readonly string[] {
   if (hosts.length === 0) return [];
   const more = hosts.length > NAMED_MAX ? ` and ${hosts.length - NAMED_MAX} more` : "";
   const named = `${hosts.slice(0, NAMED_MAX).join(", ")}${more}`;
-  return [`whether names lead to the virtual addresses: /etc/hosts here does not have ${named}`];
+  return [
+    `whether host names resolve to the virtual addresses: the local /etc/hosts lacks ${named}`,
+  ];
 }
 
-/** What the resource says of the file system. The agent asks its server by these names. */
+/**
+ * Checks the resource's `alias` and `fsname` against the configuration. The agent uses these names
+ * to query its server.
+ */
 function checkDaemon(daemon: ClusterPart, config: Pvfs2Config): readonly Finding[] {
   const at = { severity: "error", file: null, line: daemon.line } as const;
   const findings: Finding[] = [];
   const alias = daemon.parameters.get("alias");
   if (alias !== undefined && !config.servers.some((server) => server.alias === alias)) {
-    const message = `${daemon.id} starts the server ${alias}, which the configuration does not have`;
+    const message = `${daemon.id} starts the server ${alias}, which is not in the PVFS2 configuration`;
     findings.push({ ...at, message, instead: [] });
   }
   const names = config.fileSystems.flatMap(({ name }) => name ?? []);
   const name = daemon.parameters.get("fsname") ?? NAME_DEFAULT;
   if (names.length > 0 && !names.includes(name)) {
     const message =
-      `${daemon.id} asks its server for the file system ${name}, and it has ${names.join(", ")}: ` +
+      `${daemon.id} monitors the file system ${name}, but its server has only ${names.join(", ")}: ` +
       "the server would count as failed";
     findings.push({ ...at, message, instead: [`<nvpair ... name="fsname" value="${names[0]}"/>`] });
   }
@@ -79,7 +84,7 @@ function checkDaemon(daemon: ClusterPart, config: Pvfs2Config): readonly Finding
 interface ServerFacts {
   readonly parts: ClusterParts;
   readonly addressesOf: AddressesOf;
-  /** Several servers keep their data there, which has been told of. */
+  /** True if several servers keep their data in this path, which is reported separately. */
   readonly isShared: (path: string) => boolean;
 }
 
@@ -111,7 +116,10 @@ class ServerCheck {
     return { findings: this.#findings, unchecked: this.#unchecked };
   }
 
-  /** By its alias. PVFS2 2.6 has none for it: by its own file, or its address. */
+  /**
+   * Finds the server's resource by its alias. PVFS2 2.6 resources have none, and are matched by
+   * configuration file or address.
+   */
   #daemonAt({ host, port }: ServerAddress): ClusterPart | undefined {
     const { daemons } = this.#parts;
     const named = daemons.find(({ parameters }) => parameters.get("alias") === this.#server.alias);
@@ -135,7 +143,7 @@ class ServerCheck {
     const known = this.#addressesOf(host);
     const isVirtual = this.#parts.addresses.some((one) => known.includes(ipOf(one)));
     if (known.length === 0) {
-      // One that goes by its address may be the server
+      // A resource without an alias might still be this server's
       if (this.#parts.daemons.some(({ parameters }) => !parameters.has("alias"))) return;
     } else if (!isVirtual) {
       const message =
@@ -179,13 +187,13 @@ class ServerCheck {
       const longest = Math.max(0, ...directories.map((mount) => directoryOf(mount).length));
       const mounts = directories.filter((mount) => directoryOf(mount).length === longest);
       const missing =
-        `no Filesystem resource mounts what ${path} lies on: another node does not have the data ` +
-        `of ${this.#server.alias}`;
+        `no Filesystem resource mounts a file system that holds ${path}: after a failover, ` +
+        `${this.#server.alias} would not find its data`;
       this.#moves(daemon, mounts, missing, setting);
     }
   }
 
-  /** One of these resources must go where the server goes. */
+  /** Checks that one of the `needed` resources always runs on the same node as the daemon. */
   #moves(
     daemon: ClusterPart,
     needed: readonly ClusterPart[],
@@ -194,7 +202,7 @@ class ServerCheck {
   ): void {
     if (needed.some((part) => this.#parts.moveTogether(part, daemon))) return;
     const [other] = needed;
-    const apart = `${daemon.id} needs ${other?.id}, which is not in its group: they may be on two nodes`;
+    const apart = `${daemon.id} needs ${other?.id}, which is not in its group: they may run on different nodes`;
     this.#error(other === undefined ? missing : apart, [], at);
   }
 
@@ -208,7 +216,7 @@ class ServerCheck {
 }
 
 function ipOf({ parameters }: ClusterPart): string {
-  // IPaddr of Heartbeat takes the length of the prefix with it
+  // Heartbeat 2's IPaddr accepts a prefix length in `ip`
   return (parameters.get("ip") ?? "").replace(/\/.*$/, "").trim();
 }
 

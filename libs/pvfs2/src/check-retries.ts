@@ -1,4 +1,4 @@
-/** Whether clients outlast a failover, and notice soon that it is over. */
+/** Checks that clients keep retrying for longer than a failover, and reconnect soon after it. */
 import {
   type ClientRetries,
   betterRetries,
@@ -11,7 +11,7 @@ import { durationText } from "./duration-text.ts";
 import type { Finding } from "./finding.ts";
 import { type Pvfs2Config, lastSetting } from "./pvfs2-config.ts";
 
-/** The longest time that a failover may take by the configuration of the cluster. */
+/** The longest time that a failover may take, according to the cluster configuration. */
 export interface FailoverTime {
   readonly resource: string;
   readonly maxMs: number;
@@ -38,9 +38,9 @@ export function checkRetries(config: Pvfs2Config, budget: FailoverTime | null): 
       severity: "advice",
       ...at("ClientRetryDelayMilliSecs"),
       message:
-        `clients look for a lost server only every ${durationText(now.delayMs)}, ` +
-        "however quick the failover was",
-      // With the shorter pause alone they would give up sooner
+        `clients retry a lost server only every ${durationText(now.delayMs)}, ` +
+        "however quick the failover is",
+      // Raise the limit too, or the shorter delay would make clients give up sooner
       instead: changes({ ...better, limit: now.limit, delayMs: now.delayMs }, better),
     });
   }
@@ -49,18 +49,20 @@ export function checkRetries(config: Pvfs2Config, budget: FailoverTime | null): 
     { name: "ClientJobFlowTimeoutSecs", what: "data", ms: now.transferMs, to: better.transferMs },
   ];
   for (const { name, what, ms, to } of waits.filter((wait) => isLongWait(wait.ms))) {
-    const howLong = ms === Number.POSITIVE_INFINITY ? "for ever" : `for ${durationText(ms)}`;
+    const howLong = ms === Number.POSITIVE_INFINITY ? "forever" : `for ${durationText(ms)}`;
     findings.push({
       severity: "advice",
       ...at(name),
-      message: `a client that waits for ${what} when its server is lost goes on waiting ${howLong}`,
+      message: `a client that is waiting for ${what} when its server is lost keeps waiting ${howLong}`,
       instead: [`${name} ${to / 1000}`],
     });
   }
   return findings;
 }
 
-/** Without a budget, retries that never end need not be matched. */
+/**
+ * Without a failover budget, suggestions preserve the current retry duration only up to this limit.
+ */
 const UNKNOWN_MS_MAX = 600_000;
 
 function changes(now: ClientRetries, better: ClientRetries): readonly string[] {
@@ -79,7 +81,10 @@ function countText({ limit, delayMs }: ClientRetries): string {
   return `${limit} ${limit === 1 ? "retry" : "retries"}, ${durationText(delayMs)} apart`;
 }
 
-/** Of the option, or of the section where it is missing. */
+/**
+ * Returns a function that gives an option's file and line, or those of `<Defaults>` if it is not
+ * set.
+ */
 function placeOf(config: Pvfs2Config): (name: string) => Pick<Finding, "file" | "line"> {
   return (name) => {
     const written = lastSetting(config.clientSettings, name) ?? config.defaultsAt;

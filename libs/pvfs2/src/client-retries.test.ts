@@ -1,28 +1,32 @@
 import { expect, test } from "vitest";
 import { DEFAULT_RETRIES, betterRetries, lastsMs, readInteger } from "./client-retries.ts";
 
-test("the retries of the 2007 document last for two and a half minutes", () => {
+test("the retry settings of the 2007 guide last two and a half minutes", () => {
   expect(lastsMs({ limit: 5, delayMs: 33_000, answerMs: 30_000, transferMs: 30_000 })).toBe(
     150_000,
   );
 });
 
-// Goal: whatever is configured, what is proposed lasts long enough and finds a server soon.
-test.each([0, 1_000, 332_700, 3_600_000])("proposals outlast a failover of %i ms", (neededMs) => {
-  for (const limit of [0, 5, 1_000]) {
-    for (const delayMs of [0, 2_000, 33_000, Number.POSITIVE_INFINITY]) {
-      for (const answerMs of [0, 30_000, 300_000, Number.POSITIVE_INFINITY]) {
-        const better = betterRetries({ limit, delayMs, answerMs, transferMs: answerMs }, neededMs);
-        expect(lastsMs(better)).toBeGreaterThanOrEqual(neededMs);
-        expect(better.delayMs).toBeLessThanOrEqual(1_000);
-        expect(Number.isSafeInteger(better.limit)).toBe(true);
-        expect(betterRetries(better, neededMs), "they are good enough for itself").toStrictEqual(
-          better,
-        );
+// For any configuration, the suggested settings must last long enough and reconnect quickly.
+test.each([0, 1_000, 332_700, 3_600_000])(
+  "suggested settings outlast a failover of %i ms",
+  (neededMs) => {
+    for (const limit of [0, 5, 1_000]) {
+      for (const delayMs of [0, 2_000, 33_000, Number.POSITIVE_INFINITY]) {
+        for (const answerMs of [0, 30_000, 300_000, Number.POSITIVE_INFINITY]) {
+          const better = betterRetries(
+            { limit, delayMs, answerMs, transferMs: answerMs },
+            neededMs,
+          );
+          expect(lastsMs(better)).toBeGreaterThanOrEqual(neededMs);
+          expect(better.delayMs).toBeLessThanOrEqual(1_000);
+          expect(Number.isSafeInteger(better.limit)).toBe(true);
+          expect(betterRetries(better, neededMs), "suggestions are stable").toStrictEqual(better);
+        }
       }
     }
-  }
-});
+  },
+);
 
 test("the default delay is shortened, and the limit raised to match", () => {
   expect(betterRetries(DEFAULT_RETRIES, 100_000)).toStrictEqual({

@@ -1,21 +1,21 @@
 /**
- * How long clients go on asking for a server that is gone. One attempt ends at once when the
- * address does not answer, and the next one follows after the delay; or it ends by its time-out,
- * and the next one follows at once. So each attempt takes at least the shorter of the two. Source:
- * the state machine `msgpairarray` of PVFS2.
+ * Computes how long clients keep retrying a lost server. An attempt either fails at once and is
+ * followed by the retry delay, or times out and is followed by the next attempt at once. So each
+ * attempt takes at least the shorter of delay and timeout. Source: PVFS2's `msgpairarray` state
+ * machine.
  */
 import { type Pvfs2Config, type Setting, lastSetting } from "./pvfs2-config.ts";
 
 export interface ClientRetries {
   readonly limit: number;
   readonly delayMs: number;
-  /** Until a client gives up waiting for an answer. */
+  /** How long a client waits for a response. */
   readonly answerMs: number;
-  /** The same for a transfer of data. */
+  /** How long a client waits for a data transfer. */
   readonly transferMs: number;
 }
 
-/** Of PVFS2 since 1.4, and of OrangeFS. */
+/** The defaults of PVFS2 since 1.4, and of OrangeFS. */
 export const DEFAULT_RETRIES: ClientRetries = {
   limit: 5,
   delayMs: 2_000,
@@ -23,16 +23,19 @@ export const DEFAULT_RETRIES: ClientRetries = {
   transferMs: 300_000,
 };
 
-/** The delay adds to every pause of a client, so it must be short against a failover. */
+/**
+ * The retry delay adds to every outage that a client sees, so it must be short compared with a
+ * failover.
+ */
 const DELAY_MS = 250;
 const DELAY_MS_MAX = 1_000;
 /**
- * A client whose server is lost may wait for so long, if nobody wakes it. Less would look like a
- * failure when the server has much to do.
+ * The suggested client timeout, which is how long a client may hang on a lost server. With less, a
+ * busy server would look failed.
  */
 const WAIT_MS = 5_000;
 /**
- * A tenth more, for what the budget does not know: a switch learns the new place of the address.
+ * Adds one tenth for delays outside the budget, such as a switch learning the address's new port.
  */
 const MARGIN = 10;
 
@@ -53,7 +56,8 @@ export function readRetries({
 }
 
 /**
- * As pvfs2-server reads it: what follows the number does not count. Null: not there, or no number.
+ * Parses an integer as pvfs2-server does, ignoring trailing text. Returns null if the setting is
+ * missing or not a number.
  */
 export function readInteger(setting: Setting | null): number | null {
   const [text] = /^[+-]?(?:0x[\da-f]+|\d+)/i.exec(setting?.value ?? "") ?? [];
@@ -63,7 +67,7 @@ export function readInteger(setting: Setting | null): number | null {
   return text.startsWith("-") ? -value : value;
 }
 
-/** The least time until a client gives up. */
+/** Returns the minimum time until a client gives up. */
 export function lastsMs({ limit, ...times }: ClientRetries): number {
   const attemptMs = Math.min(times.delayMs, times.answerMs, times.transferMs);
   return limit === 0 || attemptMs === 0 ? 0 : limit * attemptMs;
@@ -78,8 +82,8 @@ export function isLongWait(ms: number): boolean {
 }
 
 /**
- * Retries that last longer than `neededMs` and find the server soon. A good delay stays as it is;
- * the limit never gets lower.
+ * Suggests settings that outlast `neededMs` and reconnect quickly. A suitable delay is kept, and
+ * the limit is never lowered.
  */
 export function betterRetries(now: ClientRetries, neededMs: number): ClientRetries {
   const isGoodDelay = now.delayMs >= DELAY_MS && !isLongDelay(now);

@@ -23,7 +23,7 @@ function problemsOf(value: unknown): string {
     : read.error.map(({ path, message }) => `${path.join(".")}: ${message}`).join("\n");
 }
 
-test("a good one: several outlets are one plug", () => {
+test("reads a valid description and joins several outlets into one plug", () => {
   const read = readDescription(good);
   if (!read.ok) throw new Error(problemsOf(good));
   const { port, fstype, servers, devices } = read.value;
@@ -47,7 +47,7 @@ const withDevice = (change: Readonly<Record<string, unknown>>): unknown => ({
 
 test.each([
   {
-    name: "nothing at all",
+    name: "an empty document",
     value: null,
     want: /^: expected a mapping with fileSystem, servers, fenceDevices$/,
   },
@@ -62,34 +62,34 @@ test.each([
     want: /^servers\.1\.extra: unknown key/,
   },
   {
-    name: "a list that is none",
+    name: "a string instead of a list",
     value: { ...good, servers: "n1" },
     want: /^servers: expected a list$/,
   },
   {
-    name: "an address without its network",
+    name: "an address without a prefix length",
     value: withServer({ address: "10.0.0.2" }),
     want: /^servers\.1\.address: expected a virtual IPv4 address .* got "10\.0\.0\.2"$/,
   },
   {
-    name: "an address that is none",
+    name: "an invalid address",
     value: withServer({ address: "10.0.0.256/24" }),
     want: /^servers\.1\.address: /,
   },
   {
-    name: "an address that is there twice",
+    name: "a duplicate address",
     value: withServer({ address: "10.0.0.1/24" }),
-    want: /^servers\.1\.address: "10\.0\.0\.1" is there twice$/,
+    want: /^servers\.1\.address: "10\.0\.0\.1" is used twice$/,
   },
   {
     name: "a mount point within another",
     value: withServer({ mount: "/san/1/b" }),
-    want: /^servers\.1\.mount: "\/san\/1\/b" lies in \/san\/1/,
+    want: /^servers\.1\.mount: "\/san\/1\/b" is inside \/san\/1/,
   },
   {
-    name: "text that would be configuration",
+    name: "a value that would inject configuration",
     value: withServer({ mount: "/san/2\nTroveSyncData no" }),
-    want: /^servers\.1\.mount: expected a directory/,
+    want: /^servers\.1\.mount: expected a dedicated directory/,
   },
   {
     name: "the node's own name for its address",
@@ -97,17 +97,17 @@ test.each([
     want: /^servers\.1\.name: "n2" is a node/,
   },
   {
-    name: "a port that is none",
+    name: "an invalid port",
     value: { ...good, port: "70000" },
     want: /^port: expected a TCP port up to 65535, got 70000$/,
   },
   {
     name: "a spare with a server",
     value: { ...good, spares: ["n3", "n1"] },
-    want: /^spares\.1: "n1" has a server of its own/,
+    want: /^spares\.1: "n1" already runs a server/,
   },
   {
-    name: "nowhere to go",
+    name: "a single node",
     value: {
       ...good,
       servers: [server(1)],
@@ -117,40 +117,40 @@ test.each([
     want: /^spares: n1 is the only node/,
   },
   {
-    name: "a node that nothing fences",
+    name: "a node without a fence device",
     value: { ...good, spares: ["n3", "n4"] },
-    want: /^fenceDevices: none of them feeds n4/,
+    want: /^fenceDevices: no device can fence n4/,
   },
   {
-    name: "an outlet of two nodes",
+    name: "an outlet shared by two nodes",
     value: { ...good, fenceDevices: [{ ...strip, outlets: { n1: "1", n2: "2", n3: ["3", "1"] } }] },
-    want: /^fenceDevices\.0\.outlets\.n3: outlet 1 feeds n1 already$/,
+    want: /^fenceDevices\.0\.outlets\.n3: outlet 1 already powers n1$/,
   },
   {
-    name: "a device for a stranger",
+    name: "a device for an unknown node",
     value: withDevice({ node: "n9" }),
     want: /^fenceDevices\.1\.node: "n9" is neither/,
   },
   {
-    name: "a device for nobody",
+    name: "a device without outlets or node",
     value: withDevice({ node: undefined }),
     want: /^fenceDevices\.1\.node: expected|^fenceDevices\.1: needs either outlets/,
   },
   {
-    name: "an agent that is none",
+    name: "an unknown agent",
     value: withDevice({ agent: "ipmi" }),
-    want: /^fenceDevices\.1\.agent: expected an agent of docs\/fence-devices\.md/,
+    want: /^fenceDevices\.1\.agent: expected an agent listed in docs\/fence-devices\.md/,
   },
   {
-    name: "a parameter that is written by itself",
+    name: "a generated parameter",
     value: withDevice({ parameters: { pcmk_host_map: "n1:1" } }),
-    want: /^fenceDevices\.1\.parameters\.pcmk_host_map: is written by itself/,
+    want: /^fenceDevices\.1\.parameters\.pcmk_host_map: must not be set: it is generated/,
   },
-])("refused: $name", ({ value, want }) => {
+])("rejects $name", ({ value, want }) => {
   expect(problemsOf(value)).toMatch(want);
 });
 
-test("every problem is told at once", () => {
+test("reports all problems at once", () => {
   const value = { ...good, fileSystem: "", servers: [{ ...server(1), node: "N 1", mount: "san" }] };
   expect(problemsOf(value).split("\n")).toHaveLength(3);
 });

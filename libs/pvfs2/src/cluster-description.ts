@@ -1,18 +1,18 @@
 /**
- * The few facts from which a cluster for a PVFS2 file system is made: servers, spares, fence
- * devices. They come from a YAML file whose values are all texts, so that `007` stays what it is.
+ * Parses the YAML description from which a PVFS2 cluster is generated: servers, spares and fence
+ * devices. All YAML values are read as strings, so that `007` keeps its zeros.
  */
 import { pauseToleranceProblem } from "@quorate/cib";
 import { NODE_NAME, type Result, err, isSameNode, ok } from "@quorate/core";
 import { type FieldPath, type FieldProblem, FieldReader } from "./field-reader.ts";
 
 export interface ServerDescription {
-  /** Where it runs when all is well. */
+  /** The node on which the server normally runs. */
   readonly node: string;
   /** Host name of the virtual address. */
   readonly name: string;
   readonly ip: string;
-  /** Bits of the network. */
+  /** The network prefix length. */
   readonly prefix: string;
   readonly device: string;
   readonly mount: string;
@@ -22,7 +22,7 @@ export interface DeviceDescription {
   readonly name: string;
   readonly agent: string;
   readonly parameters: ReadonlyMap<string, string>;
-  /** Plug of each node; null: the device is the BMC of one node, and has none. */
+  /** Maps each node to its plug. Null if the device is the BMC of a single node. */
   readonly outlets: ReadonlyMap<string, string> | null;
   readonly nodes: readonly string[];
 }
@@ -39,7 +39,7 @@ export interface ClusterDescription {
   readonly devices: readonly DeviceDescription[];
 }
 
-/** As many as can vote. */
+/** The maximum number of voters in a cluster. */
 const NODES_MAX = 64;
 const DEVICES_MAX = 128;
 
@@ -49,7 +49,7 @@ const PATH = /^(?:\/[\w.:@%+=-]+)+$/;
 const DEVICE = /^(?:\/\S+|(?:LABEL|UUID|PARTUUID|PARTLABEL)=\S+|-[LU] ?\S+)$/;
 const AGENT = /^(?:apc-pdu-(?:snmp|ssh|hybrid)|baytech-rpc|fence_[\w-]+|external\/[\w.-]+)$/;
 
-/** Every problem at once, in the order of the file. */
+/** Validates the description and reports all problems at once, in file order. */
 export function readDescription(
   value: unknown,
 ): Result<ClusterDescription, readonly FieldProblem[]> {
@@ -68,7 +68,7 @@ export function readDescription(
     .list(root["servers"], ["servers"], NODES_MAX)
     .map(([item, path]) => readServer(reader, item, path));
   const spares = reader
-    .list(root["spares"] || [], ["spares"], NODES_MAX) // the key alone is an empty text
+    .list(root["spares"] || [], ["spares"], NODES_MAX) // a key without a value parses as ""
     .map(([item, path]) =>
       reader.text(item, path, { pattern: NODE_NAME, expected: NODE_EXPECTED }),
     );
@@ -77,12 +77,12 @@ export function readDescription(
     .map(([item, path]) => readDevice(reader, item, path));
   const pauseTolerance = readPauseTolerance(reader, root["pauseTolerance"]);
   const description = { fileSystem, port, fstype, pauseTolerance, servers, spares, devices };
-  // What one field alone cannot show is only looked at when each is right
+  // Run the cross-field checks only if every field is valid
   if (reader.problems.length === 0) compareFields(description, reader);
   return reader.problems.length > 0 ? err(reader.problems) : ok(description);
 }
 
-/** All of the cluster: those of servers first. */
+/** Returns all nodes of the cluster: the servers' nodes first, then the spares. */
 export function nodesOf(description: Pick<ClusterDescription, "servers" | "spares">): string[] {
   return [...new Set([...description.servers.map(({ node }) => node), ...description.spares])];
 }
@@ -112,15 +112,14 @@ function readServer(reader: FieldReader, value: unknown, path: FieldPath): Serve
     reader.report([...path, "address"], `expected ${ADDRESS_EXPECTED}, got "${address}"`);
   }
   const device = text("device", DEVICE, "a block device, such as /dev/disk/by-label/pvfs2-1");
-  const mount = text("mount", PATH, "a directory of its own, such as /san/pvfs2-1").replace(
+  const mount = text("mount", PATH, "a dedicated directory, such as /san/pvfs2-1").replace(
     /\/$/,
     "",
   );
   return { node, name, ip, prefix, device, mount };
 }
 
-const ADDRESS_EXPECTED =
-  "a virtual IPv4 address with the bits of its network, such as 192.168.0.1/24";
+const ADDRESS_EXPECTED = "a virtual IPv4 address with its prefix length, such as 192.168.0.1/24";
 
 function readDevice(reader: FieldReader, value: unknown, path: FieldPath): DeviceDescription {
   const fields = reader.mapping(value, path, {
@@ -130,15 +129,23 @@ function readDevice(reader: FieldReader, value: unknown, path: FieldPath): Devic
   const text = (key: string, pattern: RegExp, expected: string): string =>
     reader.text(fields[key], [...path, key], { pattern, expected });
   const name = text("name", /^[A-Za-z]\w{0,31}$/, "letters, digits and _, such as pdu1");
-  const agent = text("agent", AGENT, "an agent of docs/fence-devices.md, such as apc-pdu-snmp");
+  const agent = text(
+    "agent",
+    AGENT,
+    "an agent listed in docs/fence-devices.md, such as apc-pdu-snmp",
+  );
   const parameters = reader.texts(fields["parameters"] ?? {}, [...path, "parameters"]);
   for (const key of parameters.keys()) {
     if (!OWN_PARAMETERS.has(key)) continue;
-    reader.report([...path, "parameters", key], "is written by itself, from outlets or node");
+    reader.report(
+      [...path, "parameters", key],
+      "must not be set: it is generated from outlets or node",
+    );
   }
   const { outlets, node } = fields;
   if ((outlets === undefined) === (node === undefined)) {
-    const message = "needs either outlets (which one feeds which node) or node (whose BMC it is)";
+    const message =
+      "needs either outlets (the outlet of each node) or node (the node that this BMC controls)";
     reader.report(path, message);
   }
   if (outlets !== undefined) {
@@ -165,7 +172,7 @@ function compareFields(description: ClusterDescription, reader: FieldReader): vo
       (at) => {
         reader.report(
           ["servers", at, key === "ip" ? "address" : key],
-          `"${servers[at]![key]}" is there twice`,
+          `"${servers[at]![key]}" is used twice`,
         );
       },
     );
@@ -177,14 +184,14 @@ function compareFields(description: ClusterDescription, reader: FieldReader): vo
     }
     const outer = servers.find((other) => mount.startsWith(`${other.mount}/`));
     if (outer === undefined) continue;
-    const message = `"${mount}" lies in ${outer.mount}, which is mounted by itself`;
+    const message = `"${mount}" is inside ${outer.mount}, which is another server's mount point`;
     reader.report(["servers", at, "mount"], message);
   }
   for (const [at, spare] of spares.entries()) {
     if (servers.some(({ node }) => node === spare)) {
-      reader.report(["spares", at], `"${spare}" has a server of its own, so it is no spare`);
+      reader.report(["spares", at], `"${spare}" already runs a server, so it cannot be a spare`);
     } else if (spares.indexOf(spare) !== at) {
-      reader.report(["spares", at], `"${spare}" is there twice`);
+      reader.report(["spares", at], `"${spare}" is used twice`);
     }
   }
   if (nodes.length === 1) {
@@ -207,7 +214,7 @@ function compareDevices(
   reportRepeated(
     devices.map(({ name }) => name.toLowerCase()),
     (at) => {
-      reader.report(["fenceDevices", at, "name"], `"${devices[at]!.name}" is there twice`);
+      reader.report(["fenceDevices", at, "name"], `"${devices[at]!.name}" is used twice`);
     },
   );
   for (const [at, { name, outlets, nodes: fed }] of devices.entries()) {
@@ -226,11 +233,11 @@ function compareDevices(
       const owner = taken.get(plug);
       taken.set(plug, node);
       if (owner === undefined || owner === node) continue;
-      reader.report([...path, "outlets", node], `outlet ${plug} feeds ${owner} already`);
+      reader.report([...path, "outlets", node], `outlet ${plug} already powers ${owner}`);
     }
   }
   for (const node of nodes.filter((one) => !devices.some((device) => device.nodes.includes(one)))) {
-    const message = `none of them feeds ${node}: when it is lost, nothing of it could start elsewhere`;
+    const message = `no device can fence ${node}: if it is lost, its resources cannot fail over`;
     reader.report(["fenceDevices"], message);
   }
 }

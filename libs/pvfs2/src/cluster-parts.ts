@@ -1,4 +1,4 @@
-/** Resources of a CIB that make up a PVFS2 server: its address, its file system, its daemon. */
+/** Finds the CIB resources that make up a PVFS2 server: its address, file system and daemon. */
 import {
   type Cib,
   type XmlElement,
@@ -15,7 +15,7 @@ export interface ClusterPart {
   readonly id: string;
   readonly line: number | null;
   readonly parameters: ReadonlyMap<string, string>;
-  /** Group, or the resource itself. */
+  /** The id of the resource's group, or its own id if it has none. */
   readonly top: string;
 }
 
@@ -23,7 +23,10 @@ export interface ClusterParts {
   readonly daemons: readonly ClusterPart[];
   readonly addresses: readonly ClusterPart[];
   readonly mounts: readonly ClusterPart[];
-  /** Whether two of them are always on one node: by their group, or by colocation constraints. */
+  /**
+   * True if the two resources always run on the same node, through a group or colocation
+   * constraints.
+   */
   readonly moveTogether: (a: ClusterPart, b: ClusterPart) => boolean;
 }
 
@@ -43,7 +46,7 @@ export function clusterParts({ root }: Cib): ClusterParts {
   return {
     daemons: ofType(/^PVFS2$/),
     addresses: ofType(/^IPaddr2?$/),
-    // The 2007 document has a Filesystem-qla-monitor, too
+    // Also matches Filesystem-qla-monitor from the 2007 PVFS2 guide
     mounts: ofType(/^Filesystem(?:-|$)/),
     moveTogether: (a, b) => a.top === b.top || bond([a.id, a.top], [b.id, b.top]),
   };
@@ -80,7 +83,7 @@ function referred(set: XmlElement, root: XmlElement): XmlElement {
 
 type Bond = (a: readonly string[], b: readonly string[]) => boolean;
 
-/** Which ids are bound to each other, directly or by others. */
+/** Returns a test for whether ids are linked by mandatory colocations, directly or transitively. */
 function colocated(constraints: XmlElement | null): Bond {
   const leaders = new Map<string, string>();
   const leaderOf = (id: string): string => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { CONF_LENGTH_MAX, readConfText } from "./conf-text.ts";
 
-/** `section/name=value,value@line` of each option. */
+/** Formats each option as `section/name=value|value@line`. */
 function optionsOf(text: string): string {
   const { options } = readConfText(text);
   return options
@@ -11,49 +11,57 @@ function optionsOf(text: string): string {
 
 test.each([
   {
-    name: "options know their section",
+    name: "options record their section",
     text: "<Defaults>\nA 1\n</Defaults>\nB 2",
     want: "defaults/A=1@2 /B=2@4",
   },
-  { name: "tabs and blanks separate alike", text: "\tA \t 1\t2  ", want: "/A=1|2@1" },
+  { name: "tabs and spaces both separate values", text: "\tA \t 1\t2  ", want: "/A=1|2@1" },
   {
-    name: "lines end as on Windows",
+    name: "accepts CRLF line endings",
     text: "<Aliases>\r\nA 1\r\n</Aliases>\r\nB 2\r\n",
     want: "aliases/A=1@2 /B=2@4",
   },
   {
-    name: "sections are known in any letter case",
+    name: "section names are case-insensitive",
     text: "<DEFAULTS>\nA 1\n</defaults>\nB 2",
     want: "defaults/A=1@2 /B=2@4",
   },
   {
-    name: "a byte order mark is no part of a word",
+    name: "a byte order mark is ignored",
     text: "\uFEFF<Defaults>\nA 1\n</Defaults>",
     want: "defaults/A=1@2",
   },
   {
-    name: "comments end lines, and are lines",
+    name: "skips whole-line and trailing comments",
     text: "# A 1\n  # B 2\nC 3 # 4\n\nD 5",
     want: "/C=3@3 /D=5@5",
   },
   {
-    name: "a word right before a comment goes with it, as in pvfs2-server",
+    name: "a word directly before a comment is dropped, as in pvfs2-server",
     text: "A 1 2#3",
     want: "/A=1@1",
   },
   {
-    name: "quotes keep blanks and comment signs",
+    name: "quotes preserve spaces and #",
     text: `A "x # y" 'z "' `,
     want: `/A=x # y|z "@1`,
   },
-  { name: "a backslash keeps the next character", text: String.raw`A x\ y \#`, want: "/A=x y|#@1" },
   {
-    name: "a backslash at the end goes on in the next line",
+    name: "a backslash escapes the next character",
+    text: String.raw`A x\ y \#`,
+    want: "/A=x y|#@1",
+  },
+  {
+    name: "a trailing backslash continues the line",
     text: "A 1 \\\n 2 \\\r\n 3\nB 4",
     want: "/A=1|2|3@1 /B=4@4",
   },
-  { name: "two backslashes at the end do not", text: "A 1 \\\\\nB 2", want: "/A=1|\\@1 /B=2@2" },
-  { name: "options that nobody knows are kept", text: "Nonsense", want: "/Nonsense=@1" },
+  {
+    name: "two trailing backslashes do not continue the line",
+    text: "A 1 \\\\\nB 2",
+    want: "/A=1|\\@1 /B=2@2",
+  },
+  { name: "unknown options are kept", text: "Nonsense", want: "/Nonsense=@1" },
 ])("$name", ({ text, want }) => {
   expect(optionsOf(text)).toBe(want);
 });
@@ -65,41 +73,41 @@ test.each([
     want: "2: <defaults> is not closed: </defaults> is missing",
   },
   {
-    name: "one that is closed too early",
+    name: "an outer section closed before the inner one",
     text: "<Filesystem>\n<StorageHints>\n</Filesystem>",
     want: "2: <storagehints> is not closed: </storagehints> is missing",
   },
   {
-    name: "an end without a beginning",
+    name: "an end tag without a start tag",
     text: "</Defaults>",
-    want: "1: </Defaults> closes nothing",
+    want: "1: </Defaults> has no matching start tag",
   },
   {
-    name: "a mark before the first word",
+    name: "a byte order mark before the first word",
     text: "\uFEFF<Defaults>\n</Defaults>",
-    want: "1: the file begins with a byte order mark, by which pvfs2-server does not understand its first line: save it as UTF-8 without one",
+    want: "1: the file begins with a byte order mark, so pvfs2-server cannot parse its first line: save it as UTF-8 without one",
   },
   {
-    name: "a mark before a comment does no harm",
+    name: "a byte order mark before a comment does no harm",
     text: "\uFEFF# by hand\n<Defaults>\n</Defaults>",
     want: "",
   },
   {
-    name: "too many sections in each other",
+    name: "sections nested too deeply",
     text: "<a>\n".repeat(1_000),
     want: "17: <a> is nested too deeply",
   },
   {
-    name: "a text that is no configuration",
+    name: "an oversized text",
     text: "x".repeat(CONF_LENGTH_MAX + 1),
-    want: "1: the file has 1048577 characters; at most 1048576 are read",
+    want: "1: the file has 1048577 characters; the limit is 1048576",
   },
 ])("problem: $name", ({ text, want }) => {
   const { problems } = readConfText(text);
   expect(problems.map(({ line, message }) => `${line}: ${message}`).join("\n")).toBe(want);
 });
 
-test("a large text of continued lines is read quickly", () => {
+test("parses a large text of continuation lines quickly", () => {
   const { options } = readConfText("\\\n".repeat(CONF_LENGTH_MAX / 2));
   expect(options).toStrictEqual([]);
 });

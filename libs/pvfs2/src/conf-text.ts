@@ -1,26 +1,25 @@
 /**
- * The text of a PVFS2 or OrangeFS configuration as sections with options, by the rules of the
- * parser that pvfs2-server uses (dot.conf): names in any letter case, `#` begins a comment, quotes
- * and backslashes keep blanks, a backslash at the end joins two lines. Options that are not known
- * here are kept like any other.
+ * Parses a PVFS2 or OrangeFS configuration into sections and options, following pvfs2-server's
+ * parser (dot.conf): names are case-insensitive, `#` starts a comment, quotes and backslashes
+ * escape spaces, and a trailing backslash continues the line. Unknown options are kept.
  */
 
-/** A configuration is sent to every client as a whole, so real ones are far smaller. */
+/** Real configurations are far smaller, because the whole file is sent to every client. */
 export const CONF_LENGTH_MAX = 1_048_576;
-/** Real ones have three. */
+/** Real configurations nest three levels deep. */
 const DEPTH_MAX = 16;
-/** Whoever has so many to mend will look again anyway. */
+/** Parsing stops after this many problems. */
 const PROBLEMS_MAX = 20;
 
 export interface ConfOption {
-  /** As it is written. */
+  /** The name in its original letter case. */
   readonly name: string;
   readonly values: readonly string[];
   readonly line: number;
   readonly section: ConfSection;
 }
 
-/** A context, such as `<Defaults>`; the whole file is one without a name. */
+/** A section such as `<Defaults>`. The whole file is a section with an empty name. */
 export interface ConfSection {
   /** In lower case. */
   readonly name: string;
@@ -35,7 +34,7 @@ export interface ConfProblem {
 }
 
 export interface ConfText {
-  /** In the order of the file, whichever section they stand in. */
+  /** The options of all sections, in file order. */
   readonly options: readonly ConfOption[];
   readonly sections: readonly ConfSection[];
   readonly problems: readonly ConfProblem[];
@@ -43,7 +42,7 @@ export interface ConfText {
 
 export function readConfText(text: string): ConfText {
   if (text.length > CONF_LENGTH_MAX) {
-    const message = `the file has ${text.length} characters; at most ${CONF_LENGTH_MAX} are read`;
+    const message = `the file has ${text.length} characters; the limit is ${CONF_LENGTH_MAX}`;
     return { options: [], sections: [], problems: [{ line: 1, message }] };
   }
   const options: ConfOption[] = [];
@@ -63,7 +62,7 @@ export function readConfText(text: string): ConfText {
       sections.push(section);
     } else {
       const closed = enclosing(section, tag[2]!.toLowerCase());
-      if (closed === null) problems.push({ line, message: `${name} closes nothing` });
+      if (closed === null) problems.push({ line, message: `${name} has no matching start tag` });
       else problems.push(...unclosed(section, closed));
       section = closed?.parent ?? section;
     }
@@ -72,7 +71,7 @@ export function readConfText(text: string): ConfText {
   return { options, sections, problems };
 }
 
-/** The section itself or one around it; null: none is called so. */
+/** Returns the innermost section with this name, starting at `section`, or null. */
 function enclosing(section: ConfSection, name: string): ConfSection | null {
   for (let at: ConfSection | null = section; at !== null; at = at.parent) {
     if (at.name === name) return at;
@@ -80,7 +79,7 @@ function enclosing(section: ConfSection, name: string): ConfSection | null {
   return null;
 }
 
-/** Sections from the inner one up to the outer one, without that. */
+/** Reports each section from `inner` up to, but excluding, `outer` as unclosed. */
 function unclosed(inner: ConfSection, outer: ConfSection): ConfProblem[] {
   const problems: ConfProblem[] = [];
   for (let at: ConfSection | null = inner; at !== null && at !== outer; at = at.parent) {
@@ -94,12 +93,15 @@ function unclosed(inner: ConfSection, outer: ConfSection): ConfProblem[] {
 
 const BYTE_ORDER_MARK = "\uFEFF";
 
-/** Editors of Windows begin a file with it. pvfs2-server takes it for a part of the first word. */
+/**
+ * Some Windows editors write a byte order mark, which pvfs2-server treats as part of the first
+ * word.
+ */
 function markProblems(text: string): readonly ConfProblem[] {
   if (!text.startsWith(BYTE_ORDER_MARK) || !/^[^\s#]/.test(text.slice(1, 2))) return [];
   const message =
-    "the file begins with a byte order mark, by which pvfs2-server does not understand its first " +
-    "line: save it as UTF-8 without one";
+    "the file begins with a byte order mark, so pvfs2-server cannot parse its first line: " +
+    "save it as UTF-8 without one";
   return [{ line: 1, message }];
 }
 
@@ -108,7 +110,7 @@ interface LogicalLine {
   readonly content: string;
 }
 
-/** Lines with something in them, without the blanks around. */
+/** Yields the trimmed lines with continuations joined, skipping blank lines and comments. */
 function* logicalLines(text: string): Generator<LogicalLine> {
   const plain = text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text;
   const lines = plain.split(/\r?\n/);
@@ -128,7 +130,7 @@ function isContinued(line: string): boolean {
   return line.endsWith("\\") && !line.endsWith("\\\\");
 }
 
-/** Words behind the name of an option. */
+/** Splits the text after an option's name into values. */
 function valuesOf(text: string): readonly string[] {
   const values: string[] = [];
   let value = "";
@@ -140,7 +142,7 @@ function valuesOf(text: string): readonly string[] {
       if (char === quote) quote = "";
       else value += char;
     } else if (char === '"' || char === "'") quote = char;
-    // pvfs2-server drops a word with the comment that follows it without a blank
+    // pvfs2-server drops a word that is directly followed by `#`
     else if (char === "#") return values;
     else if (!/\s/.test(char)) value += char;
     else if (value !== "") {

@@ -1,4 +1,4 @@
-/** `12s`, `2m59s`: times in messages, as the other commands write them. */
+/** Formats a duration for messages, like the other commands: `12s`, `2m59s`. */
 export function durationText(ms: number): string {
   if (ms < 1000) return `${ms}ms`;
   const seconds = Math.round(ms / 100) / 10;

@@ -1,17 +1,17 @@
-/** A file to begin with: the cluster of the 2007 document. */
-export const EXAMPLE_DESCRIPTION: string = `# A PVFS2 (OrangeFS) file system whose servers move to another node when theirs is lost.
+/** The starter file that `pvfs2 generate --example` prints: the cluster of the 2007 PVFS2 guide. */
+export const EXAMPLE_DESCRIPTION: string = `# A PVFS2 (OrangeFS) file system whose servers fail over to another node.
 # Fill it in, then: quorate pvfs2 generate cluster.yaml --output-dir cluster
 
 fileSystem: pvfs2-fs       # clients mount tcp://virtualnode1:3334/pvfs2-fs
 # port: 3334
-# fstype: ext4             # of the shared devices, which are formatted already
+# fstype: ext4             # type of the shared devices, which must already be formatted
 
 # How long a silent node may take to resume before it is fenced: 3s on hardware, 10s on virtual
 # machines, 30s in a public cloud. Without this key it is chosen for the machine that runs the command.
 pauseTolerance: 3s
 
-# "node" is where the server runs when all is well, "name" and "address" are what clients know it by.
-# That is never the node's own address. Each device can be reached from every node.
+# "node" is where the server normally runs. "name" and "address" are the virtual host that clients
+# use, never the node's own address. Every device must be accessible from every node.
 servers:
   - node: node1
     name: virtualnode1
@@ -34,17 +34,17 @@ servers:
     device: /dev/disk/by-label/pvfs2-4
     mount: /san/pvfs2-4
 
-# Nodes without a server of their own: the first that a lost server goes to.
+# Nodes that run no server. A failover prefers them.
 spares: [node5]
 
-# Every node needs one, or nothing of it is started elsewhere. Agents and parameters are those of
+# Every node needs a fence device, or its server cannot fail over. For agents and parameters, see
 # docs/fence-devices.md. secret:pdu is the first line of /etc/quorate/secrets/pdu.
 fenceDevices:
   - name: pdu
     agent: apc-pdu-snmp
     parameters: { ip: 10.0.0.5, community: "secret:pdu" }
     outlets: { node1: 1, node2: 2, node3: 3, node4: 4, node5: 5 }   # two supplies: node1: [1, 6]
-  # The BMC of one node; where a node has several devices, its BMC is tried first:
+  # The BMC of one node. If a node has several devices, its BMC is tried first:
   # - name: bmc1
   #   agent: fence_ipmilan
   #   parameters: { ip: 10.0.0.11, lanplus: 1, username: admin, password: "secret:bmc" }

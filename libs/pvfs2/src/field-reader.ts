@@ -1,4 +1,4 @@
-/** Reads values that a person wrote, and collects what is wrong with them by field. */
+/** Validates user-written values and collects the problems by field path. */
 
 export type FieldPath = readonly (string | number)[];
 
@@ -9,16 +9,18 @@ export interface FieldProblem {
 
 interface TextRule {
   readonly pattern: RegExp;
-  /** What stands behind "expected". */
+  /** The text that follows "expected" in the error message. */
   readonly expected: string;
 }
 
-/** Longer ones are no names, paths or passwords. */
+/** No real name, path or password is longer. */
 const TEXT_MAX = 4096;
-/** Parameters or outlets of one device. */
+/** The maximum number of parameters or outlets of one device. */
 const ENTRIES_MAX = 256;
 
-/** What is wrong is read as something empty, so that the rest can be looked at, too. */
+/**
+ * An invalid field is read as an empty value, so that the remaining fields can still be checked.
+ */
 export class FieldReader {
   readonly #problems: FieldProblem[] = [];
 
@@ -73,7 +75,7 @@ export class FieldReader {
     return "";
   }
 
-  /** Names with a text each; a list of texts is one, separated by commas. */
+  /** Reads a mapping of names to strings. A list of strings is joined with commas. */
   texts(value: unknown, path: FieldPath): ReadonlyMap<string, string> {
     if (!isMapping(value) || Object.keys(value).length > ENTRIES_MAX) {
       this.report(path, `expected a mapping of at most ${ENTRIES_MAX} names to values`);
@@ -84,14 +86,14 @@ export class FieldReader {
       Object.entries(value).map(([name, one]) => {
         const items: readonly unknown[] = Array.isArray(one) ? one : [one];
         const parts = items.map((item) => this.text(item, [...path, name], rule));
-        if (!/^[\w.-]{1,64}$/.test(name)) this.report([...path, name], "is no name");
+        if (!/^[\w.-]{1,64}$/.test(name)) this.report([...path, name], "is not a valid name");
         return [name, parts.join(",")];
       }),
     );
   }
 }
 
-/** Has been told of already. */
+/** Marks a field whose problem has already been reported. */
 const WRONG = Symbol("wrong");
 
 function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {

@@ -1,18 +1,18 @@
-/** What is wrong with a configuration, for people and programs. */
+/** A problem found in a PVFS2 configuration. */
 
 /**
  * `error`: failover fails or loses data. `warning`: applications may notice a failover. `advice`:
- * it works, and could be quicker.
+ * failover works but could be quicker.
  */
 export type Severity = "error" | "warning" | "advice";
 
 export interface Finding {
   readonly severity: Severity;
-  /** Null: the CIB. */
+  /** Null if the finding is about the CIB. */
   readonly file: string | null;
-  /** From 1; null: the file as a whole. */
+  /** The 1-based line, or null if the finding is about the whole file. */
   readonly line: number | null;
   readonly message: string;
-  /** Lines to write instead; none where the message says what to do. */
+  /** Suggested replacement lines. Empty if the message itself says what to do. */
   readonly instead: readonly string[];
 }

@@ -1,9 +1,9 @@
 /**
- * Which handles each server gives to files: equal shares, first for metadata, then for data, as
- * pvfs2-genconfig of OrangeFS makes them.
+ * Divides the handle space equally among the servers, metadata ranges first and then data ranges,
+ * as OrangeFS's pvfs2-genconfig does.
  */
 export interface HandleRanges {
-  /** `3-4611686018427387904`, one for each server. */
+  /** One range per server, such as `3-4611686018427387904`. */
   readonly meta: readonly string[];
   readonly data: readonly string[];
 }

@@ -1,7 +1,7 @@
 /**
- * What the files of a PVFS2 file system say. PVFS2 up to 2.6 has one for all servers (fs.conf) and
- * one for each (server.conf); later releases and OrangeFS have one with a `<ServerOptions>` for
- * each.
+ * Reads the configuration files of a PVFS2 file system. PVFS2 up to 2.6 has a shared fs.conf and a
+ * server.conf per server. Later releases and OrangeFS have a single file with a `<ServerOptions>`
+ * section per server.
  */
 import { type ConfOption, type ConfSection, type ConfText, readConfText } from "./conf-text.ts";
 import type { Finding } from "./finding.ts";
@@ -18,7 +18,7 @@ export interface Setting {
   readonly line: number;
 }
 
-/** `tcp://virtualnode1:3334`. */
+/** An address such as `tcp://virtualnode1:3334`. */
 export interface ServerAddress {
   readonly transport: string;
   readonly host: string;
@@ -27,17 +27,17 @@ export interface ServerAddress {
 
 export interface Pvfs2Server {
   readonly alias: string;
-  /** One for each network that it is reached by. */
+  /** One address per network. */
   readonly addresses: readonly ServerAddress[];
   readonly file: string;
   readonly line: number;
   /**
-   * Options that hold for this server, in the order in which it reads them: of two the later wins.
+   * The options that apply to this server, in the order in which it reads them. The last one wins.
    */
   readonly settings: readonly Setting[];
-  /** Files that hold for it alone, as PVFS2 2.6 has them. */
+  /** The server's own configuration files (PVFS2 2.6). */
   readonly ownFiles: readonly string[];
-  /** Such a file was not given, and the configuration needs one. */
+  /** True if the server needs its own configuration file and none was given. */
   readonly lacksFile: boolean;
 }
 
@@ -45,24 +45,24 @@ export interface Pvfs2FileSystem {
   readonly name: string | null;
   readonly file: string;
   readonly line: number;
-  /** Those of `<StorageHints>`. */
+  /** The options in `<StorageHints>`. */
   readonly hints: readonly Setting[];
 }
 
 export interface Pvfs2Config {
   readonly servers: readonly Pvfs2Server[];
   readonly fileSystems: readonly Pvfs2FileSystem[];
-  /** Options that hold for clients. */
+  /** The options that apply to clients. */
   readonly clientSettings: readonly Setting[];
-  /** Where options for all servers stand; null: there is no such section. */
+  /** The position of the `<Defaults>` section, or null if there is none. */
   readonly defaultsAt: { readonly file: string; readonly line: number } | null;
-  /** Of the text itself. */
+  /** The problems found while parsing the files. */
   readonly findings: readonly Finding[];
-  /** Other files that are to be read in their places, and were not. */
+  /** `Include` directives. The files that they name are not read. */
   readonly includes: readonly Setting[];
 }
 
-/** `files`: that of the file system and those of servers, in any order. */
+/** `files` holds the file system's configuration and any per-server files, in any order. */
 export function readPvfs2Config(files: readonly ConfFile[]): Pvfs2Config {
   const read = files.map((file): ReadFile => ({ name: file.name, text: readConfText(file.text) }));
   const main = read.find(isMain);
@@ -85,7 +85,7 @@ export function readPvfs2Config(files: readonly ConfFile[]): Pvfs2Config {
   };
 }
 
-/** What a server goes by, or clients: the last one counts. */
+/** Returns the effective setting, which is the last one with any of these names. */
 export function lastSetting(settings: readonly Setting[], ...names: string[]): Setting | null {
   const wanted = names.map((name) => name.toLowerCase());
   return settings.findLast(({ name }) => wanted.includes(name.toLowerCase())) ?? null;
@@ -104,7 +104,7 @@ const NOTHING = {
   includes: [],
 } as const;
 
-/** Each is compared with all options. */
+/** Bounds the work, because every server is matched against every option. */
 const SERVERS_MAX = 1024;
 
 const MAIN_SECTIONS: ReadonlySet<string> = new Set(["aliases", "filesystem"]);
@@ -113,7 +113,9 @@ function isMain({ text }: ReadFile): boolean {
   return text.sections.some(({ name }) => MAIN_SECTIONS.has(name));
 }
 
-/** What else is wrong with a text that is something else does not matter. */
+/**
+ * Explains why no file is a file system configuration. Other problems in such files are irrelevant.
+ */
 function whyNoMain([first]: readonly ReadFile[]): Finding {
   const file = first?.name ?? "";
   const refusal = first?.text.sections.length === 0 ? first.text.problems[0] : undefined;
@@ -133,7 +135,7 @@ function settingsOf(file: ReadFile, holds: (option: ConfOption) => boolean): rea
     .map(({ name, values, line }) => ({ name, value: values[0] ?? "", file: file.name, line }));
 }
 
-/** Outside of all sections, as PVFS2 2.6 allows it, or in the defaults. */
+/** True for `<Defaults>` and for the top level, where PVFS2 2.6 also allows options. */
 function isGeneral(section: ConfSection): boolean {
   return section.parent === null || section.name === "defaults";
 }
@@ -147,7 +149,7 @@ function readServers(
     ({ name, section }) => name.toLowerCase() === "alias" && section.name === "aliases",
   );
   if (aliases.length > SERVERS_MAX) {
-    const message = `there are ${aliases.length} aliases; at most ${SERVERS_MAX} are read`;
+    const message = `there are ${aliases.length} aliases; the limit is ${SERVERS_MAX}`;
     findings.push(errorAt(main.name, aliases[0]!.line, message));
     return [];
   }
@@ -182,13 +184,13 @@ function readServers(
 
 function whyNobodys(file: ReadFile, host: Setting | null, main: ReadFile): string {
   if (isMain(file)) {
-    return `this is a file system of its own, beside that of ${main.name}: check one at a time`;
+    return `this file defines another file system than ${main.name}: check one at a time`;
   }
-  if (host === null) return "there is no HostID, so it is not known whose file this is";
+  if (host === null) return "there is no HostID, so the file cannot be matched to a server";
   return `no alias of ${main.name} has the address ${host.value}`;
 }
 
-/** They say where a server keeps its data. */
+/** The options that set a server's storage paths. */
 export const STORAGE_OPTIONS = [
   "StorageSpace",
   "DataStorageSpace",
@@ -202,7 +204,9 @@ function hostIdOf(file: ReadFile): Setting | null {
   );
 }
 
-/** `<ServerOptions>` speaks of a server from its line `Server ALIAS` on. */
+/**
+ * Within `<ServerOptions>`, options apply to the server named by the preceding `Server ALIAS` line.
+ */
 function appliesTo(alias: string): (option: ConfOption) => boolean {
   let own: ConfSection | null = null;
   return ({ name, values, section }) => {
@@ -239,22 +243,23 @@ function readFileSystems(main: ReadFile): readonly Pvfs2FileSystem[] {
   });
 }
 
-/** Options that speak of a server. */
+/** Options whose first value is a server alias. */
 const NAMING_OPTIONS: ReadonlySet<string> = new Set(["server", "range"]);
 
 function unknownAliases(main: ReadFile, servers: readonly Pvfs2Server[]): readonly Finding[] {
   const known = new Set(servers.map(({ alias }) => alias));
-  if (known.size === 0) return []; // which is reported separately
+  if (known.size === 0) return []; // missing servers are reported separately
   return main.text.options.flatMap(({ name, values: [alias = ""], line, section }) => {
     const isNaming = NAMING_OPTIONS.has(name.toLowerCase()) && section.parent !== null;
     if (!isNaming || known.has(alias)) return [];
-    const message = `pvfs2-server does not start: ${name} names "${alias}", which is no Alias`;
+    const message = `pvfs2-server will not start: ${name} refers to "${alias}", which is not an Alias`;
     return [errorAt(main.name, line, message)];
   });
 }
 
 /**
- * Where the options that failover needs may stand. Elsewhere pvfs2-server refuses the whole file.
+ * The sections in which each failover-related option is allowed. Anywhere else, pvfs2-server
+ * rejects the whole file.
  */
 const PLACES: Readonly<Record<string, readonly string[]>> = {
   trovesyncmeta: ["storagehints"],
@@ -279,9 +284,9 @@ function misplaced(read: readonly ReadFile[]): readonly Finding[] {
       const places = Object.hasOwn(PLACES, key) ? PLACES[key]! : null;
       const isOldForm = section.parent === null && places?.includes("defaults") === true;
       if (places === null || isOldForm || places.includes(section.name)) return [];
-      const where = section.parent === null ? "outside of all sections" : `in <${section.name}>`;
+      const where = section.parent === null ? "outside any section" : `in <${section.name}>`;
       const right = places.map((place) => SECTION_NAMES[place]).join(" or ");
-      const message = `${name} stands ${where}, where pvfs2-server refuses it: move it to ${right}`;
+      const message = `${name} is ${where}, where pvfs2-server rejects it: move it to ${right}`;
       return [errorAt(file, line, message)];
     }),
   );

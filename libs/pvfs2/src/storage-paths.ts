@@ -1,13 +1,16 @@
-/** Where a server keeps its data and their names. */
+/** Finds the paths in which a server stores its data and metadata. */
 import { type Pvfs2Server, type Setting, STORAGE_OPTIONS, lastSetting } from "./pvfs2-config.ts";
 
 export interface StoragePath {
-  /** Without blanks or slashes that change nothing. */
+  /** The normalized path, without redundant slashes or `.` segments. */
   readonly path: string;
   readonly setting: Setting;
 }
 
-/** `StorageSpace`, the older word, sets both. Each path once. */
+/**
+ * Returns the server's distinct storage paths. The older option `StorageSpace` sets both the data
+ * and the metadata path.
+ */
 export function pathsOf({ settings }: Pick<Pvfs2Server, "settings">): readonly StoragePath[] {
   const [both, ...single] = STORAGE_OPTIONS;
   const used = single
@@ -19,7 +22,7 @@ export function pathsOf({ settings }: Pick<Pvfs2Server, "settings">): readonly S
 
 export interface SharedPath {
   readonly owners: readonly string[];
-  /** Of the first one. */
+  /** The setting of the first owner. */
   readonly setting: Setting;
 }
 
@@ -39,7 +42,7 @@ export function plainPath(path: string): string {
   return path.replaceAll(/\/(?:\.?\/)*/g, "/").replace(/(?<=.)\/\.?$/, "");
 }
 
-/** Whether a path lies in a directory, or is it. */
+/** True if the path is the directory or lies inside it. */
 export function liesIn(path: string, directory: string): boolean {
   const outer = plainPath(directory);
   return path === outer || path.startsWith(outer === "/" ? outer : `${outer}/`);

@@ -54,8 +54,12 @@ test.each([
   { option: "21200ms", notice: "20000ms/b1", want: 21_200 },
   { option: "21199ms", notice: "20000ms/b1", want: /is 21199 ms, and .* up to 21200 ms/ },
   { option: "0", notice: "20000ms/b1", want: /is 0/ },
-  { option: "30s", notice: null, want: /has not said in this life/ },
-  { option: "30s", notice: "20000ms/b0", want: /has not said in this life/ },
+  { option: "30s", notice: null, want: /has not announced a watchdog since it last booted/ },
+  {
+    option: "30s",
+    notice: "20000ms/b0",
+    want: /has not announced a watchdog since it last booted/,
+  },
 ])("with $option, after $notice: $want", ({ option, notice, want }) => {
   const wait = watchdogWait(document(option, notice), { node: "node1", bootId: "b1" });
   if (typeof want === "number") expect(wait).toEqual({ ok: true, waitMs: want });

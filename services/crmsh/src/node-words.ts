@@ -1,4 +1,4 @@
-/** `crm node ...`. Where the node is left out, it is the one on which this is typed. */
+/** Translates `crm node ...`. If the node is omitted, the local node is used. */
 import { type Word, calls, readAttributeWords, refused, tool } from "./words.ts";
 
 function onNode(node: string | undefined): readonly string[] {
@@ -69,6 +69,6 @@ export const NODE_WORDS: Readonly<Record<string, Word>> = {
   attribute: attributes("-l", "forever"),
   "status-attr": attributes("-l", "reboot"),
   utilization: attributes("-z"),
-  clearstate: refused("say that a node is off with: quorate fence confirm NODE"),
+  clearstate: refused("to confirm that a node is off, run: quorate fence confirm NODE"),
   server: refused("the addresses of the nodes are in quorate.yaml"),
 };

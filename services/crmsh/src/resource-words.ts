@@ -1,4 +1,4 @@
-/** `crm resource ...`. */
+/** Translates `crm resource ...`. */
 import { type Meaning, type Word, calls, readAttributeWords, refused, tool } from "./words.ts";
 
 function ofEach(make: (resource: string) => readonly string[][]): Word {
@@ -16,7 +16,9 @@ function role(value: string): Word {
   return ofEach((resource) => [meta(resource, "target-role", value)]);
 }
 
-/** `RESOURCE [NODE] [LIFETIME] [force]`, in any order behind the resource. */
+/**
+ * Translates `RESOURCE [NODE] [LIFETIME] [force]`. The optional arguments may come in any order.
+ */
 function moving(flag: string): Word {
   return {
     usage: "RESOURCE [NODE] [LIFETIME] [force]",
@@ -36,7 +38,7 @@ function moving(flag: string): Word {
   };
 }
 
-/** `[RESOURCE] [NODE]`. */
+/** Translates a subcommand that takes `[RESOURCE] [NODE]`. */
 function looking(flag: string): Word {
   return {
     usage: "[RESOURCE] [NODE]",
@@ -70,7 +72,7 @@ function failCount([resource, verb, node, value, ...more]: readonly string[]): M
   if (verb === "delete" || (verb === "set" && value === "0")) {
     return calls(tool("crm_failcount", "-D", ...target));
   }
-  const instead = "fail counts are counted by the cluster; they can be shown and deleted";
+  const instead = "fail counts are maintained by the cluster; they can only be shown or deleted";
   return verb === "set" ? { kind: "refused", instead } : null;
 }
 
@@ -141,7 +143,9 @@ export const RESOURCE_WORDS: Readonly<Record<string, Word>> = {
   param: attributes(null),
   meta: attributes("-m"),
   utilization: attributes("-z"),
-  trace: refused("agents are not traced; what they say is in the log of the executor"),
-  untrace: refused("agents are not traced; what they say is in the log of the executor"),
-  secret: refused("write passwords into a file, and name that in the parameter `..._script`"),
+  trace: refused("agent tracing is not supported; agent output is in the executor's log"),
+  untrace: refused("agent tracing is not supported; agent output is in the executor's log"),
+  secret: refused(
+    "keep the password in a file, and name that file in the agent's `..._script` parameter",
+  ),
 };

@@ -1,9 +1,11 @@
-/** Carries out what command lines of crmsh mean. */
+/** Runs translated crmsh command lines. */
 import { type CliEnvironment, EXIT } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
 import type { Translation } from "./translate.ts";
 
-/** `run`: one command line of `quorate`. Returns the exit code of the last that ran. */
+/**
+ * `run` executes one `quorate` command line. Returns the exit code of the last command that ran.
+ */
 export async function runCrmsh(
   translation: Translation,
   environment: CliEnvironment,
@@ -17,7 +19,8 @@ export async function runCrmsh(
   for (const [at, args] of translation.calls.entries()) {
     const code = await run(args);
     if (code === EXIT.ok) continue;
-    // A restart that ends between its stop and its start leaves the resource stopped
+    // List the skipped steps: a restart that fails between stop and start leaves the resource
+    // stopped
     const left = translation.calls.slice(at + 1).map((words) => `  quorate ${words.join(" ")}\n`);
     if (left.length > 0) environment.writeError(visibleText(`Not done:\n${left.join("")}`));
     return code;

@@ -1,13 +1,13 @@
-/** `quorate crm ...` and `quorate pcs ...` read their words themselves. */
+/** Recognizes `quorate crm ...` and `quorate pcs ...`, which parse their own arguments. */
 
 export interface ToolCall {
-  /** What stands behind the name. */
+  /** The arguments after `crm` or `pcs`. */
   readonly args: readonly string[];
-  /** Of `--connect` before it. */
+  /** The value of a preceding `--connect`. */
   readonly connect?: string;
 }
 
-/** Null: it is another command. */
+/** Returns null if the arguments are for a different command. */
 export function toolCallOf(name: "crm" | "pcs", args: readonly string[]): ToolCall | null {
   const [first = "", second = "", ...rest] = args;
   if (first === name) return { args: args.slice(1) };

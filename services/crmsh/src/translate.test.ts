@@ -1,4 +1,4 @@
-/** Command lines as how-tos have them, and what they are here. */
+/** Tests the translation of crmsh command lines as they appear in how-tos. */
 import { describe, expect, test } from "vitest";
 import { fakeCliEnvironment } from "../../../integration-tests/peers/cli-environment.ts";
 import { runCrmsh } from "./run-crmsh.ts";
@@ -6,13 +6,13 @@ import { translate } from "./translate.ts";
 
 function meaningOf(line: string): string {
   const meant = translate(line.split(" "));
-  if (meant === null) return "no word of crmsh";
+  if (meant === null) return "not a crmsh command";
   if (meant.kind === "usage") return meant.problem;
   if (meant.kind === "refused") return `refused: ${meant.instead}`;
   return meant.calls.map((args) => args.join(" ")).join("; ");
 }
 
-test("what is left undone after a failure is told", async () => {
+test("lists the skipped steps after a failure", async () => {
   let told = "";
   const environment = fakeCliEnvironment({ writeError: (text: string) => void (told += text) });
   const code = await runCrmsh(
@@ -57,8 +57,8 @@ describe("crm", () => {
     ["cib new test", "crm crm_shadow -c test"],
     ["cib new test empty", "crm crm_shadow -e test"],
     ["cib commit test", "crm crm_shadow -C test --force"],
-    ["crm_mon -1", "no word of crmsh"],
-    ["cibadmin -Q", "no word of crmsh"],
+    ["crm_mon -1", "not a crmsh command"],
+    ["cibadmin -Q", "not a crmsh command"],
   ])("%s", (line, want) => expect(meaningOf(line)).toBe(want));
 
   test.each([
@@ -68,5 +68,5 @@ describe("crm", () => {
     ["cib list", "crm cib takes one of new, reset, use, commit"],
     ["ra list", "usage: crm ra list CLASS"],
     ["status nix", "usage: crm status ["],
-  ])("%s: says what to type", (line, want) => expect(meaningOf(line).startsWith(want)).toBe(true));
+  ])("%s prints usage help", (line, want) => expect(meaningOf(line).startsWith(want)).toBe(true));
 });

@@ -1,11 +1,14 @@
-/** Command lines of crmsh: `crm resource stop web`, `crm node standby`, `crm status`. Pure. */
+/**
+ * Translates crmsh command lines such as `crm resource stop web`, `crm node standby` and `crm
+ * status`. Pure.
+ */
 import { NODE_WORDS } from "./node-words.ts";
 import { RESOURCE_WORDS } from "./resource-words.ts";
 import { type Meaning, type Word, calls, refused, tool } from "./words.ts";
 
 export type Translation = Meaning | { readonly kind: "usage"; readonly problem: string };
 
-/** Words behind `crm status`, and the flags of crm_mon. */
+/** Maps the arguments of `crm status` to crm_mon flags. */
 const STATUS_FLAGS: Readonly<Record<string, string>> = {
   bynode: "-n",
   inactive: "-r",
@@ -48,7 +51,7 @@ const AGENTS: Word = {
 
 const IN_YAML = "nodes, addresses and keys are in quorate.yaml: see deploy/README.md";
 
-/** What stands behind `crm` by itself. */
+/** The top-level `crm` commands that have no subcommand table. */
 const TOP_WORDS: Readonly<Record<string, Word>> = {
   status: STATUS,
   st: STATUS,
@@ -56,13 +59,14 @@ const TOP_WORDS: Readonly<Record<string, Word>> = {
   verify: { usage: "", make: () => calls(["configure", "verify"]) },
   ra: AGENTS,
   cluster: refused(
-    "systemctl starts and stops the cluster on a node, and `quorate node stop` takes a node out first",
+    "use systemctl to start or stop the cluster on a node; " +
+      "`quorate node stop` takes the node out of the cluster first",
   ),
   corosync: refused(IN_YAML),
-  options: refused("there is nothing to set"),
-  site: refused("tickets are not granted or revoked in a running cluster; crm_ticket tells them"),
-  history: refused("quorate history and quorate events tell the past"),
-  report: refused("quorate history and quorate events tell the past; the logs are in the journal"),
+  options: refused("crmsh options are not supported"),
+  site: refused("tickets cannot be granted or revoked in a running cluster; crm_ticket shows them"),
+  history: refused("use quorate history and quorate events"),
+  report: refused("use quorate history and quorate events; the logs are in the journal"),
   script: refused("write the statements into a file: quorate configure load update FILE"),
   template: refused("write the statements into a file: quorate configure load update FILE"),
 };
@@ -100,10 +104,10 @@ const LEVELS: Readonly<Record<string, Readonly<Record<string, Word>>>> = {
   cib: CIB_WORDS,
 };
 
-/** Flags of crm itself that mean nothing here, as nothing asks back and each call waits. */
+/** Global crm flags that are ignored, because no command prompts and every command waits. */
 const IGNORED = /^(?:-[Fdw]|--(?:force|wait|debug))$/;
 
-/** `args`: behind `crm`. Null: these are no words of crmsh. */
+/** `args` are the arguments after `crm`. Returns null if they are not a crmsh command. */
 export function translate(args: readonly string[]): Translation | null {
   const from = args.findIndex((arg) => !IGNORED.test(arg));
   const [first = "", ...rest] = from < 0 ? [] : args.slice(from);

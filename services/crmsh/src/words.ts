@@ -1,17 +1,17 @@
 /**
- * What one command of crmsh becomes here: other command lines, or a word on what to do instead.
- * Pure.
+ * Types for translating one crmsh command to other command lines, or to advice on what to use
+ * instead. Pure.
  */
 
 export interface Word {
-  /** What stands behind it, as its usage line shows it. */
+  /** The arguments, as shown in the usage line. */
   readonly usage: string;
-  /** Null: the arguments do not fit. */
+  /** Returns null if the arguments are invalid. */
   readonly make: (args: readonly string[]) => Meaning | null;
 }
 
 export type Meaning =
-  /** Arguments of `quorate`, one call after the other while they succeed. */
+  /** `quorate` command lines, run in order until one fails. */
   | { readonly kind: "calls"; readonly calls: readonly (readonly string[])[] }
   | { readonly kind: "refused"; readonly instead: string };
 
@@ -19,7 +19,9 @@ export function calls(...all: readonly (readonly string[])[]): Meaning {
   return { kind: "calls", calls: all };
 }
 
-/** One of Pacemaker's tools. Null and undefined are left out. */
+/**
+ * Builds the command line for one of Pacemaker's tools. Null and undefined arguments are omitted.
+ */
 export function tool(name: string, ...args: readonly (string | null | undefined)[]): string[] {
   return ["crm", name, ...args.filter((arg): arg is string => typeof arg === "string")];
 }
@@ -28,7 +30,7 @@ export function refused(instead: string): Word {
   return { usage: "...", make: () => ({ kind: "refused", instead }) };
 }
 
-/** `set NAME VALUE`, `delete NAME` or `show NAME`, of an attribute. */
+/** Parses `set NAME VALUE`, `delete NAME` or `show NAME`. */
 export function readAttributeWords(args: readonly string[]): {
   readonly verb: "delete" | "set" | "show";
   readonly name: string;

@@ -567,7 +567,9 @@ describe("cib changes", () => {
     const old = `<cluster_property_set id="old">\n<attributes><nvpair id="old-1" name="startup_fencing" value="true"/></attributes>`;
     write("part.xml", `${old}</cluster_property_set>`);
     expect(await run(["cib", "create", "--section", "crm_config", "part.xml"]), errors).toBe(0);
-    expect(errors).toMatch(/^part\.xml:1:1: warning: .*upgraded to that of today$/m);
+    expect(errors).toMatch(
+      /^part\.xml:1:1: warning: .*upgraded from Heartbeat 2\.0 syntax to the current schema$/m,
+    );
     expect(errors).toMatch(
       /^part\.xml:2:13: warning: .*startup_fencing is startup-fencing today$/m,
     );
@@ -577,7 +579,7 @@ describe("cib changes", () => {
       `${old.replace("startup_fencing", "default_resource_stickiness")}</cluster_property_set>`,
     );
     expect(await run(["cib", "modify", "--section", "crm_config", "part.xml"])).toBe(65);
-    expect(errors).toMatch(/^part\.xml:1:1: error: .*stand in another place today/m);
+    expect(errors).toMatch(/^part\.xml:1:1: error: .*the current schema keeps .* elsewhere/m);
   });
 
   test("does not send an invalid document", async () => {

@@ -1,6 +1,6 @@
 /**
- * The location constraint that a move leaves, under the id and in the form that crm_resource gives
- * it. Pure.
+ * Builds the location constraint for a resource move, with the same id and form that crm_resource
+ * uses. Pure.
  */
 import type { CibOperation, XmlElement } from "../types.ts";
 import { attribute, child, children, descendants, findById, makeElement } from "../xml/element.ts";
@@ -10,11 +10,11 @@ import { BAN_PREFIX, PREFER_PREFIX } from "./small-edits.ts";
 export interface MoveWish {
   readonly resource: string;
   readonly node: string;
-  /** Drawn to the node, or kept away from it. */
+  /** "prefer" pins the resource to the node; "ban" keeps it off the node. */
   readonly kind: "ban" | "prefer";
-  /** Promoted: only that role. */
+  /** "Promoted" limits the constraint to the promoted role. */
   readonly role: "Promoted" | "Started";
-  /** Null: it stays until it is cleared. */
+  /** Expiry time in epoch milliseconds, or null if the constraint stays until it is cleared. */
   readonly endMs: number | null;
 }
 
@@ -38,7 +38,10 @@ export function moveConstraint(wish: MoveWish): XmlElement {
   ]);
 }
 
-/** One that is there is replaced: merging would leave its old rule in it. */
+/**
+ * Creates the constraint, or replaces an existing one with the same id. A merge would keep the old
+ * rule.
+ */
 export function putConstraint(root: XmlElement, constraint: XmlElement): CibOperation {
   const xml = serializeXml(constraint);
   const isThere = findById(root, attribute(constraint, "id") ?? "") !== null;
@@ -53,7 +56,7 @@ export function removeConstraints(ids: readonly string[]): CibOperation {
   return { kind: "delete", section: "constraints", xml };
 }
 
-/** The node that such a constraint is about. */
+/** Returns the node that a move constraint names. */
 export function nodeOfMove(constraint: XmlElement): string | null {
   const rule = child(constraint, "rule");
   if (rule === null) return attribute(constraint, "node");
@@ -61,14 +64,14 @@ export function nodeOfMove(constraint: XmlElement): string | null {
   return expression === undefined ? null : attribute(expression, "value");
 }
 
-/** When it ends; null: it does not. */
+/** Returns the expiry time of a move constraint, or null if it does not expire. */
 export function endOfMove(constraint: XmlElement): number | null {
   const date = [...descendants(constraint)].find(({ name }) => name === "date_expression");
   const endMs = Date.parse((date === undefined ? null : attribute(date, "end")) ?? "");
   return Number.isNaN(endMs) ? null : endMs;
 }
 
-/** `2026-12-20 08:26:01Z`. */
+/** Formats a time for a `date_expression`: `2026-12-20 08:26:01Z`. */
 export function dateText(atMs: number): string {
   return `${new Date(atMs).toISOString().slice(0, 19).replace("T", " ")}Z`;
 }

@@ -1,22 +1,25 @@
-/** What moves have left in the CIB. Pure. */
+/** Lists the constraints that resource moves and bans have left in the CIB. Pure. */
 import type { XmlElement } from "../types.ts";
 import { attribute, child, children } from "../xml/element.ts";
 import { endOfMove, nodeOfMove } from "./move-constraint.ts";
 import { BAN_PREFIX, PREFER_PREFIX } from "./small-edits.ts";
 
 export interface MoveInForce {
-  /** Of the constraint. */
+  /** The id of the constraint. */
   readonly id: string;
   readonly resource: string;
   readonly node: string;
-  /** Drawn to the node, or kept away from it. */
+  /** "prefer" pins the resource to the node; "ban" keeps it off the node. */
   readonly kind: "ban" | "prefer";
   readonly isPromotedOnly: boolean;
-  /** Null: it stays until it is cleared. */
+  /** Expiry time in epoch milliseconds, or null if the constraint stays until it is cleared. */
   readonly endMs: number | null;
 }
 
-/** In the order of the CIB. `root`: the CIB, or its section of constraints alone. */
+/**
+ * Returns the move constraints in document order. `root` is the CIB or just its `constraints`
+ * section.
+ */
 export function movesInForce(root: XmlElement): readonly MoveInForce[] {
   const constraints = child(child(root, "configuration") ?? root, "constraints") ?? root;
   return children(constraints, "rsc_location").flatMap((one): readonly MoveInForce[] => {

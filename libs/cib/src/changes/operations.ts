@@ -1,5 +1,6 @@
 /**
- * What the everyday changes do to the CIB: the command and the gRPC calls make the same ones. Pure.
+ * Builds the CIB operations for common administrative changes, for both the CLI and the gRPC API.
+ * Pure.
  */
 import { nodeAttributeXml } from "../pair-edit.ts";
 import type { CibOperation, XmlElement } from "../types.ts";
@@ -14,8 +15,8 @@ import { movesInForce } from "./moves-in-force.ts";
 import { metaAttributeXml, movesOf } from "./small-edits.ts";
 
 /**
- * The new wish first, so that nothing moves twice; then what older moves say against it, or once
- * said.
+ * Returns the operations for a move. The new constraint is written first, so that the resource does
+ * not move twice. Then expired or conflicting move constraints are removed.
  */
 export function moveOperations(
   root: XmlElement,
@@ -31,13 +32,13 @@ export function moveOperations(
   return older.length === 0 ? [put] : [put, removeConstraints(older.map(({ id }) => id))];
 }
 
-/** Takes away what moves of the resource have left; null: there is nothing. */
+/** Removes the resource's move constraints. Returns null if it has none. */
 export function clearOperation(root: XmlElement, resource: string): CibOperation | null {
   const moves = movesOf(root, resource);
   return moves.length === 0 ? null : removeConstraints(moves);
 }
 
-/** Null: the CIB has no such resource. */
+/** Sets a meta attribute of a resource. Returns null if the resource does not exist. */
 export function metaOperation(
   root: XmlElement,
   setting: { readonly resource: string; readonly name: string; readonly value: string },
@@ -46,7 +47,7 @@ export function metaOperation(
   return xml === null ? null : { kind: "modify", section: "resources", xml, allowCreate: false };
 }
 
-/** Lets a resource run, or stops it for good. */
+/** Enables or disables a resource by setting its `target-role`. */
 export function enableOperation(
   root: XmlElement,
   { resource, enabled }: { readonly resource: string; readonly enabled: boolean },
@@ -55,7 +56,7 @@ export function enableOperation(
   return metaOperation(root, { resource, name: "target-role", value });
 }
 
-/** A permanent attribute; null: the CIB has no such node. */
+/** Sets a permanent node attribute. Returns null if the node does not exist. */
 export function nodeOperation(
   root: XmlElement,
   setting: { readonly node: string; readonly name: string; readonly value: string },

@@ -1,7 +1,7 @@
 /**
- * Small changes of the CIB that commands make: one attribute of a node, one meta attribute of a
- * resource. Pure: the present document in, XML for a `modify` out. A pair that exists already is
- * changed where it stands, whatever its ids.
+ * Helpers for commands that edit a resource or node: they look up elements in the current CIB and
+ * build the XML for a `modify` operation. An existing nvpair is updated in place, whatever its id.
+ * Pure.
  */
 import { pairIn } from "../pair-edit.ts";
 import type { XmlElement } from "../types.ts";
@@ -23,8 +23,8 @@ interface MetaSetting {
 }
 
 /**
- * The resource with the meta attribute, for section `resources`; null when there is no such
- * resource.
+ * Returns the XML that sets the meta attribute, for the `resources` section, or null if the
+ * resource does not exist.
  */
 export function metaAttributeXml(root: XmlElement, setting: MetaSetting): string | null {
   const resource = findResource(root, setting.resource);
@@ -43,7 +43,7 @@ export function findResource(root: XmlElement, id: string): XmlElement | null {
   return found !== null && RESOURCE_NAMES.has(found.name) ? found : null;
 }
 
-/** The transient attributes of a node that have this name. */
+/** True if the node has a transient attribute with this name. */
 export function hasTransientAttribute(root: XmlElement, node: string, name: string): boolean {
   const state = child(root, "status")?.children.find(
     (entry) => entry.name === "node_state" && attribute(entry, "uname") === node,

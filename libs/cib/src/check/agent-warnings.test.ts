@@ -1,4 +1,4 @@
-/** Resources against what their agents say of themselves. */
+/** Tests the validation of resources against their agents' metadata. */
 import { expect, test } from "vitest";
 import type { XmlElement } from "../types.ts";
 import { parseXml } from "../xml/parse-xml.ts";
@@ -44,14 +44,14 @@ function warningsOf(resources: string, facts: AgentFacts | null = MOUNT): readon
 }
 
 test.each([
-  { name: "all is right", resources: disk(set("device", "directory")), want: [] },
+  { name: "accepts valid parameters", resources: disk(set("device", "directory")), want: [] },
   {
-    name: "a misspelt one that was required is told once",
+    name: "reports a misspelt required parameter once",
     resources: disk(set("device", "directroy", "directroy")),
     want: ["disk: ocf:test:mount has no parameter directroy; did you mean directory?"],
   },
   {
-    name: "a wrong value, but no secret",
+    name: "reports wrong values without revealing secrets",
     resources: disk(
       set("device", "directory").replace(
         "</",
@@ -59,17 +59,17 @@ test.each([
       ),
     ),
     want: [
-      'disk: ocf:test:mount takes no tries="a few": expected an integer',
-      "disk: ocf:test:mount takes no pin_password=...: expected an integer",
+      'disk: ocf:test:mount does not accept tries="a few": expected an integer',
+      "disk: ocf:test:mount does not accept pin_password=...: expected an integer",
     ],
   },
   {
-    name: "what is like an older name means the newer one",
+    name: "suggests the new name for a misspelt deprecated name",
     resources: disk(set("device", "dirold")),
     want: ["disk: ocf:test:mount has no parameter dirold; did you mean directory?"],
   },
   {
-    name: "a part of a name, and what is like no name",
+    name: "suggests a name for a substring, and none for an unrelated word",
     resources: disk(set("device", "directory", "netmask", "speed")),
     want: [
       "disk: ocf:test:mount has no parameter netmask; did you mean cidr_netmask?",
@@ -77,35 +77,35 @@ test.each([
     ],
   },
   {
-    name: "required ones that are missing, but for those with a default",
+    name: "reports missing required parameters that have no default",
     resources: disk(""),
     want: ["disk: ocf:test:mount needs the parameters device, directory"],
   },
-  { name: "the older name of one", resources: disk(set("device", "dir_old")), want: [] },
+  { name: "accepts a deprecated name", resources: disk(set("device", "dir_old")), want: [] },
   {
-    name: "what the manager gives, and what traces an agent",
+    name: "accepts cluster and tracing parameters",
     resources: disk(set("device", "directory", "OCF_CHECK_LEVEL", "trace_ra", "CRM_meta_timeout")),
     want: [],
   },
   {
-    name: "from a template, which alone needs not have all",
+    name: "inherits from a template, which may be incomplete",
     resources: `<template id="t" class="ocf" provider="test" type="mount">${set("device")}</template>
       ${disk(set("directory"), `template="t"`)}`,
     want: [],
   },
   {
-    name: "from a group around it",
+    name: "inherits from the enclosing group",
     resources: `<group id="g">${set("device")}${disk(set("directory"))}</group>`,
     want: [],
   },
   {
-    name: "from another resource by id-ref, of a set and of a pair",
+    name: "follows id-ref on sets and pairs",
     resources: `${disk(`<instance_attributes id-ref="shared"/><instance_attributes id="own"><nvpair id-ref="dir"/></instance_attributes>`)}
       <primitive id="other"><instance_attributes id="shared"><nvpair name="device" value="1"/><nvpair id="dir" name="directory" value="1"/></instance_attributes></primitive>`,
     want: [],
   },
   {
-    name: "a reference that leads nowhere: nobody knows what it would give",
+    name: "reports nothing as missing if a reference dangles",
     resources: disk(`<instance_attributes id-ref="nowhere"/>`),
     want: [],
   },
@@ -113,14 +113,14 @@ test.each([
   expect(warningsOf(resources)).toEqual(want);
 });
 
-test("an agent that is not here, and one of which nothing is known", () => {
+test("warns about a missing agent, but not about one without metadata", () => {
   const said =
     "disk: ocf:test:mount is not installed on this machine; did you mean ocf:test:mount?";
   expect(warningsOf(disk(""), ABSENT)).toEqual([said]);
   expect(warningsOf(disk(set("speed")), null)).toEqual([]);
 });
 
-test("what changed: a new one, one that is another now, and the users of a template that is", () => {
+test("changedResources finds new and modified resources, and users of a modified template", () => {
   const template = (more: string): string => `<template id="t" type="mount">${more}</template>`;
   const user = `<primitive id="user" template="t"/>`;
   const same = `<primitive id="same" type="mount"/>`;

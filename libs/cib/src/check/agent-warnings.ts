@@ -1,6 +1,7 @@
 /**
- * Resources held against what their agents say of themselves: misspelt agents and parameters, and
- * parameters that are missing. All are warnings, for scripts rely on what was accepted once.
+ * Validates resources against their agents' metadata: misspelt agents and parameters, wrong values
+ * and missing parameters. These are only warnings, because scripts rely on configurations that were
+ * accepted before.
  */
 import { type Issue, maskValue } from "@quorate/core";
 import { similarName } from "../similar-name.ts";
@@ -22,28 +23,31 @@ export interface KnownParameter {
   readonly deprecated: boolean;
   /** The agent marks the value as a secret. */
   readonly private?: boolean;
-  /** The older name, which means the same. */
+  /** The deprecated parameter name that this parameter replaces. */
   readonly obsoletes: string | null;
-  /** As the agent says it: integer, boolean, select ... */
+  /** The type in the agent's metadata: integer, boolean, select, ... */
   readonly type?: string;
-  /** The values that a `select` takes. */
+  /** The allowed values of a `select` parameter. */
   readonly options?: readonly string[];
 }
 
 export type AgentFacts =
   | { readonly kind: "known"; readonly parameters: readonly KnownParameter[] }
-  /** It is not on this machine; `similar` is, and may have been meant. */
+  /**
+   * The agent is not installed on this machine. `similar` is an installed agent with a similar
+   * name.
+   */
   | { readonly kind: "absent"; readonly similar: string };
 
-/** Null: nobody knows. `definition`: a primitive or template that names its agent. */
+/** Looks up the agent of a primitive or template. Returns null if no information is available. */
 export type FactsOf = (definition: XmlElement) => AgentFacts | null;
 
-/** What every agent may be given: the manager and the agents' shell functions read it. */
+/** Parameters that any agent accepts, because the cluster or the OCF shell functions read them. */
 const COMMON = /^(?:CRM_meta_|OCF_|trace_|crm_feature_set$)/;
 
 const VALUE_SHOWN = 60;
 
-/** `resources`: primitives and templates of the document, which are told of in this order. */
+/** Returns the warnings for the given primitives and templates, in the order of `resources`. */
 export function agentWarnings(
   root: XmlElement,
   resources: readonly XmlElement[],
@@ -55,19 +59,22 @@ export function agentWarnings(
     if (facts === null) return [];
     const agent = agentName(definition);
     if (facts.kind === "known") return parameterWarnings(root, resource, { agent, facts });
-    if (definition !== resource) return []; // told of the template
+    if (definition !== resource) return []; // already reported for the template
     const text = `${agent} is not installed on this machine; did you mean ${facts.similar}?`;
     return [warning(resource, text)];
   });
 }
 
-/** `ocf:heartbeat:IPaddr2`. */
+/** Returns the full agent name, such as `ocf:heartbeat:IPaddr2`. */
 export function agentName(definition: XmlElement): string {
   const parts = ["class", "provider", "type"];
   return parts.flatMap((name) => attribute(definition, name) ?? []).join(":");
 }
 
-/** Primitives and templates that are new in `after` or not as they were, also by their template. */
+/**
+ * Returns the primitives and templates that are new or modified in `after`, and the primitives
+ * whose template is.
+ */
 export function changedResources(before: XmlElement, after: XmlElement): readonly XmlElement[] {
   const old = new Map(resourcesOf(before).map((one) => [attribute(one, "id"), one]));
   const isChanged = (one: XmlElement): boolean => {
@@ -88,7 +95,10 @@ export function resourcesOf(root: XmlElement): readonly XmlElement[] {
   return [...descendants(resources)].filter(({ name }) => ["primitive", "template"].includes(name));
 }
 
-/** Where the agent of each resource is named: its template, or itself. */
+/**
+ * Returns the elements that name the resources' agents: each resource's template, or the resource
+ * itself.
+ */
 export function definitionsOf(
   root: XmlElement,
   resources: readonly XmlElement[],
@@ -125,7 +135,10 @@ function parameterWarnings(
     if (expected === null) continue;
     const { secrets } = maskValue(name, value, { isPrivate: parameter?.private === true });
     const shown = secrets.length > 0 ? "..." : JSON.stringify(value.slice(0, VALUE_SHOWN));
-    const issue = warning(resource, `${agent} takes no ${name}=${shown}: expected ${expected}`);
+    const issue = warning(
+      resource,
+      `${agent} does not accept ${name}=${shown}: expected ${expected}`,
+    );
     wrong.push({ ...issue, place: pair.place ?? issue.place });
   }
   const meant = new Set<string>();
@@ -139,7 +152,8 @@ function parameterWarnings(
     return { ...issue, place: place ?? issue.place };
   });
   const found = [...misspelt, ...wrong];
-  if (resource.name === "template") return found; // its resources may have the rest
+  // its primitives may supply the missing parameters
+  if (resource.name === "template") return found;
   const missing = missingNames(root, resource, parameters).filter((name) => !meant.has(name));
   if (missing.length === 0) return found;
   const what = missing.length === 1 ? "the parameter" : "the parameters";
@@ -174,8 +188,9 @@ function missingNames(
 const AROUND: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 
 /**
- * Names of all that the resource may get: its own parameters, those of its template and of what is
- * around it, whatever their rules say. Null: a reference leads nowhere, so nobody knows.
+ * Returns the names of all parameters that the resource may receive: its own, its template's and
+ * those of an enclosing group, clone or bundle. Rules are ignored. Returns null if a dangling
+ * `id-ref` makes the set unknown.
  */
 function givenNames(root: XmlElement, resource: XmlElement): ReadonlySet<string> | null {
   const resources = child(child(root, "configuration") ?? root, "resources") ?? root;
@@ -203,7 +218,9 @@ function givenNames(root: XmlElement, resource: XmlElement): ReadonlySet<string>
   return names;
 }
 
-/** What `id-ref` names, or the element itself. */
+/**
+ * Resolves `id-ref`. Returns the element itself if it has none, and null if the reference dangles.
+ */
 function referred(root: XmlElement, element: XmlElement): XmlElement | null {
   const reference = attribute(element, "id-ref");
   return reference === null ? element : findById(root, reference);

@@ -1,6 +1,6 @@
 /**
- * Constraints that tie resources together one after the other. A decision follows such a chain to
- * its end, for each of its resources.
+ * Limits the length of colocation and order chains, because the scheduler follows a chain to its
+ * end for every resource in it.
  */
 import type { XmlElement } from "../types.ts";
 import { parseBoolean } from "../values.ts";
@@ -9,13 +9,13 @@ import type { IssueList, Position } from "./issue-list.ts";
 
 const CHAIN_MAX = 500;
 
-/** By constraint: the attributes that name the two resources. */
+/** For each constraint type, the two attributes that name its resources. */
 const ENDS: Readonly<Record<string, readonly [string, string]>> = {
   rsc_colocation: ["rsc", "with-rsc"],
   rsc_order: ["first", "then"],
 };
 
-/** `position`: the section of the constraints. */
+/** `position` must point to the `constraints` section. */
 export function checkChains(position: Position, issues: IssueList): void {
   for (const [name, ends] of Object.entries(ENDS)) {
     const constraints = children(position.element, name);
@@ -24,7 +24,7 @@ export function checkChains(position: Position, issues: IssueList): void {
       issues.add(
         "error",
         position,
-        `<${name}> ties ${length} resources in one chain, from ${from} on; at most ${CHAIN_MAX} are accepted`,
+        `<${name}> chains ${length} resources, starting at ${from}; at most ${CHAIN_MAX} are accepted`,
       );
   }
 }
@@ -51,15 +51,17 @@ function readTies(
   return ties;
 }
 
-/** Members of a set that is not sequential stand beside each other: one is as good as all. */
+/**
+ * Members of a non-sequential set do not depend on each other, so the first represents them all.
+ */
 function readRow(set: XmlElement): (string | null)[] {
   const ids = children(set, "resource_ref").map((reference) => attribute(reference, "id"));
   return parseBoolean(attribute(set, "sequential")) === false ? ids.slice(0, 1) : ids;
 }
 
 /**
- * Each resource is looked at once, so that in a circle this is one way round it and not always the
- * longest.
+ * Visits each resource once. In a graph with cycles, the result may therefore be shorter than the
+ * longest chain.
  */
 function longestChain(ties: Ties): { readonly length: number; readonly from: string } {
   const lengths = new Map<string, number>();

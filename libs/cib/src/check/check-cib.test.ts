@@ -13,7 +13,7 @@ import { ISSUES_MAX } from "./issue-list.ts";
 
 const COMPLETE = readFileSync(new URL("../../testdata/complete.xml", import.meta.url), "utf8");
 
-/** Each issue as `severity path: message`. */
+/** Checks the document and formats each issue as `severity path: message`. */
 function issues(text: string, options: CheckOptions = {}): string[] {
   const parsed = parseXml(text);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
@@ -22,7 +22,7 @@ function issues(text: string, options: CheckOptions = {}): string[] {
   );
 }
 
-/** A valid document with this inside its sections. */
+/** Builds a valid document with the given section contents. */
 function cib(sections: {
   config?: string;
   nodes?: string;
@@ -51,7 +51,7 @@ function dummy(id: string, inside = ""): string {
 describe("a document with every element of the schema", () => {
   test("has no issue", () => expect(issues(COMPLETE, { unknownNames: "error" })).toEqual([]));
 
-  test("really has every element", () => {
+  test("contains every element of the schema", () => {
     const parsed = parseXml(COMPLETE);
     const found = new Set(
       parsed.ok ? [...descendants(parsed.value)].map((element) => element.name) : [],
@@ -61,9 +61,8 @@ describe("a document with every element of the schema", () => {
     ).toEqual([]);
   });
 
-  // Any attribute that is required, or any that is not known, must be missed or found wherever it
-  // stands.
-  test("is refused without any one of its required attributes, and with a strange one anywhere", () => {
+  // A missing required attribute or an unknown attribute must be detected on every element.
+  test("is rejected if any required attribute is removed or an unknown one is added", () => {
     const parsed = parseXml(COMPLETE);
     if (!parsed.ok) throw new Error("testdata");
     for (const element of descendants(parsed.value)) {
@@ -88,7 +87,7 @@ describe("a document with every element of the schema", () => {
   });
 });
 
-test("every kind of value in the tables is one that is checked", () => {
+test("every value kind in the schema tables is validated", () => {
   const kinds = new Set(
     [...CONFIGURATION_SCHEMA.values(), ...STATUS_SCHEMA.values()].flatMap((rule) =>
       [...rule.attributes.values()].map(({ kind }) => kind),
@@ -204,7 +203,7 @@ describe("structure", () => {
     })),
   ])("$want", ({ text, want }) => expect(issues(text)).toEqual([want]));
 
-  test("places are those of the start tags", () => {
+  test("issues point to the start tag", () => {
     const parsed = parseXml(`<cib>\n <configuration>\n  <strange/>\n </configuration>\n</cib>`);
     const found = parsed.ok
       ? checkCib(parsed.value).find((issue) => issue.path.endsWith("strange"))
@@ -241,7 +240,7 @@ describe("values", () => {
     ).toEqual([]);
   });
 
-  test.each(["", "infinity", "5.5", "many"])("%j is no score", (score) => {
+  test.each(["", "infinity", "5.5", "many"])("%j is not a score", (score) => {
     expect(
       issues(
         cib({
@@ -252,7 +251,7 @@ describe("values", () => {
     ).toHaveLength(1);
   });
 
-  test("times that cannot be read have a default, so they are warnings", () => {
+  test("an unparsable time is only a warning, because it has a default", () => {
     const text = cib({
       resources: dummy(
         "a",
@@ -276,7 +275,7 @@ describe("ids and references", () => {
     ]);
   });
 
-  test("nodes, users and references may have the name of something else", () => {
+  test("nodes, users and references may share an id with another element", () => {
     expect(
       issues(
         cib({
@@ -291,31 +290,31 @@ describe("ids and references", () => {
   test.each([
     {
       constraints: `<rsc_location id="l" rsc="b" node="n" score="1"/>`,
-      want: `rsc="b" names no resource, template or tag: it is ignored`,
+      want: `rsc="b" is not a resource, template or tag; the reference is ignored`,
     },
     {
       constraints: `<rsc_colocation id="l" rsc="a" with-rsc="b"/>`,
-      want: `with-rsc="b" names no resource, template or tag: it is ignored`,
+      want: `with-rsc="b" is not a resource, template or tag; the reference is ignored`,
     },
     {
       constraints: `<rsc_order id="l" first="b" then="a"/>`,
-      want: `first="b" names no resource, template or tag: it is ignored`,
+      want: `first="b" is not a resource, template or tag; the reference is ignored`,
     },
     {
       constraints: `<rsc_order id="l" first="a" then="b"/>`,
-      want: `then="b" names no resource, template or tag: it is ignored`,
+      want: `then="b" is not a resource, template or tag; the reference is ignored`,
     },
     {
       constraints: `<rsc_ticket id="l" rsc="b" ticket="t"/>`,
-      want: `rsc="b" names no resource, template or tag: it is ignored`,
+      want: `rsc="b" is not a resource, template or tag; the reference is ignored`,
     },
     {
       constraints: `<rsc_order id="l"><resource_set id="s"><resource_ref id="b"/></resource_set></rsc_order>`,
-      want: `id="b" names no resource, template or tag: it is ignored`,
+      want: `id="b" is not a resource, template or tag; the reference is ignored`,
     },
     {
       rest: `<tags><tag id="t"><obj_ref id="b"/></tag></tags>`,
-      want: `obj_ref names "b", which does not exist`,
+      want: `obj_ref refers to "b", which does not exist`,
     },
     {
       rest: `<acls><acl_target id="u"><role id="b"/></acl_target></acls>`,
@@ -323,11 +322,11 @@ describe("ids and references", () => {
     },
     {
       rest: `<rsc_defaults><meta_attributes id-ref="b"/></rsc_defaults>`,
-      want: `id-ref="b" names no <meta_attributes>: it is ignored`,
+      want: `id-ref="b" does not match any <meta_attributes>; the reference is ignored`,
     },
     {
       rest: `<fencing-topology><fencing-level id="f" target="n" index="1" devices="a"/></fencing-topology>`,
-      want: `device "a" is no fence device of this document`,
+      want: `device "a" is not a configured fence device`,
     },
     {
       nodes: `<node id="1" uname="n"/>`,
@@ -344,11 +343,11 @@ describe("ids and references", () => {
     { value: "ssd", want: [] },
     { value: "ssd:-INFINITY", want: [] },
     { value: "", want: [] },
-    { value: "sdd", want: ["there is no tag sdd; it is ignored"] },
-    { value: "web", want: ["tag web has no node; it is ignored"] },
+    { value: "sdd", want: ["tag sdd does not exist; the preference is ignored"] },
+    { value: "web", want: ["tag web contains no nodes; the preference is ignored"] },
     {
       value: "ssd:high",
-      want: ["expected a tag, or TAG:SCORE such as ssd:100; it is ignored"],
+      want: ["expected a tag, or TAG:SCORE such as ssd:100; the preference is ignored"],
     },
   ])("quorate-prefer-tag=$value", ({ value, want }) => {
     const pair = `<nvpair id="n" name="quorate-prefer-tag" value="${value}"/>`;
@@ -360,15 +359,17 @@ describe("ids and references", () => {
     expect(issues(text).map((issue) => issue.replace(/^warning .*": /, ""))).toEqual(want);
   });
 
-  test("a constraint on what is inside of a clone may be ignored", () => {
+  test("warns about a constraint on a resource inside a clone", () => {
     const constraints = `<rsc_colocation id="l" rsc="b" with-rsc="a"/>`;
     const resources = `${dummy("b")}<clone id="c">${dummy("a")}</clone>`;
     expect(issues(cib({ resources, constraints }))).toEqual([
-      expect.stringMatching(/: with-rsc="a" is inside of c: name c, or it may be ignored$/),
+      expect.stringMatching(
+        /: with-rsc="a" is inside clone c and may be ignored; refer to c instead$/,
+      ),
     ]);
   });
 
-  test("templates, tags, guests and the nodes they make can be named", () => {
+  test("constraints may refer to templates, tags and guest nodes", () => {
     const guest = dummy(
       "vm",
       `<meta_attributes id="m"><nvpair id="n" name="remote-node" value="guest"/></meta_attributes>`,
@@ -389,9 +390,9 @@ describe("ids and references", () => {
     ).toEqual([]);
   });
 
-  test("a primitive without its template means nothing", () => {
+  test("rejects a primitive whose template does not exist", () => {
     expect(issues(cib({ resources: `<primitive id="p" template="q"/>` }))).toEqual([
-      expect.stringMatching(/^error .*template="q" names no template$/),
+      expect.stringMatching(/^error .*template="q" does not match any template$/),
     ]);
   });
 });
@@ -410,7 +411,7 @@ describe("names and values of options", () => {
     {
       name: "short_resource_names",
       value: "true",
-      want: ["cluster option short_resource_names is of the past and has no effect"],
+      want: ["cluster option short_resource_names is obsolete and has no effect"],
     },
     {
       name: "stonith-enable",
@@ -453,7 +454,7 @@ describe("names and values of options", () => {
     );
   });
 
-  test("where a document is our own, unknown names are errors, old ones are not", () => {
+  test("unknownNames=error rejects unknown option names, but not obsolete ones", () => {
     expect(issues(option("my-own-note", "x"), { unknownNames: "error" })).toEqual([
       expect.stringMatching(/^error /),
     ]);
@@ -462,7 +463,7 @@ describe("names and values of options", () => {
     ]);
   });
 
-  test("meta-attributes of resources, operations and alerts have names of their own", () => {
+  test("resources, operations and alerts each have their own meta-attribute names", () => {
     const set = `<meta_attributes id="m"><nvpair id="n" name="timeout" value="1s"/></meta_attributes>`;
     expect(issues(cib({ resources: dummy("a", set) }))).toEqual([
       expect.stringContaining("unknown meta-attribute timeout"),
@@ -474,8 +475,8 @@ describe("names and values of options", () => {
   });
 });
 
-describe("what is not refused", () => {
-  test("status: programs may write more than we know", () => {
+describe("lenient cases", () => {
+  test("unknown content in the status section only causes warnings", () => {
     const status = `<node_state id="1" uname="n" new="1"><future/><lrm_resource/></node_state><node_state/>`;
     expect(issues(cib({ status })).every((issue) => issue.startsWith("warning"))).toBe(true);
     expect(issues(cib({ status })).map((issue) => issue.replace(/;.*/, ""))).toEqual([
@@ -492,13 +493,13 @@ describe("what is not refused", () => {
   });
 });
 
-test("a hopeless document gives a bounded list that says how much it leaves out", () => {
+test("the issue list is bounded and reports how many issues were omitted", () => {
   const found = issues(cib({ resources: "<x/>".repeat(ISSUES_MAX + 5) }));
   expect(found).toHaveLength(ISSUES_MAX + 1);
   expect(found.at(-1)).toBe("error : 5 further problems are not listed");
 });
 
-describe("sizes beyond any cluster", () => {
+describe("size limits", () => {
   const many = (count: number, make: (at: number) => string): string =>
     Array.from({ length: count }, (_, at) => make(at)).join("");
   test.each([
@@ -511,7 +512,7 @@ describe("sizes beyond any cluster", () => {
         cib({ nodes: many(count, (at) => `<node id="${at}" uname="n${at}"/>`) }),
     },
     {
-      name: "members of a group, wherever it stands",
+      name: "members of a group inside a clone",
       most: 500,
       path: '/cib/configuration/resources/clone[@id="c"]/group[@id="g"]',
       what: "<group> has 501 <primitive>",
@@ -521,10 +522,10 @@ describe("sizes beyond any cluster", () => {
         }),
     },
     {
-      name: "resources tied to one another",
+      name: "a chain of colocations",
       most: 500,
       path: "/cib/configuration/constraints",
-      what: "<rsc_colocation> ties 501 resources in one chain, from p0 on",
+      what: "<rsc_colocation> chains 501 resources, starting at p0",
       make: (count: number) =>
         cib({
           resources: many(count, (at) => dummy(`p${at}`)),
@@ -535,10 +536,10 @@ describe("sizes beyond any cluster", () => {
         }),
     },
     {
-      name: "resources of a set, in a circle",
+      name: "an ordered set that forms a cycle",
       most: 500,
       path: "/cib/configuration/constraints",
-      what: "<rsc_order> ties 501 resources in one chain, from p0 on",
+      what: "<rsc_order> chains 501 resources, starting at p0",
       make: (count: number) =>
         cib({
           resources: many(count, (at) => dummy(`p${at}`)),
@@ -553,7 +554,7 @@ describe("sizes beyond any cluster", () => {
     expect(issues(make(most + 1).replace("pacemaker-3.9", "none"))).toHaveLength(1);
   });
 
-  test("resources beside each other in a set make no chain", () => {
+  test("a non-sequential resource set does not count as a chain", () => {
     const references = many(600, (at) => `<resource_ref id="p${at}"/>`),
       resources = many(601, (at) => dummy(`p${at}`));
     const constraints = `<rsc_order id="o"><resource_set id="s" sequential="false">${references}</resource_set><resource_set id="t"><resource_ref id="p600"/></resource_set></rsc_order>`;

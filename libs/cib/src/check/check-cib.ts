@@ -1,7 +1,7 @@
 /**
- * Is a tree a valid CIB of the newest schema? Structure, values, ids, references and option names,
- * all problems at once, each with path and place. Source of what is allowed: Pacemaker's published
- * schema (pacemaker-3.9).
+ * Validates a tree against the newest CIB schema: structure, values, ids, references and option
+ * names. Reports all problems at once, each with its path and source position. The rules come from
+ * Pacemaker's published schema (pacemaker-3.9).
  */
 import type { Issue } from "@quorate/core";
 import { CONFIGURATION_SCHEMA } from "../schema/schema-configuration.ts";
@@ -18,17 +18,17 @@ import type { Position } from "./issue-list.ts";
 
 export interface CheckOptions {
   /**
-   * Severity of option names nobody knows (a misspelling, or a name an agent keeps there). Default
+   * Severity of unknown option names (a misspelling, or an agent's private option). Default
    * "warning".
    */
   readonly unknownNames?: "warning" | "error";
-  /** False: the status section, by far the largest, is not looked at. Default true. */
+  /** Set to false to skip the status section, which is by far the largest. Default true. */
   readonly status?: boolean;
 }
 
 /**
- * Empty when the tree is valid; no error when it is usable. Of a tree with `validate-with="none"`
- * only the sizes are checked.
+ * Returns the issues found. The tree is usable if none is an error. With `validate-with="none"`,
+ * only the size limits are checked.
  */
 export function checkCib(root: XmlElement, options: CheckOptions = {}): Issue[] {
   const issues = new IssueList();

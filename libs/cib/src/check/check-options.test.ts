@@ -1,6 +1,6 @@
 /**
- * Legal values are those of Pacemaker 2.1.5's own description of its options (`pacemaker-schedulerd
- * metadata` and so on).
+ * The legal values come from Pacemaker 2.1.5's option metadata (such as `pacemaker-schedulerd
+ * metadata`).
  */
 import { describe, expect, test } from "vitest";
 import { OPTIONS_WITHOUT_EFFECT } from "../options/option-names.ts";
@@ -19,10 +19,7 @@ function messages(config: string, resources = ""): string[] {
 const pair = (name: string, value: string): string =>
   `<nvpair id="p" name="${name}" value="${value}"/>`;
 
-/**
- * What is said about the value of a cluster option; whether the option has an effect is another
- * matter.
- */
+/** Returns the messages about a cluster option's value, without the "has no effect" warning. */
 function aboutCluster(name: string, value: string): string[] {
   const said = messages(`<cluster_property_set id="o">${pair(name, value)}</cluster_property_set>`);
   return said.filter((message) => !message.includes("has no effect"));
@@ -36,7 +33,7 @@ function aboutResource(name: string, value: string): string[] {
   );
 }
 
-/** Names as Pacemaker groups them, with what it takes and what it does not. */
+/** Option names grouped by their type in Pacemaker, with valid and invalid values. */
 const CLUSTER = {
   number: {
     names: [
@@ -96,21 +93,18 @@ const CLUSTER = {
   },
 } as const;
 
-describe.each(Object.entries(CLUSTER))(
-  "cluster options that are a %s",
-  (_, { names, good, bad }) => {
-    test.each(names)("%s", (name) => {
-      for (const value of good) expect(aboutCluster(name, value), value).toEqual([]);
-      for (const value of bad) {
-        expect(aboutCluster(name, value), value).toEqual([
-          expect.stringMatching(/^warning .*: expected .*; the default is used$/),
-        ]);
-      }
-    });
-  },
-);
+describe.each(Object.entries(CLUSTER))("cluster options of type %s", (_, { names, good, bad }) => {
+  test.each(names)("%s", (name) => {
+    for (const value of good) expect(aboutCluster(name, value), value).toEqual([]);
+    for (const value of bad) {
+      expect(aboutCluster(name, value), value).toEqual([
+        expect.stringMatching(/^warning .*: expected .*; the default is used$/),
+      ]);
+    }
+  });
+});
 
-test("every cluster option is in one of these groups, is a choice of words, or free text", () => {
+test("every cluster option is in one of these groups, an enum, or free text", () => {
   const grouped = new Set<string>(Object.values(CLUSTER).flatMap(({ names }) => names));
   const others = Object.entries(CLUSTER_OPTIONS).filter(
     ([name, { kind }]) => !grouped.has(name) && typeof kind === "string",
@@ -119,7 +113,7 @@ test("every cluster option is in one of these groups, is a choice of words, or f
 });
 
 describe("options without effect", () => {
-  test.each([...OPTIONS_WITHOUT_EFFECT.keys()])("%s is named as such", (name) => {
+  test.each([...OPTIONS_WITHOUT_EFFECT.keys()])("warns that %s has no effect", (name) => {
     expect(CLUSTER_OPTIONS).toHaveProperty(name);
     const said = messages(
       `<cluster_property_set id="o">${pair(name, "#default")}</cluster_property_set>`,
@@ -133,7 +127,7 @@ describe("options without effect", () => {
     );
   });
 
-  test("it is said what is done instead", () => {
+  test("the warning says what Quorate does instead", () => {
     expect(
       messages(
         `<cluster_property_set id="o">${pair("fencing-max-attempts", "INFINITY")}</cluster_property_set>`,

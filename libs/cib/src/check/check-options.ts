@@ -1,6 +1,6 @@
 /**
- * Names and values of options: cluster options, meta-attributes of resources, of operations and of
- * alerts.
+ * Validates the names and values of cluster options and of resource, operation and alert
+ * meta-attributes.
  */
 import { editDistance } from "@quorate/core";
 import {
@@ -45,7 +45,7 @@ const OPERATION: Names = {
 };
 const ALERT: Names = { what: "alert option", known: ALERT_OPTIONS, legacy: NONE };
 
-/** Kinds of meta-attributes of which an unreadable value is 0, whatever the default is. */
+/** For these kinds of meta-attribute, an unparsable value counts as 0 instead of the default. */
 const COUNTS_AS_ZERO: ReadonlySet<OptionKind> = new Set(["integer", "score", "threshold", "time"]);
 
 const PARENTS: Readonly<Record<string, Names>> = {
@@ -64,15 +64,15 @@ const PARENTS: Readonly<Record<string, Names>> = {
 };
 
 /**
- * Agents and administrators may keep names of their own there, so by default an unknown one is a
- * warning.
+ * Agents and administrators may store their own options, so an unknown name is only a warning by
+ * default.
  */
 export interface OptionCheck {
   readonly issues: IssueList;
   readonly unknownNames: "warning" | "error";
 }
 
-/** Checks one set of options; elements that are none are passed over. */
+/** Checks a `cluster_property_set` or `meta_attributes` element. Other elements are ignored. */
 export function checkOptionSet(position: Position, check: OptionCheck): void {
   const { element, above } = position;
   if (
@@ -117,12 +117,15 @@ function checkOption(position: Position, names: Names, check: OptionCheck): void
 }
 
 function unknownName(name: string, names: Names): string {
-  if (names.legacy.has(name)) return `${names.what} ${name} is of the past and has no effect`;
+  if (names.legacy.has(name)) return `${names.what} ${name} is obsolete and has no effect`;
   const similar = Object.keys(names.known).find((known) => isSimilar(known, name));
   return `unknown ${names.what} ${name}${similar === undefined ? "" : `; did you mean ${similar}?`}`;
 }
 
-/** A misspelling: `_` for `-`, another case, or one or two letters wrong, missing or too many. */
+/**
+ * True if `given` looks like a misspelling of `known`: `_` for `-`, different case, or an edit
+ * distance of up to 2.
+ */
 function isSimilar(known: string, given: string): boolean {
   const plain = given.toLowerCase().replaceAll("_", "-");
   return (

@@ -1,4 +1,4 @@
-/** Does `quorate-prefer-tag` name a tag that has nodes? */
+/** Checks that `quorate-prefer-tag` names a tag that contains nodes. */
 import { PREFER_TAG, parsePreferredTag } from "../options/preferred-tag.ts";
 import { attribute } from "../xml/element.ts";
 import type { Definitions } from "./check-references.ts";
@@ -9,7 +9,7 @@ export function checkPreferredTag(position: Position, known: Definitions, issues
   if (above?.element.name !== "meta_attributes" || attribute(element, "name") !== PREFER_TAG)
     return;
   const value = attribute(element, "value") ?? "";
-  // Empty: no preference, whatever rsc_defaults or the group say
+  // An empty value means no preference, and overrides rsc_defaults and the group
   if (value === "" || value.toLowerCase() === "#default") return;
   const problem = problemOf(value, known);
   if (problem !== null)
@@ -18,9 +18,10 @@ export function checkPreferredTag(position: Position, known: Definitions, issues
 
 function problemOf(value: string, { tags, nodes }: Definitions): string | null {
   const preferred = parsePreferredTag(value);
-  if (preferred === null) return "expected a tag, or TAG:SCORE such as ssd:100; it is ignored";
+  if (preferred === null)
+    return "expected a tag, or TAG:SCORE such as ssd:100; the preference is ignored";
   const tagged = tags.get(preferred.tag);
-  if (tagged === undefined) return `there is no tag ${preferred.tag}; it is ignored`;
+  if (tagged === undefined) return `tag ${preferred.tag} does not exist; the preference is ignored`;
   const hasNode = nodes.size === 0 || tagged.some((name) => nodes.has(name.toLowerCase()));
-  return hasNode ? null : `tag ${preferred.tag} has no node; it is ignored`;
+  return hasNode ? null : `tag ${preferred.tag} contains no nodes; the preference is ignored`;
 }

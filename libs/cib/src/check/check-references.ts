@@ -1,7 +1,7 @@
 /**
- * Ids are unique; what one element says about another exists. A constraint on something that does
- * not exist is ignored by the scheduler, as Pacemaker does, so that is a warning; a primitive
- * without its template means nothing, so that is an error.
+ * Checks that ids are unique and that references resolve. A constraint on a missing resource is a
+ * warning, because the scheduler ignores it, as Pacemaker does. A primitive whose template is
+ * missing is an error.
  */
 import { definesId } from "../schema/schema-configuration.ts";
 import type { XmlElement } from "../types.ts";
@@ -10,8 +10,8 @@ import type { IssueList, Position } from "./issue-list.ts";
 import { pathOf } from "./issue-list.ts";
 
 /**
- * Roles that a cluster has though no `acl_role` defines them: see ready-roles.ts of
- * @quorate/access.
+ * Roles that exist without an `acl_role` element. They are defined in built-in-roles.ts of
+ * `@quorate/access`.
  */
 export const READY_ROLES = ["observer", "operator", "administrator"] as const;
 const READY: ReadonlySet<string> = new Set(READY_ROLES);
@@ -19,16 +19,16 @@ const READY: ReadonlySet<string> = new Set(READY_ROLES);
 const RESOURCE_NAMES = new Set(["primitive", "group", "clone", "master", "bundle", "template"]);
 const BUNDLE_CONTAINERS = new Set(["docker", "podman", "rkt"]);
 
-/** What the document defines. Made by `collect`, used by `checkReferences`. */
+/** The ids and names that the document defines. Built by `collect` for `checkReferences`. */
 export interface Definitions {
-  /** Element names by id; ids are unique, apart from the errors reported. */
+  /** Maps each id to its element name. For a duplicate id, the first element wins. */
   readonly byId: ReadonlyMap<string, string>;
-  /** Resources, templates and tags: what a constraint may name. */
+  /** The ids that a constraint may refer to: resources, templates and tags. */
   readonly constrainable: ReadonlySet<string>;
-  /** The clone around a resource, by the id of the resource. */
+  /** Maps the id of a cloned resource to the id of its clone. */
   readonly cloned: ReadonlyMap<string, string>;
   readonly fenceDevices: ReadonlySet<string>;
-  /** What each tag is on: ids, and names of nodes. */
+  /** Maps each tag to its members: element ids and node names. */
   readonly tags: ReadonlyMap<string, readonly string[]>;
   /**
    * Cluster, remote and guest nodes, in lower case; empty when the document lists no cluster node.
@@ -36,7 +36,7 @@ export interface Definitions {
   readonly nodes: ReadonlySet<string>;
 }
 
-/** Gathers definitions of the configuration and reports ids that are used twice. */
+/** Collects the configuration's definitions and reports duplicate ids. */
 export function collect(positions: readonly Position[], issues: IssueList): Definitions {
   const byId = new Map<string, string>();
   const firstUse = new Map<string, Position>();
@@ -88,7 +88,7 @@ function cloneAround({ above }: Position): string | null {
     : cloneAround(above);
 }
 
-/** Names of nodes that come into being through a resource. */
+/** Returns the names of the remote, guest or bundle nodes that the element creates. */
 function remoteNodes(element: XmlElement): string[] {
   if (element.name === "nvpair" && attribute(element, "name") === "remote-node")
     return [attribute(element, "value") ?? ""];
@@ -110,24 +110,26 @@ function remoteNodes(element: XmlElement): string[] {
   return Array.from({ length: replicas }, (_, at) => `${attribute(element, "id") ?? ""}-${at}`);
 }
 
-/** Checks what one element refers to. */
+/** Checks the references of a single element. */
 export function checkReferences(position: Position, known: Definitions, issues: IssueList): void {
   const { element } = position;
   const warn = (message: string): void => issues.add("warning", position, message);
   for (const name of constraintAttributes(element)) {
     const target = attribute(element, name);
     if (target !== null && !known.constrainable.has(target))
-      warn(`${name}="${target}" names no resource, template or tag: it is ignored`);
+      warn(`${name}="${target}" is not a resource, template or tag; the reference is ignored`);
     const clone = known.cloned.get(target ?? "");
     if (clone !== undefined)
-      warn(`${name}="${target}" is inside of ${clone}: name ${clone}, or it may be ignored`);
+      warn(
+        `${name}="${target}" is inside clone ${clone} and may be ignored; refer to ${clone} instead`,
+      );
   }
   const template = element.name === "primitive" ? attribute(element, "template") : null;
   if (template !== null && known.byId.get(template) !== "template")
-    issues.add("error", position, `template="${template}" names no template`);
+    issues.add("error", position, `template="${template}" does not match any template`);
   const idRef = attribute(element, "id-ref");
   if (idRef !== null && known.byId.get(idRef) !== element.name)
-    warn(`id-ref="${idRef}" names no <${element.name}>: it is ignored`);
+    warn(`id-ref="${idRef}" does not match any <${element.name}>; the reference is ignored`);
   checkOthers(element, known, warn);
 }
 
@@ -145,7 +147,8 @@ function checkOthers(
 ): void {
   const id = attribute(element, "id");
   const isKnown = id === null || known.byId.has(id) || known.nodes.has(id.toLowerCase());
-  if (element.name === "obj_ref" && !isKnown) warn(`obj_ref names "${id}", which does not exist`);
+  if (element.name === "obj_ref" && !isKnown)
+    warn(`obj_ref refers to "${id}", which does not exist`);
   if (element.name === "role" && id !== null && known.byId.get(id) !== "acl_role" && !READY.has(id))
     warn(`role "${id}" is not defined by an acl_role`);
   if (element.name === "rsc_location") checkNode(attribute(element, "node"), known, warn);
@@ -153,7 +156,7 @@ function checkOthers(
   checkNode(attribute(element, "target"), known, warn);
   for (const device of (attribute(element, "devices") ?? "").split(",")) {
     if (device !== "" && !known.fenceDevices.has(device))
-      warn(`device "${device}" is no fence device of this document`);
+      warn(`device "${device}" is not a configured fence device`);
   }
 }
 

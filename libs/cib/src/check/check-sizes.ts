@@ -1,6 +1,6 @@
 /**
- * Sizes far beyond those of any cluster: a decision about them would take minutes, and the cluster
- * would stand still.
+ * Rejects sizes far beyond any real cluster. Scheduling them would take minutes and stall the
+ * cluster.
  */
 import { checkChains } from "./check-chains.ts";
 import type { IssueList, Position } from "./issue-list.ts";
@@ -11,15 +11,15 @@ interface SizeLimit {
 }
 
 /**
- * By parent. Every node costs every resource a look; the members of a group all depend on each
- * other.
+ * Limits by parent element. The scheduler scores every node for every resource, and all members of
+ * a group depend on each other.
  */
 const LIMITS: Readonly<Record<string, SizeLimit>> = {
   nodes: { item: "node", most: 500 },
   group: { item: "primitive", most: 500 },
 };
 
-/** Looks where nodes and resources stand, whatever the schema says. */
+/** Checks the node, resource and constraint sections, even if schema validation is off. */
 export function checkSizes(position: Position, issues: IssueList): void {
   const { element } = position;
   const limit = Object.hasOwn(LIMITS, element.name) ? LIMITS[element.name] : undefined;

@@ -1,10 +1,10 @@
-/** What the schema demands and its tables cannot say: demands that depend on a value. */
+/** Schema rules that depend on attribute values, which the schema tables cannot express. */
 import type { XmlElement } from "../types.ts";
 import { attribute, child } from "../xml/element.ts";
 
 const NONE: readonly string[] = [];
 
-/** What is wrong with this element, in words; empty when nothing is. */
+/** Returns a message for each value-dependent rule that the element violates. */
 export function specialProblems(element: XmlElement): readonly string[] {
   if (element.name === "primitive" || element.name === "template") return agentProblems(element);
   if (element.name === "date_expression") return dateProblems(element);
@@ -43,9 +43,9 @@ function dateProblems(element: XmlElement): string[] {
   if (operation === "in_range" && given === "")
     return ["date_expression in_range needs start or end"];
   if (operation === "gt" && given !== "start")
-    return ["date_expression gt needs start and takes no end"];
+    return ["date_expression gt needs start and must not have end"];
   if (operation === "lt" && given !== "end")
-    return ["date_expression lt needs end and takes no start"];
+    return ["date_expression lt needs end and must not have start"];
   if (operation === "date_spec" && child(element, "date_spec") === null)
     return ["date_expression date_spec needs <date_spec>"];
   return [];

@@ -1,4 +1,4 @@
-/** Elements, attributes and values against the schema tables. */
+/** Validates elements, attributes and values against the schema tables. */
 import type { Alternative, ChildRule, ElementRule, Schema } from "../schema/schema-notation.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute } from "../xml/element.ts";
@@ -8,15 +8,15 @@ import type { IssueList, Position } from "./issue-list.ts";
 
 export interface StructureOptions {
   readonly issues: IssueList;
-  /** Every finding is a warning: the document is usable all the same. */
+  /** Reports every problem as a warning, so that the document stays usable. */
   readonly lenient: boolean;
-  /** Name of elements that are not looked at. */
+  /** Elements with this name are skipped. */
   readonly stopAt?: string;
-  /** Nothing below the element is checked. Default false. */
+  /** Checks only the element itself, without recursing. Default false. */
   readonly isFlat?: boolean;
 }
 
-/** Checks the element and everything below it. */
+/** Checks the element and its descendants. */
 export function checkStructure(
   position: Position,
   schema: Schema,
@@ -29,8 +29,8 @@ export function checkStructure(
   if (rule.demanding) checkDemands(position, rule, options);
   const problems = specialProblems(element);
   if (problems.length > 0) problems.forEach((problem) => tell(options, position, "error", problem));
-  // By index: a large status has tens of thousands of elements, and an iterator for each is a third
-  // of the cost
+  // Indexed loop: a large status section has tens of thousands of elements, and iterators would be
+  // a third of the cost
   for (let at = 0; at < element.children.length; at += 1) {
     const inner = element.children[at]!;
     if (inner.name === options.stopAt) continue;
@@ -144,7 +144,7 @@ function checkAtMostOne(
     );
 }
 
-/** `<name>` asks for a child, a bare name for an attribute. */
+/** True if the element has the member. `<name>` means a child, and a bare name an attribute. */
 function has(element: XmlElement, member: string): boolean {
   if (member.startsWith("<")) return element.children.some((inner) => `<${inner.name}>` === member);
   return attribute(element, member) !== null;

@@ -1,13 +1,10 @@
-/** Is the text of one attribute what its kind wants? */
+/** Validates an attribute value against its kind in the schema. */
 import { compilePattern } from "../pattern.ts";
 import { WORDS, isWordKind } from "../schema/schema-notation.ts";
 import type { ValueKind } from "../schema/schema-notation.ts";
 import { parseTimeMs, readIntervalMs } from "../values.ts";
 
-/**
- * What is wrong: with "warning" the value has a meaning all the same (a default), with "error" it
- * has none.
- */
+/** An invalid value. It is a "warning" if a default applies, and an "error" otherwise. */
 export interface ValueProblem {
   readonly severity: "error" | "warning";
   readonly expected: string;
@@ -27,16 +24,16 @@ const PATTERNS: Partial<
     expected: "an integer, INFINITY or -INFINITY",
   },
   integer: { pattern: /^\s*[+-]?\d+\s*$/, expected: "an integer" },
-  count: { pattern: /^\s*\+?\d+\s*$|^\s*-0+\s*$/, expected: "an integer from 0" },
-  positive: { pattern: /^\s*\+?0*[1-9]\d*\s*$/, expected: "an integer from 1" },
+  count: { pattern: /^\s*\+?\d+\s*$|^\s*-0+\s*$/, expected: "an integer of at least 0" },
+  positive: { pattern: /^\s*\+?0*[1-9]\d*\s*$/, expected: "an integer of at least 1" },
   devices: {
     pattern: /^[a-zA-Z0-9_.-]+(?:,[a-zA-Z0-9_.-]+)*$/,
-    expected: "ids of fence devices with commas between them",
+    expected: "a comma-separated list of fence device ids",
   },
   range: { pattern: /^[0-9-]+$/, expected: "a port or a range of ports such as 3300-3400" },
 };
 
-/** Null when the value is good. */
+/** Returns null if the value is valid. */
 export function checkValue(kind: ValueKind, value: string): ValueProblem | null {
   const rule = PATTERNS[kind];
   if (rule !== undefined)
@@ -55,7 +52,7 @@ export function checkValue(kind: ValueKind, value: string): ValueProblem | null 
       ? null
       : {
           severity: "warning",
-          expected: "a POSIX extended regular expression (this one names nothing)",
+          expected: "a POSIX extended regular expression (an invalid pattern matches nothing)",
         };
   return null;
 }

@@ -1,6 +1,6 @@
 /**
- * Collects issues with the path of their element; bounded, so that a hopeless document does not
- * fill the memory.
+ * Collects issues with their element paths. The list is bounded, so that a badly broken document
+ * cannot exhaust memory.
  */
 import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
@@ -8,7 +8,7 @@ import { attribute } from "../xml/element.ts";
 
 export const ISSUES_MAX = 200;
 
-/** Where in the tree we are: the element and the way up to the root. */
+/** A position in the tree: an element and its chain of ancestors. */
 export interface Position {
   readonly element: XmlElement;
   readonly above: Position | null;
@@ -34,7 +34,7 @@ export class IssueList {
     return this.#errors;
   }
 
-  /** In the order found; the last one says how many were left out. */
+  /** Returns the issues in the order found. If some were omitted, a final entry says how many. */
   list(): Issue[] {
     if (this.#left === 0) return [...this.#issues];
     const message = `${this.#left} further problems are not listed`;
@@ -45,14 +45,14 @@ export class IssueList {
   }
 }
 
-/** `/cib/configuration/resources/primitive[@id="a"]`. */
+/** Returns a path such as `/cib/configuration/resources/primitive[@id="a"]`. */
 export function pathOf(position: Position): string {
   const id = attribute(position.element, "id");
   const step = `/${position.element.name}${id === null ? "" : `[@id="${id}"]`}`;
   return position.above === null ? step : pathOf(position.above) + step;
 }
 
-/** Calls for the element and everything below it, in document order. */
+/** Calls `visit` for the element and its descendants, in document order. */
 export function walk(position: Position, visit: (position: Position) => void): void {
   visit(position);
   for (const element of position.element.children) walk({ element, above: position }, visit);

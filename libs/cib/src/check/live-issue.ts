@@ -2,7 +2,7 @@ import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { attribute } from "../xml/element.ts";
 
-/** About an element of the configuration in a running cluster. */
+/** Builds an issue about a configuration element, for the checks that apply to a live cluster. */
 export function liveIssue(
   severity: Issue["severity"],
   element: XmlElement,

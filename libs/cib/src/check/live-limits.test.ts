@@ -7,7 +7,7 @@ const primitive = (id: string, inner = ""): string =>
 
 test.each([
   {
-    name: "what can be run",
+    name: "supported resources",
     resources: `<group id="g">${primitive("a")}</group><clone id="c">${primitive("b")}</clone>`,
     want: [],
   },
@@ -25,7 +25,7 @@ test.each([
     name: "sbd",
     resources: `<primitive id="s" class="stonith" type="external/sbd"/>`,
     want: [
-      '/cib/configuration//primitive[@id="s"]: sbd would call a node switched off that runs on, because its daemon does not run with this cluster; this release knows it in simulation only',
+      '/cib/configuration//primitive[@id="s"]: sbd could report a running node as fenced, because the sbd daemon does not run with this cluster; this release supports that only in simulation',
     ],
   },
   {
@@ -63,7 +63,7 @@ test.each([
     name: "shutdown-lock",
     value: "true",
     want: [
-      "shutdown locks are not kept in a live cluster yet; this release knows it in simulation only",
+      "shutdown locks do not work in a live cluster yet; this release supports that only in simulation",
     ],
   },
   { name: "shutdown-lock", value: "false", want: [] },
@@ -76,7 +76,7 @@ test.each([
   expect(liveErrors(parsed.value.cib.root).map(({ message }) => message)).toEqual(want);
 });
 
-test("what needs Corosync is named, as is a quorum that would be ignored", () => {
+test("warns about agents that need Corosync and about no-quorum-policy=ignore", () => {
   const option = `<cluster_property_set id="o"><nvpair id="o-1" name="no-quorum-policy" value="ignore"/></cluster_property_set>`;
   const dlm = `<clone id="c"><primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/></clone>`;
   const parsed = parseCib(
@@ -85,11 +85,13 @@ test("what needs Corosync is named, as is a quorum that would be ignored", () =>
   if (!parsed.ok) throw new Error("the document is valid");
   expect(runtimeWarnings(parsed.value.cib.root).map(({ message }) => message)).toEqual([
     expect.stringMatching(/^no-quorum-policy=ignore .* Two nodes need a witness/),
-    expect.stringMatching(/^the lock manager of the kernel \(DLM\) needs Corosync/),
+    expect.stringMatching(
+      /^this resource will not start: the kernel lock manager \(DLM\) needs Corosync/,
+    ),
   ]);
 });
 
-test("unfencing needs a cluster that is upgraded", () => {
+test("unfencing is rejected until the upgrade is finished", () => {
   const meta = (id: string, name: string, value: string): string =>
     `<meta_attributes id="${id}-m"><nvpair id="${id}-n" name="${name}" value="${value}"/></meta_attributes>`;
   const resources = [

@@ -1,7 +1,7 @@
 /**
- * What a valid CIB may ask for and a running cluster does not do in this release (docs/limits.md).
- * Said by `cib verify`; with `--live` these are errors, and a policy-engine takes no document with
- * them.
+ * Finds valid CIB features that a live cluster does not support in this release (docs/limits.md).
+ * `cib verify` reports them, as errors with `--live`, and the policy-engine rejects a document that
+ * uses them.
  */
 import type { Issue } from "@quorate/core";
 import { makeCib } from "../cib.ts";
@@ -14,7 +14,7 @@ import { liveIssue } from "./live-issue.ts";
 import { sizeErrors } from "./live-sizes.ts";
 import { promotionWarnings } from "./promotion-warnings.ts";
 
-/** Agents that need the membership of Corosync, by provider and type. */
+/** Agents that need Corosync membership, as "provider type". */
 const OF_COROSYNC: ReadonlySet<string> = new Set([
   "pacemaker controld",
   "pacemaker o2cb",
@@ -24,14 +24,15 @@ const OF_COROSYNC: ReadonlySet<string> = new Set([
   "heartbeat lvmlockd",
 ]);
 
-/** Warnings that hold for every CIB that is to run, in document order. */
+/** Returns the warnings that apply to any CIB intended for a real cluster. */
 export function runtimeWarnings(root: XmlElement): Issue[] {
   const configuration = child(root, "configuration") ?? root;
   const ofAgents = [...descendants(configuration)].flatMap((element) => {
     const agent = `${attribute(element, "provider") ?? ""} ${attribute(element, "type") ?? ""}`;
     if (element.name !== "primitive" || !OF_COROSYNC.has(agent)) return [];
     const message =
-      "the lock manager of the kernel (DLM) needs Corosync, which this cluster does not run: this will not start. GFS2, OCFS2 and shared LVM need it";
+      "this resource will not start: the kernel lock manager (DLM) needs Corosync, which this " +
+      "cluster does not run. GFS2, OCFS2 and shared LVM depend on DLM";
     return [liveIssue("warning", element, message)];
   });
   return [...quorumWarnings(root), ...ofAgents, ...promotionWarnings(root)];
@@ -57,7 +58,7 @@ function quorumWarnings(root: XmlElement): Issue[] {
   ];
 }
 
-/** Errors for a CIB that is to be loaded into a running cluster, in document order. */
+/** Returns the errors that prevent loading the CIB into a live cluster, in document order. */
 export function liveErrors(root: XmlElement): Issue[] {
   return [...unknownIn(child(root, "configuration") ?? root), ...sizeErrors(root)];
 }
@@ -66,18 +67,18 @@ const unknownIn = remembered((element): readonly Issue[] => {
   const problem = liveProblem(element);
   const below = element.children.flatMap(unknownIn);
   if (problem === null) return below;
-  const message = `${problem}; this release knows it in simulation only`;
+  const message = `${problem}; this release supports that only in simulation`;
   return [liveIssue("error", element, message), ...below];
 });
 
 /**
- * Errors besides, for a cluster in which older programs may still decide: they would unfence a node
- * again and again. In document order.
+ * Returns the additional errors that apply until a rolling upgrade is finished, in document order.
+ * Unfencing is rejected because a DC of an older version would unfence a node repeatedly.
  */
 export function earlyErrors(root: XmlElement): Issue[] {
   const configuration = child(root, "configuration") ?? root;
   const message =
-    "nodes are unfenced only after all of them are upgraded and `quorate upgrade finish`";
+    "unfencing is not available until all nodes are upgraded; then run `quorate upgrade finish`";
   return [...descendants(configuration)]
     .filter((element) => {
       const name = attribute(element, "name");
@@ -95,14 +96,14 @@ function liveProblem(element: XmlElement): string | null {
       return "bundles cannot run in a live cluster yet";
     case "primitive":
       if (is("class", "stonith") && (is("type", "external/sbd") || is("type", "fence_sbd"))) {
-        return "sbd would call a node switched off that runs on, because its daemon does not run with this cluster";
+        return "sbd could report a running node as fenced, because the sbd daemon does not run with this cluster";
       }
       return is("class", "ocf") && is("provider", "pacemaker") && is("type", "remote")
         ? "remote nodes cannot run in a live cluster yet"
         : null;
     case "nvpair":
       if (is("name", "shutdown-lock") && parseBoolean(attribute(element, "value") ?? "") === true)
-        return "shutdown locks are not kept in a live cluster yet";
+        return "shutdown locks do not work in a live cluster yet";
       return is("name", "remote-node")
         ? "guest nodes (meta attribute remote-node) cannot run in a live cluster yet"
         : null;

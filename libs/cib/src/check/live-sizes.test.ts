@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { parseCib } from "../cib.ts";
 import { liveErrors } from "./live-limits.ts";
 
-/** A resource with these parameters, given by their lengths. */
+/** Builds a resource with parameter values of the given lengths. */
 function primitive(id: string, lengths: readonly number[], letter = "x"): string {
   const pairs = lengths.map(
     (length, at) => `<nvpair id="${id}-${at}" name="p${at}" value="${letter.repeat(length)}"/>`,
@@ -15,30 +15,30 @@ function primitive(id: string, lengths: readonly number[], letter = "x"): string
 const many = (count: number, length: number): string =>
   Array.from({ length: count }, (_, at) => primitive(`r${at}`, [length])).join("");
 
-/** `OCF_RESKEY_p0=` and the final NUL take 15 of 131072. */
+/** `OCF_RESKEY_p0=` and the final NUL take 15 of the 131072 bytes. */
 test.each([
-  { name: "the longest value the kernel takes", resources: primitive("a", [131_057]), want: [] },
+  { name: "the longest value the kernel accepts", resources: primitive("a", [131_057]), want: [] },
   {
     name: "one byte more",
     resources: primitive("a", [131_058]),
-    want: ["3:31 the value of p0 has 131058 bytes; an agent can be given 131057"],
+    want: ["3:31 the value of p0 has 131058 bytes; the limit for an agent is 131057"],
   },
   {
-    name: "letters of two bytes",
+    name: "two-byte characters",
     resources: primitive("a", [70_000], "ä"),
-    want: ["3:31 the value of p0 has 140000 bytes; an agent can be given 131057"],
+    want: ["3:31 the value of p0 has 140000 bytes; the limit for an agent is 131057"],
   },
   {
-    name: "many long ones",
+    name: "many long values",
     resources: `<group id="g">${primitive("a", Array(7).fill(120_000))}</group>`,
-    want: ["2:26 its parameters take more than 786432 bytes in all"],
+    want: ["2:26 the parameters of this resource exceed 786432 bytes in total"],
   },
   { name: "400 resources with 3 kB each", resources: many(400, 3_000), want: [] },
   {
     name: "400 resources with 8 kB each",
     resources: many(400, 8_000),
     want: [
-      "2:1 the parameters of all resources are more than nodes can tell each other (7340032 bytes with each result)",
+      "2:1 the parameters of all resources are too large to send between nodes (limit: 7340032 bytes, counted once per operation result)",
     ],
   },
 ])("$name", ({ resources, want }) => {

@@ -1,6 +1,6 @@
 /**
- * Parameters that are too long to be handed to an agent, or too many to be told of. Accepted, they
- * would end as failures of healthy nodes. Lengths are those of UTF-8.
+ * Rejects parameters that are too long to pass to an agent, or too large in total to send over the
+ * bus. If accepted, they would show up as failures of healthy nodes. Lengths are in UTF-8 bytes.
  */
 import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
@@ -8,19 +8,17 @@ import { attribute, child, children, descendants } from "../xml/element.ts";
 import { remembered } from "../xml/remembered.ts";
 import { liveIssue } from "./live-issue.ts";
 
-/**
- * Linux takes this much for one string of an environment, its final NUL included (MAX_ARG_STRLEN).
- */
+/** Linux's limit for one environment string, including the final NUL (MAX_ARG_STRLEN). */
 const VARIABLE_BYTES_MAX = 131_072;
-/** A command holds all parameters of its resource, and travels in one message of the bus. */
+/** An executor command carries all parameters of its resource and must fit in one bus message. */
 const RESOURCE_BYTES_MAX = 768 * 1024;
-/** What a node answers about the state of all resources; 8 MiB are the most that is read. */
+/** Limit for a node's report on all its resources. The receiver reads at most 8 MiB. */
 const HISTORY_BYTES_MAX = 7 * 1_048_576;
-/** Of one result, without parameters. */
+/** Size of one operation result, excluding parameters. */
 const RESULT_BYTES = 512;
-const ADVICE = "Put what is long into a file, and name that";
+const ADVICE = "Move long values into a file and pass its path instead";
 
-/** Errors for a CIB that is to be loaded into a running cluster, in document order. */
+/** Returns the size errors that prevent loading the CIB into a live cluster. */
 export function sizeErrors(root: XmlElement): readonly Issue[] {
   const resources = child(child(root, "configuration") ?? root, "resources");
   return resources === null ? [] : errorsOf(resources);
@@ -29,7 +27,7 @@ export function sizeErrors(root: XmlElement): readonly Issue[] {
 const errorsOf = remembered((resources): readonly Issue[] => {
   const values = [...descendants(resources)].filter(isAttributeSet).flatMap(longValues);
   const sizes = primitiveSizes(resources, { inherited: 0, templates: templatesOf(resources) });
-  const problem = `its parameters take more than ${RESOURCE_BYTES_MAX} bytes in all`;
+  const problem = `the parameters of this resource exceed ${RESOURCE_BYTES_MAX} bytes in total`;
   const large = sizes
     .filter(({ bytes }) => bytes > RESOURCE_BYTES_MAX)
     .map(({ primitive }) => liveIssue("error", primitive, `${problem}. ${ADVICE}`));
@@ -52,12 +50,15 @@ function longValues(set: XmlElement): Issue[] {
     const most = VARIABLE_BYTES_MAX - 1 - byteLength(`${prefix}${name}=`);
     const bytes = byteLength(attribute(pair, "value") ?? "");
     if (bytes <= most) return [];
-    const problem = `the value of ${name.slice(0, 100)} has ${bytes} bytes; an agent can be given ${most}`;
+    const problem = `the value of ${name.slice(0, 100)} has ${bytes} bytes; the limit for an agent is ${most}`;
     return [liveIssue("error", pair, `${problem}. ${ADVICE}`)];
   });
 }
 
-/** A primitive has what its template, group and clone set, too. */
+/**
+ * Returns each primitive's parameter size, including attributes inherited from its template, group
+ * and clone.
+ */
 function primitiveSizes(
   above: XmlElement,
   from: { readonly inherited: number; readonly templates: ReadonlyMap<string, number> },
@@ -91,30 +92,36 @@ function setBytes(elements: readonly XmlElement[]): number {
   return bytes.reduce((sum, each) => sum + each, 0);
 }
 
-/** A node tells the last result of each resource, its last failure, and one of each monitor. */
+/**
+ * A node reports each resource's last result, its last failure, and one result per monitor. Each
+ * carries the parameters.
+ */
 function historyError(resources: XmlElement, sizes: readonly PrimitiveSize[]): Issue[] {
   const bytes = sizes.reduce((sum, size) => {
     const monitors = [...descendants(size.primitive)].filter(({ name }) => name === "op").length;
     return sum + (size.bytes + RESULT_BYTES) * (2 + monitors);
   }, 0);
   if (bytes <= HISTORY_BYTES_MAX) return [];
-  const problem = "the parameters of all resources are more than nodes can tell each other";
+  const problem = "the parameters of all resources are too large to send between nodes";
   return [
     liveIssue(
       "error",
       resources,
-      `${problem} (${HISTORY_BYTES_MAX} bytes with each result). ${ADVICE}`,
+      `${problem} (limit: ${HISTORY_BYTES_MAX} bytes, counted once per operation result). ${ADVICE}`,
     ),
   ];
 }
 
-/** Of the text in UTF-8, without an encoder: this package knows no platform. */
+/**
+ * Returns the UTF-8 length of the text. This package cannot use platform APIs such as TextEncoder.
+ */
 function byteLength(text: string): number {
   let bytes = text.length;
   for (let at = 0; at < text.length; at += 1) {
     const unit = text.charCodeAt(at);
     if (unit > 0x7f) bytes += 1;
-    if (unit > 0x7ff && (unit < 0xd800 || unit > 0xdfff)) bytes += 1; // a pair of surrogates takes four
+    // a surrogate pair takes four bytes
+    if (unit > 0x7ff && (unit < 0xd800 || unit > 0xdfff)) bytes += 1;
   }
   return bytes;
 }

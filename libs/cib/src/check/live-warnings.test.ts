@@ -21,8 +21,8 @@ interface Given {
 }
 
 /**
- * `LINE: first words`. Options stand in line 3, resources begin in line 5, other sections in line
- * 7.
+ * Returns the warnings as `LINE: first words`. Options are on line 3, resources start on line 5,
+ * and other sections on line 7.
  */
 function warningsOf({
   option = ["cluster-name", "x"],
@@ -39,7 +39,7 @@ function warningsOf({
     ${more}</configuration><status/></cib>`);
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const { root } = parsed.value.cib;
-  expect(liveErrors(root), "what is only warned of is accepted").toEqual([]);
+  expect(liveErrors(root), "warnings must not cause errors").toEqual([]);
   return liveWarnings(root).map(({ severity, place, message }) => {
     expect(severity).toBe("warning");
     return `${place?.line}: ${message.split(/ in a live| are not (?:run|fenced)| counts as|, which/)[0]}`;
@@ -49,38 +49,38 @@ function warningsOf({
 test.each<Given & { readonly name: string; readonly want: readonly string[] }>([
   { name: "an alert agent", more: `<alerts><alert id="a" path="/x"/></alerts>`, want: [] },
   {
-    name: "an alert at some times only",
+    name: "an alert with a time rule",
     more: `<alerts><alert id="a" path="/x"><meta_attributes id="night"><rule id="r" score="0">
       <date_expression id="d" operation="gt" start="2027-01-01"/></rule></meta_attributes></alert></alerts>`,
-    want: ["7: rules in alerts are not obeyed"],
+    want: ["7: rules in alerts are not evaluated"],
   },
   { name: "access control", option: ["enable-acl", "true"], want: [] },
-  { name: "a right by a path", more: right("read", "//nvpair/@name"), want: [] },
+  { name: "a permission with an XPath", more: right("read", "//nvpair/@name"), want: [] },
   {
-    name: "a right by a path that is not understood",
+    name: "a permission with an unsupported XPath",
     more: right("read", "//x[count(y)=1]"),
     want: ["7: xpath: the function count() is not supported; so this permission allows nothing"],
   },
   {
-    name: "a denial by one",
+    name: "a denial with an invalid XPath",
     more: right("deny", "//x["),
     want: [expect.stringMatching(/so this permission denies everything$/)],
   },
   {
-    name: "a library of Heartbeat",
+    name: "a Heartbeat 2 stonith library",
     resources: device("apcmastersnmp"),
-    want: ["5: the stonith plug-in apcmastersnmp is a library of Heartbeat"],
+    want: ["5: the stonith plug-in apcmastersnmp is a Heartbeat 2 library"],
   },
-  { name: "a plug-in of Heartbeat", resources: device("external/ssh"), want: [] },
+  { name: "an external Heartbeat 2 plug-in", resources: device("external/ssh"), want: [] },
   { name: "a fence agent", resources: device("fence_ipmilan"), want: [] },
-  { name: "our own device", resources: device("apc-pdu-snmp"), want: [] },
+  { name: "a built-in device", resources: device("apc-pdu-snmp"), want: [] },
   {
-    name: "a class that nothing runs",
+    name: "an unsupported class",
     resources: `<primitive id="u" class="upstart" type="x"/>`,
     want: ["5: resources of class upstart cannot be run"],
   },
   {
-    name: "a unit of systemd",
+    name: "a systemd unit",
     resources: `<primitive id="u" class="systemd" type="x"/>`,
     want: [],
   },
@@ -91,15 +91,15 @@ test.each<Given & { readonly name: string; readonly want: readonly string[] }>([
     option: ["have-watchdog", "true"],
     want: ["3: have-watchdog is not needed"],
   },
-  { name: "its timeout", option: ["stonith-watchdog-timeout", "10s"], want: [] },
+  { name: "a watchdog timeout", option: ["stonith-watchdog-timeout", "10s"], want: [] },
   { name: "no timeout", option: ["stonith-watchdog-timeout", "0"], want: [] },
   { name: "self-fencing", option: ["no-quorum-policy", "suicide"], want: [] },
   {
-    name: "an option that nothing reads",
+    name: "an option without effect",
     option: ["stonith-max-attempts", "3"],
     want: ["3: stonith-max-attempts has no effect"],
   },
-  { name: "an option that is obeyed", option: ["batch-limit", "3"], want: [] },
+  { name: "a supported option", option: ["batch-limit", "3"], want: [] },
 ])("$name", ({ want, ...given }) => {
   expect(warningsOf(given)).toEqual(want);
 });

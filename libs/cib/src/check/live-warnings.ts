@@ -1,6 +1,6 @@
 /**
- * What a valid CIB may ask for, a running cluster accepts, and does not do in this release. Whoever
- * brings a configuration from Pacemaker would else rely on it. What is refused is in
+ * Warns about valid CIB features that a live cluster accepts but does not implement in this
+ * release. Users migrating from Pacemaker would otherwise rely on them. Rejected features are in
  * live-limits.ts.
  */
 import type { Issue } from "@quorate/core";
@@ -10,7 +10,7 @@ import { attribute, child, children, descendants, makeElement } from "../xml/ele
 import { XpathError, elementPath, findByXpath } from "../xml/xpath.ts";
 import { liveIssue } from "./live-issue.ts";
 
-/** Warnings for a CIB that is to be loaded into a running cluster, in document order. */
+/** Returns the warnings for loading the CIB into a live cluster, in document order. */
 export function liveWarnings(root: XmlElement): Issue[] {
   const configuration = child(root, "configuration") ?? root;
   const options = child(configuration, "crm_config");
@@ -42,15 +42,17 @@ function elementGap(element: XmlElement): string | null {
   }
 }
 
-/** The notifier looks at alerts when they change, and not when a time comes. */
+/** The notifier reads alerts only when they change, so it cannot evaluate time-based rules. */
 function ruleGap(alert: XmlElement): string | null {
   const sets = children(alert).filter((set) => child(set, "rule") !== null);
   const ids = sets.map((set) => attribute(set, "id"));
   if (ids.length === 0) return null;
-  return `rules in alerts are not obeyed in a live cluster; ${ids.join(", ")} has no effect`;
+  return `rules in alerts are not evaluated in a live cluster; ${ids.join(", ")} has no effect`;
 }
 
-/** What the access lists would not find, as @quorate/access treats it. */
+/**
+ * Warns about an unsupported XPath in an ACL, and says how `@quorate/access` treats the permission.
+ */
 function pathGap(permission: XmlElement): string | null {
   const path = attribute(permission, "xpath");
   try {
@@ -64,22 +66,22 @@ function pathGap(permission: XmlElement): string | null {
   }
 }
 
-/** Classes and fence agents that the services have no way to run. */
+/** Warns about resource classes and fence agents that Quorate cannot run. */
 function agentGap(element: XmlElement): string | null {
   const standard = attribute(element, "class");
   const type = attribute(element, "type") ?? "";
   if (standard === "stonith") {
     if (BUILT_IN_DEVICES.has(type) || /^(?:fence_|external\/)/.test(type)) return null;
     return (
-      `the stonith plug-in ${type} is a library of Heartbeat, which is not loaded, so it fences no ` +
-      "node; use a fence agent (fence_...)"
+      `the stonith plug-in ${type} is a Heartbeat 2 library, which Quorate cannot load, so it ` +
+      "cannot fence any node; use a fence agent (fence_...)"
     );
   }
   if (standard === null || RUN_CLASSES.has(standard)) return null;
   return `resources of class ${standard} cannot be run in a live cluster`;
 }
 
-/** Built into the fencing-gateway. */
+/** Fence device types built into the fencing-gateway. */
 const BUILT_IN_DEVICES: ReadonlySet<string> = new Set([
   "apc-pdu-snmp",
   "apc-pdu-ssh",
@@ -106,10 +108,11 @@ function optionGap(name: string, value: string): string | null {
 }
 
 const WATCHDOG =
-  "have-watchdog is not needed in a live cluster, which knows what its nodes have. Where none has " +
-  "a watchdog or a fence device, a lost node is never fenced, and nothing of it starts elsewhere";
+  "have-watchdog is not needed in a live cluster, because nodes report their own watchdogs. " +
+  "Without a watchdog or a fence device, a lost node is never fenced and its resources do " +
+  "not fail over";
 
-/** Options of Pacemaker's own daemons, which nothing here reads. */
+/** Options for Pacemaker's daemons that Quorate does not read. */
 const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
   "cluster-delay",
   "cluster-ipc-limit",

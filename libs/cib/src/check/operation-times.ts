@@ -1,6 +1,4 @@
-/**
- * How long the operations of a resource may take, against what its agent advises in its meta-data.
- */
+/** Compares a resource's operation timeouts with those advised in its agent's metadata. */
 import type { Issue } from "@quorate/core";
 import { readNvpairs } from "../nvpair.ts";
 import type { XmlElement } from "../types.ts";
@@ -8,22 +6,20 @@ import { DEFAULT_TIMEOUT_MS, parseIntervalMs, readIntervalMs, parseWord } from "
 import { attribute, child, children, descendants, findById } from "../xml/element.ts";
 import { liveIssue } from "./live-issue.ts";
 
-/** One `<action>` of the meta-data; what it does not say is null. */
+/** One `<action>` of the agent's metadata. Missing attributes are null. */
 export interface AdvisedOperation {
   readonly name: string;
   readonly timeoutMs: number | null;
   readonly intervalMs: number | null;
   readonly role: string | null;
-  /**
-   * Of a monitor: more than 0 for thorough checks, which are only run where somebody wants them.
-   */
+  /** The monitor depth. Values above 0 mean thorough checks, which run only if configured. */
   readonly depth: number;
 }
 
-/** Null: nobody knows. `resource`: a primitive or template that names its agent. */
+/** Returns the operations advised by the agent of a primitive or template, or null if unknown. */
 export type Advice = (resource: XmlElement) => readonly AdvisedOperation[] | null;
 
-/** Of `op_defaults`, for every resource and at any time; null when it has none. */
+/** Returns the timeout in `op_defaults`, ignoring sets with rules, or null if there is none. */
 export function defaultTimeoutMs(root: XmlElement): number | null {
   const configuration = child(root, "configuration");
   const defaults = configuration === null ? null : child(configuration, "op_defaults");
@@ -34,7 +30,7 @@ export function defaultTimeoutMs(root: XmlElement): number | null {
   return readIntervalMs(written[0] ?? null);
 }
 
-/** One warning for each resource some of whose operations have less time than advised. */
+/** Returns one warning for each resource with an operation timeout below its agent's advice. */
 export function timeoutWarnings(root: XmlElement, advice: Advice): Issue[] {
   const usualMs = defaultTimeoutMs(root) ?? DEFAULT_TIMEOUT_MS;
   const resources = child(child(root, "configuration") ?? root, "resources");
@@ -46,15 +42,18 @@ export function timeoutWarnings(root: XmlElement, advice: Advice): Issue[] {
     const short = advised.flatMap((one) => shortText(one, own, usualMs) ?? []);
     if (short.length === 0) return [];
     const message =
-      `the agent of ${attribute(primitive, "id")} advises ${[...new Set(short)].join(", ")}: what ` +
-      "takes longer counts as failed, and a node where a stop fails is fenced";
+      `the agent of ${attribute(primitive, "id")} advises ${[...new Set(short)].join(", ")}. ` +
+      "An operation that times out counts as failed, and a failed stop gets the node fenced";
     return [liveIssue("warning", primitive, message)];
   });
 }
 
 const ALWAYS: ReadonlySet<string> = new Set(["start", "stop"]);
 
-/** `60 s for stop, which has 20 s`. */
+/**
+ * Describes a timeout that is too short, such as `60 s for stop (timeout is 20 s)`. Returns null if
+ * it is long enough.
+ */
 function shortText(
   advised: AdvisedOperation,
   operations: readonly XmlElement[],
@@ -66,10 +65,13 @@ function shortText(
   const times = given.map((op) => readIntervalMs(timeoutOf(op)) ?? usualMs);
   const leastMs = times.length === 0 ? usualMs : Math.min(...times);
   if (leastMs >= timeoutMs) return null;
-  return `${timeoutMs / 1_000} s for ${name}, which has ${leastMs / 1_000} s`;
+  return `${timeoutMs / 1_000} s for ${name} (timeout is ${leastMs / 1_000} s)`;
 }
 
-/** Monitors of one role may have other time-outs than those of the other. */
+/**
+ * True if the advice applies to the operation's role. Monitors may have a different timeout for
+ * each role.
+ */
 function isMeant(operation: XmlElement, { role }: AdvisedOperation): boolean {
   const own = attribute(operation, "role");
   if (role === null || own === null) return true;
@@ -81,7 +83,7 @@ function operationsOf(resource: XmlElement): readonly XmlElement[] {
   return children(resource, "operations").flatMap((list) => children(list, "op"));
 }
 
-/** As an attribute, or among the options of the operation. */
+/** Returns the operation's timeout, from its XML attribute or its meta attributes. */
 export function timeoutOf(operation: XmlElement): string | null {
   const options = children(operation, "meta_attributes").map((set) => readNvpairs(set));
   const inside = options.flatMap((pairs) => pairs.get("timeout") ?? []);

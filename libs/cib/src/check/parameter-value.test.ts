@@ -10,7 +10,7 @@ test.each([
   [of("integer"), " 5 ", null],
   [of("integer"), "many", "an integer"],
   [of("integer"), "5m", "an integer"],
-  [of("integer", "1s"), "5m", null], // its own default is none either
+  [of("integer", "1s"), "5m", null], // the agent's own default is not an integer either
   [of("boolean"), "YES", null],
   [of("boolean", "true"), "0", null],
   [of("boolean"), "maybe", "true or false"],

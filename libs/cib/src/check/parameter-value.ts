@@ -1,4 +1,4 @@
-/** Values of parameters against the types that agents give in their meta-data. */
+/** Validates parameter values against the types in the agent's metadata. */
 
 export interface TypedParameter {
   readonly type?: string;
@@ -6,7 +6,7 @@ export interface TypedParameter {
   readonly default: string | null;
 }
 
-/** Agents in shell take all of them. */
+/** Shell agents accept all of these spellings. */
 const BOOLEAN = /^(?:true|false|yes|no|on|off|1|0|y|n|t|f)$/i;
 const INTEGER = /^[+-]?\d+$/;
 const TIME = /^\d+(?:\.\d+)?\s*[a-z]*$/i;
@@ -17,7 +17,7 @@ const TYPES: Readonly<Record<string, readonly [pattern: RegExp, expected: string
   second: [TIME, "a number of seconds"],
 };
 
-/** What the value should be; null: it is good, or nobody knows. */
+/** Describes the expected value, or returns null if the value is valid or cannot be checked. */
 export function expectedValue(
   { type = "string", options = [], default: usual }: TypedParameter,
   given: string,
@@ -30,7 +30,7 @@ export function expectedValue(
   }
   const [pattern, expected] = Object.hasOwn(TYPES, type) ? TYPES[type]! : [];
   if (pattern === undefined || expected === undefined || pattern.test(value)) return null;
-  // Some agents call a text an integer, and have one as their own default
+  // Some agents declare the wrong type. Skip the check if their own default fails it too
   const isMeant = (usual ?? "") === "" || pattern.test(usual!.trim());
   return isMeant ? expected : null;
 }

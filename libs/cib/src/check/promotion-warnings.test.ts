@@ -3,7 +3,7 @@ import { parseCib } from "../cib.ts";
 import { promotionWarnings } from "./promotion-warnings.ts";
 
 interface Given {
-  /** Of the clone: `NAME=VALUE ...`. */
+  /** The clone's meta attributes, as `NAME=VALUE ...`. */
   readonly meta?: string;
   readonly operation?: string;
   readonly constraint?: string;
@@ -19,7 +19,7 @@ function pairs(prefix: string, text: string): string {
   return `<meta_attributes id="${prefix}">${made.join("")}</meta_attributes>`;
 }
 
-/** The clone `store-clone` of `store` stands in line 3. */
+/** Returns the warnings for a CIB with the clone `store-clone` of `store` on line 3. */
 function warningsOf({
   meta = "",
   operation = "",
@@ -37,31 +37,31 @@ function warningsOf({
     <rsc_defaults>${pairs("d", defaults)}</rsc_defaults></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   return promotionWarnings(parsed.value.cib.root).map(
-    ({ place, message }) => `${place?.line}: ${message.split(": none of")[0]}`,
+    ({ place, message }) => `${place?.line}: ${message.split(". No instance")[0]}`,
   );
 }
 
-const TIED = "counts on a promoted instance";
+const TIED = "requires a promoted instance";
 
 test.each<Given & { readonly name: string; readonly want: string | null }>([
   { name: "a plain clone", want: null },
   {
-    name: "together with the promoted instance",
+    name: "colocation with the promoted instance",
     constraint: `<rsc_colocation id="c" rsc="web" with-rsc="store-clone" with-rsc-role="Master"/>`,
     want: `constraint c ${TIED}`,
   },
   {
-    name: "together with any instance",
+    name: "colocation with any instance",
     constraint: `<rsc_colocation id="c" rsc="web" with-rsc="store-clone" with-rsc-role="Started"/>`,
     want: null,
   },
   {
-    name: "after the promotion of what is in it",
+    name: "order after promoting the inner primitive",
     constraint: `<rsc_order id="o" first="store" first-action="promote" then="web"/>`,
     want: `constraint o ${TIED}`,
   },
   {
-    name: "a place of the promoted instance",
+    name: "location of the promoted instance",
     constraint: `<rsc_location id="l" rsc="store-clone"><rule id="r" role="Promoted" score="5">
       <expression id="e" attribute="#uname" operation="eq" value="n1"/></rule></rsc_location>`,
     want: `constraint l ${TIED}`,
@@ -74,18 +74,23 @@ test.each<Given & { readonly name: string; readonly want: string | null }>([
     want: `constraint o ${TIED}`,
   },
   {
-    name: "a number",
+    name: "promoted-max is set",
     meta: "promoted-max=1",
     want: "its promoted-max is for promotable clones only",
   },
   {
-    name: "a monitor",
+    name: "a monitor for the promoted role",
     operation: `<op id="m1" name="monitor" interval="10s" role="Master"/>`,
     want: "operation m1 is for its promoted instance",
   },
-  { name: "it is promotable", meta: "master-max=1 promotable=yes", want: null },
-  { name: "all clones are", meta: "master-max=1", defaults: "promotable=true", want: null },
+  { name: "the clone is promotable", meta: "master-max=1 promotable=yes", want: null },
+  {
+    name: "rsc_defaults makes all clones promotable",
+    meta: "master-max=1",
+    defaults: "promotable=true",
+    want: null,
+  },
 ])("$name", ({ want, ...given }) => {
-  const told = want === null ? [] : [`3: store-clone is not promotable, and ${want}`];
+  const told = want === null ? [] : [`3: store-clone is not promotable, but ${want}`];
   expect(warningsOf(given)).toEqual(told);
 });

@@ -1,7 +1,6 @@
 /**
- * Clones of which an instance is to be promoted, and that lack the meta attribute `promotable`.
- * None of their instances is ever promoted, and what waits for that, such as a file system on DRBD,
- * never starts.
+ * Warns about clones that are expected to be promoted but lack the `promotable` meta attribute. No
+ * instance is ever promoted, so dependents such as a file system on DRBD never start.
  */
 import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
@@ -9,7 +8,7 @@ import { parseBoolean, parseWord } from "../values.ts";
 import { attribute, child, descendants } from "../xml/element.ts";
 import { liveIssue } from "./live-issue.ts";
 
-/** Meta attributes that only promotable clones have. */
+/** Meta attributes that apply only to promotable clones. */
 const OF_PROMOTABLE: ReadonlySet<string> = new Set([
   "master-max",
   "master-node-max",
@@ -17,7 +16,7 @@ const OF_PROMOTABLE: ReadonlySet<string> = new Set([
   "promoted-node-max",
 ]);
 
-/** One for each clone, in document order. */
+/** Returns at most one warning per clone, in document order. */
 export function promotionWarnings(root: XmlElement): Issue[] {
   const configuration = child(root, "configuration") ?? root;
   const defaults = child(configuration, "rsc_defaults");
@@ -30,13 +29,13 @@ export function promotionWarnings(root: XmlElement): Issue[] {
     if (why === null) return [];
     const id = attribute(clone, "id") ?? "";
     const message =
-      `${id} is not promotable, and ${why}: none of its instances is ever promoted. ` +
-      `Set its meta attribute promotable to true`;
+      `${id} is not promotable, but ${why}. No instance will be promoted until you set its ` +
+      "meta attribute promotable to true";
     return [liveIssue("warning", clone, message)];
   });
 }
 
-/** Of a clone, or of all resources. */
+/** True if the owner (a clone or `rsc_defaults`) sets `promotable`. */
 function isPromotable(owner: XmlElement): boolean {
   return metaPairs(owner).some(
     (pair) =>
@@ -49,12 +48,15 @@ function metaPairs(owner: XmlElement): readonly XmlElement[] {
   return owner.children.flatMap((set) => (set.name === "meta_attributes" ? set.children : []));
 }
 
-/** Constraints first: without them the clone runs as well as it is. */
+/**
+ * Says why the clone seems meant to be promoted, or returns null. Constraints are checked first,
+ * because only they keep resources from starting.
+ */
 function reasonOf(clone: XmlElement, asked: ReadonlyMap<string, string>): string | null {
   const parts = [...descendants(clone)];
   const ids = [clone, ...parts].flatMap((part) => attribute(part, "id") ?? []);
   const constraint = ids.map((id) => asked.get(id)).find((found) => found !== undefined);
-  if (constraint !== undefined) return `constraint ${constraint} counts on a promoted instance`;
+  if (constraint !== undefined) return `constraint ${constraint} requires a promoted instance`;
   const option = metaPairs(clone).map((pair) => attribute(pair, "name") ?? "");
   const only = option.find((name) => OF_PROMOTABLE.has(name));
   if (only !== undefined) return `its ${only} is for promotable clones only`;
@@ -63,7 +65,7 @@ function reasonOf(clone: XmlElement, asked: ReadonlyMap<string, string>): string
   return `operation ${attribute(monitor, "id") ?? ""} is for its promoted instance`;
 }
 
-/** By the id of each resource that a constraint wants promoted: the constraint's. */
+/** Maps each resource that a constraint expects to be promoted to the id of that constraint. */
 function askedByConstraints(constraints: XmlElement | null): ReadonlyMap<string, string> {
   const asked = new Map<string, string>();
   for (const constraint of constraints?.children ?? []) {

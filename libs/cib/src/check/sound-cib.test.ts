@@ -20,7 +20,7 @@ function hasNoError(root: XmlElement): boolean {
   return checkCib(root, { status: false }).every(({ severity }) => severity !== "error");
 }
 
-/** The same tree with one element in another's place, or without it. */
+/** Returns the tree with the element `old` replaced by the elements in `by`. */
 function replaced(tree: XmlElement, old: XmlElement, by: readonly XmlElement[]): XmlElement {
   const at = tree.children.indexOf(old);
   if (at >= 0) return withChildren(tree, tree.children.toSpliced(at, 1, ...by));
@@ -29,7 +29,7 @@ function replaced(tree: XmlElement, old: XmlElement, by: readonly XmlElement[]):
   return isSame ? tree : withChildren(tree, children);
 }
 
-/** One random change of a kind that people make, or mistype. */
+/** Applies one random edit or typo. */
 function changed(root: XmlElement, prng: Prng): XmlElement {
   const all = [...descendants(root)].slice(1);
   const one = all[prng.below(all.length)]!;
@@ -55,9 +55,9 @@ function changed(root: XmlElement, prng: Prng): XmlElement {
   }
 }
 
-// What was remembered of the documents before must never hide an error
+// Results cached from earlier documents must never hide an error
 test.each(Array.from({ length: 30 }, (_, seed) => seed))(
-  "finds what a whole check finds, one change after the other, seed %i",
+  "agrees with the full check over a sequence of changes, seed %i",
   (seed) => {
     const prng = new Prng(seed);
     let present = complete();
@@ -78,7 +78,7 @@ test.each(Array.from({ length: 30 }, (_, seed) => seed))(
 test.each([
   { name: "an id in two sections", from: 'id="n1"', to: 'id="r1"' },
   { name: "another schema", from: 'validate-with="pacemaker-3.9"', to: 'validate-with="none"' },
-])("leaves $name to the whole check", ({ from, to }) => {
+])("defers to the full check for $name", ({ from, to }) => {
   const text = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="0" num_updates="0">
     <configuration><crm_config><cluster_property_set id="n1"/></crm_config><nodes/>
     <resources><primitive id="r1" class="ocf" provider="pacemaker" type="Dummy"/></resources>

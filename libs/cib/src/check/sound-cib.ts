@@ -1,7 +1,7 @@
 /**
- * Whether a changed document has errors, at the price of what changed: elements are never modified,
- * so what was found to be sound stays so, and is remembered. The rules are those of check-cib.ts,
- * which says what is wrong.
+ * Incremental validation of a changed CIB. Elements are immutable, so results are cached per
+ * element and the cost depends only on the size of the change. It applies the rules of
+ * check-cib.ts, which must be run to get error messages.
  */
 import { CONFIGURATION_SCHEMA, definesId } from "../schema/schema-configuration.ts";
 import type { XmlElement } from "../types.ts";
@@ -11,18 +11,19 @@ import { checkSizes } from "./check-sizes.ts";
 import { checkStructure } from "./check-structure.ts";
 import { IssueList } from "./issue-list.ts";
 
-/** What the elements below one say of ids. */
+/** The ids that a section defines and refers to. */
 interface Ids {
-  /** Name of the element by id. */
+  /** Maps each id to its element name. */
   readonly defined: ReadonlyMap<string, string>;
-  /** Templates that primitives are made from. */
+  /** The ids of the templates that primitives refer to. */
   readonly templates: ReadonlySet<string>;
-  /** No id is defined twice. */
+  /** True if no id is defined twice. */
   readonly areUnique: boolean;
 }
 
 /**
- * True: `checkCib` finds no error in it, the status section aside. False: it may find one.
+ * True if `checkCib` would find no error outside the status section. False means that it might find
+ * one.
  */
 export function isSoundCib(root: XmlElement): boolean {
   if (root.name !== "cib" || attribute(root, "validate-with") === "none") return false;
@@ -32,7 +33,7 @@ export function isSoundCib(root: XmlElement): boolean {
   return parts.length === 1 && hasSoundIds(parts[0]!.children);
 }
 
-/** The limits hold for what stands in one section. */
+/** Size limits apply within a section, so each section is checked separately. */
 function hasSoundSizes(root: XmlElement): boolean {
   return root.children.every(
     ({ name, children }) => name !== "configuration" || children.every(isSoundSize),
@@ -73,7 +74,7 @@ function hasSoundIds(sections: readonly XmlElement[]): boolean {
   return all.every(({ templates }) => [...templates].every(isTemplate));
 }
 
-/** Whether two sections define no id both. */
+/** True if the two sections have no id in common. */
 const isApart = remembered((section) =>
   remembered((other): boolean => {
     const [few, many] = [idsOf(section).defined, idsOf(other).defined].toSorted(

@@ -1,5 +1,6 @@
 /**
- * A meta attribute as it is in force: of the resource, of what it stands in, or the default. Pure.
+ * Resolves a resource's effective meta attribute: its own value, else that of an enclosing
+ * resource, else `rsc_defaults`. Pure.
  */
 import { readNvpairs, setsByPrecedence } from "../nvpair.ts";
 import type { Cib, XmlElement } from "../types.ts";
@@ -17,7 +18,10 @@ export function effectiveMeta({ root }: Cib, resource: string, name: string): st
   return null;
 }
 
-/** Sets with rules depend on the time, and are left out. */
+/**
+ * Returns a meta attribute set directly on `owner`. Sets with rules are skipped, because they
+ * depend on the time.
+ */
 export function ownMeta(owner: XmlElement, name: string): string | null {
   for (const set of setsByPrecedence(owner, "meta_attributes")) {
     const value = children(set, "rule").length > 0 ? undefined : readNvpairs(set).get(name);
@@ -26,7 +30,10 @@ export function ownMeta(owner: XmlElement, name: string): string | null {
   return null;
 }
 
-/** From the outermost resource down to the one with this id; null: there is none. */
+/**
+ * Returns the resource with this id and its ancestors, outermost first, or null if it does not
+ * exist.
+ */
 export function pathTo(resources: XmlElement, id: string): readonly XmlElement[] | null {
   for (const inner of resources.children) {
     if (attribute(inner, "id") === id) return [inner];

@@ -1,14 +1,15 @@
-/** Names of options that have no effect: in Quorate, or in any cluster of today. */
+/** Names of options that have no effect, either in Quorate or in any current Pacemaker version. */
 
 /**
- * Legal, and without effect: what Quorate does instead, or "" when there is nothing of the kind.
+ * Valid options that have no effect. Each maps to a description of what Quorate does instead, or to
+ * "".
  */
 export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ["cluster-delay", ""],
   ["cluster-ipc-limit", ""],
   [
     "cluster-recheck-interval",
-    "the cluster decides again whenever a rule or a failure-timeout changes something",
+    "the cluster reschedules whenever a rule or a failure-timeout takes effect",
   ],
   ["dc-deadtime", ""],
   ["election-timeout", ""],
@@ -29,8 +30,8 @@ export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Names of Heartbeat and of early Pacemaker. They mean nothing any more, or the upgrade has given
- * them another name.
+ * Option names from Heartbeat 2 and early Pacemaker. They are obsolete, or the schema upgrade
+ * renames them.
  */
 export const LEGACY_CLUSTER_OPTIONS: ReadonlySet<string> = new Set([
   "cluster_recheck_interval",

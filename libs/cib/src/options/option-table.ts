@@ -1,14 +1,19 @@
 /**
- * Cluster options, meta-attributes, operation options and alert options that Pacemaker 2.1 and 3.0
- * know, and our own (`pause-tolerance`, `quorate-*`): what kind of value each has, and its default.
- * `read-option.ts` reads by these tables, `check-options.ts` checks by them.
+ * The value kinds and defaults of cluster options, meta-attributes, operation options and alert
+ * options. Covers Pacemaker 2.1 and 3.0 and Quorate's additions (`pause-tolerance`, `quorate-*`).
+ * `read-option.ts` and `check-options.ts` both use these tables.
  */
 
 /**
- * A list of words: one of them. `time`: also as an ISO 8601 duration; `timeout`, `wait`: without.
- * `score`, `integer`, `threshold`: what is no number counts as 0. `number`: an integer or INFINITY;
- * `positive`: the same from 1. `delay`: a time, or any negative number for "as the watchdog has
- * it". `text` is free.
+ * The kind of an option's value:
+ * - a list of words: one of those words
+ * - `time`: a time or an ISO 8601 duration
+ * - `timeout`, `wait`: a time, but no ISO 8601 duration
+ * - `score`, `integer`, `threshold`: a non-numeric value counts as 0
+ * - `number`: an integer or INFINITY
+ * - `positive`: like `number`, but at least 1
+ * - `delay`: a time, or a negative number to derive the time from the watchdog
+ * - `text`: anything
  */
 export type OptionKind =
   | "text"
@@ -27,12 +32,9 @@ export type OptionKind =
 
 export interface Option {
   readonly kind: OptionKind;
-  /**
-   * Its meaning when it is not given; times in milliseconds. Null: that depends on where it is
-   * asked for.
-   */
+  /** The default value, with times in milliseconds. Null if the default depends on the context. */
   readonly usual: boolean | number | string | null;
-  /** Words of old documents: still understood, but no longer valid. */
+  /** Obsolete values that are still parsed but no longer pass validation. */
   readonly older?: readonly string[];
 }
 
@@ -103,7 +105,7 @@ export const CLUSTER = {
 
 export type ClusterOptionName = keyof typeof CLUSTER;
 
-/** What Pacemaker 3 calls otherwise: the older name to the newer one, which wins. */
+/** Maps options that Pacemaker 3 renamed to their new names. If both are set, the new name wins. */
 export const NEWER_NAMES: ReadonlyMap<ClusterOptionName, string> = new Map([
   ["fence-reaction", "fencing-reaction"],
   ["stonith-action", "fencing-action"],
@@ -115,7 +117,7 @@ export const NEWER_NAMES: ReadonlyMap<ClusterOptionName, string> = new Map([
   ["stop-orphan-resources", "stop-removed-resources"],
 ]);
 
-/** Under all their names. */
+/** The cluster options under both their old and new names. */
 export const CLUSTER_OPTIONS: OptionTable = {
   ...CLUSTER,
   ...Object.fromEntries([...NEWER_NAMES].map(([name, newer]) => [newer, CLUSTER[name]])),

@@ -15,7 +15,7 @@ const NAME = "pause-tolerance";
 const BOOTSTRAP_SET = "cib-bootstrap-options";
 /** A larger number without a unit was probably meant as milliseconds, as in corosync.conf. */
 const BARE_SECONDS_MAX = 60;
-/** Stricter than the reader of times, which drops fractions: it reads `0.5s` as 0. */
+/** Stricter than the general time parser, which drops fractions and reads `0.5s` as 0. */
 const TIME = /^(?:\d+ ?(?:ms|msec|s|sec|m|min|h|hr)?|PT(?:\d+[HMS])+)$/i;
 
 /** Returns why the value is refused, or null if it is valid. */
@@ -31,7 +31,7 @@ export function pauseToleranceProblem(value: string): string | null {
   return "must be at most 10min; announce a longer pause with `quorate node expect-pause`";
 }
 
-/** An error for each invalid value in the document, in document order. */
+/** Returns an error for each invalid value in the document, in document order. */
 export function pauseToleranceErrors(root: XmlElement): Issue[] {
   const options = child(child(root, "configuration") ?? root, "crm_config");
   return [...(options === null ? [] : descendants(options))].flatMap((pair) => {
@@ -48,7 +48,7 @@ export function pauseToleranceText(ms: number): string {
   return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`;
 }
 
-/** The change that adds the property to a document that does not have it. */
+/** Returns the operation that adds the property to a document that lacks it. */
 export function addPauseToleranceOperation(root: XmlElement, value: string): CibOperation {
   const id = freeId(root, `${BOOTSTRAP_SET}-${NAME}`);
   const pair = makeElement("nvpair", { id, name: NAME, value });

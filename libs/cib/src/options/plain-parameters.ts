@@ -1,12 +1,14 @@
 /**
- * What a resource is given, where nobody asks for the time of day or the node: rules are not held.
+ * Reads a resource's parameters without evaluating rules, for callers that have no time or node
+ * context.
  */
 import { readNvpairs, setsByPrecedence } from "../nvpair.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute, children, findById } from "../xml/element.ts";
 
 /**
- * The sets of all `owners`, such as a template and its resource; among equals the later one wins.
+ * Merges the parameter sets of all `owners`, such as a template and its resource. With equal
+ * scores, the later set wins.
  */
 export function plainParameters(
   root: XmlElement,

@@ -1,6 +1,6 @@
 /**
- * `quorate-prefer-tag`, a meta-attribute of resources: they prefer the nodes that a tag of the CIB
- * names. Pacemaker takes it as any other meta-attribute, and does nothing with it.
+ * Parses the resource meta-attribute `quorate-prefer-tag`, which makes a resource prefer the nodes
+ * in a CIB tag. Pacemaker accepts the attribute but ignores it.
  */
 import { isNumber, parseScore } from "../values.ts";
 import type { MetaName } from "./option-table.ts";
@@ -14,7 +14,7 @@ export interface PreferredTag {
 
 const USUAL_SCORE = 100;
 
-/** `ssd` or `ssd:500`. Null: the text means nothing. */
+/** Parses `ssd` or `ssd:500`. Returns null if the text is invalid. */
 export function parsePreferredTag(text: string): PreferredTag | null {
   const [tag = "", score, more] = text.trim().split(":");
   if (tag === "" || more !== undefined) return null;

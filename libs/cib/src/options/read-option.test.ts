@@ -55,7 +55,7 @@ test.each([
   expect(readOperationOption(name, text)).toBe(want),
 );
 
-test("#default takes back what a set before it says, and not what one behind it says", () => {
+test("#default cancels a value from a higher-precedence set, but not from a lower one", () => {
   const pair = (id: string, value: string): string =>
     `<nvpair id="${id}" name="no-quorum-policy" value="${value}"/>`;
   const first = `${pair("a", "#default")}</cluster_property_set><cluster_property_set id="p" score="-1">`;
@@ -68,7 +68,7 @@ test("#default takes back what a set before it says, and not what one behind it 
   );
 });
 
-test("the word is that of the list; of two names of an option the newer one counts", () => {
+test("enum values get their canonical spelling, and an option's newer name wins", () => {
   expect(parseWord("MASTER", ["Promoted", "Master"])).toBe("Master");
   const older = `<nvpair id="a" name="stonith-action" value="Reboot"/>`;
   const newer = `<nvpair id="b" name="fencing-action" value="Off"/>`;
@@ -76,7 +76,7 @@ test("the word is that of the list; of two names of an option the newer one coun
   expect(clusterValue(loaded(cib(older + newer)).cib, "stonith-action")).toBe("off");
 });
 
-test("attributes in another letter case are read, and brought to the usual one", () => {
+test("attribute values in another letter case are normalized", () => {
   const op = `<op id="m" name="monitor" interval="10s" on-fail="Block" role="master" enabled="True"/>`;
   const resources = `<primitive id="r" class="OCF" provider="x" type="Dummy"><operations>${op}</operations></primitive>`;
   const order = `<rsc_order id="q" first="r" then="r" kind="mandatory" first-action="START"/>`;
@@ -90,7 +90,7 @@ test("attributes in another letter case are read, and brought to the usual one",
   expect(issues.filter(({ severity }) => severity === "error")).toEqual([]);
 });
 
-test("what is no word in any letter case is still an error", () => {
+test("an unknown enum value is still an error", () => {
   const op = `<op id="m" name="monitor" interval="10s" on-fail="Blocked"/>`;
   const resources = `<primitive id="r" class="ocf" provider="x" type="Dummy"><operations>${op}</operations></primitive>`;
   expect(parseCib(cib("", resources)).ok).toBe(false);

@@ -1,7 +1,7 @@
 /**
- * The one reader of options: for the scheduler, the policy-engine, `cib verify` and the commands.
- * Letter case never matters in words and booleans, and a value that means nothing counts as not
- * given, as in Pacemaker (1-state A1 to A9, C1).
+ * The single option parser, used by the scheduler, the policy-engine, `cib verify` and the CLI. As
+ * in Pacemaker, enum values and booleans are case-insensitive, and an invalid value counts as unset
+ * (1-state A1 to A9, C1).
  */
 import { clusterOption } from "../nvpair.ts";
 import type { Cib } from "../types.ts";
@@ -45,14 +45,17 @@ export type ClusterValue<N extends ClusterOptionName> = MeaningOf<(typeof CLUSTE
 export type MetaValue<N extends MetaName> = MeaningOf<(typeof META)[N]>;
 export type OperationValue<N extends OperationOptionName> = MeaningOf<(typeof OPERATION)[N]>;
 
-/** As in force by `clusterOption`, under its newer name or the older one. */
+/**
+ * Returns the parsed value of a cluster option, looked up by its newer name first and then by its
+ * older name.
+ */
 export function clusterValue<N extends ClusterOptionName>(cib: Cib, name: N): ClusterValue<N> {
   const newer = NEWER_NAMES.get(name);
   const written = newer === undefined ? null : clusterOption(cib, newer);
   return readClusterOption(name, written ?? clusterOption(cib, name));
 }
 
-/** Times are in milliseconds. */
+/** Parses the text of a cluster option. Times are in milliseconds. */
 export function readClusterOption<N extends ClusterOptionName>(
   name: N,
   text: Text,
@@ -79,7 +82,7 @@ function read({ kind, usual, older = [] }: Option, text: Text): Option["usual"] 
 /** Pacemaker keeps counts and delays in 31 bits. */
 const INT_MAX = 2 ** 31 - 1;
 
-/** Null: the text means nothing. */
+/** Returns null if the text is invalid for this kind. */
 function parseOption(kind: OptionKind, text: string): Option["usual"] {
   if (typeof kind !== "string") return parseWord(text, kind);
   switch (kind) {
@@ -110,7 +113,7 @@ function parseOption(kind: OptionKind, text: string): Option["usual"] {
   }
 }
 
-/** What the value should be, or null when it means something. */
+/** Describes the expected value, or returns null if the value is valid. */
 export function expectedOption(kind: OptionKind, value: string): string | null {
   if (typeof kind !== "string") {
     return parseWord(value, kind) === null ? `one of ${kind.join(", ")}` : null;
@@ -133,7 +136,7 @@ const NUMBER = "an integer, INFINITY or -INFINITY";
 const TIME = "a time such as 10s";
 
 const EXPECTED: Readonly<Record<Extract<OptionKind, string>, string>> = {
-  text: "a text",
+  text: "text",
   boolean: "true or false",
   time: TIME,
   timeout: TIME,
@@ -143,6 +146,6 @@ const EXPECTED: Readonly<Record<Extract<OptionKind, string>, string>> = {
   threshold: NUMBER,
   integer: "an integer",
   number: NUMBER,
-  positive: "an integer from 1, or INFINITY",
+  positive: "an integer of at least 1, or INFINITY",
   percentage: "a percentage such as 80%",
 };

@@ -1,15 +1,14 @@
 /**
- * Attributes whose value is one of some words, in any letter case: `on-fail="Block"`,
- * `role="master"`. Pacemaker's engine reads them so, and its schema does not. They are brought to
- * the usual form before a document is checked, and before a change is sent: what is stored is good
- * for both.
+ * Normalizes the letter case of enum attributes such as `on-fail="Block"` or `role="master"`.
+ * Pacemaker's scheduler accepts any case, but its schema does not. Normalizing before validation
+ * and before sending a change keeps the stored CIB valid for both.
  */
 import type { XmlElement } from "../types.ts";
 import { parseWord } from "../values.ts";
 import { CONFIGURATION_SCHEMA } from "./schema-configuration.ts";
 import { WORDS, isWordKind } from "./schema-notation.ts";
 
-/** The same element when nothing is to be changed. */
+/** Returns the same object if nothing needs to change. */
 export function withUsualCase(element: XmlElement): XmlElement {
   if (element.name === "status") return element;
   const changes = changesOf(element);

@@ -1,13 +1,12 @@
 /**
- * The schema of the document but for `status`: what Pacemaker's pacemaker-3.9 allows. Notation:
- * schema-notation.ts.
+ * The schema of everything except `status`, equivalent to Pacemaker's pacemaker-3.9. The notation
+ * is described in schema-notation.ts.
  */
 import { readSchema } from "./schema-notation.ts";
 import type { ElementNotation, Schema } from "./schema-notation.ts";
 
 /**
- * A set of nvpairs: either a reference to another set, or an id of its own with pairs and at most
- * one rule.
+ * A set of nvpairs: either a reference to another set, or an id with pairs and at most one rule.
  */
 const NVSET: ElementNotation = {
   attributes: "id:id id-ref:reference score:score",
@@ -208,8 +207,8 @@ export const CONFIGURATION_SCHEMA: Schema = readSchema({
 });
 
 /**
- * True when the id of such an element is its own, unique in the document; false when it names
- * something else.
+ * True if this element type's `id` defines a document-wide unique id, and false if it is a name or
+ * a reference.
  */
 export function definesId(elementName: string): boolean {
   return CONFIGURATION_SCHEMA.get(elementName)?.attributes.get("id")?.kind === "id";

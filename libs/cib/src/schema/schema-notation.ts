@@ -1,9 +1,9 @@
 /**
- * How the schema tables are written and what they mean.
- *
- * attributes: `name:kind` separated by blanks; `!` behind the kind: required. children: `name` any
- * number, `name?` at most one, `name!` exactly one, `name+` at least one. exactlyOne / atMostOne:
- * alternatives separated by `|`; one alternative is attributes and `<children>` joined by `+`.
+ * Parses the notation of the schema tables.
+ * - attributes: `name:kind`, separated by spaces. A trailing `!` means required.
+ * - children: `name` any number, `name?` at most one, `name!` exactly one, `name+` at least one.
+ * - exactlyOne, atMostOne: alternatives separated by `|`. Each alternative is a list of attributes
+ *   and `<children>` joined by `+`.
  */
 
 import { OPERATION } from "../options/option-table.ts";
@@ -25,7 +25,7 @@ export type WordKind =
   | "setOrdering"
   | "valueSource";
 
-/** Allowed words of the enumerated kinds; every other kind is a rule in check-values.ts. */
+/** The allowed values of the enum kinds. All other kinds are validated in check-values.ts. */
 export const WORDS: Readonly<Record<WordKind, readonly string[]>> = {
   action: ["start", "promote", "demote", "stop"],
   booleanOperator: ["and", "or"],
@@ -49,9 +49,10 @@ export function isWordKind(kind: string): kind is WordKind {
 }
 
 /**
- * `id` is unique in the document; `name` is any text that is not unique (ids of nodes and users);
- * `reference` names another element; `devices` is a comma-separated list of them. `interval` and
- * `time` are only warned about when unreadable, because Pacemaker then takes a default.
+ * The kind of an attribute value. `id` is unique in the document. `name` is any text and need not
+ * be unique (node and user ids). `reference` names another element, and `devices` is a
+ * comma-separated list of references. An unparsable `interval` or `time` is only a warning, because
+ * Pacemaker falls back to a default.
  */
 export type ValueKind =
   | "text"
@@ -87,11 +88,11 @@ export interface ElementRule {
   readonly attributes: ReadonlyMap<string, AttributeRule>;
   readonly required: readonly string[];
   readonly children: ReadonlyMap<string, ChildRule>;
-  /** Children that must stand there, or not too often. */
+  /** The children that have a minimum or maximum count. */
   readonly counted: readonly (readonly [string, ChildRule])[];
   readonly exactlyOne: readonly (readonly Alternative[])[];
   readonly atMostOne: readonly (readonly Alternative[])[];
-  /** Has any of the three before. */
+  /** True if any of `counted`, `exactlyOne` and `atMostOne` is non-empty. */
   readonly demanding: boolean;
   /** Unknown attributes are allowed. */
   readonly open: boolean;
@@ -107,7 +108,7 @@ export interface ElementNotation {
 
 export type Schema = ReadonlyMap<string, ElementRule>;
 
-/** Reads tables of the notation above. */
+/** Parses a schema table written in the notation described at the top of this file. */
 export function readSchema(table: Readonly<Record<string, ElementNotation>>): Schema {
   return new Map(Object.entries(table).map(([name, notation]) => [name, readElement(notation)]));
 }

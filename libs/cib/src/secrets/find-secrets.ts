@@ -14,7 +14,7 @@ import { attribute, child, children, descendants } from "../xml/element.ts";
 export type PrivateParameters = (definition: XmlElement) => ReadonlySet<string> | "unknown";
 
 export interface SecretUses {
-  /** The context of each element that needs one beyond its own name and value. */
+  /** The masking context of each element whose own name and value do not show that it is secret. */
   readonly contexts: ReadonlyMap<XmlElement, ValueContext>;
   /** The `nvpair` elements that each primitive receives as parameters, by resource id. */
   readonly parameters: ReadonlyMap<string, readonly XmlElement[]>;
@@ -71,7 +71,7 @@ export function findSecretUses(root: XmlElement, privateOf: PrivateParameters): 
   return { contexts, parameters };
 }
 
-/** The parameters of a resource and of its operations, whatever their rules say. */
+/** Returns the parameters of a resource and of its operations, ignoring rules. */
 function parametersOf(resource: XmlElement, resolve: ResolveReference): readonly Pair[] {
   const operations = children(resource, "operations").flatMap(
     (list) => (resolve(list) ?? list).children,

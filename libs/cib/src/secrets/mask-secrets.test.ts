@@ -16,14 +16,14 @@ const set = (id, name, value = "s3cret") =>
 const privateParameters = ({ attributes }) => new Set(attributes.type === "A" ? ["licence"] : []);
 
 test.each([
-  ["its own", `<primitive id="a" type="A">${set("s", "licence")}</primitive>`],
+  ["its own parameter", `<primitive id="a" type="A">${set("s", "licence")}</primitive>`],
   ["from its group", `<group id="g">${set("s", "licence")}<primitive id="a" type="A"/></group>`],
   [
     "with the agent in its template",
     `<template id="t" type="A"/><primitive id="a" template="t">${set("s", "licence")}</primitive>`,
   ],
   [
-    "of an operation",
+    "in an operation",
     `<primitive id="a" type="A"><operations><op id="o">${set("s", "licence")}</op></operations></primitive>`,
   ],
   [
@@ -44,7 +44,7 @@ test.each([
   expect(secretValues(root, { privateParameters })).toEqual(["s3cret"]);
 });
 
-test("a tree without secrets is returned as it is", () => {
+test("a tree without secrets is returned unchanged", () => {
   const root = documentOf(`<primitive id="b" type="B">${set("s", "licence")}</primitive>`);
   expect(maskSecrets(root, { privateParameters })).toBe(root);
 });

@@ -7,7 +7,7 @@ import { type PrivateParameters, findSecretUses } from "./find-secrets.ts";
 export interface MaskOptions {
   /** If absent, no agent has private parameters. */
   readonly privateParameters?: PrivateParameters;
-  /** Further `nvpair` elements whose values are masked. */
+  /** Additional `nvpair` elements whose values are masked. */
   readonly hidden?: ReadonlySet<XmlElement>;
 }
 

@@ -8,9 +8,9 @@ import { attribute, withAttribute, withChildren } from "../xml/element.ts";
 import { VALUE_ATTRIBUTES } from "./mask-secrets.ts";
 
 export interface KeptValues {
-  /** The same object if it had no masked value. */
+  /** The element with its real values restored. It is the input object if nothing was masked. */
   readonly element: XmlElement;
-  /** One error for each masked value that stands for no current value. */
+  /** One error for each masked value that matches no current value. */
   readonly issues: readonly Issue[];
 }
 
@@ -39,7 +39,7 @@ export function keepMaskedValues(element: XmlElement, current: XmlElement | null
   return { element: visit(element, ""), issues };
 }
 
-/** One error for each masked value in the configuration. */
+/** Returns one error for each masked value in the configuration. */
 export function maskedValueErrors(element: XmlElement): readonly Issue[] {
   return keepMaskedValues(element, null).issues;
 }

@@ -1,5 +1,6 @@
 /**
- * Access lists of pacemaker-1.x: users with rights of their own, and rights named by their kind.
+ * Upgrades pacemaker-1.x ACLs, where users could hold permissions directly and `read`, `write` and
+ * `deny` were element names.
  */
 import type { Position } from "../check/issue-list.ts";
 import type { XmlElement } from "../types.ts";
@@ -28,7 +29,7 @@ function upgradeEntry(position: Position, notes: UpgradeNotes): readonly XmlElem
   if (entry.name !== "acl_user") return [{ ...entry, children: inner }];
   const target = { ...entry, name: "acl_target" };
   if (!inner.some((sub) => sub.name === "acl_permission")) return [{ ...target, children: inner }];
-  // A user with rights of its own gets a role that holds them.
+  // A user with direct permissions gets a generated role that holds them.
   const role = `auto-${attribute(entry, "id") ?? ""}`;
   return [
     { ...target, children: [makeElement("role", { id: role })] },
@@ -57,7 +58,8 @@ function permission({ element, above }: Position, notes: UpgradeNotes): XmlEleme
   if (reference !== null && limited !== null)
     notes.add(
       { element, above },
-      `attribute="${limited}" beside ref was dropped: the right holds for the whole element`,
+      `attribute="${limited}" cannot be combined with ref and was dropped: ` +
+        "the permission now covers the whole element",
     );
   return { ...result, place: element.place };
 }

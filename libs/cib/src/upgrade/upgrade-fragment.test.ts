@@ -22,20 +22,20 @@ interface Case {
 
 test.each<Case>([
   {
-    name: "a set of options loses its wrapper, its names are those of today, and nothing is added",
+    name: "unwraps an option set and renames its options without adding defaults",
     section: "crm_config",
     given: `<cluster_property_set id="s"><attributes><nvpair id="s1" name="stop_orphan_resources" value="no"/></attributes></cluster_property_set>`,
     want: `<cluster_property_set id="s"><nvpair id="s1" name="stop-orphan-resources" value="no"/></cluster_property_set>`,
   },
   {
-    name: "a section as a whole",
+    name: "a whole section",
     section: "crm_config",
     kind: "replace",
     given: `<crm_config><cluster_property_set id="s"><attributes><nvpair id="s1" name="stonith_enabled" value="true"/></attributes></cluster_property_set></crm_config>`,
     want: `<crm_config><cluster_property_set id="s"><nvpair id="s1" name="stonith-enabled" value="true"/></cluster_property_set></crm_config>`,
   },
   {
-    name: "a resource: options among the parameters, and an operation of old words",
+    name: "a resource with options among its parameters and an old-style operation",
     section: "resources",
     given: `<primitive id="p" class="ocf" type="Dummy"><instance_attributes id="i"><attributes><nvpair id="i1" name="target_role" value="stopped"/></attributes></instance_attributes>
       <operations><op id="m" name="monitor" interval="9s" on_fail="fence"/></operations></primitive>`,
@@ -55,7 +55,7 @@ test.each<Case>([
     want: `<op id="m" on-fail="block"/>`,
   },
   {
-    name: "what is to be deleted is looked for under its name of today",
+    name: "a delete pattern gets the current element name",
     kind: "delete",
     section: "resources",
     given: `<master_slave id="ms"/>`,
@@ -67,35 +67,35 @@ test.each<Case>([
   expect(kind === "delete" ? sent.slice(0, want.length) : sent.trim()).toBe(want);
   expect(issues[0]).toMatchObject({
     severity: "warning",
-    message: "grammar of Heartbeat 2.0: upgraded to that of today",
+    message: "upgraded from Heartbeat 2.0 syntax to the current schema",
   });
   expect(issues.filter(({ severity }) => severity === "error")).toEqual([]);
 });
 
-test("an option that has another name today is named", () => {
+test("reports a renamed option", () => {
   const given = `<cluster_property_set id="s"><attributes>\n<nvpair id="s1" name="startup_fencing" value="no"/></attributes></cluster_property_set>`;
   const { issues } = upgradeFragment(read(given), { kind: "create", section: "crm_config" });
   expect(issues[1]).toMatchObject({
-    message: "startup_fencing is startup-fencing today",
+    message: "startup_fencing was renamed to startup-fencing",
     place: { line: 2 },
   });
 });
 
 test.each<Omit<Case, "want"> & { readonly want: RegExp }>([
   {
-    name: "an option that stands in another section today",
+    name: "an option that moved to another section",
     section: "crm_config",
     given: `<cluster_property_set id="s"><attributes><nvpair id="s1" name="default_resource_stickiness" value="5"/></attributes></cluster_property_set>`,
-    want: /stand in another place today/,
+    want: /keeps default_resource_stickiness elsewhere/,
   },
   {
-    name: "an order that is merged, for what it leaves out is not known",
+    name: "a merge of a partial order constraint",
     kind: "modify",
     section: "constraints",
     given: `<rsc_order id="o" from="a"/>`,
-    want: /cannot be merged into one of today: give the whole element and use replace/,
+    want: /cannot be merged into an existing one: pass the whole element and use replace/,
   },
-])("refused, and nothing is lost: $name", ({ kind = "create", section, given, want }) => {
+])("rejects and leaves unchanged: $name", ({ kind = "create", section, given, want }) => {
   const fragment = read(given);
   const { xml, issues } = upgradeFragment(fragment, { kind, section });
   expect(xml).toBe(fragment);
@@ -108,7 +108,7 @@ test.each([
   `<cluster_property_set id="s"><nvpair id="s1" name="batch-limit" value="5"/></cluster_property_set>`,
   `<primitive id="p" class="ocf" provider="x" type="Y"><operations><op id="m" name="monitor" interval="5s"/></operations></primitive>`,
   `<rsc_order id="o" first="a" then="b"/>`,
-])("what is of today stays as it is: %s", (given) => {
+])("leaves current syntax unchanged: %s", (given) => {
   const fragment = read(given);
   expect(upgradeFragment(fragment, { kind: "create", section: "resources" })).toEqual({
     xml: fragment,
@@ -116,7 +116,7 @@ test.each([
   });
 });
 
-test("a running CIB takes the upgraded part, and refuses it as it was", () => {
+test("a CIB accepts the upgraded fragment and rejects the original", () => {
   const loaded =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration>
     <crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`);

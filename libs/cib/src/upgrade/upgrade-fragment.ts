@@ -1,8 +1,8 @@
 /**
- * A part of a CIB in the grammar of Heartbeat 2.0, as it is given to create, modify, replace or
- * delete something in a running cluster. It is put where it would stand in a document, upgraded
- * like one, and taken out again. What cannot be upgraded by itself is an error that says why:
- * nothing is lost and nothing is guessed.
+ * Upgrades a CIB fragment in Heartbeat 2.0 syntax, as passed to create, modify, replace or delete.
+ * The fragment is embedded in a skeleton document, upgraded with it, and extracted again. If it
+ * cannot be upgraded in isolation, the result is an error with the reason: nothing is dropped or
+ * guessed.
  */
 import type { Issue } from "@quorate/core";
 import { IssueList } from "../check/issue-list.ts";
@@ -24,9 +24,9 @@ import { UpgradeNotes, below, mapChildren } from "./upgrade-notes.ts";
 import { upgradeOptionNames } from "./upgrade-options.ts";
 
 export interface UpgradedFragment {
-  /** What was given, when it is of today or there is an error. */
+  /** The upgraded fragment, or the input if it needs no upgrade or cannot be upgraded. */
   readonly xml: XmlElement;
-  /** Warnings say what was changed. */
+  /** The warnings describe what was changed. */
   readonly issues: readonly Issue[];
 }
 
@@ -49,7 +49,10 @@ function upgradeForms(
   const given = kind === "modify" ? withOpenIntervals(xml) : xml;
   const document = way.reduceRight((inner, outer) => withChildren(outer, [inner]), given);
   const notes = new UpgradeNotes();
-  notes.add({ element: xml, above: null }, "grammar of Heartbeat 2.0: upgraded to that of today");
+  notes.add(
+    { element: xml, above: null },
+    "upgraded from Heartbeat 2.0 syntax to the current schema",
+  );
   const top: Position = { element: document, above: null };
   const plain = mapChildren(document, (part) => [upgradeHeartbeatPart(below(top, part), notes)]);
   noteRenamedOptions(plain, notes);
@@ -61,7 +64,10 @@ function upgradeForms(
   return { xml: kind === "modify" ? withoutOpenIntervals(found) : found, issues: notes.issues() };
 }
 
-/** In a configuration of today no XML attribute has an underscore. */
+/**
+ * True if the fragment uses Heartbeat 2.0 syntax. In the current schema, no configuration attribute
+ * has an underscore.
+ */
 function isOld(xml: XmlElement): boolean {
   if (hasOldForms(xml)) return true;
   return [...descendants(xml)].some(({ attributes }) =>
@@ -69,7 +75,7 @@ function isOld(xml: XmlElement): boolean {
   );
 }
 
-/** Sections of Heartbeat's configuration, with what stands in them. */
+/** The sections of a Heartbeat 2 configuration, with the elements that each contains. */
 const HOMES: ReadonlyMap<string, readonly string[]> = new Map([
   ["crm_config", ["cluster_property_set"]],
   ["nodes", ["node"]],
@@ -77,7 +83,10 @@ const HOMES: ReadonlyMap<string, readonly string[]> = new Map([
   ["constraints", ["rsc_location", "rsc_order", "rsc_colocation"]],
 ]);
 
-/** The elements around it in a document, from the outside; null for what has no place there. */
+/**
+ * Returns the ancestors that the element would have in a document, outermost first, or null if it
+ * belongs nowhere.
+ */
 function wayTo({ name }: XmlElement, section: CibOperation["section"]): XmlElement[] | null {
   const outside = [makeElement("cib"), makeElement("configuration")];
   if (name === "configuration") return outside.slice(0, 1);
@@ -91,7 +100,9 @@ function wayTo({ name }: XmlElement, section: CibOperation["section"]): XmlEleme
   return name === "op" ? [...resource, makeElement("operations")] : resource;
 }
 
-/** Null when the upgrade has put a part of it elsewhere. */
+/**
+ * Extracts the fragment from the skeleton. Returns null if the upgrade moved part of it elsewhere.
+ */
 function takeOut(document: XmlElement, depth: number): XmlElement | null {
   let element = document;
   for (let level = 0; level < depth; level += 1) {
@@ -110,23 +121,23 @@ function moved(xml: XmlElement): Issue {
       ? []
       : [name];
   });
-  const which = names.length === 0 ? "parts of it stand" : `${names.join(", ")} stand`;
+  const which = names.length === 0 ? "parts of this fragment" : names.join(", ");
   const what =
-    `${which} in another place today, which this change does not reach: ` +
-    "see the notes. Leave them out here, and set them there by a change of their own; " +
-    "options of one operation or set go with the whole resource around them";
+    `the current schema keeps ${which} elsewhere, outside the scope of this change (see the ` +
+    "warnings). Remove them here and set them in a separate change. To change the options " +
+    "of an operation or attribute set, pass the whole resource";
   return errorAt(xml, what);
 }
 
 /**
- * A partial order or rule would be completed with what Heartbeat assumed, and change more than it
- * says.
+ * Rejects a merge of an old-style order or rule. The upgrade would fill in Heartbeat 2's defaults
+ * and so change more than the user asked for.
  */
 function incomplete(xml: XmlElement): Issue | null {
   const partial = [...descendants(xml)].find(({ name }) => name === "rule" || name === "rsc_order");
   if (partial === undefined) return null;
-  const what = `a <${partial.name}> in the grammar of Heartbeat 2.0 cannot be merged into one of today`;
-  return errorAt(partial, `${what}: give the whole element and use replace`);
+  const what = `a <${partial.name}> in Heartbeat 2.0 syntax cannot be merged into an existing one`;
+  return errorAt(partial, `${what}: pass the whole element and use replace`);
 }
 
 function errorAt(element: XmlElement, message: string): Issue {
@@ -135,7 +146,10 @@ function errorAt(element: XmlElement, message: string): Issue {
   return issues.list()[0] as Issue;
 }
 
-/** An operation without interval ran once; one that is modified keeps the interval that it has. */
+/**
+ * The upgrade sets a missing interval to 0, but a modified operation must keep its current
+ * interval. An empty placeholder prevents that.
+ */
 function withOpenIntervals(xml: XmlElement): XmlElement {
   const inner = mapChildren(xml, (part) => [withOpenIntervals(part)]);
   const open = inner.name === "op" && attribute(inner, "interval") === null;
@@ -148,7 +162,10 @@ function withoutOpenIntervals(xml: XmlElement): XmlElement {
   return open ? withAttribute(inner, "interval", null) : inner;
 }
 
-/** For a whole document that goes without saying; here somebody looks for the very name. */
+/**
+ * Reports renamed cluster options. A whole-document upgrade renames them silently, but a user who
+ * sets one will look for it by name.
+ */
 function noteRenamedOptions(document: XmlElement, notes: UpgradeNotes): void {
   const configuration = child(document, "configuration");
   const config = configuration === null ? null : child(configuration, "crm_config");
@@ -157,6 +174,6 @@ function noteRenamedOptions(document: XmlElement, notes: UpgradeNotes): void {
     const name = attribute(pair, "name") ?? "";
     const change = pair.name === "nvpair" ? CLUSTER_OPTION_CHANGES.get(name) : undefined;
     if (change?.to !== "crm_config" || change.name === null) continue;
-    notes.add({ element: pair, above: null }, `${name} is ${change.name} today`);
+    notes.add({ element: pair, above: null }, `${name} was renamed to ${change.name}`);
   }
 }

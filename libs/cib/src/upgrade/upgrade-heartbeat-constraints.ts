@@ -1,4 +1,4 @@
-/** Constraints and rules of Heartbeat 2.0. */
+/** Upgrades Heartbeat 2.0 constraints and rules. */
 import type { XmlElement } from "../types.ts";
 import {
   attribute,
@@ -39,7 +39,7 @@ export function upgradeHeartbeatConstraint(constraint: XmlElement): XmlElement {
   });
 }
 
-/** A rule always had a score (0 if none was given), and one without expressions was true. */
+/** In Heartbeat 2.0, a rule's score defaulted to 0, and a rule without expressions was true. */
 export function upgradeRule(rule: XmlElement): XmlElement {
   let result = upgradeScore(renameAttributes(rule, RULE_NAMES));
   if (attribute(result, "score") === null && attribute(result, "score-attribute") === null)
@@ -60,8 +60,8 @@ export function upgradeRule(rule: XmlElement): XmlElement {
 }
 
 /**
- * Without operation it was a range, or what its date_spec says; a part that its operation does not
- * read had no effect.
+ * In Heartbeat 2.0, a missing operation meant `in_range`, or `date_spec` if only a date_spec was
+ * given. Children that the operation does not use had no effect and are dropped.
  */
 function upgradeDate(date: XmlElement): XmlElement {
   const bounded = attribute(date, "start") !== null || attribute(date, "end") !== null;
@@ -74,7 +74,7 @@ function upgradeDate(date: XmlElement): XmlElement {
   });
 }
 
-/** Scores could be fractions and `infinity` in any case. */
+/** Heartbeat 2.0 allowed fractional scores and `infinity` in any letter case. */
 function upgradeScore(element: XmlElement): XmlElement {
   const score = attribute(element, "score");
   if (score === null) return element;
@@ -86,8 +86,8 @@ function upgradeScore(element: XmlElement): XmlElement {
 }
 
 /**
- * `from` comes before `to` when `type` is before, else after it; each action belongs to its
- * resource.
+ * `from` comes first if `type` is "before", and second otherwise. `action` applies to `from`, and
+ * `to_action` to `to`.
  */
 function upgradeOrder(order: XmlElement): XmlElement {
   const get = (name: string): string | null => attribute(order, name);
@@ -114,7 +114,7 @@ function upgradeOrder(order: XmlElement): XmlElement {
       ].map((name) => [name, null]),
     ),
   );
-  // An action that is not given is `start` for the first, and that of the first for the other.
+  // `first-action` defaults to `start`, and `then-action` defaults to `first-action`.
   const ordered = withAttribute(withAttribute(upgradeScore(kept), "first", first), "then", then);
   return withAttributes(ordered, {
     "first-action": firstAction,
@@ -131,7 +131,9 @@ function upgradeColocation(colocation: XmlElement): XmlElement {
   );
 }
 
-/** Role words were read in any case, and the promoted ones have new names. */
+/**
+ * Normalizes the letter case of a role, and renames Master and Slave to Promoted and Unpromoted.
+ */
 export function upgradeRole(role: string): string {
   const word = role.charAt(0).toUpperCase() + role.slice(1).toLowerCase();
   if (word === "Master") return "Promoted";

@@ -1,6 +1,6 @@
 /**
- * Resources of Heartbeat 2.0: meta-attributes stood among XML attributes and parameters, operations
- * had other words.
+ * Upgrades Heartbeat 2.0 resources, whose meta-attributes could be XML attributes or parameters,
+ * and whose operations used different attribute names.
  */
 import type { Position } from "../check/issue-list.ts";
 import type { XmlElement } from "../types.ts";
@@ -35,7 +35,8 @@ export function upgradeHeartbeatResource(position: Position, notes: UpgradeNotes
     (isMeta(sub) ? ofSets : ofParameters).push(...made.filter(isMeta));
     others.push(...made.filter((one) => !isMeta(one)));
   }
-  // XML attributes beat meta-attributes, and those beat parameters; of equal sets the last wins.
+  // XML attributes override meta-attributes, which override parameters. With equal scores, the last
+  // set wins.
   const sets = [...ofParameters, ...ofSets];
   const children = [
     ...(promotable
@@ -49,22 +50,22 @@ export function upgradeHeartbeatResource(position: Position, notes: UpgradeNotes
   return withProvider({ ...resource, name, attributes: ownAttributes(resource), children });
 }
 
-/** Id, agent and description; all else is a meta-attribute today. */
+/** Keeps the id, agent and description. All other XML attributes become meta-attributes. */
 function ownAttributes({ attributes }: XmlElement): Record<string, string> {
   const kept = Object.entries(attributes).filter(([name]) => OWN_ATTRIBUTES.has(name));
   const isOcf = attributes["class"] === "ocf";
   return Object.fromEntries(kept.filter(([name]) => name !== "provider" || isOcf));
 }
 
-/** The provider of an OCF agent was heartbeat unless another was given. */
+/** In Heartbeat 2.0, the provider of an OCF agent defaulted to `heartbeat`. */
 export function withProvider(element: XmlElement): XmlElement {
   const missing = attribute(element, "class") === "ocf" && attribute(element, "provider") === null;
   return missing ? withAttribute(element, "provider", "heartbeat") : element;
 }
 
 /**
- * Scripts that the administrator had to copy by hand to every node, and whose agent does the same
- * today.
+ * Scripts that administrators had to copy to every node, mapped to the provider that now ships an
+ * equivalent agent.
  */
 const COPIED_SCRIPTS: ReadonlyMap<string, string> = new Map([
   ["Filesystem", "heartbeat"],
@@ -83,7 +84,10 @@ function noteAgent({ element, above }: Position, notes: UpgradeNotes): void {
   );
 }
 
-/** What stood among the XML attributes. It wins over the other sets, whatever their scores are. */
+/**
+ * Converts the resource's XML attributes to a `meta_attributes` set that overrides the other sets,
+ * whatever their scores.
+ */
 function attributeSet(resource: XmlElement, others: readonly XmlElement[]): XmlElement[] {
   const names = Object.keys(resource.attributes).filter(
     (name) => !OWN_ATTRIBUTES.has(name) && name !== "generated" && name !== "crm-debug-origin",
@@ -125,7 +129,9 @@ function upgradeMetaPair(pair: XmlElement): XmlElement {
   };
 }
 
-/** Parameters that are meta-attributes become a set of those, under the same rules and score. */
+/**
+ * Moves parameters that are really meta-attributes into a new set with the same rules and score.
+ */
 function splitParameters(position: Position): readonly XmlElement[] {
   const set = position.element;
   const primitive = position.above?.element.name === "primitive";

@@ -25,13 +25,13 @@ function find({ cib }: LoadedCib, id: string): XmlElement {
   return found;
 }
 
-/** The value that counts today. */
+/** Returns the effective value under the current precedence rules. */
 function valueOf(parent: XmlElement, setName: string, name: string): string | undefined {
   const sets = setsByPrecedence(parent, setName).map((set) => readNvpairs(set).get(name));
   return sets.find((value) => value !== undefined);
 }
 
-/** A set in the old grammar. */
+/** Builds a set in Heartbeat 2.0 syntax. */
 function set(
   name: string,
   id: string,
@@ -43,11 +43,11 @@ function set(
   return `<${name} id="${id}"${scored}><attributes>${pair}</attributes></${name}>`;
 }
 
-describe("of several sets of Heartbeat 2 the same one wins as then", () => {
+describe("the upgrade preserves the precedence of Heartbeat 2 attribute sets", () => {
   test.each([
-    { what: "the last of equals", scores: ["", "", ""], want: "c" },
-    { what: "the highest score", scores: ["5", "9", ""], want: "b" },
-    { what: "the last of the highest", scores: ["5", "5", "1"], want: "b" },
+    { what: "the last set wins among equal scores", scores: ["", "", ""], want: "c" },
+    { what: "the highest score wins", scores: ["5", "9", ""], want: "b" },
+    { what: "the last set wins among the highest scores", scores: ["5", "5", "1"], want: "b" },
   ])("$what", ({ scores, want }) => {
     const sets = (name: string, option: string): string =>
       ["a", "b", "c"].map((id, at) => set(name, id, [option, id], scores[at])).join("");
@@ -59,7 +59,8 @@ describe("of several sets of Heartbeat 2 the same one wins as then", () => {
     expect(valueOf(config, "cluster_property_set", "site-name")).toBe(want);
   });
 
-  // An XML attribute beat a meta-attribute, and that a parameter, wherever they stood
+  // In Heartbeat 2, an XML attribute overrode a meta-attribute, which overrode a parameter, in any
+  // document order
   test.each([
     { xml: "", meta: true, want: "2" },
     { xml: `resource_stickiness="3"`, meta: true, want: "3" },
@@ -78,7 +79,7 @@ describe("of several sets of Heartbeat 2 the same one wins as then", () => {
     },
   );
 
-  test("an XML attribute beats a set with a score", () => {
+  test("an XML attribute overrides a set with a score", () => {
     const scored = set("meta_attributes", "m", ["is_managed", "true"], "7");
     const resources = `<group id="g" is_managed="false">${scored}
       <primitive id="disk" class="lsb" type="disk"/></group>`;
@@ -97,7 +98,7 @@ describe("the provider of an agent", () => {
     expect(attribute(find(load({ resources }), "web"), "provider")).toBe(want);
   });
 
-  test("what a node remembers names the same agent as the configuration", () => {
+  test("the operation history gets the same provider as the configuration", () => {
     const status = `<node_state id="u1" uname="n1"><lrm id="u1"><lrm_resources>
       <lrm_resource id="web" class="ocf" type="apache"/></lrm_resources></lrm></node_state>`;
     expect(attribute(find(load({ status }), "web"), "provider")).toBe("heartbeat");

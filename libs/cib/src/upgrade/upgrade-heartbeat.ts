@@ -1,7 +1,7 @@
 /**
- * Heartbeat 2.0 grammar to that of Pacemaker 1.0: `attributes` wrappers, names with underscores,
- * options among parameters and XML attributes, `from` and `to`. What belongs to any document older
- * than 3.0 is left to upgrade-options.ts, ids to upgrade-ids.ts.
+ * Upgrades Heartbeat 2.0 syntax to Pacemaker 1.0: `attributes` wrappers, names with underscores,
+ * options stored as parameters or XML attributes, and `from` and `to`. upgrade-options.ts handles
+ * the changes common to all documents older than 3.0, and upgrade-ids.ts handles ids.
  */
 import type { Position } from "../check/issue-list.ts";
 import type { XmlElement } from "../types.ts";
@@ -53,8 +53,8 @@ const SET_NAMES = new Set([
 ]);
 
 /**
- * True for a document in the old grammar: it names no schema, or one of those, and shows at least
- * one of the old forms.
+ * True if the document uses Heartbeat 2.0 syntax: it names a 0.6 schema, or names no schema and
+ * contains an old construct.
  */
 export function isHeartbeat(root: XmlElement): boolean {
   const schema = attribute(root, "validate-with");
@@ -75,7 +75,7 @@ export function upgradeHeartbeat(root: XmlElement, notes: UpgradeNotes): XmlElem
   const top: Position = { element: root, above: null };
   notes.add(
     top,
-    "Heartbeat 2.0 document: upgraded to the schema of today; the notes below say what was changed in meaning",
+    "Heartbeat 2.0 document: upgraded to the current schema; the notes below list changes in meaning",
   );
   const plain = mapSets(renameAttributes(root, ROOT_NAMES));
   const configured = mapChild(plain, "configuration", (configuration) => {
@@ -88,14 +88,17 @@ export function upgradeHeartbeat(root: XmlElement, notes: UpgradeNotes): XmlElem
   return mapChild(configured, "status", upgradeStatus);
 }
 
-/** The grammar only: a part of a configuration says nothing of what stands in the others. */
+/**
+ * Upgrades only the syntax. No defaults are added, because a fragment says nothing about the rest
+ * of the configuration.
+ */
 export function upgradeHeartbeatPart(position: Position, notes: UpgradeNotes): XmlElement {
   return upgradeConfiguration(mapSets(position.element), position, notes);
 }
 
 /**
- * Every set of name-value pairs loses its wrapper; its rules get the new names. Sets keep their
- * order: of two with the same score the last in the document wins, then as now.
+ * Removes the `attributes` wrapper from every set and upgrades the set's rules. Sets keep their
+ * order, because in both schemas the last of two sets with equal scores wins.
  */
 function mapSets(element: XmlElement): XmlElement {
   return mapChildren(element, (sub) => [SET_NAMES.has(sub.name) ? unwrap(sub) : mapSets(sub)]);
@@ -128,8 +131,7 @@ function upgradeConfiguration(
 }
 
 /**
- * Defaults that have changed since are written down, so that the cluster keeps behaving as its
- * administrator knows it.
+ * Explicitly sets the options whose defaults have changed, so that the cluster behaves as before.
  */
 function upgradeOptions(position: Position, notes: UpgradeNotes): XmlElement {
   const config = position.element;
@@ -148,12 +150,13 @@ function upgradeOptions(position: Position, notes: UpgradeNotes): XmlElement {
   add(
     "stonith-enabled",
     "false",
-    "because that was Heartbeat's default; without fencing a lost node's resources are not safe to start elsewhere",
+    "because that was Heartbeat 2's default; without fencing it is unsafe to start a lost " +
+      "node's resources elsewhere",
   );
   add(
     "placement-strategy",
     "balanced",
-    "so that idle spare nodes are chosen first, as Heartbeat's users expect",
+    "so that idle spare nodes are chosen first, as in Heartbeat 2",
   );
   if (added.length === 0) return config;
   const target =

@@ -1,7 +1,7 @@
 /**
- * Gives every element a valid id of its own. Heartbeat did not ask for unique ids; the schema of
- * today does. Resources and templates keep theirs, because others refer to them; nodes and
- * references have ids that are names. The result depends on the document only.
+ * Gives every element a valid, unique id. Heartbeat 2 did not require unique ids, but the current
+ * schema does. Resources, templates and tags keep their ids because other elements refer to them.
+ * The ids of nodes and references are names and stay too. The result is deterministic.
  */
 import { definesId } from "../schema/schema-configuration.ts";
 import type { XmlElement } from "../types.ts";
@@ -10,10 +10,7 @@ import { mapChildren } from "./upgrade-notes.ts";
 
 const KEPT = new Set(["primitive", "group", "clone", "master", "bundle", "template", "tag"]);
 
-/**
- * `repair` also replaces ids that are invalid or used twice; without it only empty and missing ones
- * are made.
- */
+/** Generates empty and missing ids. With `repair`, also replaces invalid and duplicate ids. */
 export function completeIds(configuration: XmlElement, repair: boolean): XmlElement {
   const used = new Set<string>();
   reserve(configuration, used, repair);
@@ -23,7 +20,7 @@ export function completeIds(configuration: XmlElement, repair: boolean): XmlElem
 interface Ids {
   readonly used: Set<string>;
   readonly repair: boolean;
-  /** Ids already met, in document order: the first keeps its own. */
+  /** The ids seen so far, in document order. The first element with an id keeps it. */
   readonly seen: Set<string>;
 }
 

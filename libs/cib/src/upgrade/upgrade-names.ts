@@ -1,9 +1,12 @@
 /**
- * What was called otherwise before pacemaker-3.0, and what became of it. Source: Pacemaker's
- * published upgrade (2.10 to 3.0).
+ * Names from before pacemaker-3.0 and their replacements. Source: Pacemaker's published upgrade
+ * (2.10 to 3.0).
  */
 
-/** A cluster option that moved or went: `name` null means it is dropped, with `why`. */
+/**
+ * A cluster option that was renamed, moved or removed. If `name` is null, it is dropped for the
+ * reason in `why`.
+ */
 export interface OptionChange {
   readonly name: string | null;
   readonly to: "crm_config" | "rsc_defaults" | "op_defaults";
@@ -21,14 +24,14 @@ const FAILURE_STICKINESS: OptionChange = {
   to: "rsc_defaults",
   onlyValue: "-INFINITY",
   newValue: "1",
-  why: "failures no longer lower scores; migration-threshold in rsc_defaults says after how many a resource moves",
+  why: "failures no longer lower scores; set migration-threshold in rsc_defaults instead",
 };
 const THRESHOLD: OptionChange = {
   name: null,
   to: "crm_config",
-  why: "it had no effect; migration-threshold in rsc_defaults does this",
+  why: "it had no effect; set migration-threshold in rsc_defaults instead",
 };
-const NOTIFICATION: OptionChange = { name: null, to: "crm_config", why: "alerts do this" };
+const NOTIFICATION: OptionChange = { name: null, to: "crm_config", why: "use alerts instead" };
 
 function renamed(name: string): OptionChange {
   return { name, to: "crm_config" };
@@ -50,7 +53,7 @@ export const CLUSTER_OPTION_CHANGES: ReadonlyMap<string, OptionChange> = new Map
     "expected-quorum-votes": {
       name: null,
       to: "crm_config",
-      why: "quorum follows from the nodes of the configuration",
+      why: "quorum is derived from the configured nodes",
     },
     "is-managed-default": MANAGED,
     is_managed_default: MANAGED,
@@ -69,7 +72,7 @@ export const CLUSTER_OPTION_CHANGES: ReadonlyMap<string, OptionChange> = new Map
   } satisfies Record<string, OptionChange>),
 );
 
-/** Fence device parameters; the values stay. */
+/** Renamed fence device parameters. Their values are unchanged. */
 export const PARAMETER_NAMES: ReadonlyMap<string, string> = new Map([
   ["pcmk_list_cmd", "pcmk_list_action"],
   ["pcmk_monitor_cmd", "pcmk_monitor_action"],
@@ -79,7 +82,7 @@ export const PARAMETER_NAMES: ReadonlyMap<string, string> = new Map([
   ["pcmk_status_cmd", "pcmk_status_action"],
 ]);
 
-/** Options of an operation that stood among its parameters. */
+/** Operation options that older schemas allowed among the operation's parameters. */
 export const OPERATION_PARAMETERS: ReadonlySet<string> = new Set([
   "interval-origin",
   "start-delay",
@@ -90,7 +93,7 @@ export const OPERATION_PARAMETERS: ReadonlySet<string> = new Set([
   "timeout",
 ]);
 
-/** Heartbeat 2.0: meta-attributes that stood among the parameters, by their old names. */
+/** Meta-attributes that Heartbeat 2.0 allowed among the parameters, mapped from old name to new. */
 export const HEARTBEAT_META_NAMES: ReadonlyMap<string, string> = new Map([
   ["allow_migrate", "allow-migrate"],
   ["clone_max", "clone-max"],
@@ -108,8 +111,8 @@ export const HEARTBEAT_META_NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * The same, with names that an agent might use too: among the parameters of a primitive they stay
- * and are copied.
+ * Heartbeat 2.0 meta-attributes whose names an agent might also use. Among a primitive's
+ * parameters, they are copied instead of moved.
  */
 export const HEARTBEAT_SHARED_META_NAMES: ReadonlySet<string> = new Set([
   "priority",

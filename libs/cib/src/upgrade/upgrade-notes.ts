@@ -1,4 +1,4 @@
-/** What an upgrade tells: bounded lists of warnings, and the tools its steps share. */
+/** A bounded list of upgrade warnings, and tree helpers that the upgrade steps share. */
 import type { Issue } from "@quorate/core";
 import { IssueList } from "../check/issue-list.ts";
 import type { Position } from "../check/issue-list.ts";
@@ -8,7 +8,7 @@ import { attribute, makeElement, setAttribute } from "../xml/element.ts";
 export class UpgradeNotes {
   readonly #list = new IssueList();
 
-  /** `position` is that of the old document. */
+  /** `position` refers to the original document. */
   add(position: Position, message: string): void {
     this.#list.add("warning", position, message);
   }
@@ -22,7 +22,10 @@ export function below(position: Position, element: XmlElement): Position {
   return { element, above: position };
 }
 
-/** Renames and drops attributes, keeping their order: null drops, an absent name stays. */
+/**
+ * Renames attributes, keeping their order. A name mapped to null is dropped, and an unmapped name
+ * is kept.
+ */
 export function renameAttributes(
   element: XmlElement,
   names: ReadonlyMap<string, string | null>,
@@ -31,19 +34,19 @@ export function renameAttributes(
   const attributes: Record<string, string> = {};
   for (const name of Object.keys(element.attributes)) {
     const target = names.has(name) ? names.get(name) : name;
-    // A document that has both names keeps the first.
+    // If an element has both the old and the new name, the first wins.
     if (target !== null && target !== undefined && !Object.hasOwn(attributes, target))
       setAttribute(attributes, target, element.attributes[name] ?? "");
   }
   return { ...element, attributes };
 }
 
-/** An nvpair made by the upgrade. It gets its final id at the end. */
+/** Builds an nvpair. An empty id is filled in at the end of the upgrade. */
 export function makeNvpair(id: string, name: string, value: string): XmlElement {
   return makeElement("nvpair", { id, name, value });
 }
 
-/** Changes the child of that name, when there is one. */
+/** Applies `change` to the child with this name, if there is one. */
 export function mapChild(
   element: XmlElement,
   name: string,
@@ -52,10 +55,7 @@ export function mapChild(
   return mapChildren(element, (inner) => (inner.name === name ? [change(inner)] : [inner]));
 }
 
-/**
- * Every child becomes what `change` makes of it; the element itself is returned when nothing
- * changed.
- */
+/** Replaces each child with the result of `change`. Returns the same object if nothing changed. */
 export function mapChildren(
   element: XmlElement,
   change: (child: XmlElement) => readonly XmlElement[],
@@ -67,12 +67,12 @@ export function mapChildren(
   return same ? element : { ...element, children };
 }
 
-/** The nvpairs of a set that stand directly in it. */
+/** Returns the nvpairs that are direct children of the set. */
 export function pairs(set: XmlElement): readonly XmlElement[] {
   return set.children.filter((inner) => inner.name === "nvpair");
 }
 
-/** True when some set of this kind below the element gives this name. */
+/** True if one of the element's `setName` sets has an nvpair with this name. */
 export function definesName(element: XmlElement, setName: string, name: string): boolean {
   return element.children.some(
     (set) => set.name === setName && pairs(set).some((pair) => attribute(pair, "name") === name),

@@ -1,4 +1,4 @@
-/** What every document older than pacemaker-3.0 needs: options with new names and new places. */
+/** Renames and relocates options in documents older than pacemaker-3.0. */
 import type { Position } from "../check/issue-list.ts";
 import type { XmlElement } from "../types.ts";
 import {
@@ -34,7 +34,9 @@ function upgradeNode(node: XmlElement): XmlElement {
   return attribute(node, "type") === "normal" ? withAttribute(node, "type", "member") : node;
 }
 
-/** These two never had an effect. */
+/**
+ * Drops `score-attribute` and `score-attribute-mangle`, which never had an effect on a colocation.
+ */
 function upgradeColocation(constraint: XmlElement): XmlElement {
   if (constraint.name !== "rsc_colocation") return constraint;
   return withAttribute(
@@ -45,8 +47,8 @@ function upgradeColocation(constraint: XmlElement): XmlElement {
 }
 
 /**
- * Each set of cluster options leaves behind the sets of defaults that grew out of it, with its rule
- * and score.
+ * Moves cluster options that are now resource or operation defaults. Each new set inherits the rule
+ * and score of its source set.
  */
 function moveClusterOptions(position: Position, notes: UpgradeNotes): XmlElement {
   const config = child(position.element, "crm_config");
@@ -106,7 +108,7 @@ function defaultsSet(
   ]);
 }
 
-/** A copy whose ids are still to be made. */
+/** Returns a copy with empty ids, which `completeIds` fills in later. */
 function withoutIds(element: XmlElement): XmlElement {
   const cleared = attribute(element, "id") === null ? element : withAttribute(element, "id", "");
   return mapChildren(cleared, (inner) => [withoutIds(inner)]);
@@ -125,14 +127,14 @@ function changeOption(position: Position, configuration: XmlElement, notes: Upgr
     name === "cluster-infrastructure" &&
     /^(?:heartbeat|openais|classic openais.*|cman)$/.test(value)
   )
-    return drop(position, notes, "it says nothing any more");
+    return drop(position, notes, "it is obsolete");
   const change = CLUSTER_OPTION_CHANGES.get(name);
   if (change === undefined) return { place: "crm_config", pair };
   if (change.name === null || (change.onlyValue !== undefined && change.onlyValue !== value))
     return drop(position, notes, change.why ?? "it had no effect");
   const target = change.to === "crm_config" ? null : child(configuration, change.to);
   if (target !== null && definesName(target, "meta_attributes", change.name))
-    return drop(position, notes, `${change.to} sets ${change.name} already`);
+    return drop(position, notes, `${change.to} already sets ${change.name}`);
   const renamed = withAttribute(
     withAttribute(pair, "name", change.name),
     "value",
@@ -194,7 +196,11 @@ function upgradeParameter(position: Position, notes: UpgradeNotes): readonly Xml
   const port = /^port:([^,]+)$/.exec(attribute(pair, "value") ?? "")?.[1];
   if (port !== undefined)
     return [withAttribute(withAttribute(pair, "name", "pcmk_host_argument"), "value", port)];
-  drop(position, notes, "pcmk_host_argument names the parameter that gets the target");
+  drop(
+    position,
+    notes,
+    "use pcmk_host_argument to name the parameter that receives the target node",
+  );
   return [];
 }
 
@@ -205,7 +211,7 @@ function upgradeMeta(position: Position, notes: UpgradeNotes): readonly XmlEleme
   if (/^isolation(?:-host|-instance|-wrapper)?$/.test(name)) {
     notes.add(
       position,
-      `${name} is gone, bundles do this; the resource is disabled (target-role=Stopped)`,
+      `${name} was replaced by bundles; the resource is now disabled (target-role=Stopped)`,
     );
     return [withAttribute(withAttribute(pair, "name", "target-role"), "value", "Stopped")];
   }
@@ -213,13 +219,13 @@ function upgradeMeta(position: Position, notes: UpgradeNotes): readonly XmlEleme
     return [pair];
   if (attribute(pair, "value") === "-INFINITY")
     return [withAttribute(withAttribute(pair, "name", "migration-threshold"), "value", "1")];
-  drop(position, notes, "migration-threshold says after how many failures a resource moves");
+  drop(position, notes, "use migration-threshold to move a resource after a number of failures");
   return [];
 }
 
 /**
- * `requires` of start and promote belongs to the resource; options among the parameters belong to
- * the meta-attributes.
+ * Moves `requires` from start and promote operations to the resource, and moves operation options
+ * from parameters to meta-attributes.
  */
 function upgradeOperation(position: Position, requires: string[], notes: UpgradeNotes): XmlElement {
   const op = position.element;
@@ -230,7 +236,7 @@ function upgradeOperation(position: Position, requires: string[], notes: Upgrade
     else
       notes.add(
         position,
-        `requires=${value} of operation ${name} was dropped: it only counts for start and promote`,
+        `requires=${value} of operation ${name} was dropped: it applies only to start and promote`,
       );
   };
   takeRequires(attribute(op, "requires"));

@@ -6,7 +6,7 @@ import { attribute, children, findById } from "../xml/element.ts";
 
 const ATTRIBUTES = `admin_epoch="0" epoch="1" num_updates="0"`;
 
-/** A document of Heartbeat 2 (or, with `schema`, a newer one) with two fence devices. */
+/** Loads a Heartbeat 2 document (or a newer one, with `schema`) that has two fence devices. */
 function load({ options = "", device = "", rest = "", schema = `have_quorum="true"` }): LoadedCib {
   const result = parseCib(`<cib ${ATTRIBUTES} ${schema}><configuration>
     <crm_config><cluster_property_set id="o">${options}</cluster_property_set></crm_config><nodes/><resources>
@@ -28,7 +28,7 @@ const notes = ({ issues }: LoadedCib): string[] =>
     .map(({ path, message }) => `${path} ${message.replace(/:.*/, "")}`);
 
 describe("fence devices of a Heartbeat 2 document are placed last", () => {
-  test("by a priority below all others, and it is said", () => {
+  test("they get the lowest priority, with a note", () => {
     const loaded = load({});
     expect([priorityOf(loaded, "f1"), priorityOf(loaded, "f2")]).toEqual(["-1", "-1"]);
     expect(notes(loaded)).toEqual(["/cib/configuration/resources priority=-1 was set for f1, f2"]);
@@ -36,24 +36,24 @@ describe("fence devices of a Heartbeat 2 document are placed last", () => {
     expect(again.ok && serializeCib(again.value.cib)).toBe(serializeCib(loaded.cib));
   });
 
-  test("also below a negative one", () => {
+  test("their priority is lower than any negative priority", () => {
     const rest = `<primitive id="a" class="lsb" type="a" priority="-20"/>`;
     expect(priorityOf(load({ rest }), "f1")).toBe("-21");
   });
 
-  test("a device with a priority of its own keeps it", () => {
+  test("a device with an explicit priority keeps it", () => {
     const own = `<meta_attributes id="m"><attributes><nvpair id="p" name="priority" value="3"/></attributes></meta_attributes>`;
     const loaded = load({ device: own });
     expect([priorityOf(loaded, "f1"), priorityOf(loaded, "f2")]).toEqual(["3", "-1"]);
   });
 
-  test("what holds more than fence devices is left alone", () => {
+  test("a group that also contains other resources is unchanged", () => {
     const rest = `<group id="mixed"><primitive id="f3" class="stonith" type="external/ssh"/>
       <primitive id="a" class="lsb" type="a"/></group>`;
     expect(priorityOf(load({ rest }), "mixed")).toBeUndefined();
   });
 
-  test("many devices are not all named", () => {
+  test("the note abbreviates a long list of devices", () => {
     const rest = Array.from(
       { length: 7 },
       (_, at) => `<primitive id="g${at}" class="stonith" type="external/ssh"/>`,
@@ -69,11 +69,11 @@ test.each([
     schema: `have_quorum="true"`,
   },
   {
-    what: "that is no Heartbeat 2 document",
+    what: "that is not from Heartbeat 2",
     options: `<nvpair id="s" name="placement-strategy" value="balanced"/>`,
     schema: `validate-with="pacemaker-1.2"`,
   },
-])("fence devices of a document $what keep their place", (given) => {
+])("fence devices get no priority in a document $what", (given) => {
   const loaded = load(given);
   expect(attribute(loaded.cib.root, "validate-with")).toBe("pacemaker-3.9");
   expect([priorityOf(loaded, "f1"), notes(loaded)]).toEqual([undefined, []]);

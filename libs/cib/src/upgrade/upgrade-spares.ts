@@ -1,8 +1,8 @@
 /**
- * "Spares first", which users of Heartbeat 2 expect: a lost node's resources go to the node that
- * has nothing to do. The scheduler counts what it has put on a node so far, fence devices included.
- * So these get a place after everything else, by a priority below all others. This holds for nodes
- * that join later, too, which a capacity of nodes would not.
+ * Preserves Heartbeat 2's "spares first" behaviour, where a lost node's resources go to an idle
+ * node. The scheduler counts the resources already assigned to each node, including fence devices.
+ * So fence devices get the lowest priority and are assigned last. Unlike node capacities, this also
+ * works for nodes that join later.
  */
 import type { Position } from "../check/issue-list.ts";
 import type { XmlElement } from "../types.ts";
@@ -11,12 +11,12 @@ import { attribute, child, descendants, makeElement, withChildren } from "../xml
 import { below, definesName, makeNvpair, mapChild, mapChildren, pairs } from "./upgrade-notes.ts";
 import type { UpgradeNotes } from "./upgrade-notes.ts";
 
-/** So many devices are named in a note. */
+/** The maximum number of devices listed in a note. */
 const NAMED_MAX = 5;
 
 /**
- * `upgraded`: what has become of the old document so far. A placement strategy of the
- * administrator's own stays as it is, and so do priorities of fence devices.
+ * `upgraded` is the result of the earlier upgrade steps. Does nothing unless the placement strategy
+ * is `balanced`, and keeps explicit device priorities.
  */
 export function placeFenceDevicesLast(
   old: XmlElement,
@@ -33,8 +33,8 @@ export function placeFenceDevicesLast(
       const priority = String(Math.min(0, ...priorities(resources)) - 1);
       notes.add(
         placeOf(old),
-        `priority=${priority} was set for ${namesOf(devices)}: fence devices get their place after everything else, so that a` +
-          " node with nothing but fence devices counts as an idle spare",
+        `priority=${priority} was set for ${namesOf(devices)}: fence devices are placed last, ` +
+          "so that a node with only fence devices counts as an idle spare",
       );
       return mapChildren(resources, (resource) => [
         devices.includes(resource) ? withPriority(resource, priority) : resource,
@@ -43,7 +43,7 @@ export function placeFenceDevicesLast(
   });
 }
 
-/** Of the resources in the old document. */
+/** Returns the position of the `resources` section in the original document. */
 function placeOf(old: XmlElement): Position {
   const top: Position = { element: old, above: null };
   const configuration = child(old, "configuration");
@@ -68,7 +68,7 @@ function isBalanced(configuration: XmlElement): boolean {
   );
 }
 
-/** A fence device, or a clone or group of nothing else. */
+/** True for a fence device, or a clone or group that contains only fence devices. */
 function isFencing(resource: XmlElement): boolean {
   const primitives = [...descendants(resource)].filter(({ name }) => name === "primitive");
   return primitives.length > 0 && primitives.every((one) => attribute(one, "class") === "stonith");

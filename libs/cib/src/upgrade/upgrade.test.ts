@@ -14,7 +14,7 @@ function load(text: string): LoadedCib {
   return result.value;
 }
 
-/** The upgraded document followed by what was said about it. */
+/** Returns the upgraded document followed by its issues. */
 function report({ cib, issues }: LoadedCib): string {
   const lines = issues.map(
     ({ severity, path, place, message }) =>
@@ -28,8 +28,8 @@ describe("golden: whole documents", () => {
     const text = readFileSync(new URL(`../../testdata/${name}.xml`, import.meta.url), "utf8");
     const loaded = load(text);
     await expect(report(loaded)).toMatchFileSnapshot(`../../testdata/${name}.upgraded.xml`);
-    // Once upgraded, a document is left alone: what is said then is what the check says of any
-    // document.
+    // Loading an upgraded document again changes nothing and gives only the usual validation
+    // warnings.
     const again = load(serializeCib(loaded.cib));
     expect(serializeCib(again.cib)).toBe(serializeCib(loaded.cib));
     expect(again.issues.filter(({ message }) => !message.includes("has no effect"))).toEqual([]);
@@ -38,7 +38,7 @@ describe("golden: whole documents", () => {
 
 const VERSION = `admin_epoch="0" epoch="0" num_updates="0"`;
 
-/** The constraint of an upgraded document that has this one in Heartbeat's grammar. */
+/** Upgrades a constraint from Heartbeat 2 syntax and returns its XML. */
 function constraint(old: string): string {
   const text = `<cib ${VERSION} have_quorum="true"><configuration><crm_config/><nodes/><resources/><constraints>${old}</constraints></configuration><status/></cib>`;
   const parsed = parseXml(text);
@@ -49,8 +49,8 @@ function constraint(old: string): string {
     .join("");
 }
 
-// `from` is the resource after `to` unless type is before; `action` belongs to `from`, `to_action`
-// to `to` and is `action` if absent.
+// `from` comes after `to` unless type is "before". `action` applies to `from`. `to_action` applies
+// to `to` and defaults to `action`.
 test.each([
   { old: `type="before"`, want: `first="a" then="b"` },
   { old: `type="after"`, want: `first="b" then="a"` },
@@ -103,7 +103,7 @@ test.each([
   },
 ])("$old", ({ old, want }) => expect(constraint(old)).toBe(want));
 
-describe("which documents are upgraded, and from what", () => {
+describe("schema version detection", () => {
   const document = (attributes: string): XmlElement => {
     const parsed = parseXml(`<cib ${VERSION} ${attributes}><configuration/></cib>`);
     return parsed.ok ? parsed.value : makeElement("none");
@@ -124,20 +124,20 @@ describe("which documents are upgraded, and from what", () => {
     {
       attributes: ``,
       schema: SCHEMA_NAME,
-      said: [`warning no validate-with: read as ${SCHEMA_NAME}`],
+      said: [`warning validate-with is not set; assuming ${SCHEMA_NAME}`],
     },
     {
       attributes: `validate-with="pacemaker-4.0"`,
       schema: "pacemaker-4.0",
       said: [
-        `error validate-with="pacemaker-4.0" is no schema of Heartbeat or Pacemaker up to ${SCHEMA_NAME}`,
+        `error unknown schema validate-with="pacemaker-4.0"; expected a Heartbeat 2 or Pacemaker schema up to ${SCHEMA_NAME}`,
       ],
     },
     {
       attributes: `validate-with="pacemaker-2.11"`,
       schema: "pacemaker-2.11",
       said: [
-        `error validate-with="pacemaker-2.11" is no schema of Heartbeat or Pacemaker up to ${SCHEMA_NAME}`,
+        `error unknown schema validate-with="pacemaker-2.11"; expected a Heartbeat 2 or Pacemaker schema up to ${SCHEMA_NAME}`,
       ],
     },
   ])("$attributes", ({ attributes, schema, said }) => {
@@ -151,7 +151,7 @@ describe("which documents are upgraded, and from what", () => {
     `have_quorum="true"`,
     `validate-with="transitional-0.6"`,
     `validate-with="pacemaker-0.6"`,
-  ])("%s is Heartbeat's, and its defaults are written down", (attributes) => {
+  ])("%s marks a Heartbeat 2 document, whose defaults are made explicit", (attributes) => {
     const old = document(attributes);
     const config = makeElement("crm_config");
     const { root } = upgradeCib({ ...old, children: [makeElement("configuration", {}, [config])] });
@@ -159,7 +159,7 @@ describe("which documents are upgraded, and from what", () => {
     expect(option(root, "placement-strategy")).toBe("balanced");
   });
 
-  test("what the administrator has set stays", () => {
+  test("explicitly set options are kept", () => {
     const set = makeElement("cluster_property_set", { id: "c" }, [
       makeElement("attributes", {}, [
         makeElement("nvpair", { id: "1", name: "stonith_enabled", value: "true" }),
@@ -184,10 +184,10 @@ test.each([
   },
   {
     text: `<cib admin_epoch="x" epoch="1" num_updates="0"><configuration/></cib>`,
-    want: `admin_epoch="x" in <cib>: expected an integer from 0`,
+    want: `admin_epoch="x" in <cib>: expected an integer of at least 0`,
   },
   { text: `<configuration/>`, want: "the document element is <configuration>; expected <cib>" },
-])("a document that cannot be loaded says why: $want", ({ text, want }) => {
+])("an invalid document is rejected with a reason: $want", ({ text, want }) => {
   const result = parseCib(text);
   expect(
     result.ok
@@ -200,10 +200,10 @@ test.each([
 
 const REFERENCE = new URL("../../../../../shared/reference/cib/", import.meta.url);
 
-describe.runIf(existsSync(REFERENCE))("the documents of the reference", () => {
+describe.runIf(existsSync(REFERENCE))("the reference documents", () => {
   const reference = (name: string): string => readFileSync(new URL(name, REFERENCE), "utf8");
 
-  test("the malformed document: both stray tags, with line, column and what was expected", () => {
+  test("reports both stray tags of the malformed document, with line and column", () => {
     const result = parseCib(reference("cib-2008-malformed.xml"));
     expect(
       result.ok
@@ -217,7 +217,7 @@ describe.runIf(existsSync(REFERENCE))("the documents of the reference", () => {
     ]);
   });
 
-  test("the 2007 document means what Pacemaker's own upgrade makes of it, but for the spares, which come first", () => {
+  test("the 2007 document upgrades as in Pacemaker, except that spares are chosen first", () => {
     const ours = meaning(load(reference("cib-2007.xml")).cib.root);
     const theirs = meaning(load(reference("sim-initial.xml")).cib.root);
     expect(ours["crm_config"]).toEqual(
@@ -246,7 +246,8 @@ describe.runIf(existsSync(REFERENCE))("the documents of the reference", () => {
 });
 
 /**
- * What a configuration says, without ids of sets and pairs, and without the order of what has none.
+ * Reduces a configuration to its meaning, ignoring the ids of sets and pairs and any insignificant
+ * order.
  */
 function meaning(root: XmlElement): Record<string, string[]> {
   const configuration = child(root, "configuration") as XmlElement;

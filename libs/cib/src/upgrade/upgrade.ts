@@ -1,7 +1,7 @@
 /**
- * Brings a document of any age to the newest schema: Heartbeat 2.0, then pacemaker-1.x, 2.x, 3.x.
- * What changes in meaning, or was decided on the administrator's behalf, is said in the issues
- * (warnings). The version numbers stay.
+ * Upgrades a Heartbeat 2.0 or pacemaker-1.x, 2.x or 3.x document to the newest schema. Changes in
+ * meaning and choices made on the administrator's behalf are reported as warnings. The CIB version
+ * is unchanged.
  */
 import type { Issue } from "@quorate/core";
 import { IssueList } from "../check/issue-list.ts";
@@ -14,7 +14,7 @@ import { UpgradeNotes, mapChild } from "./upgrade-notes.ts";
 import { upgradeOptionNames } from "./upgrade-options.ts";
 import { placeFenceDevicesLast } from "./upgrade-spares.ts";
 
-/** The newest schema, and the one every loaded document has afterwards (but for `none`). */
+/** The newest schema. Every loaded document uses it, unless it has `validate-with="none"`. */
 export const SCHEMA_NAME = "pacemaker-3.9";
 
 export interface Upgraded {
@@ -23,8 +23,8 @@ export interface Upgraded {
 }
 
 /**
- * A document with `validate-with="none"` is left as it is. An unknown schema is an error among the
- * issues.
+ * A document with `validate-with="none"` is returned unchanged. An unknown schema is reported as an
+ * error issue.
  */
 export function upgradeCib(root: XmlElement): Upgraded {
   const schema = attribute(root, "validate-with");
@@ -34,7 +34,7 @@ export function upgradeCib(root: XmlElement): Upgraded {
   const age = heartbeat ? 0 : schemaAge(schema);
   if (age === null) return { root, issues: unknownSchema(root, schema ?? "") };
   if (schema === null && !heartbeat)
-    notes.add({ element: root, above: null }, `no validate-with: read as ${SCHEMA_NAME}`);
+    notes.add({ element: root, above: null }, `validate-with is not set; assuming ${SCHEMA_NAME}`);
   let result = heartbeat ? upgradeHeartbeat(root, notes) : root;
   if (age < 2) result = upgradeAcls(result, notes);
   if (age < 3) result = upgradeOptionNames(result, notes);
@@ -46,7 +46,7 @@ export function upgradeCib(root: XmlElement): Upgraded {
   return { root: withAttribute(result, "validate-with", SCHEMA_NAME), issues: notes.issues() };
 }
 
-/** The major version; null for a name that nobody knows or that is newer than we are. */
+/** Returns the schema's major version, or null if the schema is unknown or too new. */
 function schemaAge(schema: string | null): number | null {
   if (schema === null) return 3;
   const found = /^pacemaker-([0-3])\.(\d{1,2})$/.exec(schema);
@@ -55,7 +55,9 @@ function schemaAge(schema: string | null): number | null {
   return minor <= (NEWEST_MINOR[major] ?? -1) ? major : null;
 }
 
-/** pacemaker-3.10 differs from 3.9 in nothing that we read. */
+/**
+ * pacemaker-3.10 is accepted because it differs from 3.9 only in parts that Quorate does not read.
+ */
 const NEWEST_MINOR: Readonly<Record<number, number>> = { 0: 7, 1: 3, 2: 10, 3: 10 };
 
 function unknownSchema(root: XmlElement, schema: string): Issue[] {
@@ -63,7 +65,7 @@ function unknownSchema(root: XmlElement, schema: string): Issue[] {
   issues.add(
     "error",
     { element: root, above: null },
-    `validate-with="${schema}" is no schema of Heartbeat or Pacemaker up to ${SCHEMA_NAME}`,
+    `unknown schema validate-with="${schema}"; expected a Heartbeat 2 or Pacemaker schema up to ${SCHEMA_NAME}`,
   );
   return issues.list();
 }

@@ -23,7 +23,7 @@ const tree = makeElement("r", { id: "1" }, [
   makeElement("n", { id: "4" }),
 ]);
 
-test("reading", () => {
+test("reads children, attributes and descendants", () => {
   expect(child(tree, "n")?.attributes["id"]).toBe("3");
   expect(child(tree, "none")).toBeNull();
   expect(children(tree, "n").map((element) => attribute(element, "id"))).toEqual(["3", "4"]);
@@ -39,7 +39,7 @@ test("reading", () => {
 
 test.each<{ name: string; change: (element: XmlElement) => XmlElement; want: string }>([
   {
-    name: "an attribute keeps its place",
+    name: "an attribute keeps its position",
     change: (e) => withAttribute(e, "id", "9"),
     want: `<n id="9" v="x"/>`,
   },
@@ -48,9 +48,13 @@ test.each<{ name: string; change: (element: XmlElement) => XmlElement; want: str
     change: (e) => withAttribute(e, "w", ""),
     want: `<n id="2" v="x" w=""/>`,
   },
-  { name: "null removes", change: (e) => withAttribute(e, "id", null), want: `<n v="x"/>` },
   {
-    name: "a strange name is only a name",
+    name: "null removes an attribute",
+    change: (e) => withAttribute(e, "id", null),
+    want: `<n v="x"/>`,
+  },
+  {
+    name: "__proto__ is an ordinary name",
     change: (e) => withAttribute(e, "__proto__", "p"),
     want: `<n id="2" v="x" __proto__="p"/>`,
   },
@@ -61,7 +65,7 @@ test.each<{ name: string; change: (element: XmlElement) => XmlElement; want: str
   },
 ])("$name", ({ change, want }) => expect(serializeXml(change(leaf))).toBe(want));
 
-test("what does not change is the same object", () => {
+test("a no-op change returns the same object", () => {
   expect(withAttribute(leaf, "v", "x")).toBe(leaf);
   expect(withAttribute(leaf, "none", null)).toBe(leaf);
   expect(withoutChild(tree, "n", "9")).toBe(tree);
@@ -72,7 +76,7 @@ test("what does not change is the same object", () => {
   );
 });
 
-test("a child replaces its like, or is added", () => {
+test("a child replaces the one with the same name and id, or is appended", () => {
   expect(
     withChild(tree, makeElement("n", { id: "4", new: "1" })).children.map((e) => serializeXml(e)),
   ).toEqual([`<m><n id="2" v="x"/></m>`, `<n id="3"/>`, `<n id="4" new="1"/>`]);
@@ -85,7 +89,7 @@ test("a child replaces its like, or is added", () => {
   ]);
 });
 
-test("equality ignores places and the order of attributes, nothing else", () => {
+test("equality ignores only source positions and attribute order", () => {
   const a = makeElement("a", { x: "1", y: "2" }, [leaf]);
   expect(
     equalElements(a, {

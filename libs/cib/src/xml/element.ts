@@ -1,10 +1,10 @@
 /**
- * Reading and rebuilding of XML trees. Every function is pure: a change returns a new element that
- * shares what did not change. Names are case-sensitive, as in XML.
+ * Reads and rebuilds XML trees. All functions are pure: a change returns a new element that shares
+ * the unchanged parts. Names are case-sensitive, as in XML.
  */
 import type { XmlElement } from "../types.ts";
 
-/** An element made by the program (its `place` is null). */
+/** Builds an element without a source position. */
 export function makeElement(
   name: string,
   attributes: Readonly<Record<string, string>> = {},
@@ -13,25 +13,25 @@ export function makeElement(
   return { name, attributes, children: childElements, place: null };
 }
 
-/** The first child of that name, or null. */
+/** Returns the first child with this name, or null. */
 export function child(element: XmlElement, name: string): XmlElement | null {
   for (const candidate of element.children) if (candidate.name === name) return candidate;
   return null;
 }
 
-/** The children of that name in document order; all of them without a name. */
+/** Returns the children with this name in document order, or all children if `name` is omitted. */
 export function children(element: XmlElement, name?: string): readonly XmlElement[] {
   return name === undefined
     ? element.children
     : element.children.filter((candidate) => candidate.name === name);
 }
 
-/** The value of an attribute, or null when it is absent. An empty value is a value. */
+/** Returns an attribute's value, or null if it is absent. An empty value is returned as "". */
 export function attribute(element: XmlElement, name: string): string | null {
   return Object.hasOwn(element.attributes, name) ? (element.attributes[name] ?? null) : null;
 }
 
-/** The element and everything below it, in document order. */
+/** Yields the element and all its descendants, in document order. */
 export function* descendants(element: XmlElement): Generator<XmlElement> {
   const open: XmlElement[] = [element];
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
@@ -41,15 +41,15 @@ export function* descendants(element: XmlElement): Generator<XmlElement> {
   }
 }
 
-/** The first element of the tree (the root included) whose `id` is this, or null. */
+/** Returns the first element with this id, including the root, or null. */
 export function findById(root: XmlElement, id: string): XmlElement | null {
   for (const element of descendants(root)) if (attribute(element, "id") === id) return element;
   return null;
 }
 
 /**
- * The tree with one attribute set (in its old position, or as the last), or removed when `value` is
- * null.
+ * Returns the element with an attribute set, or removed if `value` is null. An existing attribute
+ * keeps its position, and a new one is appended.
  */
 export function withAttribute(element: XmlElement, name: string, value: string | null): XmlElement {
   if (attribute(element, name) === value) return element;
@@ -63,7 +63,7 @@ export function withAttribute(element: XmlElement, name: string, value: string |
   return { ...element, attributes };
 }
 
-/** The tree with these attributes set, one after the other. */
+/** Applies `withAttribute` for each entry, in order. */
 export function withAttributes(
   element: XmlElement,
   values: Readonly<Record<string, string | null>>,
@@ -73,7 +73,6 @@ export function withAttributes(
   return result;
 }
 
-/** The element with other children. */
 export function withChildren(
   element: XmlElement,
   childElements: readonly XmlElement[],
@@ -81,10 +80,7 @@ export function withChildren(
   return { ...element, children: childElements };
 }
 
-/**
- * Puts a child in the place of the one with the same name and id; without such a child it becomes
- * the last.
- */
+/** Replaces the child with the same name and id, or appends the new child if there is none. */
 export function withChild(element: XmlElement, replacement: XmlElement): XmlElement {
   const at = element.children.findIndex((old) => sameIdentity(old, replacement));
   if (at < 0) return { ...element, children: [...element.children, replacement] };
@@ -93,8 +89,8 @@ export function withChild(element: XmlElement, replacement: XmlElement): XmlElem
 }
 
 /**
- * Puts a child in the place of the first of that name, for elements that stand once (sections);
- * without one it becomes the last.
+ * Replaces the first child with the same name, or appends the section if there is none. For
+ * elements that occur only once.
  */
 export function withSection(element: XmlElement, section: XmlElement): XmlElement {
   const at = element.children.findIndex((old) => old.name === section.name);
@@ -104,26 +100,30 @@ export function withSection(element: XmlElement, section: XmlElement): XmlElemen
     : { ...element, children: element.children.with(at, section) };
 }
 
-/** The element without the child of that name and id (null: a child without id). */
+/** Removes the child with this name and id. A null id matches a child without an id. */
 export function withoutChild(element: XmlElement, name: string, id: string | null): XmlElement {
   const kept = element.children.filter((old) => old.name !== name || attribute(old, "id") !== id);
   return kept.length === element.children.length ? element : { ...element, children: kept };
 }
 
 /**
- * The same tree as if a program had made it: its places are those of a text that the user has not
- * seen.
+ * Strips the source positions from a tree, for when they refer to text that the user has not seen.
  */
 export function withoutPlaces(element: XmlElement): XmlElement {
   return { ...withChildren(element, element.children.map(withoutPlaces)), place: null };
 }
 
-/** Same name and same id (or both without id): what a modification or a replacement goes by. */
+/**
+ * True if both elements have the same name and id (or no id). Modify and replace match elements
+ * this way.
+ */
 export function sameIdentity(a: XmlElement, b: XmlElement): boolean {
   return a.name === b.name && attribute(a, "id") === attribute(b, "id");
 }
 
-/** Equal names, attributes (in any order) and children (in order); places do not count. */
+/**
+ * Compares names, attributes (in any order) and children (in order). Source positions are ignored.
+ */
 export function equalElements(a: XmlElement, b: XmlElement): boolean {
   if (a === b) return true;
   if (a.name !== b.name || a.children.length !== b.children.length) return false;
@@ -133,7 +133,7 @@ export function equalElements(a: XmlElement, b: XmlElement): boolean {
   return a.children.every((own, at) => equalElements(own, b.children[at] as XmlElement));
 }
 
-/** Plain assignment would lose an attribute that is called `__proto__`. */
+/** Sets an attribute safely: plain assignment would lose one named `__proto__`. */
 export function setAttribute(
   attributes: Record<string, string>,
   name: string,

@@ -5,7 +5,7 @@ import { equalElements, makeElement } from "./element.ts";
 import { parseXml } from "./parse-xml.ts";
 import { serializeXml } from "./serialize-xml.ts";
 
-/** `line:column message` of each issue, or the tree as text. */
+/** Returns each issue as `line:column message`, or the serialized tree on success. */
 function outcome(text: string, limits = {}): string[] {
   const result = parseXml(text, limits);
   if (result.ok) return [serializeXml(result.value)];
@@ -18,34 +18,34 @@ describe("well-formed text", () => {
   test.each([
     { name: "attributes keep their order", text: `<a z="1" b="2"/>`, want: `<a z="1" b="2"/>` },
     {
-      name: "comments, instructions and blanks are dropped",
+      name: "comments, instructions and whitespace are dropped",
       text: `<?xml version="1.0"?>\n<!-- c --><a>\n <?x y?> <b/><!-- d -->\n</a>`,
       want: `<a><b/></a>`,
     },
-    { name: "a byte order mark is no text", text: `\uFEFF<a/>`, want: `<a/>` },
+    { name: "a byte order mark is ignored", text: `\uFEFF<a/>`, want: `<a/>` },
     {
       name: "predefined entities and characters are read",
       text: `<a b="&lt;&amp;&quot;&#65;&#x1F600;"/>`,
       want: `<a b="&lt;&amp;&quot;A\u{1F600}"/>`,
     },
     {
-      name: "blanks in values are normalized, written ones are kept",
+      name: "whitespace in values is normalized unless escaped",
       text: `<a b="1\n2&#10;3"/>`,
       want: `<a b="1 2&#10;3"/>`,
     },
     {
-      name: "a document type without content is passed over",
+      name: "a document type without content is skipped",
       text: `<!DOCTYPE cib SYSTEM "crm.dtd"><cib/>`,
       want: `<cib/>`,
     },
     {
-      name: "names of JavaScript objects are names like others",
+      name: "Object.prototype properties are ordinary names",
       text: `<a constructor="1" __proto__="2"><toString/></a>`,
       want: `<a constructor="1" __proto__="2"><toString/></a>`,
     },
   ])("$name", ({ text, want }) => expect(outcome(text)).toEqual([want]));
 
-  test("places are line and column of the start tag", () => {
+  test("source positions are the line and column of the start tag", () => {
     const result = parseXml(`<a>\n  <b/><c\n/>\r\n\t<d>\u{1F600}</d></a>`.replace("\u{1F600}", ""));
     const places = result.ok
       ? [result.value, ...result.value.children].map(
@@ -55,13 +55,13 @@ describe("well-formed text", () => {
     expect(places).toEqual(["a1:1", "b2:3", "c2:7", "d4:2"]);
   });
 
-  test("places count UTF-16 units behind characters outside the basic plane", () => {
+  test("columns count UTF-16 code units", () => {
     const result = parseXml(`<a b="\u{1F600}"><c/></a>`);
     expect(result.ok && result.value.children[0]?.place).toEqual({ line: 1, column: 11 });
   });
 });
 
-describe("ill-formed text: place, finding, expectation", () => {
+describe("ill-formed text is reported with its position and what was expected", () => {
   const open = `because <group id="g"> at 2:1 is open`;
   test.each([
     { text: "", want: ["1:1 the text is empty: expected an XML document"] },
@@ -114,7 +114,7 @@ describe("ill-formed text: place, finding, expectation", () => {
     {
       text: `<r a="1"b="2"/>`,
       want: [
-        `1:9 not well-formed: expected a blank, "/" or ">" after attribute a of <r>, found "b"`,
+        `1:9 not well-formed: expected a space, "/" or ">" after attribute a of <r>, found "b"`,
       ],
     },
     {
@@ -160,7 +160,7 @@ describe("limits", () => {
     },
   ])("$name", ({ text, limits, want }) => expect(outcome(text, limits)).toEqual([want]));
 
-  test("a document at the limits is read", () => {
+  test("a document exactly at the limits is accepted", () => {
     expect(outcome(`<a><b c="1"/></a>`, { lengthMax: 17, depthMax: 2, sizeMax: 3 })).toEqual([
       `<a><b c="1"/></a>`,
     ]);
@@ -169,7 +169,7 @@ describe("limits", () => {
   test.each([
     { name: "depth bomb", text: "<a>".repeat(3_000_000) },
     {
-      name: "depth bomb behind a document type that hides it",
+      name: "depth bomb hidden behind a document type",
       text: `<!DOCTYPE a SYSTEM "[x">${"<a>".repeat(100_000)}`,
     },
     {
@@ -186,8 +186,8 @@ describe("limits", () => {
     },
     { name: "wide bomb", text: `<a>${"<b/>".repeat(4_100_000)}</a>` },
     { name: "huge", text: " ".repeat(64 * 1024 * 1024 + 1) },
-  ])("$name is refused quickly", ({ text }) => {
-    // Half a second of CPU time; a bomb that goes off takes the whole memory.
+  ])("$name is rejected quickly", ({ text }) => {
+    // This normally takes half a second of CPU time. An undetected bomb would exhaust memory.
     const before = process.cpuUsage();
     expect(parseXml(text).ok).toBe(false);
     expect(process.cpuUsage(before).user / 1_000).toBeLessThan(8_000);
@@ -195,7 +195,7 @@ describe("limits", () => {
 });
 
 const xmlName = fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_.-]{0,8}$/);
-/** What XML can carry; what it cannot is tested with serializeXml. */
+/** Generates text that is valid in XML. Invalid characters are covered in serialize-xml.test.ts. */
 const xmlText = fc
   .string({ unit: "grapheme", maxLength: 12 })
   .map((text) => text.replaceAll(/[^\t\n\r -\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu, ""));
@@ -210,7 +210,7 @@ const xmlTree = fc.letrec<{ element: XmlElement }>((tie) => ({
   ),
 })).element;
 
-test("property: what is written is read back equal, indented or not", () => {
+test("property: serialized trees round-trip, indented or not", () => {
   fc.assert(
     fc.property(xmlTree, fc.boolean(), (tree, indent) => {
       const result = parseXml(serializeXml(tree, { indent }));
@@ -225,7 +225,7 @@ test("property: what is written is read back equal, indented or not", () => {
 
 const SEED = `<?xml version="1.0"?><!DOCTYPE cib [<!ENTITY e "x">]><cib a="1" b='2'><!-- c --><p id="x&amp;"><q/><![CDATA[ ]]></p><?pi x?></cib>`;
 
-test("property: mutated text never throws; refusals have a message and a place", () => {
+test("property: mutated text never throws, and errors have a message and a position", () => {
   const piece = fc.constantFrom(
     "<",
     ">",

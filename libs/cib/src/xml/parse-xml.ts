@@ -1,9 +1,9 @@
 /**
- * Text to tree. Strict XML 1.0 by @rgrove/parse-xml; document type declarations are never read, so
- * there are no entities but the five predefined ones and nothing outside the text is ever fetched.
- * Comments and processing instructions are dropped; text between elements is an error, because
- * nothing in a CIB has any. Size, depth and number of nodes are bounded before parsing. Documents
- * that need none of this (see plain-xml.ts) are read without that parser, several times as fast.
+ * Parses XML text to a tree, as strict XML 1.0 using `@rgrove/parse-xml`. Document type
+ * declarations are ignored, so only the five predefined entities exist and nothing external is
+ * fetched. Comments and processing instructions are dropped. Text content is an error, because a
+ * CIB has none. Length, depth and node count are bounded before parsing. Simple documents take a
+ * fast path (plain-xml.ts) that is several times faster.
  */
 import {
   XmlElement as ParsedElement,
@@ -21,11 +21,11 @@ import { placeAt, scanTags, tagIssues } from "./tag-scan.ts";
 import type { TagScan } from "./tag-scan.ts";
 
 export interface XmlLimits {
-  /** Longest text, in UTF-16 units. */
+  /** Maximum text length, in UTF-16 code units. */
   readonly lengthMax: number;
-  /** Deepest nesting of elements. */
+  /** Maximum nesting depth of elements. */
   readonly depthMax: number;
-  /** Elements and attributes together. */
+  /** Maximum total number of elements and attributes. */
   readonly sizeMax: number;
 }
 
@@ -36,8 +36,8 @@ export const XML_LIMITS: XmlLimits = {
 };
 
 /**
- * The document element, or what is wrong with the text (never empty, each with line and column, in
- * document order).
+ * Returns the root element, or at least one issue. Issues have a line and column and are in
+ * document order.
  */
 export function parseXml(
   text: string,
@@ -58,7 +58,7 @@ export function parseXml(
       start,
       `expected an XML document, found ${quote(text.slice(start, start + 100))}`,
     );
-  // A tree that is too large is not begun: it would fill the memory first
+  // Reject an oversized document before building its tree, which would exhaust memory
   const excess = mayExceed(text, bounds.sizeMax)
     ? exceeded(text, scanTags(text, bounds), bounds)
     : null;
@@ -67,10 +67,13 @@ export function parseXml(
   return plain === null ? parseStrictly(text, bounds) : ok(plain);
 }
 
-/** The shortest of both: `<a/>`. */
+/** The length of the shortest element or attribute, such as `<a/>`. */
 const LENGTH_MIN = 4;
 
-/** A quick look: every element has its `<` and every attribute its `=`. */
+/**
+ * Estimates cheaply whether the text may exceed `sizeMax`: every element has a `<` and every
+ * attribute an `=`.
+ */
 function mayExceed(text: string, sizeMax: number): boolean {
   if (text.length <= sizeMax * LENGTH_MIN) return false;
   let count = 0;
@@ -81,7 +84,7 @@ function mayExceed(text: string, sizeMax: number): boolean {
   return false;
 }
 
-/** Whatever the text holds; `parseXml` without its shortcut. */
+/** Like `parseXml`, but always uses the full parser instead of the fast path. */
 export function parseStrictly(text: string, bounds: XmlLimits): Result<XmlElement, Issue[]> {
   const scan = scanTags(text, bounds);
   const excess = exceeded(text, scan, bounds);
@@ -113,13 +116,13 @@ function refuse(text: string, at: number, message: string): Result<XmlElement, I
 }
 
 /**
- * Tags that do not match are told by the scan, which finds all of them; what went wrong before the
- * first of them by the parser.
+ * Explains a parse error. Mismatched tags are reported from the tag scan, which finds them all. An
+ * earlier error is reported with the parser's message.
  */
 function explain(text: string, error: XmlError, scan: TagScan): Issue[] {
   const first = scan.findings[0];
   const at = unitIndex(text, error);
-  // The parser stops before text that runs up to the end; the finding there is the same one.
+  // The parser stops before plain text that precedes the finding, so both refer to the same error.
   if (first !== undefined && !/[<>&]/.test(text.slice(at, first.at)))
     return tagIssues(text, scan.findings);
   const hint =
@@ -137,7 +140,7 @@ function explain(text: string, error: XmlError, scan: TagScan): Issue[] {
   ];
 }
 
-/** The parser counts characters, we count UTF-16 units. */
+/** Converts the parser's position from code points to UTF-16 code units. */
 function unitIndex(text: string, error: XmlError): number {
   let units = 0;
   for (let characters = 0; characters < error.pos && units < text.length; characters += 1) {
@@ -151,7 +154,7 @@ function errorText(error: XmlError): string {
   return (error.message.split("\n", 1)[0] ?? "").replace(/ \(line \d+, column \d+\)$/, "");
 }
 
-/** Walks forward through the text with the tree, so that places cost one pass. */
+/** Converts text offsets to lines and columns in a single forward pass. */
 class PlaceReader {
   readonly #text: string;
   #line = 1;
@@ -163,7 +166,7 @@ class PlaceReader {
     this.#feed = text.indexOf("\n");
   }
 
-  /** Indexes must not decrease from call to call. */
+  /** `index` must not decrease between calls. */
   at(index: number): Place {
     while (this.#feed >= 0 && this.#feed < index) {
       this.#line += 1;
@@ -183,7 +186,7 @@ function convert(root: ParsedElement, text: string): Result<XmlElement, Issue[]>
 
 const TEXT_ISSUES_MAX = 20;
 
-/** Recursion is as deep as the document, which `depthMax` bounds. */
+/** The recursion depth equals the document depth, which `depthMax` bounds. */
 function convertElement(
   parsed: ParsedElement,
   places: PlaceReader,

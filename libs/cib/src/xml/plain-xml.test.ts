@@ -7,7 +7,7 @@ import { readPlainXml } from "./plain-xml.ts";
 
 const plain = (text: string): ReturnType<typeof readPlainXml> => readPlainXml(text, XML_LIMITS);
 
-/** What the strict parser makes of it; null when it refuses. */
+/** Returns the full parser's result, or null if it rejects the text. */
 function strict(text: string): ReturnType<typeof readPlainXml> {
   const parsed = parseStrictly(text, XML_LIMITS);
   return parsed.ok ? parsed.value : null;
@@ -19,10 +19,13 @@ test.each([
     name: "attributes, spaces and line ends",
     text: `<?xml version="1.0" encoding="UTF-8"?>\r\n<cib  a="1"\n\tb="x y" >\n <x.y-z _q=""/>\n</cib >\n\n`,
   },
-  { name: "names of objects' own", text: `<cib a="constructor"><toString/></cib>` },
-  { name: "letters beyond ASCII in values", text: `<cib a="Grüße, 節点"/>` },
+  {
+    name: "Object.prototype names as values and elements",
+    text: `<cib a="constructor"><toString/></cib>`,
+  },
+  { name: "non-ASCII letters in values", text: `<cib a="Grüße, 節点"/>` },
   { name: "a > and ' in a value", text: `<cib a="1 > 0 isn't"/>` },
-])("read without the parser, and alike: $name", ({ text }) => {
+])("matches the full parser: $name", ({ text }) => {
   const element = plain(text);
   expect(element).not.toBeNull();
   expect(element).toEqual(strict(text));
@@ -36,10 +39,10 @@ test.each([
   { name: "a comment", text: `<cib><!-- a --></cib>` },
   { name: "CDATA", text: `<cib><![CDATA[ ]]></cib>` },
   { name: "a document type", text: `<!DOCTYPE cib><cib/>` },
-  { name: "a name of an object's own", text: `<cib constructor="1"/>` },
-  { name: "a name beyond ASCII", text: `<cib größe="1"/>` },
-  { name: "a character beyond the first plane", text: `<cib a="\u{1f600}"/>` },
-])("left to the parser: $name", ({ text }) => {
+  { name: "an Object.prototype name as an attribute", text: `<cib constructor="1"/>` },
+  { name: "a non-ASCII name", text: `<cib größe="1"/>` },
+  { name: "a character outside the BMP", text: `<cib a="\u{1f600}"/>` },
+])("defers to the full parser: $name", ({ text }) => {
   expect(plain(text)).toBeNull();
   expect(strict(text)).not.toBeNull();
 });
@@ -63,12 +66,12 @@ test.each([
   '<cib a="\u0001"/>',
   "< cib/>",
   "<cib/></cib>",
-])("not read: %j", (text) => {
+])("rejects %j", (text) => {
   expect(plain(text)).toBeNull();
   expect(strict(text)).toBeNull();
 });
 
-test("limits are the parser's", () => {
+test("enforces the same limits as the full parser", () => {
   expect(readPlainXml("<a><b><c/></b></a>", { depthMax: 2, sizeMax: 9 })).toBeNull();
   expect(readPlainXml(`<a><b x="1"/></a>`, { depthMax: 9, sizeMax: 2 })).toBeNull();
   expect(readPlainXml(`<a><b x="1"/></a>`, { depthMax: 2, sizeMax: 3 })).not.toBeNull();
@@ -96,7 +99,7 @@ const PIECES = [
 ];
 
 test.each(Array.from({ length: 40 }, (_, seed) => seed))(
-  "whatever it reads, the parser reads alike: seed %i",
+  "every accepted text gives the same tree as the full parser: seed %i",
   (seed) => {
     const prng = new Prng(seed);
     for (let round = 0; round < 200; round++) {
@@ -108,15 +111,18 @@ test.each(Array.from({ length: 40 }, (_, seed) => seed))(
 );
 
 const DOCUMENTS = join(import.meta.dirname, "../../../../../shared/reference/cib");
-test.runIf(existsSync(DOCUMENTS))("the documents of the reference are read alike", () => {
-  for (const file of readdirSync(DOCUMENTS).filter((name) => name.endsWith(".xml"))) {
-    const text = readFileSync(join(DOCUMENTS, file), "utf8");
-    const element = plain(text);
-    if (element !== null) expect(element, file).toEqual(strict(text));
-  }
-});
+test.runIf(existsSync(DOCUMENTS))(
+  "the reference documents give the same tree as the full parser",
+  () => {
+    for (const file of readdirSync(DOCUMENTS).filter((name) => name.endsWith(".xml"))) {
+      const text = readFileSync(join(DOCUMENTS, file), "utf8");
+      const element = plain(text);
+      if (element !== null) expect(element, file).toEqual(strict(text));
+    }
+  },
+);
 
-test("a value that begins as the last one did is read to its end", () => {
+test("a value that starts with the previous value is read completely", () => {
   const values = ["10", "1", "10", "100", "", "10"];
   const text = `<a>${values.map((value) => `<b c="${value}" d="x"/>`).join("")}</a>`;
   const read = readPlainXml(text, { depthMax: 9, sizeMax: 99 });

@@ -1,9 +1,8 @@
 /**
- * A quick reader for plain documents: elements and attributes in ASCII names, no references, no
- * text, comments or declarations beyond the XML one. That is what machines write. It reads only
- * what it is sure of; for everything else, ill-formed or merely unusual, it gives null, and the
- * strict parser decides. What it does read, it reads exactly as that parser would (tested side by
- * side). Source: ADR 0015.
+ * A fast parser for plain, machine-written documents: elements and attributes with ASCII names, and
+ * no references, text, comments or declarations except the XML declaration. For anything else,
+ * whether ill-formed or just unusual, it returns null and the full parser takes over. Whenever it
+ * returns a tree, the tree equals the full parser's (the tests compare both). Source: ADR 0015.
  */
 import type { Place } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
@@ -14,21 +13,21 @@ export interface PlainLimits {
 }
 
 /**
- * What the last element of a name looked like: mostly the next has the same attributes in the same
- * order.
+ * The attributes of the previous element with a given name. The next one usually has the same
+ * attributes in the same order.
  */
 interface Shape {
   readonly keys: readonly string[];
-  /** How each of them begins in the text, with the blank before it. */
+  /** The text that starts each attribute, from the leading space to the opening quote. */
   readonly openings: readonly string[];
   /**
-   * The last value of each. Most come again, and are then neither looked through nor kept a second
-   * time.
+   * The previous value of each attribute. Most values repeat, and then need no scan and no new
+   * string.
    */
   readonly values: string[];
   /**
-   * Those of the last one, to be copied with their values: that is cheaper than an object made step
-   * by step.
+   * The previous element's attribute object. Copying it is cheaper than adding properties one by
+   * one.
    */
   attributes: Readonly<Record<string, string>>;
 }
@@ -38,7 +37,7 @@ interface Open extends XmlElement {
   children: readonly XmlElement[];
 }
 
-/** Most elements have none: one array serves for all of them. */
+/** Shared by all elements without children, which are the majority. */
 const NO_CHILDREN: readonly XmlElement[] = [];
 
 const DECLARATION =
@@ -47,7 +46,7 @@ const [TAB, FEED, RETURN, BLANK, QUOTE, SLASH, LESS, EQUALS, GREATER] = [
   0x09, 0x0a, 0x0d, 0x20, 0x22, 0x2f, 0x3c, 0x3d, 0x3e,
 ] as const;
 
-/** What a character below 128 may be: bits of `NAME_START`, `NAME`, `VALUE`. */
+/** Character class bits for ASCII characters, used in the `KIND` table. */
 const NAME_START = 1,
   NAME = 2,
   VALUE = 4;
@@ -60,7 +59,10 @@ const KIND = Uint8Array.from({ length: 128 }, (_, code) => {
   );
 });
 
-/** The document element; null when the text is not plain, exceeds a limit or is not well-formed. */
+/**
+ * Returns the root element, or null if the text is not plain, exceeds a limit or is not
+ * well-formed.
+ */
 export function readPlainXml(text: string, limits: PlainLimits): XmlElement | null {
   return new PlainReader(text, limits).read();
 }
@@ -69,14 +71,14 @@ class PlainReader {
   readonly #text: string;
   readonly #limits: PlainLimits;
   readonly #open: Open[] = [];
-  /** For each open element, how many of `#closed` are none of its children. */
+  /** For each open element, the index in `#closed` at which its children start. */
   readonly #before: number[] = [];
   /**
-   * What still waits for the end of its parent. Parents then get an array of the right length: one
-   * that grows has room for 16 more, and most elements have one child.
+   * Finished elements whose parent is still open. The parent then gets an exactly sized array: a
+   * grown array reserves 16 spare slots, and most elements have one child.
    */
   readonly #closed: XmlElement[] = [];
-  /** By hash; of two with the same hash the later one. */
+  /** Interned names by hash. On a collision, the later name wins. */
   readonly #names: Map<number, string> = new Map();
   #at: number;
   #size = 0;
@@ -86,8 +88,8 @@ class PlainReader {
   #root: XmlElement | null = null;
   readonly #shapes: Map<string, Shape> = new Map();
   /**
-   * Attributes of the element that is being read: the first `#count` of these. An array that is
-   * emptied would have to grow again each time.
+   * The first `#count` entries are the attributes of the current element. The arrays are reused
+   * without clearing, so that they need not grow again.
    */
   readonly #keys: string[] = [];
   readonly #values: string[] = [];
@@ -127,7 +129,7 @@ class PlainReader {
     return this.#at > from;
   }
 
-  /** "" when there is none. Names come again and again: one string serves for all of them. */
+  /** Reads a name and interns it, because names repeat often. Returns "" if there is no name. */
   #readName(): string {
     const text = this.#text;
     const from = this.#at;
@@ -181,8 +183,8 @@ class PlainReader {
   }
 
   /**
-   * As many attributes as stand here as they did in the last element of that name. False when the
-   * strict parser has to judge a value.
+   * Reads attributes for as long as they match the previous element with this name. Returns false
+   * if a value needs the full parser.
    */
   #readExpected({ keys, openings, values }: Shape): boolean {
     const text = this.#text;
@@ -221,14 +223,14 @@ class PlainReader {
     this.#at += value.length + 1;
   }
 
-  /** Whether that value stands here, up to its end. */
+  /** True if the text at the current position is exactly this value followed by a quote. */
   #isNext(value: string): boolean {
     const text = this.#text;
     const at = this.#at;
     return text.charCodeAt(at + value.length) === QUOTE && text.startsWith(value, at);
   }
 
-  /** Up to the next quotation mark; null when the strict parser has to judge it. */
+  /** Reads up to the closing quote. Returns null if the value needs the full parser. */
   #readValue(): string | null {
     const text = this.#text;
     const from = this.#at;
@@ -239,7 +241,10 @@ class PlainReader {
     return text.slice(from, to);
   }
 
-  /** What was read last, for an element with the attributes of the last one of its name. */
+  /**
+   * Builds the attribute object for an element with the same attribute names as `shape`, and
+   * updates the shape.
+   */
   #copyOf(shape: Shape): Record<string, string> {
     const attributes: Record<string, string> = { ...shape.attributes };
     for (let at = 0; at < this.#count; at += 1) {
@@ -253,8 +258,8 @@ class PlainReader {
   }
 
   /**
-   * What was read last, for an element of that name; null when a name was given twice, or is one
-   * that every object has.
+   * Builds the attribute object and records it as the element's shape. Returns null if a name is
+   * duplicated or is a property of `Object.prototype`.
    */
   #attributesOf(element: string): Record<string, string> | null {
     const attributes: Record<string, string> = {};
@@ -291,7 +296,9 @@ class PlainReader {
     else this.#closed.push(element);
   }
 
-  /** Of where it stands now; asked in the order of the text, so that all places cost one pass. */
+  /**
+   * Returns the current line and column. Calls come in text order, so all positions cost one pass.
+   */
   #place(): Place {
     while (this.#feed >= 0 && this.#feed < this.#at) {
       this.#line += 1;
@@ -303,8 +310,8 @@ class PlainReader {
 }
 
 /**
- * Line ends and tabs in values are normalized by the strict parser, so they are left to it; so are
- * surrogates.
+ * True for a non-ASCII code unit that the fast path accepts in a value. Control characters and
+ * surrogates are left to the full parser.
  */
 function isWideValueCode(code: number): boolean {
   return code < 0xd800 ? code >= 0xa0 : code >= 0xe000 && code <= 0xfffd;

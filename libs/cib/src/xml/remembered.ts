@@ -1,6 +1,9 @@
 import type { XmlElement } from "../types.ts";
 
-/** Asked once for each element: they never change. The answer goes with its element. */
+/**
+ * Memoizes a function of an element. This is safe because elements are immutable, and the WeakMap
+ * frees each result with its element.
+ */
 export function remembered<T extends object | string | number | boolean>(
   ask: (element: XmlElement) => T,
 ): (element: XmlElement) => T {

@@ -10,7 +10,7 @@ test.each([
     want: `<a b="&lt;&gt;&amp;&quot;'&#9;&#10;&#13;"/>`,
   },
   {
-    name: "what XML cannot carry",
+    name: "characters that are illegal in XML",
     tree: makeElement("a", { b: "1\0\u0007\uD800x\uFFFE" }),
     want: `<a b="1\uFFFD\uFFFD\uFFFDx\uFFFD"/>`,
   },
@@ -21,7 +21,7 @@ test.each([
   },
 ])("$name", ({ tree, want }) => expect(serializeXml(tree)).toBe(want));
 
-test("indented: one element per line, two blanks per level, line feed at the end", () => {
+test("indented output has one element per line, two spaces per level and a final line feed", () => {
   const tree = makeElement("a", {}, [
     makeElement("b", { c: "1" }, [makeElement("d")]),
     makeElement("e"),

@@ -1,25 +1,20 @@
-/**
- * Tree to text: the form that `parseXml` reads back to an equal tree. Attributes stand in their own
- * order.
- */
+/** Serializes a tree so that `parseXml` reads back an equal tree. Attributes keep their order. */
 import type { XmlElement } from "../types.ts";
 
 export interface SerializeOptions {
-  /** One element per line, two blanks per level. Default: everything on one line. */
+  /** One element per line, two spaces per level. By default, everything is on one line. */
   readonly indent?: boolean;
 }
 
 /**
- * Characters that XML cannot carry at all (a NUL in an agent's output, half a surrogate pair)
- * become U+FFFD.
+ * Characters that are illegal in XML (a NUL in an agent's output, a lone surrogate) become U+FFFD.
  */
 export function serializeXml(element: XmlElement, options: SerializeOptions = {}): string {
   return options.indent === true ? `${write(element, "\n")}\n` : write(element, "");
 }
 
 /**
- * `lead` is what stands before tags inside this element but for their indentation: nothing, or a
- * line feed with blanks.
+ * `lead` is the line feed and indentation of this element's own tags, or "" for single-line output.
  */
 function write(element: XmlElement, lead: string): string {
   let text = `<${element.name}`;
@@ -33,7 +28,7 @@ function write(element: XmlElement, lead: string): string {
 }
 
 /**
- * Printable ASCII but for the four below: most values, and this test is much quicker than the
+ * Matches printable ASCII except `&<>"`. Most values match, and the test is much faster than the
  * replacement.
  */
 const PLAIN = /^[ !#-%'-;=?-~]*$/;
@@ -44,7 +39,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "<": "&lt;",
   ">": "&gt;",
   '"': "&quot;",
-  // Written plainly, these three would be read back as blanks.
+  // Unescaped, these three would be parsed as spaces.
   "\t": "&#9;",
   "\n": "&#10;",
   "\r": "&#13;",

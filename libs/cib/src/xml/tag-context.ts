@@ -1,25 +1,25 @@
 /**
- * Says in which element and attribute an ill-formed text goes wrong: the parser tells only what it
- * expected. It looks at the one start tag that holds the place, from its beginning.
+ * Finds the element and attribute in which a parse error occurred, because the parser reports only
+ * what it expected. Rescans the start tag that contains the error position.
  */
 
 export interface TagContext {
-  /** `<node id="1">`, or without an id `<node>`. */
+  /** The element as `<node id="1">`, or `<node>` if it has no id. */
   readonly element: string;
-  /** The attribute that was read last, or is being read; null: none yet. */
+  /** The current or most recently read attribute, or null if there is none yet. */
   readonly attribute: AttributeContext | null;
 }
 
 export interface AttributeContext {
   readonly name: string;
-  /** Index of its name. */
+  /** Offset of the attribute's name. */
   readonly at: number;
-  /** Index behind it, as far as it was read. */
+  /** Offset after the part of the attribute that could be read. */
   readonly end: number;
   readonly value: "none" | "unquoted" | "unclosed" | "complete";
 }
 
-/** What went wrong, and the index where. */
+/** An error message and its offset in the text. */
 export interface XmlProblem {
   readonly at: number;
   readonly message: string;
@@ -29,7 +29,7 @@ const SPACE = /[ \t\r\n]*/y;
 const NAME = /[^ \t\r\n=<>/"']+/y;
 const ID_MAX = 100;
 
-/** Null when the place is in no start tag. */
+/** Returns null if `index` is not inside a start tag. */
 function contextAt(text: string, index: number): TagContext | null {
   const start = index === 0 ? -1 : text.lastIndexOf("<", index - 1);
   const name = start < 0 ? "" : take(NAME, text, start + 1);
@@ -69,7 +69,8 @@ function readAttribute(
     return { attribute: { name, at, end: open, value: "unquoted" }, text: "" };
   const close = text.indexOf(quote, open + 1);
   const inside = text.slice(open + 1, close < 0 ? text.length : close);
-  // No value holds a `<`: its own closing quote is missing, and the one that was found is the next
+  // A value cannot contain `<`. If it seems to, its closing quote is missing and the quote found
+  // belongs to a later attribute
   const isComplete = close >= 0 && !inside.includes("<");
   const end = close < 0 ? text.length : close + 1;
   return {
@@ -83,7 +84,7 @@ function take(pattern: RegExp, text: string, at: number): string {
   return pattern.exec(text)?.[0] ?? "";
 }
 
-/** The parser's words, with the element and the attribute that they are about. */
+/** Adds the affected element and attribute to the parser's message. */
 export function describeProblem(text: string, index: number, said: string): XmlProblem {
   const context = contextAt(text, index);
   if (context === null) return { at: index, message: said };
@@ -101,7 +102,7 @@ export function describeProblem(text: string, index: number, said: string): XmlP
   const problem = attributeProblem(text, index, { attribute, named, said });
   if (problem !== null) return problem;
   if (!isUnfinished) return { at: index, message: `${said} in ${named}` };
-  return { at: index, message: `expected a blank, "/" or ">" after ${named}, found ${found}` };
+  return { at: index, message: `expected a space, "/" or ">" after ${named}, found ${found}` };
 }
 
 interface AttributeProblem {
@@ -110,7 +111,7 @@ interface AttributeProblem {
   readonly said: string;
 }
 
-/** The usual slips, in plain words and with the place of the attribute. */
+/** Describes common attribute mistakes in plain words, at the attribute's position. */
 function attributeProblem(
   text: string,
   index: number,
@@ -122,7 +123,7 @@ function attributeProblem(
     return { at, message: `${named} has a value without quotes: expected ${name}="..."` };
   if (said.startsWith("Duplicate attribute")) return { at, message: `${named} is given twice` };
   if (value === "complete") return null;
-  // Behind the end of a tag the `<` is most likely that of the next one
+  // After a `>`, the `<` most likely starts the next tag
   const isStray = text[index] === "<" && !text.slice(at, index).includes(">");
   if (isStray)
     return { at: index, message: `"<" is not allowed in the value of ${named}: write &lt;` };

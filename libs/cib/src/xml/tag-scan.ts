@@ -1,19 +1,19 @@
 /**
- * A quick look at the tags of a text, without the rest of the grammar: how deep they nest, how many
- * there are, and which do not match. It runs before the parser, which recurses and would not
- * survive a very deep document, and explains afterwards what the parser refused. It does not judge
- * anything else; a text without findings here may still be ill-formed.
+ * A fast scan of a text's tags that finds the nesting depth, the node count and mismatched tags. It
+ * runs before the parser, which recurses and would overflow the stack on a very deep document, and
+ * it helps to explain parse errors. It checks nothing else, so a text without findings may still be
+ * ill-formed.
  */
 import type { Issue, Place } from "@quorate/core";
 
 export interface TagScan {
   /** Deepest nesting of elements. */
   readonly depth: number;
-  /** Elements and attributes together. */
+  /** Total number of elements and attributes. */
   readonly size: number;
-  /** Index of the tag that was looked at last: where a limit was exceeded. */
+  /** Offset of the last tag scanned. If a limit was exceeded, this is where. */
   readonly last: number;
-  /** Tags without partner, in document order; at most `FINDINGS_MAX`. */
+  /** Unmatched tags in document order, at most `FINDINGS_MAX`. */
   readonly findings: readonly TagFinding[];
 }
 
@@ -34,7 +34,7 @@ const FINDINGS_MAX = 20;
 interface OpenTag {
   readonly name: string;
   readonly at: number;
-  /** Index behind the start tag. */
+  /** Offset after the start tag. */
   readonly end: number;
 }
 
@@ -47,7 +47,7 @@ interface Scan {
   last: number;
 }
 
-/** Stops early, with the numbers reached so far, as soon as a limit is exceeded. */
+/** Stops as soon as a limit is exceeded, and returns the counts reached so far. */
 export function scanTags(text: string, limits: TagScanLimits): TagScan {
   const scan: Scan = { text, open: [], findings: [], depth: 0, size: 0, last: 0 };
   let at = text.indexOf("<");
@@ -67,8 +67,8 @@ export function scanTags(text: string, limits: TagScanLimits): TagScan {
 }
 
 /**
- * Line and column (UTF-16 units, both from 1) of an index. Lines end with a line feed, as XML
- * normalizes them.
+ * Returns the 1-based line and column (in UTF-16 code units) of an offset. Lines end with a line
+ * feed, as XML normalizes them.
  */
 export function placeAt(text: string, index: number): Place {
   let line = 1;
@@ -90,8 +90,8 @@ export function tagIssues(text: string, findings: readonly TagFinding[]): Issue[
 }
 
 /**
- * Handles what begins at `at` with `<`; the index behind it, or -1 when it never ends (the parser
- * names that).
+ * Scans the markup that starts with `<` at `at`. Returns the offset after it, or -1 if it is
+ * unterminated (the parser reports that).
  */
 function passMarkup(scan: Scan, at: number): number {
   const { text } = scan;
@@ -109,8 +109,8 @@ function behind(text: string, mark: string, from: number): number {
 }
 
 /**
- * Ends where the parser ends it: identifiers in quotes, and an internal subset up to the first `]`
- * that a `>` follows.
+ * Finds the end of a DOCTYPE as the parser does: it skips quoted identifiers, and an internal
+ * subset ends at the first `]` followed by `>`.
  */
 function behindDoctype(text: string, at: number): number {
   for (let index = at; index < text.length; index += 1) {
@@ -163,7 +163,7 @@ function passEndTag(scan: Scan, at: number): number {
     scan.findings.push({ at, path: pathOf(scan), message: strayMessage(scan, name) });
     return end;
   }
-  // The partner is further out: everything opened since then lacks its end tag.
+  // The matching start tag is further out, so every element opened since lacks its end tag.
   scan.findings.push({ at, path: pathOf(scan), message: `${expectation(scan)}, found </${name}>` });
   open.length = partner;
   return end;

@@ -11,7 +11,7 @@ const tree = makeElement("cib", { epoch: "1" }, [
 ]);
 const copyOf = (element: XmlElement): XmlElement => structuredClone(element);
 
-/** `tree` with other children in its first child. */
+/** Returns `tree` with `change` applied to the children of its first child. */
 function changed(change: (children: readonly XmlElement[]) => readonly XmlElement[]): XmlElement {
   const [lrm, ...rest] = tree.children as [XmlElement, XmlElement];
   return {
@@ -29,20 +29,20 @@ test.each([
     after: changed((all) => all.with(2, withAttribute(all[2]!, "rc-code", "1"))),
   },
   {
-    name: "two children apart",
+    name: "two non-adjacent children",
     after: changed((all) => all.with(0, leaf("x")).with(3, leaf("y"))),
   },
   { name: "a new child in the middle", after: changed((all) => all.toSpliced(2, 0, leaf("n"))) },
-  { name: "a child less", after: changed((all) => all.toSpliced(1, 1)) },
-  { name: "other order", after: changed((all) => all.toReversed()) },
+  { name: "a removed child", after: changed((all) => all.toSpliced(1, 1)) },
+  { name: "reordered children", after: changed((all) => all.toReversed()) },
   { name: "no children left", after: changed(() => []) },
   { name: "a child of another name", after: changed((all) => all.with(1, makeElement("rule"))) },
   { name: "another document", after: makeElement("html") },
-])("a copy becomes a copy of the second tree: $name", ({ after }) =>
+])("applying the difference to a copy gives the second tree: $name", ({ after }) =>
   expect(withDifference(copyOf(tree), differenceOf(tree, after))).toEqual(after),
 );
 
-test("what stays is neither in the difference nor copied", () => {
+test("unchanged elements are neither included in the difference nor copied", () => {
   const after = changed((all) => all.with(4, leaf("z")));
   const difference = differenceOf(tree, after),
     copy = copyOf(tree),
@@ -52,9 +52,8 @@ test("what stays is neither in the difference nor copied", () => {
   expect(result.children[0]?.children[3]).toBe(copy.children[0]?.children[3]);
 });
 
-// Goal: a thread that is only ever told differences has the same document as the one that tells
-// them, whatever the changes.
-test("any sequence of changes", () => {
+// A thread that receives only differences must always end up with the same document as the sender.
+test("property: a copy stays in sync through any sequence of changes", () => {
   const step = fc.record({ at: fc.nat(6), kind: fc.constantFrom("drop", "add", "set", "swap") });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {

@@ -1,7 +1,7 @@
 /**
- * How a tree becomes another that was made from it. What both share, the very same elements, is
- * only counted; so the difference is as small as the change was, and a copy of the first in another
- * thread becomes a copy of the second that keeps its own elements where nothing changed.
+ * Computes and applies the difference between a tree and another derived from it. Shared elements
+ * (by identity) are only counted, so the difference is as small as the change. Another thread can
+ * apply it to its copy of the first tree and keep its own unchanged elements.
  */
 import type { XmlElement } from "../types.ts";
 
@@ -9,8 +9,8 @@ export type TreeDifference =
   /** An element that has no counterpart in the first tree. */
   | { readonly kind: "new"; readonly element: XmlElement }
   /**
-   * The counterpart with these attributes, and with other children between the first and the last
-   * ones that stay.
+   * An element with new attributes and children. The `first` leading and `last` trailing children
+   * are unchanged.
    */
   | {
       readonly kind: "changed";
@@ -18,7 +18,10 @@ export type TreeDifference =
       readonly place: XmlElement["place"];
       readonly first: number;
       readonly last: number;
-      /** One for each child between them; null: the child that stands there stays. */
+      /**
+       * One entry for each child between the unchanged ends. Null means that the child is
+       * unchanged.
+       */
       readonly between: readonly (TreeDifference | null)[];
     };
 
@@ -53,7 +56,7 @@ export function differenceOf(before: XmlElement, after: XmlElement): TreeDiffere
   };
 }
 
-/** `before`: the first tree, or a copy of it. */
+/** Applies a difference to `before`, which must be the first tree or a copy of it. */
 export function withDifference(before: XmlElement, difference: TreeDifference): XmlElement {
   if (difference.kind === "new") return difference.element;
   const { attributes, place, first, last, between } = difference;

@@ -26,7 +26,7 @@ test.each([
   expect(ids.join(" ")).toBe(want);
 });
 
-test("a match tells where it stands", () => {
+test("pathOf returns the location of a match", () => {
   expect(findByXpath(root, "//c").map(pathOf)).toStrictEqual(["/cib/a[@id='4']/b[@id='5']/c"]);
 });
 
@@ -36,7 +36,7 @@ test.each([
   { path: "//b[count(c)=1]", message: "the function count() is not supported" },
   { path: "//b]", message: '"]" is not understood' },
   { path: "//b[@n=$x]", message: "is not understood" },
-])("$path is refused: $message", ({ path, message }) => {
+])("$path is rejected: $message", ({ path, message }) => {
   expect(() => findByXpath(root, path)).toThrow(XpathError);
   expect(() => findByXpath(root, path)).toThrow(message);
 });

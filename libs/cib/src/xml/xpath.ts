@@ -1,7 +1,8 @@
 /**
- * The part of XPath 1.0 that administrators use on a CIB: paths with `/`, `//`, `*`, `.`, `..` and
- * `|`; conditions with attributes, paths, numbers, `=`, `!=`, `and`, `or`, `not`, `contains`,
- * `starts-with`, `position` and `last`. Anything else is an error that names it. Pure.
+ * The subset of XPath 1.0 that administrators use on a CIB: paths with `/`, `//`, `*`, `.`, `..`
+ * and `|`, and predicates with attributes, paths, numbers, `=`, `!=`, `and`, `or`, `not`,
+ * `contains`, `starts-with`, `position` and `last`. Anything else throws an error that names the
+ * construct. Pure.
  */
 import type { XmlElement } from "../types.ts";
 import { attribute } from "./element.ts";
@@ -15,7 +16,10 @@ export interface XpathMatch {
   readonly parent: XpathMatch | null;
 }
 
-/** In the order of the document, each once. @throws XpathError */
+/**
+ * Returns the matches in document order, without duplicates.
+ * @throws XpathError
+ */
 export function findByXpath(root: XmlElement, text: string): readonly XpathMatch[] {
   const reader = new Reader(tokensOf(text));
   const paths = [readPath(reader)];
@@ -27,8 +31,8 @@ export function findByXpath(root: XmlElement, text: string): readonly XpathMatch
 }
 
 /**
- * The path as access lists mean it, where one to an attribute stands for the elements that have it,
- * and `/` for the whole document.
+ * Rewrites a path to its meaning in an ACL: an attribute path selects the elements that have the
+ * attribute, and `/` selects the whole document.
  */
 export function elementPath(text: string): string {
   const path = text.trim();
@@ -36,7 +40,7 @@ export function elementPath(text: string): string {
   return path.replace(/\/\/@([\w-]+)$/, "//*[@$1]").replace(/\/@([\w-]+)$/, "[@$1]");
 }
 
-/** `/cib/configuration/nodes/node[@id='1']`. */
+/** Returns a path such as `/cib/configuration/nodes/node[@id='1']`. */
 export function pathOf({ element, parent }: XpathMatch): string {
   const id = attribute(element, "id");
   const step = `/${element.name}${id === null ? "" : `[@id='${id}']`}`;
@@ -52,7 +56,7 @@ interface Place {
 }
 
 interface Step {
-  /** `//` before it. */
+  /** True if the step is preceded by `//`. */
   readonly isDeep: boolean;
   readonly name: string;
   readonly conditions: readonly Condition[];
@@ -61,7 +65,7 @@ interface Step {
 interface Path {
   readonly isAbsolute: boolean;
   readonly steps: readonly Step[];
-  /** `@name` at its end; "": none. */
+  /** The name in a final `@name` step, or "" if there is none. */
   readonly attribute: string;
 }
 
@@ -225,7 +229,10 @@ function listOf(value: Value): readonly string[] {
   return typeof value === "object" ? value : [String(value)];
 }
 
-/** Of attributes their values; of elements that there are some. */
+/**
+ * Evaluates a path in a predicate. An attribute path gives the values, and an element path gives
+ * one "" per match.
+ */
 function valuesOf(path: Path, match: XpathMatch): readonly string[] {
   const found = walk({ ...path, attribute: "" }, match);
   if (path.attribute === "") return found.map(() => "");
@@ -237,7 +244,7 @@ function valuesOf(path: Path, match: XpathMatch): readonly string[] {
 
 function walk(path: Path, from: XpathMatch): readonly XpathMatch[] {
   if (path.attribute !== "") {
-    throw new XpathError(`@${path.attribute} is an attribute: name its element`);
+    throw new XpathError(`@${path.attribute} is an attribute: select its element instead`);
   }
   let top = from;
   while (path.isAbsolute && top.parent !== null) top = top.parent;
@@ -256,7 +263,7 @@ function candidates(
 ): readonly XpathMatch[] {
   if (name === ".") return isDeep ? below(match) : [match];
   if (name === "..") return match.parent === null ? [] : [match.parent];
-  // Above the outermost element there is the document, whose only child it is
+  // An absolute path starts at the document node, whose only child is the root element
   const all = isDeep ? below(match).slice(isFirst ? 0 : 1) : isFirst ? [match] : childrenOf(match);
   return name === "*" ? all : all.filter(({ element }) => element.name === name);
 }
@@ -274,7 +281,7 @@ function filtered(all: readonly XpathMatch[], { conditions }: Step): readonly Xp
 
 const known = new WeakMap<XpathMatch, readonly XpathMatch[]>();
 
-/** The same objects each time: a match is told from another by itself. */
+/** Returns the same objects on each call, because matches are compared by identity. */
 function childrenOf(match: XpathMatch): readonly XpathMatch[] {
   const found = known.get(match);
   if (found !== undefined) return found;
@@ -283,7 +290,7 @@ function childrenOf(match: XpathMatch): readonly XpathMatch[] {
   return made;
 }
 
-/** The match and all below it. */
+/** Returns the match and all its descendants. */
 function below(match: XpathMatch): XpathMatch[] {
   return [match, ...childrenOf(match).flatMap(below)];
 }

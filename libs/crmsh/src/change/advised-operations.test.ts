@@ -52,25 +52,31 @@ test.each([
     want: ["monitor interval=5s timeout=7s", "start timeout=60s", "stop timeout=99"],
   },
   { text: "op monitor interval=5s", want: ["monitor interval=5s timeout=30s", ...ALL.slice(1)] },
-])("a new resource gets what its text does not say: $text", ({ text, want }) => {
-  expect(operations(applied(cib(), `primitive web nginx ${text}`)).toSorted()).toEqual(want);
-});
+])(
+  "a new resource gets the advised operations that its definition omits: $text",
+  ({ text, want }) => {
+    expect(operations(applied(cib(), `primitive web nginx ${text}`)).toSorted()).toEqual(want);
+  },
+);
 
-test("a longer time-out of op_defaults is the user's word for all", () => {
+test("a longer timeout in op_defaults replaces the agent's advice", () => {
   const defaults = `<op_defaults><meta_attributes id="d"><nvpair id="t" name="timeout" value="10min"/></meta_attributes></op_defaults>`;
   expect(operations(applied(cib("", defaults), "primitive web nginx"))).toEqual([
     "monitor interval=10s",
   ]);
 });
 
-test.each(["update", "replace"] as const)("the same text again changes nothing: %s", (mode) => {
-  const text = "primitive web nginx params port=1";
-  const first = applied(cib(), text, mode);
-  expect(applied(first, text, mode)).toEqual(first);
-  expect(operations(applied(first, "primitive web nginx params port=2", mode))).toHaveLength(3);
-});
+test.each(["update", "replace"] as const)(
+  "applying the same text again changes nothing: %s",
+  (mode) => {
+    const text = "primitive web nginx params port=1";
+    const first = applied(cib(), text, mode);
+    expect(applied(first, text, mode)).toEqual(first);
+    expect(operations(applied(first, "primitive web nginx params port=2", mode))).toHaveLength(3);
+  },
+);
 
-test("what was configured before is left as it is, also when its definition changes", () => {
+test("an existing resource gets no advised operations, even if it is redefined", () => {
   const old = cib(`<primitive id="web" class="ocf" provider="heartbeat" type="nginx"/>`);
   expect(operations(applied(old, "primitive other nginx"))).toEqual([]);
   expect(operations(applied(old, "primitive web nginx params port=2", "update"))).toEqual([]);

@@ -1,7 +1,6 @@
 /**
- * What an agent advises in its meta-data is written into the configuration, where the text does not
- * say it: time-outs, and a monitor. Pacemaker itself takes 20 s for every operation, and never
- * looks after a resource without a monitor.
+ * Adds the timeouts and the monitor that an agent's metadata advises, unless the user specified
+ * them. Without them, Pacemaker would use 20 s for every operation and never monitor the resource.
  */
 import {
   type AdvisedOperation,
@@ -34,8 +33,8 @@ const INTERVAL_MS = 60_000;
 const ROLES = ["Promoted", "Unpromoted", "Master", "Slave", "Started", "Stopped"] as const;
 
 /**
- * `after` with the advice for what is new in it. A definition that took the place of an old one
- * keeps the advice that the old one had, so the same text can be applied again and changes nothing.
+ * Returns `after` with the advised operations added to its new resources. A redefined resource
+ * keeps only the advice that it already had, so applying the same text twice changes nothing.
  */
 export function withAdvisedOperations(
   before: XmlElement,
@@ -63,9 +62,7 @@ export function withAdvisedOperations(
   return withSection(after, completeIds(withSection(configuration, changed)));
 }
 
-/**
- * Resources and templates that name their agent and are not in `before`, or not as they are now.
- */
+/** Returns the primitives and templates that name an agent and are new or changed in `after`. */
 export function changedDefinitions(before: XmlElement, after: XmlElement): readonly XmlElement[] {
   const old = new Set(definitionsOf(before));
   return definitionsOf(after).filter((one) => !old.has(one));
@@ -84,13 +81,13 @@ function operationsOf(resource: XmlElement): readonly XmlElement[] {
   return children(resource, "operations").flatMap((list) => children(list, "op"));
 }
 
-/** A longer time-out for all operations of the cluster is the user's word on it. */
+/** Drops the advised timeout if the default in `op_defaults` is at least as long. */
 function ofUse(advised: AdvisedOperation, usualMs: number | null): AdvisedOperation {
   const isCovered = usualMs !== null && usualMs >= (advised.timeoutMs ?? 0);
   return isCovered ? { ...advised, timeoutMs: null } : advised;
 }
 
-/** `old`: operations of the definition that this one takes the place of; null: it is new. */
+/** `old` holds the operations of the definition being replaced, or is null for a new resource. */
 function withOperations(
   resource: XmlElement,
   advised: readonly AdvisedOperation[],
@@ -127,7 +124,10 @@ function withTimeout(op: XmlElement, advised: readonly AdvisedOperation[]): XmlE
   return { ...op, attributes: { ...op.attributes, timeout: timeText(timeoutMs) } };
 }
 
-/** Null: the text has one, or there is nothing to say. */
+/**
+ * Builds the advised operation. Returns null if the user already defined it or the agent advises no
+ * timeout.
+ */
 function newOperation(advised: AdvisedOperation, given: readonly XmlElement[]): XmlElement | null {
   const { name, timeoutMs, intervalMs, role } = advised;
   const own = given.filter((op) => attribute(op, "name") === name);

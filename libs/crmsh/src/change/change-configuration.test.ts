@@ -17,7 +17,7 @@ import { readStatements } from "../read/read-statements.ts";
 
 const DUMMY = `class="ocf" provider="heartbeat" type="Dummy"`;
 
-/** As pcs writes it: the ids follow another pattern than ours. */
+/** A CIB as pcs writes it, whose ids follow a different pattern from Quorate's. */
 const CIB = load(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_updates="2">
   <configuration>
     <crm_config>
@@ -70,8 +70,8 @@ const valueOf = (root: XmlElement, id: string): string | null => {
   return found === null ? null : attribute(found, "value");
 };
 
-describe("defining what is new", () => {
-  test("adds it, and leaves everything else as it is", () => {
+describe("create mode", () => {
+  test("adds new elements and leaves the rest unchanged", () => {
     const root = change("primitive new Dummy\nlocation there new inf: n2", "create");
     expect(child(root, "status")).toBe(child(CIB, "status"));
     expect(show(root)).toBe(
@@ -81,7 +81,7 @@ describe("defining what is new", () => {
     );
   });
 
-  test("letter case does not matter in its words", () => {
+  test("keywords are case-insensitive", () => {
     const words = "op monitor interval=10s on-fail=Block role=master";
     const root = change(`primitive x Dummy ${words}`, "create");
     const [operation] = children(child(findById(root, "x")!, "operations")!);
@@ -91,14 +91,14 @@ describe("defining what is new", () => {
     ]);
   });
 
-  test("is refused for what exists, with the way to change it", () => {
+  test("rejects an existing id and suggests load update", () => {
     const { statements } = readStatements("primitive db Dummy");
     const changed = changeConfiguration(CIB, statements, "create");
     expect(changed.ok ? null : changed.error.code).toBe("QUORATE_EXISTS");
-    expect(() => change("primitive db Dummy", "create")).toThrow("`load update` changes it");
+    expect(() => change("primitive db Dummy", "create")).toThrow("change it with `load update`");
   });
 
-  test("options are set where they stand, nodes keep what is not named", () => {
+  test("updates options in place and keeps unmentioned node attributes", () => {
     const root = change(
       "property stonith-enabled=false batch-limit=5\nnode n1 attributes rack=7\nrsc_defaults priority=1",
       "create",
@@ -109,7 +109,7 @@ describe("defining what is new", () => {
     expect(show(root, "n1")).toBe("node 1: n1 \\\n    attributes standby=on rack=7\n");
   });
 
-  test("options with a rule get a set of their own, so the others count as before", () => {
+  test("options with a rule go into a separate set", () => {
     const root = change("property rule date spec weekdays=6-7 stonith-enabled=false", "create");
     expect(valueOf(root, "o1")).toBe("true");
     expect(show(root, "cib-bootstrap-options-rule")).toContain("rule inf: date spec weekdays=6-7");
@@ -117,7 +117,7 @@ describe("defining what is new", () => {
 });
 
 describe("load update", () => {
-  test("replaces a definition, in its group and with its ids", () => {
+  test("replaces a definition, keeping its group and its ids", () => {
     const root = change(
       "primitive ip Dummy params ip=10.0.0.2 op monitor interval=10s timeout=5s",
       "update",
@@ -127,7 +127,7 @@ describe("load update", () => {
     expect(show(root, "web")).toBe("group web ip site\n");
   });
 
-  test("a set gets the id by which the same text refers to it", () => {
+  test("a set gets the id given with $id", () => {
     const root = change(
       "primitive ip Dummy params $id=mine ip=10.0.0.1 op monitor interval=10s\nprimitive new Dummy params $id-ref=mine",
       "update",
@@ -135,7 +135,7 @@ describe("load update", () => {
     expect(findById(root, "mine")?.name).toBe("instance_attributes");
   });
 
-  test("does not start what somebody has stopped", () => {
+  test("does not start a resource that was stopped", () => {
     const root = change("primitive ip Dummy params ip=10.0.0.2", "update");
     expect(show(root, "ip")).toContain("target-role=Stopped");
     expect(show(change("primitive ip Dummy meta target-role=Started", "update"), "ip")).toContain(
@@ -143,7 +143,7 @@ describe("load update", () => {
     );
   });
 
-  test("a member that a group no longer names goes on by itself", () => {
+  test("a member dropped from a group becomes a standalone resource", () => {
     const root = change("group web ip log", "update");
     const resources = child(child(root, "configuration") as XmlElement, "resources");
     expect(resources?.children.map((one) => attribute(one, "id"))).toEqual([
@@ -154,7 +154,7 @@ describe("load update", () => {
     ]);
   });
 
-  test("fencing levels of one node leave those of others alone", () => {
+  test("setting one node's fencing levels keeps those of other nodes", () => {
     const root = change("primitive ups Dummy\nfencing_topology n2: ups pdu", "update");
     expect(show(root, "fencing_topology")).toBe(
       "fencing_topology \\\n    n1: pdu \\\n    n2: ups pdu\n",
@@ -163,26 +163,26 @@ describe("load update", () => {
 });
 
 describe("load replace", () => {
-  test("leaves nothing but the text and the nodes", () => {
+  test("keeps only the loaded text and the nodes", () => {
     const root = change("primitive db Dummy", "replace");
     expect(show(root)).toBe(
       "node 1: n1 \\\n    attributes standby=on\nnode 2: n2\nprimitive db ocf:heartbeat:Dummy\n",
     );
   });
 
-  test("of what was printed changes nothing, whatever the ids are", () => {
+  test("loading the printed configuration changes nothing, whatever the ids are", () => {
     expect(equalElements(change(show(CIB), "replace"), CIB)).toBe(true);
   });
 });
 
 describe("delete", () => {
-  test("takes constraints along, and the rest of a set stays", () => {
+  test("removes the resource from constraint sets and keeps the other members", () => {
     const root = change("delete db here", "create");
     expect(show(root, "three")).toBe("order three Mandatory: _rsc_set_ web log\n");
     expect(findById(root, "here")).toBeNull();
   });
 
-  test("a group goes with its last member, and its members stay without it", () => {
+  test("deleting the last member deletes the group, and deleting a group keeps its members", () => {
     expect(findById(change("delete ip site", "create"), "web")).toBeNull();
     const root = change("delete web", "create");
     expect(serializeXml(findById(root, "site") as XmlElement)).toBe(
@@ -191,27 +191,27 @@ describe("delete", () => {
     expect(findById(root, "web")).toBeNull();
   });
 
-  test("what was deleted can be defined again in the same text", () => {
+  test("a deleted id can be redefined in the same text", () => {
     expect(show(change("delete db\nprimitive db ocf:pacemaker:Dummy", "create"), "db")).toBe(
       "primitive db ocf:pacemaker:Dummy\n",
     );
   });
 
-  test("a fence device goes together with the topology that names it", () => {
+  test("a fence device can be deleted together with the topology that uses it", () => {
     const root = change("delete pdu fencing_topology", "create");
     expect([findById(root, "pdu"), findById(root, "f1")]).toEqual([null, null]);
   });
 
   test.each([
-    ["delete pdu", "pdu is a way to fence n1: change fencing_topology first"],
-    ["delete n1", "n1 is a node: quorate node remove n1"],
-    ["delete sitte", "there is no sitte; did you mean site?"],
-  ])("%s is refused: %s", (text, message) => {
+    ["delete pdu", "pdu is used to fence n1: change fencing_topology first"],
+    ["delete n1", "n1 is a node: remove it with quorate node remove n1"],
+    ["delete sitte", "sitte does not exist; did you mean site?"],
+  ])("%s is rejected: %s", (text, message) => {
     expect(() => change(text, "create")).toThrow(message);
   });
 });
 
-describe("what takes a resource in takes over its constraints", () => {
+describe("a new group or clone takes over its members' constraints", () => {
   const BEFORE = `primitive fs Filesystem
 primitive vip IPaddr2
 primitive web apache
@@ -230,21 +230,21 @@ location l1 fs 100: n1`;
     return all.filter((line) => /^(?:colocation|order|location|group)/.test(line)).join("\n");
   };
 
-  test("a clone", () => {
+  test("a clone replaces its primitive in constraints", () => {
     expect(after("clone cl_fs fs")).toBe(`colocation c1 inf: cl_fs ms_drbd:Master
 order o1 inf: ms_drbd:promote cl_fs:start
 order o2 Mandatory: cl_fs vip web
 location l1 cl_fs 100: n1`);
   });
 
-  test("a group; what would tie it to itself goes", () => {
+  test("a group replaces its members, and self-referencing constraints are dropped", () => {
     expect(after("group g fs vip web")).toBe(`group g fs vip web
 colocation c1 inf: g ms_drbd:Master
 order o1 inf: ms_drbd:promote g:start
 location l1 g 100: n1`);
   });
 
-  test("a constraint on a member, made with the group, stays", () => {
+  test("a constraint on a member is kept if the same text defines the group", () => {
     expect(after("location l2 web 5: n2\ngroup g vip web")).toContain("location l2 web 5: n2");
   });
 
@@ -262,8 +262,8 @@ location l1 g 100: n1`);
     ["modgroup g add vip", "vip is already in g"],
     ["modgroup g remove fs", "fs is not in g"],
     ["modgroup g add fs after nix", "nix is not in g"],
-    ["modgroup g remove vip\nmodgroup g remove web", "g would be empty: delete g"],
-  ])("%s: refused", (text, want) => {
+    ["modgroup g remove vip\nmodgroup g remove web", "g would be empty: use delete g instead"],
+  ])("%s is rejected", (text, want) => {
     expect(() => after(`group g vip web\n${text}`)).toThrow(want);
   });
 });

@@ -1,4 +1,4 @@
-/** Statements applied to a document, all or none. Pure: checks of the result are the caller's. */
+/** Applies statements to a document atomically. Pure; the caller validates the result. */
 import {
   type CibError,
   type XmlElement,
@@ -16,7 +16,7 @@ import { type Issue, type Result, err, ok } from "@quorate/core";
 import { type ChangeMode, ConfigurationDraft } from "./configuration-draft.ts";
 import type { Statement } from "../read/read-statements.ts";
 
-/** `root`: the whole document. Only its configuration changes. */
+/** `root` is the whole CIB. Only its `configuration` section changes. */
 export function changeConfiguration(
   root: XmlElement,
   statements: readonly Statement[],
@@ -26,7 +26,8 @@ export function changeConfiguration(
     child(root, "configuration") ?? makeElement("configuration"),
     mode,
   );
-  // Fencing levels may be for all nodes, and a monitor may stand before its resource
+  // Applied last, because fencing levels may cover all nodes and a monitor statement may precede
+  // its resource
   const isLate = (statement: Statement): boolean =>
     statement.kind === "monitor" ||
     (statement.kind === "define" && statement.element.name === "fencing-topology");
@@ -45,12 +46,10 @@ export function changeConfiguration(
   return ok(withSection(root, withUsualCase(changed)));
 }
 
-/** Their id is that of another element. */
+/** Elements whose `id` refers to another element. */
 const NAMING: ReadonlySet<string> = new Set(["resource_ref", "obj_ref", "role"]);
 
-/**
- * `$id-ref` may name a resource or constraint in place of its set: the id of the set is put there.
- */
+/** Resolves each `$id-ref` that names a resource or constraint to the id of that element's set. */
 function withReferences(configuration: XmlElement, issues: Issue[]): XmlElement {
   const references = [...descendants(configuration)].filter(
     (element) => attribute(element, "id-ref") !== null && element.name !== "nvpair",

@@ -1,7 +1,7 @@
-/** Ids for elements that a text defines without them, after the pattern that crmsh uses. */
+/** Generates missing ids, following crmsh's naming pattern. */
 import { type XmlElement, attribute, descendants } from "@quorate/cib";
 
-/** What the id of an element is made of, behind the one of the element around it. */
+/** The suffix that each element type appends to its parent's id. */
 const SUFFIXES: Readonly<Record<string, (element: XmlElement) => string>> = {
   instance_attributes: () => "instance_attributes",
   meta_attributes: () => "meta_attributes",
@@ -19,7 +19,7 @@ const SUFFIXES: Readonly<Record<string, (element: XmlElement) => string>> = {
   "fencing-level": (level) => `${targetOf(level)}-${attribute(level, "index") ?? ""}`,
 };
 
-/** The tree with an id for every element that needs one. */
+/** Returns the tree with an id on every element that needs one. */
 export function completeIds(root: XmlElement): XmlElement {
   const taken = new Set<string>();
   for (const element of descendants(root)) {
@@ -51,7 +51,7 @@ export function freeId(wanted: string, taken: Set<string>): string {
   return id;
 }
 
-/** What a text defines again keeps the ids of what it had before. */
+/** Copies the ids of the old definition to the matching parts of a redefined element. */
 export function withOldIds(element: XmlElement, old: XmlElement): XmlElement {
   const left = [...old.children];
   const children = element.children.map((inner) => {

@@ -1,4 +1,7 @@
-/** A configuration while statements change it: lists of what stands in each section. */
+/**
+ * A mutable working copy of the configuration, with a list of entries per section, to which
+ * statements are applied.
+ */
 import {
   type CibError,
   type XmlElement,
@@ -21,12 +24,16 @@ import { regroup } from "./regroup.ts";
 import { type Word, nearestWord } from "../read/word.ts";
 
 /**
- * create: only what is new can be defined. update: a definition takes the place of the old one, and
- * what the text does not name stays. replace: nothing stays but the nodes.
+ * How definitions are applied:
+ * - create: only new ids may be defined.
+ * - update: a definition replaces the old one, and unmentioned elements are kept.
+ * - replace: everything except the nodes is removed first.
  */
 export type ChangeMode = "create" | "update" | "replace";
 
-/** In which section an element stands. The sections of options and levels take them themselves. */
+/**
+ * The section that each element type belongs to. Options and fencing levels are handled separately.
+ */
 const HOMES: Readonly<Record<string, string>> = {
   primitive: "resources",
   template: "resources",
@@ -45,16 +52,14 @@ const HOMES: Readonly<Record<string, string>> = {
   alert: "alerts",
 };
 
-/** Where options go that name no set. */
+/** The default set id for options in each section. */
 const OPTION_SETS: Readonly<Record<string, string>> = {
   crm_config: "cib-bootstrap-options",
   rsc_defaults: "rsc-options",
   op_defaults: "op-options",
 };
 
-/**
- * Meta-attributes that commands set to stop a resource or to leave it alone: an update keeps them.
- */
+/** Meta-attributes that operators set to stop or unmanage a resource. An update preserves them. */
 const OF_OPERATORS: ReadonlySet<string> = new Set(["target-role", "is-managed", "maintenance"]);
 
 export class ConfigurationDraft {
@@ -99,7 +104,10 @@ export class ConfigurationDraft {
     }
   }
 
-  /** Takes what refers to them with them; a group or clone goes with its last member. */
+  /**
+   * Deletes the elements and the references to them. A group or clone is deleted with its last
+   * member.
+   */
   delete(ids: readonly Word[]): void {
     const gone = new Set<string>();
     const isTopology = ({ text }: Word): boolean => /^fencing[_-]topology$/i.test(text);
@@ -107,19 +115,19 @@ export class ConfigurationDraft {
     for (const { text: id, place } of ids.filter((word) => !isTopology(word))) {
       const home = this.#homeOf(id);
       if (home === "nodes") {
-        this.complain(`${id} is a node: quorate node remove ${id}`, place);
+        this.complain(`${id} is a node: remove it with quorate node remove ${id}`, place);
       } else if (home === null) {
         const known = [...this.#sections.values()].flat().map((one) => attribute(one, "id") ?? "");
         const nearest = nearestWord(id, known);
         const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
-        this.complain(`there is no ${id}${hint}`, place, "QUORATE_NOT_FOUND");
+        this.complain(`${id} does not exist${hint}`, place, "QUORATE_NOT_FOUND");
       } else {
         gone.add(id);
       }
     }
     const result = withoutReferences(this.#sections, gone);
     for (const { device, target } of result.devices) {
-      const message = `${device} is a way to fence ${target}: change fencing_topology first`;
+      const message = `${device} is used to fence ${target}: change fencing_topology first`;
       this.complain(message, ids.find(({ text }) => text === device)?.place ?? null);
     }
     for (const [name, entries] of result.sections) this.#sections.set(name, entries);
@@ -179,7 +187,7 @@ export class ConfigurationDraft {
     this.issues.push({ severity: "error", path: "", place, message });
   }
 
-  /** The configuration with all of it; look at the issues first. */
+  /** Builds the resulting configuration. It is valid only if `issues` is empty afterwards. */
   finish(): XmlElement {
     let result = this.#before;
     for (const [name, entries] of this.#sections) {
@@ -192,7 +200,9 @@ export class ConfigurationDraft {
     return completeIds(result);
   }
 
-  /** What says the same as before is left as it was. */
+  /**
+   * Returns the old entry if the new one is equivalent, and otherwise the new one with the old ids.
+   */
   #settled(section: string, entry: XmlElement): XmlElement {
     const id = attribute(entry, "id");
     const entries = this.#old.get(section) ?? [];
@@ -218,7 +228,7 @@ export class ConfigurationDraft {
     const id = attribute(element, "id") ?? "";
     if (this.#defined.has(id)) {
       const line = this.#defined.get(id)?.line;
-      const where = line === undefined ? "" : `, first in line ${line}`;
+      const where = line === undefined ? "" : `, first on line ${line}`;
       this.complain(`${id} is defined twice${where}`, word.place);
       return;
     }
@@ -234,8 +244,8 @@ export class ConfigurationDraft {
       this.#sections.set(section, grown);
       if (section === "resources") this.#redirectTo(element);
     } else if (this.#mode === "create") {
-      const instead = "`load update` changes it, `delete` removes it";
-      this.complain(`${id} exists already: ${instead}`, word.place, "QUORATE_EXISTS");
+      const instead = "change it with `load update` or remove it with `delete`";
+      this.complain(`${id} already exists: ${instead}`, word.place, "QUORATE_EXISTS");
     } else {
       const kept = this.#mode === "update" ? withSettingsOfOperators(element, old) : element;
       const changed = entries.with(at, kept);
@@ -244,13 +254,13 @@ export class ConfigurationDraft {
     }
   }
 
-  /** A new group or clone takes over what was said about its members. */
+  /** Redirects the constraints on the members of a new group or clone to that group or clone. */
   #redirectTo(holder: XmlElement): void {
     const members = new Set(this.#insideOf(holder));
     if (members.size === 0) return;
     const id = attribute(holder, "id") ?? "";
     const constraints = this.#entries("constraints").flatMap((constraint) => {
-      // The text that makes a group may well speak of one of its members
+      // A constraint defined in the same text as the group may target a member on purpose
       const isMeant =
         holder.name === "group" && this.#defined.has(attribute(constraint, "id") ?? "");
       return isMeant ? [constraint] : redirectConstraint(constraint, members, id);
@@ -269,7 +279,7 @@ export class ConfigurationDraft {
     return [...members, ...inner.flatMap((one) => membersOf(one))];
   }
 
-  /** Positions by id. A list that grew out of another one takes its index over. */
+  /** Maps ids to list positions. A list derived from another list reuses its index. */
   #indexOf(entries: readonly XmlElement[]): Map<string, number> {
     const known = this.#indexes.get(entries);
     if (known !== undefined) return known;
@@ -300,7 +310,9 @@ export class ConfigurationDraft {
     }
   }
 
-  /** Nodes are the cluster's: what the text does not say of one stays as it is. */
+  /**
+   * Merges a node statement into the existing node. Attributes that it does not mention are kept.
+   */
   #setNode(node: XmlElement): void {
     const nodes = this.#entries("nodes");
     const name = attribute(node, "uname") ?? attribute(node, "id") ?? "";
@@ -329,7 +341,7 @@ export class ConfigurationDraft {
     this.#sections.set("nodes", nodes.with(at, withChildren(old, sets)));
   }
 
-  /** The levels of each target that is named take the place of its old ones. */
+  /** Replaces the fencing levels of each target that the statement names. */
   #setLevels(topology: XmlElement): void {
     const names = this.#entries("nodes").map((node) => attribute(node, "uname") ?? "");
     const levels = children(topology, "fencing-level").flatMap((level) =>
@@ -338,7 +350,10 @@ export class ConfigurationDraft {
         : [level],
     );
     if (levels.length === 0) {
-      this.complain("no node is known yet: write NODE: before the devices", topology.place);
+      this.complain(
+        "the configuration has no nodes yet: write NODE: before the devices",
+        topology.place,
+      );
     }
     const targets = new Set(levels.map(targetOf));
     const old = this.#old.get("fencing-topology") ?? [];

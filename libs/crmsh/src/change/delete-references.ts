@@ -1,4 +1,4 @@
-/** What is left of a configuration when some of its elements go. */
+/** Deletes elements from a configuration, together with the references to them. */
 import { type XmlElement, attribute, children, withChildren } from "@quorate/cib";
 import { MEMBER } from "../read/element-at.ts";
 import { membersOf } from "./members.ts";
@@ -8,14 +8,15 @@ type Sections = ReadonlyMap<string, readonly XmlElement[]>;
 interface Remains {
   readonly sections: Sections;
   /**
-   * Deleted devices that fencing relies on. With one device less a level would fence less than it
-   * says.
+   * Deleted devices that a fencing level still uses. Dropping them silently would weaken that
+   * level.
    */
   readonly devices: readonly { readonly device: string; readonly target: string }[];
 }
 
 /**
- * `ids`: what goes. Constraints and tags lose it too, and go when they would say nothing any more.
+ * Deletes the elements in `ids` and removes them from constraints and tags. A constraint or tag
+ * with too few members left is deleted too.
  */
 export function withoutReferences(sections: Sections, ids: ReadonlySet<string>): Remains {
   const gone = new Set(ids);

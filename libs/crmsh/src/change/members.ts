@@ -1,6 +1,7 @@
 /**
- * Resources side by side: a group or clone names its members in place of holding them, as in crmsh.
- * So each can be defined, changed and removed by itself, in any order.
+ * Converts between nested resources and a flat list in which a group or clone refers to its members
+ * by id, as in crmsh. In the flat form, each resource can be defined, changed and removed
+ * separately, in any order.
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
@@ -10,7 +11,7 @@ import { nearestWord } from "../read/word.ts";
 const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 const MEMBERS: ReadonlySet<string> = new Set(["primitive", "group"]);
 
-/** Each resource, what is inside of it behind it. */
+/** Flattens the resources. Each group or clone is followed by its members. */
 export function sideBySide(resources: readonly XmlElement[]): XmlElement[] {
   return resources.flatMap((resource) => {
     if (!CONTAINERS.has(resource.name)) return [resource];
@@ -31,7 +32,10 @@ export function membersOf({ children }: XmlElement): readonly string[] {
     .map((inner) => attribute(inner, "id") ?? "");
 }
 
-/** Members inside of what names them; the others keep their order. What cannot be is told. */
+/**
+ * Moves members back into their groups and clones; other resources keep their order. Invalid
+ * memberships are added to `issues`.
+ */
 export function nested(resources: readonly XmlElement[], issues: Issue[]): XmlElement[] {
   const byId = new Map(resources.map((resource) => [attribute(resource, "id") ?? "", resource]));
   const holders = new Map<string, string>();
@@ -48,14 +52,14 @@ export function nested(resources: readonly XmlElement[], issues: Issue[]): XmlEl
         const hint = nearest === null ? ": define it too" : `; did you mean ${nearest}?`;
         complain(member, `${holderId}: there is no resource ${id}${hint}`);
       } else if (other !== undefined) {
-        complain(member, `${id} cannot be in ${other} and in ${holderId}`);
+        complain(member, `${id} cannot be in both ${other} and ${holderId}`);
       }
       holders.set(id, holderId);
     }
   }
   const circle = resources.find((resource) => isInItself(attribute(resource, "id") ?? "", holders));
   if (circle !== undefined)
-    complain(circle, `${attribute(circle, "id") ?? ""} would be inside of itself`);
+    complain(circle, `${attribute(circle, "id") ?? ""} would contain itself`);
   if (issues.some(({ severity }) => severity === "error")) return [];
   const inside = (resource: XmlElement): XmlElement => {
     if (!resource.children.some(({ name }) => name === MEMBER)) return resource;

@@ -1,23 +1,24 @@
-/**
- * Single pairs that are set in what exists: options of the cluster, defaults, attributes of nodes.
- */
+/** Sets individual nvpairs in existing sets: cluster options, defaults and node attributes. */
 import { type XmlElement, attribute, makeElement } from "@quorate/cib";
 
-/** A set that always counts: no rule, no reference to another one. */
+/** True for an unconditional set: it has no rule and no `id-ref`. */
 export function isPlainSet(set: XmlElement): boolean {
   return attribute(set, "id-ref") === null && set.children.every(({ name }) => name === "nvpair");
 }
 
 interface Wanted {
-  /** Name of the sets. */
+  /** The element name of the sets, such as `meta_attributes`. */
   readonly name: string;
   /**
-   * The set for new names, when there is a choice, and its id when it has to be made; null: any.
+   * The id of the preferred set for new pairs, also used if a set must be created. Null means any
+   * set.
    */
   readonly id: string | null;
 }
 
-/** Each pair is changed where its name stands already; new ones go into one of the plain sets. */
+/**
+ * Updates each pair in the set that already has its name. New pairs go into an unconditional set.
+ */
 export function withPairs(
   sets: readonly XmlElement[],
   pairs: readonly XmlElement[],
@@ -48,7 +49,9 @@ export function withPair(set: XmlElement, pair: XmlElement): XmlElement {
   return { ...set, children: set.children.map((inner) => (inner === old ? changed : inner)) };
 }
 
-/** The sets with these pairs. One without a value goes, and a set with its last pair. */
+/**
+ * Like `withPairs`, but an empty value removes the pair. A set that loses its last pair is removed.
+ */
 export function changedPairs(
   sets: readonly XmlElement[],
   pairs: readonly (readonly [name: string, value: string])[],

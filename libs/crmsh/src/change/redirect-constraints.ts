@@ -1,12 +1,15 @@
 /**
- * Constraints follow a resource into the group or clone that takes it in, as in crmsh: those on an
- * instance of a clone would mean nothing.
+ * Redirects constraints from a resource to the group or clone that it joins, as crmsh does. A
+ * constraint on a resource inside a clone would have no effect.
  */
 import { type XmlElement, attribute, withAttribute, withChildren } from "@quorate/cib";
 
 const SUBJECTS: readonly string[] = ["rsc", "with-rsc", "first", "then"];
 
-/** `members`: ids that `holder` takes the place of. What would then tie it to itself goes. */
+/**
+ * Replaces the ids in `members` with `holder`. Drops the constraint if it would then relate
+ * `holder` only to itself.
+ */
 export function redirectConstraint(
   constraint: XmlElement,
   members: ReadonlySet<string>,

@@ -1,4 +1,4 @@
-/** `modgroup`: one resource comes into a group, or leaves it. */
+/** Implements `modgroup`, which adds a resource to a group or removes it. */
 import { type XmlElement, attribute, withChildren } from "@quorate/cib";
 import { MEMBER, elementAt } from "../read/element-at.ts";
 import { membersOf } from "./members.ts";
@@ -7,11 +7,11 @@ import { type Word, nearestWord } from "../read/word.ts";
 
 export interface Regrouped {
   readonly resources: readonly XmlElement[];
-  /** Why nothing is changed; null: it is. */
+  /** The reason the change was rejected, or null on success. */
   readonly problem: { readonly message: string; readonly word: Word } | null;
 }
 
-/** `resources`: side by side. */
+/** `resources` must be in the flat form of members.ts. */
 export function regroup(resources: readonly XmlElement[], change: GroupChange): Regrouped {
   const { group, member, isAdded, beside } = change;
   const fail = (message: string, word: Word): Regrouped => ({
@@ -26,7 +26,7 @@ export function regroup(resources: readonly XmlElement[], change: GroupChange): 
     return fail(`${member.text} is ${isAdded ? "already" : "not"} in ${group.text}`, member);
   }
   if (!isAdded && members.length === 1) {
-    return fail(`${group.text} would be empty: delete ${group.text}`, member);
+    return fail(`${group.text} would be empty: use delete ${group.text} instead`, member);
   }
   if (beside !== null && !members.includes(beside.member.text)) {
     return fail(`${beside.member.text} is not in ${group.text}`, beside.member);

@@ -1,6 +1,6 @@
 /**
- * One element in the words of its statement, part by part. Whether they say all of it is for the
- * caller to find out.
+ * Converts one CIB element to the tokens of its crmsh statement, grouped by clause. The caller must
+ * check that the statement captures the whole element.
  */
 import { type XmlElement, attribute, children } from "@quorate/cib";
 import { targetOf } from "../change/complete-ids.ts";
@@ -12,7 +12,7 @@ import { pairWord, quoted } from "./statement-words.ts";
 type Parts = string[][];
 type Ids = ReadonlySet<string>;
 
-/** Null: there are no words for elements of this name. */
+/** Returns null if this element type has no crmsh syntax. */
 export function describeElement(element: XmlElement, referenced: Ids): Parts | null {
   switch (element.name) {
     case "node":
@@ -53,7 +53,7 @@ function wordOf(element: XmlElement, name: string): string {
   return quoted(attribute(element, name) ?? "");
 }
 
-/** `name=value`, as far as the element has it. */
+/** Returns `name=value` for each of the named attributes that the element has. */
 function optionWords(element: XmlElement, ...names: readonly string[]): string[] {
   return names.flatMap((name) => {
     const value = attribute(element, name);
@@ -132,7 +132,7 @@ function locationParts(location: XmlElement, ids: Ids): Parts {
   return [["location", wordOf(location, "id"), ...subject, ...options, ...where], ...rules];
 }
 
-/** `a:Master b`, or sets. */
+/** Prints a constraint's resources, as `a:Master b` or as resource sets. */
 function relatedWords(
   constraint: XmlElement,
   names: readonly string[],

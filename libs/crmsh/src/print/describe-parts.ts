@@ -1,19 +1,17 @@
-/**
- * Parts that several kinds of statements have, in words: sets of pairs, rules, sets of resources.
- */
+/** Prints the clauses that several statement types share: nvpair sets, rules and resource sets. */
 import { type XmlElement, attribute, children, parseBoolean } from "@quorate/cib";
 import { SET_MARK } from "../read/read-resource-sets.ts";
 import { scoreWord } from "../read/score.ts";
 import { pairWord, quoted } from "./statement-words.ts";
 
-/** `referenced`: ids that must be told, because others refer to them. */
+/** Prints `$id-ref=ID` for a reference, or `$id=ID` if the element's id is in `referenced`. */
 export function idWords(element: XmlElement, referenced: ReadonlySet<string>): string[] {
   const [reference, id] = [attribute(element, "id-ref"), attribute(element, "id")];
   if (reference !== null) return [`$id-ref=${quoted(reference)}`];
   return id !== null && referenced.has(id) ? [`$id=${quoted(id)}`] : [];
 }
 
-/** `params ip=10.0.0.1`; nothing for a set that says nothing. */
+/** Prints a set such as `params ip=10.0.0.1`. An empty set prints nothing. */
 export function pairSetWords(
   keyword: string,
   set: XmlElement,
@@ -86,7 +84,10 @@ function dateWords(expression: XmlElement, operation: string): string[] {
   return [operation === "date_spec" ? "spec" : "in", ...range, ...parts];
 }
 
-/** `a ( b c )`. `kind`: what the words of a set have behind their colon. */
+/**
+ * Prints resource sets such as `a ( b c )`. `kind` is the attribute that follows the colon in
+ * `a:start`.
+ */
 export function resourceSetWords(
   sets: readonly XmlElement[],
   { kind, pairCount }: { readonly kind: "role" | "action"; readonly pairCount: number },

@@ -1,6 +1,6 @@
 /**
- * A configuration in the words of crmsh. Each statement is read again before it is used: what the
- * words do not say in full is printed as `xml <...>`, so nothing of a CIB is lost.
+ * Prints a configuration in crmsh syntax. Each statement is parsed back as a check. An element that
+ * does not round-trip is printed as `xml <...>`, so no information is lost.
  */
 import {
   type XmlElement,
@@ -19,7 +19,7 @@ import { referencedIds, sameMeaning } from "./same-meaning.ts";
 import { layOut } from "./statement-words.ts";
 
 interface Printed {
-  /** Ids by which somebody may ask for it. */
+  /** The ids that select this statement in `configure show`. */
   readonly ids: readonly string[];
   readonly text: string;
 }
@@ -39,13 +39,15 @@ const SECTIONS: readonly string[] = [
 
 export interface PrintedConfiguration {
   readonly text: string;
-  /** All that can be asked for. */
+  /** All ids that can be selected. */
   readonly ids: readonly string[];
-  /** Of those asked for, which do not exist. */
+  /** The requested ids that do not exist. */
   readonly unknown: readonly string[];
 }
 
-/** `root`: the whole document. `ids`: only these; none means all. */
+/**
+ * Prints the elements of the CIB `root` that have the given ids, or all of them if `ids` is empty.
+ */
 export function printConfiguration(
   root: XmlElement,
   ids: readonly string[] = [],
@@ -92,7 +94,7 @@ function printSection(section: XmlElement, referenced: ReadonlySet<string>): Pri
   }));
 }
 
-/** What is inside of a group or clone stands before it. */
+/** Prints the members of a group or clone before the group or clone itself. */
 function printResource(resource: XmlElement, referenced: ReadonlySet<string>): Printed[] {
   const [alone = resource, ...others] = sideBySide([resource]);
   const words = describedText(alone, referenced);
@@ -118,7 +120,10 @@ function xmlText(element: XmlElement): string {
   return `xml ${serializeXml(element, { indent: true }).trimEnd().replaceAll("\n", " \\\n    ")}\n`;
 }
 
-/** Null: the words would say less than the element, or something else. */
+/**
+ * Returns the element's statement, or null if parsing that statement would not give an equivalent
+ * element.
+ */
 function describedText(element: XmlElement, referenced: ReadonlySet<string>): string | null {
   const parts = describeElement(element, referenced);
   if (parts === null) return null;
@@ -145,7 +150,7 @@ function isSame(read: XmlElement, element: XmlElement, referenced: ReadonlySet<s
   return sameMeaning(read, element, referenced);
 }
 
-/** Levels of different targets do not depend on each other. */
+/** Sorts fencing levels by target and index, because their document order has no meaning. */
 function inOrder(topology: XmlElement): XmlElement {
   const key = (level: XmlElement): string =>
     `${targetOf(level)} ${(attribute(level, "index") ?? "").padStart(9, "0")}`;

@@ -1,10 +1,10 @@
 /**
- * Whether two elements say the same to the cluster. Ids that nothing refers to do not count, nor
- * does what is said by leaving it out, nor the order of parts that have none.
+ * Decides whether two elements are equivalent for the cluster. Unreferenced generated ids, explicit
+ * default values and insignificant child order are ignored.
  */
 import { type XmlElement, attribute, descendants, equalElements } from "@quorate/cib";
 
-/** Elements whose ids are made, not chosen. */
+/** Elements whose ids are usually generated. */
 const WITH_MADE_ID: ReadonlySet<string> = new Set([
   "instance_attributes",
   "meta_attributes",
@@ -32,7 +32,7 @@ const DEFAULTS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   resource_set: { sequential: "true", "require-all": "true" },
 };
 
-/** Without content these say nothing. */
+/** Elements that have no effect when they are empty. */
 const LISTS: ReadonlySet<string> = new Set([
   "instance_attributes",
   "meta_attributes",
@@ -40,7 +40,7 @@ const LISTS: ReadonlySet<string> = new Set([
   "operations",
 ]);
 
-/** Their children of different names can stand in any order. */
+/** Elements whose children of different types may come in any order. */
 const MIXED: ReadonlySet<string> = new Set([
   "node",
   "primitive",
@@ -58,7 +58,10 @@ const MIXED: ReadonlySet<string> = new Set([
   "cluster_property_set",
 ]);
 
-/** `referenced`: ids that other elements refer to. The id of the two themselves always counts. */
+/**
+ * `referenced` holds the ids that other elements refer to. The ids of `a` and `b` themselves must
+ * always match.
+ */
 export function sameMeaning(
   a: XmlElement,
   b: XmlElement,
@@ -68,7 +71,10 @@ export function sameMeaning(
   return equalElements(plainForm(a, referenced), plainForm(b, referenced));
 }
 
-/** Ids that something in the document refers to: those of made ids have to stay then. */
+/**
+ * Returns the ids that are referenced in the document. These must be preserved even if they were
+ * generated.
+ */
 export function referencedIds(root: XmlElement): ReadonlySet<string> {
   const ids = new Set<string>();
   for (const element of descendants(root)) {

@@ -1,4 +1,4 @@
-/** Words of a statement as text, so that `splitText` gives the same words again. */
+/** Quotes and wraps a statement's tokens so that `splitText` reads back the same tokens. */
 
 const PLAIN = /^[^\s"'\\\u{2018}-\u{201F}\u{2033}\u{AB}\u{BB}]+$/u;
 
@@ -14,7 +14,7 @@ export function pairWord(name: string, value: string): string {
 const COLUMNS = 80;
 const INDENT = "    ";
 
-/** The first part stands on the first line, each other on lines of its own. */
+/** Starts each clause on a new line, indents all but the first, and wraps at 80 columns. */
 export function layOut(parts: readonly (readonly string[])[]): string {
   const lines = parts.flatMap((words, at) => {
     const indent = at === 0 ? "" : INDENT;

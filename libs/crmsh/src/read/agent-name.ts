@@ -1,4 +1,4 @@
-/** `[CLASS:[PROVIDER:]]TYPE` of a resource agent. */
+/** Parses a resource agent name: `[CLASS:[PROVIDER:]]TYPE`. */
 import type { WordReader } from "./word-reader.ts";
 
 const CLASSES: readonly string[] = [
@@ -13,7 +13,8 @@ const CLASSES: readonly string[] = [
 ];
 
 /**
- * Agents that only the provider pacemaker has; what else goes without a provider is of heartbeat.
+ * Agents that only the provider `pacemaker` has. For all others, the default provider is
+ * `heartbeat`.
  */
 const OF_PACEMAKER: ReadonlySet<string> = new Set([
   "attribute",
@@ -44,7 +45,7 @@ export function readAgent(words: WordReader): Readonly<Record<string, string>> {
   }
   if (!CLASSES.includes(first.toLowerCase())) {
     const whole = CLASSES.map((known) => [known, ...parts.slice(1)].join(":"));
-    words.fail(`a class of agents (${CLASSES.join(", ")}) before the first colon`, whole);
+    words.fail(`an agent class (${CLASSES.join(", ")}) before the first colon`, whole);
   }
   if (parts.length > 3 || (parts.length === 3 && first.toLowerCase() !== "ocf")) {
     words.fail(expected);

@@ -1,8 +1,8 @@
-/** Text as people copy it out of pages, terminals and histories. */
+/** Tests input that was pasted from web pages, terminals and shell histories. */
 import { describe, expect, test } from "vitest";
 import { readStatements } from "./read-statements.ts";
 
-/** The ids that are defined, and what is said beside that. */
+/** Returns the ids that the text defines, and the formatted issues. */
 function read(text: string): { readonly ids: readonly string[]; readonly told: readonly string[] } {
   const { statements, issues } = readStatements(text);
   const ids = statements.map((one) =>
@@ -33,21 +33,22 @@ describe("prompts and commands before a statement", () => {
     `configure ${A}`,
   ])("%s", (line) => expect(read(line)).toEqual({ ids: ["a"], told: [] }));
 
-  test("errors count the columns of the line", () => {
+  test("error columns refer to the original line", () => {
     expect(read("root@n1:~# crm configure primitve a Dummy").told[0]).toMatch(
       /^error 1:26: expected a statement/,
     );
   });
 
-  test("a long line without a prompt is read at once", () => {
+  test("a long line without a prompt is parsed quickly", () => {
     for (const part of [" ", "a", "a@", "[", "~/"]) {
-      expect(read(`${part.repeat(400_000)} crm`).ids).toEqual([]); // or the time-out of the test ends it
+      // a slow parse hits the test timeout
+      expect(read(`${part.repeat(400_000)} crm`).ids).toEqual([]);
     }
   });
 });
 
 describe("a whole session", () => {
-  test("with a shadow CIB, as at the prompt of crmsh", () => {
+  test("skips the shadow CIB commands of a crmsh session", () => {
     const text = `
 [root@n1 ~]# crm
 crm(live)# cib new drbd
@@ -59,7 +60,7 @@ crm(live)# node standby
 crm(live)configure# commit force
 crm(live)configure# quit`;
     const left = (line: number, column: number, command: string): string =>
-      `${line}:${column}: left out, as it is a command of its own: ${command}`;
+      `${line}:${column}: skipped, because it is not a configure statement: ${command}`;
     expect(read(text)).toEqual({
       ids: ["a"],
       told: [
@@ -76,31 +77,31 @@ crm(live)configure# quit`;
     expect(read(text)).toEqual({ ids: ["a", "b"], told: [] });
   });
 
-  test("other commands of crm are left out, and said so", () => {
+  test("skips other crm commands with a warning", () => {
     const { ids, told } = read(`sudo crm configure ${A}\nsudo crm status\n$ crm resource stop a`);
     expect([ids, told.length, told[0]]).toEqual([
       ["a"],
       2,
-      "2:1: left out, as it is a command of its own: sudo crm status",
+      "2:1: skipped, because it is not a configure statement: sudo crm status",
     ]);
   });
 
-  test("nor is what else was typed at a prompt", () => {
+  test("skips other shell commands with a warning", () => {
     expect(read(`[root@n1 ~]# cat site.crm\n${A}\n# crm configure`)).toEqual({
       ids: ["a"],
-      told: ["1:14: left out, as it is a command of its own: cat site.crm"],
+      told: ["1:14: skipped, because it is not a configure statement: cat site.crm"],
     });
   });
 
-  test("beside bare statements, # before crm makes a comment, and that is said", () => {
+  test("next to bare statements, a line starting with # crm is a comment, with a warning", () => {
     expect(read(`# crm configure primitive old Dummy\n${A}`)).toEqual({
       ids: ["a"],
-      told: ["1:1: taken for a comment, because other lines have no # before them"],
+      told: ["1:1: treated as a comment, because other lines do not start with #"],
     });
   });
 
   test.each([
-    ["rename a b", "rename is no statement here: print all with show"],
-    ["save a.txt", "save is no statement here: print it into a file"],
+    ["rename a b", "rename is not supported as a statement: save the output of configure show"],
+    ["save a.txt", "save is not supported as a statement: run configure show > FILE"],
   ])("%s", (text, want) => expect(read(text).told[0]).toContain(want));
 });

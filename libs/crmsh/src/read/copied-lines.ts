@@ -1,37 +1,43 @@
 /**
- * Lines as they are copied from pages and terminals: with the prompts of shells and of crmsh, with
- * the command in front, with here-documents, with other commands between them.
+ * Classifies lines that were pasted from web pages and terminals. They may include shell or crmsh
+ * prompts, a leading `crm configure`, here-documents and unrelated commands.
  */
 import { STATEMENT_WORDS } from "./word.ts";
 
 export type CopiedLine =
-  /** What stood before the statement is blank, so that columns are those of the text. */
+  /** Any prefix is replaced by spaces, so that column numbers match the original text. */
   | { readonly kind: "statement"; readonly text: string }
-  /** A command that is none of `configure`. */
+  /** A command other than `configure`. */
   | { readonly kind: "command"; readonly text: string; readonly column: number }
-  /** `hidden`: without its `#` it would be a statement. */
+  /** `hidden` is true if the line would be a statement without its `#`. */
   | { readonly kind: "comment"; readonly hidden: boolean };
 
-/** `[root@n1 ~]#`, `root@n1:~#`, `n1:~ #`, `root #`, `~$`, `$`: bounded, as a line may be long. */
+/**
+ * Matches `[root@n1 ~]#`, `root@n1:~#`, `n1:~ #`, `root #`, `~$` and `$`. Repeats are bounded,
+ * because a line may be very long.
+ */
 const SHELL_PROMPT =
   /^\s{0,80}(?:\[[^\]]{1,80}\]|[\w.-]{1,80}@[\w.:~/ -]{1,80}|[\w.-]{0,80}:[\w.~/-]{1,80}|~[\w./-]{0,80}|root)?\s{0,8}[#$]\s+/;
 const SHELL_CALL =
   /^\s*(?:sudo\s+)?(?:crm|quorate)(?=[\s<]|$)(?:\s+(?:-[FRDdw]+|--(?:force|wait))(?=\s|$))*\s*/;
-/** crmsh takes the beginning of a word for the word. */
+/** crmsh accepts abbreviated commands. */
 const CONFIGURE = /^conf(?:i(?:g(?:u(?:re?)?)?)?)?(?=[\s<]|$)\s*/;
 const HERE_DOCUMENT = /^<<-?\s*(["']?)(\w+)\1/;
-/** `crm(live)configure#`, `crm(live/n1)node#`: the word is the level at which a line is typed. */
+/** Matches `crm(live)configure#` or `crm(live/n1)node#`, and captures the crmsh level. */
 const CRM_PROMPT = /^\s*crm\([^()]*\)\s?([\w-]*)[\w/ -]{0,80}#\s?/;
-/** What crmsh says between the lines. */
+/** Matches crmsh's own output lines. */
 const ANSWER = /^(?:INFO|WARNING|ERROR): /;
-/** Levels of crmsh beside `configure`, and its own name where a session begins. */
+/** Matches crmsh levels other than `configure`, and the `crm` that starts a session. */
 const OTHER_LEVEL =
   /^\s*(?:cib|resource|ra|cluster|corosync|site|options|history|script|report|status|crm)(?=\s|$)/;
 
-/** Reads the lines of one text, in their order. */
+/** Classifies the lines of one text. They must be read in order. */
 export class CopiedLines {
   readonly #lines: readonly string[];
-  /** `# crm configure ...` is typed by root; beside bare statements it is a comment. */
+  /**
+   * True if `# crm configure ...` is a root prompt. If the text also has bare statements, it is a
+   * comment.
+   */
   readonly #isHashPrompt: boolean;
   #hereEnd: string | null = null;
 
@@ -40,7 +46,7 @@ export class CopiedLines {
     this.#isHashPrompt = lines.some(isHashCall) && !hasBareStatement(lines);
   }
 
-  /** `at`: a line that no `\` joins to the one before. */
+  /** `at` must be the index of a line that is not a `\` continuation. */
   read(at: number): CopiedLine {
     const line = this.#lines[at] ?? "";
     if (this.#hereEnd !== null) {
@@ -54,7 +60,7 @@ export class CopiedLines {
     if (typed !== null) return readTyped(line, typed[0].length, typed[1] ?? "");
     const prompt = SHELL_PROMPT.exec(line)?.[0] ?? "";
     const call = SHELL_CALL.exec(line.slice(prompt.length))?.[0] ?? "";
-    // Whatever else is typed where a machine is named
+    // Any other input at a user@host prompt is a shell command
     if (call === "") return prompt.includes("@") ? commandIn(line, prompt.length) : readBare(line);
     const read = this.#readCall(line, { from: prompt.length, length: call.length });
     if (!isHashCall(line) || this.#isHashPrompt) return read;
@@ -63,7 +69,8 @@ export class CopiedLines {
 
   #readCall(line: string, call: { readonly from: number; readonly length: number }): CopiedLine {
     const start = call.from + call.length;
-    if (line.slice(start).trim() === "") return statementIn(line, line.length); // a session begins
+    // a bare `crm` starts a session
+    if (line.slice(start).trim() === "") return statementIn(line, line.length);
     const configure = CONFIGURE.exec(line.slice(start))?.[0];
     if (configure === undefined) return commandIn(line, call.from);
     const rest = line.slice(start + configure.length);
@@ -74,7 +81,7 @@ export class CopiedLines {
   }
 }
 
-/** What was typed at the prompt of crmsh. */
+/** Classifies a line that was typed at a crmsh prompt. */
 function readTyped(line: string, from: number, level: string): CopiedLine {
   const text = line.slice(from);
   const configure = CONFIGURE.exec(text)?.[0];
@@ -82,7 +89,7 @@ function readTyped(line: string, from: number, level: string): CopiedLine {
   if (level.startsWith("conf")) return readBare(blanked(line, from));
   const [word = ""] = /\S+/.exec(text) ?? [];
   if (/^(?:quit|exit|bye|up|end|cd)?$/.test(word)) return statementIn(line, line.length);
-  // There `node` takes nodes out of service
+  // At the top level, `node` is a command (as in `node standby`), not a statement
   const isStatement =
     level === "" && word !== "node" && STATEMENT_WORDS.includes(word.toLowerCase());
   return isStatement ? statementIn(line, from) : commandIn(line, from);
@@ -121,7 +128,7 @@ function isHashCall(line: string): boolean {
   return hash !== "" && SHELL_CALL.test(line.slice(hash.length));
 }
 
-/** Outside of here-documents. */
+/** True if a line outside any here-document is neither blank, a comment nor a continuation. */
 function hasBareStatement(lines: readonly string[]): boolean {
   const ends = new Set(lines.map((line) => line.trim()));
   let end: string | null = null;

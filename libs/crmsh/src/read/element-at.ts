@@ -1,4 +1,4 @@
-/** Elements that a text defines know where they stand in it, so that later checks can say it. */
+/** Builds elements that carry their position in the source text, for later error messages. */
 import type { XmlElement } from "@quorate/cib";
 import type { Place } from "@quorate/core";
 
@@ -8,7 +8,7 @@ interface Parts {
   readonly place: Place | null;
 }
 
-/** Attributes without a value are left out. */
+/** Null and undefined attributes are omitted. */
 export function elementAt(
   name: string,
   { attributes = {}, children = [], place }: Parts,
@@ -19,5 +19,5 @@ export function elementAt(
   return { name, attributes: Object.fromEntries(given), children, place };
 }
 
-/** Stands in a group or clone for the resource with this id, which is defined by itself. */
+/** A placeholder element in a group or clone that refers, by id, to a separately defined member. */
 export const MEMBER = "resource-member";

@@ -12,16 +12,20 @@ test.each([
     text: "[root@n1 ~]# pcs resource create ip IPaddr2 \\\n  ip=1.2.3.4",
     at: "1:14",
   },
-  { name: "among lines of crmsh", text: "property a=b\n$ sudo pcs cluster start --all", at: "2:8" },
+  {
+    name: "among crmsh statements",
+    text: "property a=b\n$ sudo pcs cluster start --all",
+    at: "2:8",
+  },
   { name: "with root's prompt only", text: "# first\n# pcs resource create a b", at: "2:3" },
-])("commands of pcs are told once, with the way: $name", ({ text, at }) => {
+])("pcs commands give a single error that suggests quorate pcs: $name", ({ text, at }) => {
   const { statements, issues } = readStatements(text);
   expect(statements).toEqual([]);
   expect(issues.map(({ place }) => `${place?.line}:${place?.column}`)).toEqual([at]);
   expect(issues[0]?.message).toContain("`quorate pcs ...`");
 });
 
-test("as arguments too; a resource may be called pcs", () => {
+test("detects pcs in arguments, but allows a resource named pcs", () => {
   expect(readArguments(["pcs", "resource", "create"]).issues).toHaveLength(1);
   const text = "# pcs had it before\nprimitive pcs Dummy\ngroup g \\\n  pcs a";
   expect(readStatements(text)).toMatchObject({ issues: [], statements: [{}, {}] });

@@ -1,6 +1,6 @@
 /**
- * `alert ID PATH [attributes ...] [meta ...] [select WHAT ...] [to RECIPIENT ...] ...`. Source:
- * crmsh, "alert - Event-driven alerts".
+ * Parses `alert ID PATH [attributes ...] [meta ...] [select WHAT ...] [to RECIPIENT ...] ...`.
+ * Source: crmsh, "alert - Event-driven alerts".
  */
 import type { XmlElement } from "@quorate/cib";
 import { elementAt } from "./element-at.ts";
@@ -10,7 +10,7 @@ import type { WordReader } from "./word-reader.ts";
 
 const SELECTORS = ["nodes", "fencing", "resources", "attributes"];
 
-/** Behind `alert`. */
+/** Parses the tokens after `alert`. */
 export function readAlert(words: WordReader): XmlElement {
   const place = words.place();
   const id = readId(words, "alert");
@@ -24,7 +24,7 @@ export function readAlert(words: WordReader): XmlElement {
   return elementAt("alert", { attributes: { id, description, path }, children, place });
 }
 
-/** Pairs before the first word are attributes. */
+/** Pairs that come before any keyword are `attributes`. */
 function readSets(words: WordReader): XmlElement[] {
   const sets: XmlElement[] = [];
   if (/^[^=]+=/.test(words.peek()?.text ?? ""))
@@ -61,7 +61,7 @@ function readNames(words: WordReader): XmlElement[] {
   return names;
 }
 
-/** Braces keep together what belongs to it. */
+/** Parses a recipient. Optional braces enclose it together with its own attributes. */
 function readRecipient(words: WordReader): XmlElement {
   const isBraced = words.takeWord("{");
   const { text: value, place } = words.take("a recipient");

@@ -1,4 +1,4 @@
-/** `location`, `colocation`, `order` and `rsc_ticket`. */
+/** Parses `location`, `colocation`, `order` and `rsc_ticket` statements. */
 import type { XmlElement } from "@quorate/cib";
 import { elementAt } from "./element-at.ts";
 import { readId } from "./read-resource.ts";
@@ -18,7 +18,7 @@ import type { Word } from "./word.ts";
 const KINDS: readonly string[] = ["Mandatory", "Optional", "Serialize"];
 const DISCOVERIES: readonly string[] = ["always", "never", "exclusive"];
 
-/** `location ID RESOURCE [role=ROLE] SCORE: NODE`, or rules in place of the node. */
+/** Parses `location ID RESOURCE [role=ROLE] SCORE: NODE`. Rules may replace the score and node. */
 export function readLocation(words: WordReader): XmlElement {
   const place = words.place();
   const id = readId(words, "constraint");
@@ -50,7 +50,7 @@ interface Subject {
   readonly sets: readonly XmlElement[];
 }
 
-/** `RESOURCE`, `/PATTERN/` or `{ RESOURCE ... }`. */
+/** Parses `RESOURCE`, `/PATTERN/` or `{ RESOURCE ... }`. */
 function readSubject(words: WordReader): Subject {
   const [pattern] = words.takeMatch(/^\/(.+)\/$/s) ?? [];
   if (pattern !== undefined) return { attributes: { "rsc-pattern": pattern }, sets: [] };
@@ -86,7 +86,7 @@ function readLocationOption(words: WordReader, { text }: Word): [string, string]
   return [name.toLowerCase(), found];
 }
 
-/** `colocation ID SCORE: RESOURCE[:ROLE] WITH[:ROLE]`, or sets. */
+/** Parses `colocation ID SCORE: RESOURCE[:ROLE] WITH[:ROLE]`, or the form with resource sets. */
 export function readColocation(words: WordReader): XmlElement {
   const place = words.place();
   const id = readId(words, "constraint");
@@ -97,7 +97,10 @@ export function readColocation(words: WordReader): XmlElement {
   return elementAt("rsc_colocation", { attributes, children: related.sets, place });
 }
 
-/** `order ID [KIND:|SCORE:] FIRST[:ACTION] THEN[:ACTION] [symmetrical=BOOLEAN]`, or sets. */
+/**
+ * Parses `order ID [KIND:|SCORE:] FIRST[:ACTION] THEN[:ACTION] [symmetrical=BOOLEAN]`, or the form
+ * with resource sets.
+ */
 export function readOrder(words: WordReader): XmlElement {
   const place = words.place();
   const id = readId(words, "constraint");
@@ -112,7 +115,7 @@ export function readOrder(words: WordReader): XmlElement {
       `${KINDS.join(":, ")}: or a score`,
       KINDS.map((word) => `${word}:`),
     );
-  else if (isScoreWithoutColon(words)) words.fail("a colon behind it");
+  else if (isScoreWithoutColon(words)) words.fail("a colon after the kind or score");
   if (given !== undefined) words.take("a kind");
   const { rest, option } = takeOption(words, /^symmetrical=(true|false|yes|no|on|off)$/i);
   const related = readRelated(rest, { words, kind: ACTION, names: ["first", "then"] });
@@ -121,12 +124,12 @@ export function readOrder(words: WordReader): XmlElement {
   return elementAt("rsc_order", { attributes, children: related.sets, place });
 }
 
-/** `rsc_ticket ID TICKET: RESOURCE[:ROLE] ... [loss-policy=POLICY]`. */
+/** Parses `rsc_ticket ID TICKET: RESOURCE[:ROLE] ... [loss-policy=POLICY]`. */
 export function readTicket(words: WordReader): XmlElement {
   const place = words.place();
   const id = readId(words, "constraint");
   const [ticket] = words.takeMatch(/^([^:]+):$/) ?? [];
-  if (ticket === undefined) return words.fail("the ticket with a colon behind it");
+  if (ticket === undefined) return words.fail("a ticket name followed by a colon");
   const { rest, option } = takeOption(words, /^loss-policy=(stop|demote|fence|freeze)$/i);
   const related = readRelated(rest, { words, kind: ROLE, names: ["rsc"] });
   const attributes = { id, ticket, ...related.attributes, "loss-policy": option?.toLowerCase() };
@@ -135,19 +138,18 @@ export function readTicket(words: WordReader): XmlElement {
 
 function readScoreWord(words: WordReader, expected: string): string {
   const score = readScore(/^([^:]*):$/.exec(words.peek()?.text ?? "")?.[1] ?? "");
-  if (score === null)
-    words.fail(isScoreWithoutColon(words) ? "a colon behind the score" : expected);
+  if (score === null) words.fail(isScoreWithoutColon(words) ? "a colon after the score" : expected);
   words.take(expected);
   return score;
 }
 
-/** `inf a b`, where `inf: a b` was meant. */
+/** Detects `inf a b` where `inf: a b` was meant. */
 function isScoreWithoutColon(words: WordReader): boolean {
   const text = words.peek()?.text ?? "";
   return readScore(text) !== null || KINDS.includes(text);
 }
 
-/** The rest of the statement without the option, which may stand anywhere in it. */
+/** Consumes the remaining tokens and extracts the option, which may appear anywhere among them. */
 function takeOption(words: WordReader, pattern: RegExp): { rest: Word[]; option: string | null } {
   const all = words.takeAll();
   const found = all.find(({ text }) => pattern.test(text));
@@ -158,7 +160,7 @@ function takeOption(words: WordReader, pattern: RegExp): { rest: Word[]; option:
 interface Relation {
   readonly words: WordReader;
   readonly kind: Qualifier;
-  /** Attributes of a constraint that has no sets. */
+  /** The attributes that name the resources if the constraint has no resource sets. */
   readonly names: readonly string[];
 }
 

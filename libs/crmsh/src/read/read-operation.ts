@@ -1,4 +1,4 @@
-/** `op NAME [interval=TIME] [timeout=TIME] ...` of a resource. */
+/** Parses a resource's `op NAME [interval=TIME] [timeout=TIME] ...` clause. */
 import type { XmlElement } from "@quorate/cib";
 import { elementAt } from "./element-at.ts";
 import { readPairSet, readPairs } from "./read-pairs.ts";
@@ -19,7 +19,7 @@ const OPERATIONS: readonly string[] = [
   "validate-all",
 ];
 
-/** The others are parameters that the agent gets with this operation only. */
+/** The options of an operation. Any other pair is an agent parameter for this operation only. */
 const OPTIONS: ReadonlySet<string> = new Set([
   "interval",
   "timeout",
@@ -30,14 +30,14 @@ const OPTIONS: ReadonlySet<string> = new Set([
   "enabled",
   "record-pending",
   "description",
-  // Of old; it became a meta-attribute of the resource
+  // Obsolete; now a meta-attribute of the resource
   "requires",
 ]);
 
 const TIME = String.raw`\d+(?:us|ms|s|m|h|usec|msec|sec|min|hr)?`;
 const BARE_TIMES = new RegExp(`^(${TIME})(?::(${TIME}))?$`, "i");
 
-/** Behind `op`. */
+/** Parses the tokens after `op`. */
 export function readOperation(words: WordReader): XmlElement {
   const place = words.place();
   const expected = "an operation such as monitor, start or stop";
@@ -76,7 +76,7 @@ export function readOperation(words: WordReader): XmlElement {
   return elementAt("op", { attributes, children, place });
 }
 
-/** `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`, behind the resource. */
+/** Parses the times of `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`. */
 export function readMonitor(words: WordReader, role: string | null): XmlElement {
   const place = words.place();
   const [interval, timeout] = words.takeMatch(BARE_TIMES) ?? [];

@@ -1,4 +1,7 @@
-/** `node`, `property`, `rsc_defaults`, `op_defaults`, `tag` and `fencing_topology`. */
+/**
+ * Parses `node`, `property`, `rsc_defaults`, `op_defaults`, `tag` and `fencing_topology`
+ * statements.
+ */
 import type { XmlElement } from "@quorate/cib";
 import { elementAt } from "./element-at.ts";
 import { readPairSet, readPairs } from "./read-pairs.ts";
@@ -13,14 +16,14 @@ const NODE_TYPES: Readonly<Record<string, string>> = {
   remote: "remote",
 };
 
-/** `node [ID:] NAME[:TYPE] [attributes NAME=VALUE ...] [utilization NAME=VALUE ...]`. */
+/** Parses `node [ID:] NAME[:TYPE] [attributes NAME=VALUE ...] [utilization NAME=VALUE ...]`. */
 export function readNode(words: WordReader): XmlElement {
   const place = words.place();
   const id = readSetId(words);
   const [uname, type] = words.takeMatch(/^([^:=\s]+)(?::(\w+))?$/) ?? [];
   if (uname === undefined) return words.fail("the name of a node");
   const known = type === undefined || type === "" ? null : NODE_TYPES[type.toLowerCase()];
-  if (known === undefined) words.fail(`a type of node (${Object.keys(NODE_TYPES).join(", ")})`);
+  if (known === undefined) words.fail(`a node type (${Object.keys(NODE_TYPES).join(", ")})`);
   const [description] = words.takeMatch(/^description=(.*)$/is) ?? [];
   const children: XmlElement[] = [];
   if (/^[^=]+=/.test(words.peek()?.text ?? ""))
@@ -38,7 +41,7 @@ export function readNode(words: WordReader): XmlElement {
   });
 }
 
-/** `[ID:] [rule ...] NAME=VALUE ...`, behind `property` and the two kinds of defaults. */
+/** Parses `[ID:] [rule ...] NAME=VALUE ...` after `property`, `rsc_defaults` or `op_defaults`. */
 export function readOptionSet(words: WordReader, name: string): XmlElement {
   const place = words.place();
   const id = readSetId(words);
@@ -49,16 +52,16 @@ export function readOptionSet(words: WordReader, name: string): XmlElement {
   return elementAt(name, { attributes: { id }, children, place });
 }
 
-/** `$id=ID`, or `ID:` as newer versions of crmsh print it. */
+/** Parses `$id=ID`, or `ID:` as newer versions of crmsh print it. */
 function readSetId(words: WordReader): string | null {
   return (words.takeMatch(/^\$id=(.+)$/i) ?? words.takeMatch(/^([^:=\s]+):$/))?.[0] ?? null;
 }
 
-/** `tag ID[:] ID ...`. */
+/** Parses `tag ID[:] ID ...`. */
 export function readTag(words: WordReader): XmlElement {
   const place = words.place();
   const id = words.takeMatch(/^([^:=\s]+):$/)?.[0] ?? readId(words, "tag");
-  const first = words.take("the id of what gets the tag");
+  const first = words.take("the id of a resource or node to tag");
   const children = [first, ...words.takeAll()].map((word) =>
     elementAt("obj_ref", { attributes: { id: word.text }, place: word.place }),
   );
@@ -66,8 +69,8 @@ export function readTag(words: WordReader): XmlElement {
 }
 
 /**
- * `fencing_topology [TARGET:] DEVICE[,DEVICE] ...`: levels in the order in which they are tried.
- * Levels before the first target are for every node; they have none.
+ * Parses `fencing_topology [TARGET:] DEVICE[,DEVICE] ...`, with levels in the order in which they
+ * are tried. Levels before the first target apply to every node and get no `target` attribute.
  */
 export function readTopology(words: WordReader): XmlElement {
   const place = words.place();
@@ -80,7 +83,7 @@ export function readTopology(words: WordReader): XmlElement {
       target = next;
       index = 0;
       if (/^$|:$/.test(words.peek()?.text ?? ""))
-        words.fail("a fence device, or several with commas");
+        words.fail("a fence device, or a comma-separated list of devices");
       continue;
     }
     const devices = words.take("a fence device").text;

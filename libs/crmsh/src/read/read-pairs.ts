@@ -1,6 +1,6 @@
 /**
- * Sets of pairs: `[$id=ID] [SCORE:] [rule ...] NAME=VALUE ...`, or `$id-ref=ID` for the set of
- * another.
+ * Parses nvpair sets: `[$id=ID] [SCORE:] [rule ...] NAME=VALUE ...`, or `$id-ref=ID` to reuse
+ * another set.
  */
 import { HEARTBEAT_META_NAMES, type XmlElement, attribute, withAttribute } from "@quorate/cib";
 import { elementAt } from "./element-at.ts";
@@ -9,7 +9,7 @@ import { readScore } from "./score.ts";
 import { StatementError, type WordReader } from "./word-reader.ts";
 import { PART_WORDS } from "./word.ts";
 
-/** Behind the word that begins the set. */
+/** Parses the tokens after the set's keyword, such as `params`. */
 export function readPairSet(words: WordReader, name: string): XmlElement {
   const place = words.place();
   const [reference] = words.takeMatch(/^\$id-ref=(.+)$/i) ?? [];
@@ -25,13 +25,15 @@ export function readPairSet(words: WordReader, name: string): XmlElement {
   return elementAt(name, { attributes: { id, score }, children, place });
 }
 
-/** `target_role` was right in 2007, and would mean nothing today. */
+/**
+ * Renames Heartbeat 2 meta-attributes such as `target_role`, which would otherwise have no effect.
+ */
 function inNewSpelling(pair: XmlElement): XmlElement {
   const name = HEARTBEAT_META_NAMES.get(attribute(pair, "name") ?? "");
   return name === undefined ? pair : withAttribute(pair, "name", name);
 }
 
-/** Up to the next part of the statement, or to a word that is no pair. */
+/** Reads pairs until the next clause keyword or the first token that is not a pair. */
 export function readPairs(words: WordReader): XmlElement[] {
   const pairs: XmlElement[] = [];
   for (let word = words.peek(); word !== null; word = words.peek()) {
@@ -53,10 +55,10 @@ export function readPairs(words: WordReader): XmlElement[] {
   return pairs;
 }
 
-/** `ip = 10.0.0.1` is three words. */
+/** Rejects `ip = 10.0.0.1`, which splits into three tokens, with a specific message. */
 function refuseBlanks(words: WordReader): void {
   const [name, next, value] = [words.peek(), words.peek(1), words.peek(2)];
   if (name === null || next?.text.startsWith("=") !== true) return;
   const rest = next.text === "=" ? `=${value?.text ?? ""}` : next.text;
-  throw new StatementError(`write ${name.text}${rest}, without blanks around the =`, next.place);
+  throw new StatementError(`write ${name.text}${rest}, without spaces around the =`, next.place);
 }

@@ -1,6 +1,6 @@
 /**
- * The resources of a constraint: `a b`, or sets such as `a ( b c:start ) [ d e ]`. Members of a set
- * in parentheses do not depend on each other; of one in brackets, any is enough.
+ * Parses a constraint's resources: `a b`, or sets such as `a ( b c:start ) [ d e ]`. Parentheses
+ * mean `sequential=false`, and brackets also mean `require-all=false`.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Place } from "@quorate/core";
@@ -8,7 +8,7 @@ import { elementAt } from "./element-at.ts";
 import { StatementError } from "./word-reader.ts";
 import { type Word, nearestWord } from "./word.ts";
 
-/** What may stand behind the colon of a resource. */
+/** The values allowed after the colon in `RESOURCE:ROLE` or `RESOURCE:ACTION`. */
 export interface Qualifier {
   readonly name: "role" | "action";
   readonly words: readonly string[];
@@ -20,7 +20,7 @@ export const ROLE: Qualifier = {
 };
 export const ACTION: Qualifier = { name: "action", words: ["start", "stop", "promote", "demote"] };
 
-/** It stands before two resources that are a set all the same. */
+/** Forces two resources to be read as a resource set instead of a plain pair. */
 export const SET_MARK = "_rsc_set_";
 
 export interface Reference {
@@ -29,7 +29,7 @@ export interface Reference {
 }
 
 export interface ResourceSets {
-  /** Single resources without any brackets or options; null: they are sets. */
+  /** The resources, if they were listed without brackets or set options. Otherwise null. */
   readonly plain: readonly Reference[] | null;
   readonly sets: readonly XmlElement[];
 }
@@ -77,14 +77,14 @@ export function readResourceSets(words: readonly Word[], kind: Qualifier): Resou
   }
   if (open.bracket !== null) {
     const { text, place } = open.bracket;
-    throw new StatementError(`the ${text} has no ${CLOSING[text] ?? ""} behind it`, place);
+    throw new StatementError(`the ${text} has no matching ${CLOSING[text] ?? ""}`, place);
   }
   close();
   const isPlain = parts.every(({ text }) => !/^[()[\]]$|=/.test(text) && text !== SET_MARK);
   return { plain: isPlain ? parts.map((word) => readReference(word, kind)) : null, sets };
 }
 
-/** `RESOURCE` or `RESOURCE:ROLE`, `RESOURCE:ACTION`. */
+/** Parses `RESOURCE`, `RESOURCE:ROLE` or `RESOURCE:ACTION`. */
 export function readReference({ text, place }: Word, kind: Qualifier): Reference {
   const [id = "", given, ...more] = text.split(":");
   if (id === "" || more.length > 0) {
@@ -96,11 +96,11 @@ export function readReference({ text, place }: Word, kind: Qualifier): Reference
   if (known !== undefined) return { id, qualifier: known };
   const nearest = nearestWord(given, kind.words);
   const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
-  const expected = `one of ${kind.words.join(", ")} behind ${id}:`;
+  const expected = `one of ${kind.words.join(", ")} after ${id}:`;
   throw new StatementError(`expected ${expected}, found ${JSON.stringify(given)}${hint}`, place);
 }
 
-/** `(a` and `b)` are two words each. */
+/** Splits attached brackets off a token, so that `(a` and `b)` become two tokens each. */
 function withoutBrackets(word: Word): Word[] {
   const [, before = "", text = "", after = ""] = /^([([]?)(.*?)([)\]]?)$/s.exec(word.text) ?? [];
   return [before, text, after]

@@ -1,4 +1,4 @@
-/** `primitive`, `rsc_template`, `group`, `clone` and `ms`. */
+/** Parses `primitive`, `rsc_template`, `group`, `clone` and `ms` statements. */
 import type { XmlElement } from "@quorate/cib";
 import { readAgent } from "./agent-name.ts";
 import { MEMBER, elementAt } from "./element-at.ts";
@@ -19,7 +19,7 @@ export function readId(words: WordReader, what: string): string {
   return words.take(`an id for the ${what}`).text;
 }
 
-/** Behind `primitive` or `rsc_template`. */
+/** Parses the tokens after `primitive` or `rsc_template`. */
 export function readPrimitive(words: WordReader, name: "primitive" | "template"): XmlElement {
   const place = words.place();
   const id = readId(words, name === "template" ? "template" : "resource");
@@ -31,14 +31,14 @@ export function readPrimitive(words: WordReader, name: "primitive" | "template")
   return elementAt(name, { attributes, children: parts, place });
 }
 
-/** Behind `group`, `clone`, `ms` or `master`. */
+/** Parses the tokens after `group`, `clone`, `ms` or `master`. */
 export function readContainer(words: WordReader, name: "group" | "clone" | "master"): XmlElement {
   const place = words.place();
   const id = readId(words, name === "group" ? "group" : "clone");
   const members: Word[] = [];
   for (let word = words.peek(); word !== null && isMember(word); word = words.peek()) {
     if (members.some(({ text }) => text === word?.text)) {
-      throw new StatementError(`${word.text} stands twice in ${id}`, word.place);
+      throw new StatementError(`${word.text} is listed twice in ${id}`, word.place);
     }
     members.push(words.take("a resource"));
     if (name !== "group") break;
@@ -62,7 +62,10 @@ function isMember({ text }: Word): boolean {
   return !text.includes("=") && !Object.hasOwn(SETS, text.toLowerCase());
 }
 
-/** `allowed`: words that begin a part. Pairs before the first of them are parameters. */
+/**
+ * Parses the clauses whose keywords are in `allowed`. Pairs before the first keyword are
+ * parameters.
+ */
 function readParts(words: WordReader, allowed: readonly string[]): XmlElement[] {
   const parts: XmlElement[] = [];
   const operations: XmlElement[] = [];

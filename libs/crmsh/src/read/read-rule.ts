@@ -1,4 +1,4 @@
-/** `rule [$id=ID] [role=ROLE] [SCORE:] EXPRESSION [and|or EXPRESSION ...]`. */
+/** Parses `rule [$id=ID] [role=ROLE] [SCORE:] EXPRESSION [and|or EXPRESSION ...]`. */
 import type { XmlElement } from "@quorate/cib";
 import { elementAt } from "./element-at.ts";
 import { readScore } from "./score.ts";
@@ -44,7 +44,7 @@ function readRule(words: WordReader): XmlElement {
     const next = words.peek()?.text.toLowerCase();
     if (next !== "and" && next !== "or") break;
     if (operator !== null && next !== operator) {
-      words.fail(`${operator} again, because one rule cannot have both: write two rules`);
+      words.fail(`"${operator}" (one rule cannot mix "and" and "or"; write two rules)`);
     }
     operator = next;
     words.take(next);
@@ -69,7 +69,7 @@ function readExpression(words: WordReader): XmlElement {
     /^(?:(.*):)?([^:]*)$/.exec(words.peek()?.text ?? "")?.slice(1) ?? [];
   const isKnown = COMPARISONS.includes(operation.toLowerCase());
   if (!isKnown || !(type === "" || TYPES.includes(type.toLowerCase()))) {
-    words.fail(`a comparison (${COMPARISONS.join(", ")}) behind ${name}`, COMPARISONS);
+    words.fail(`a comparison (${COMPARISONS.join(", ")}) after ${name}`, COMPARISONS);
   }
   words.take("a comparison");
   const given = words.take(`a value to compare ${name} with`).text;
@@ -89,7 +89,7 @@ function readDate(words: WordReader): XmlElement {
   const known = Object.keys(DATE_OPERATIONS);
   const word = words.peek()?.text.toLowerCase() ?? "";
   const operation = Object.hasOwn(DATE_OPERATIONS, word) ? DATE_OPERATIONS[word] : undefined;
-  if (operation === undefined) return words.fail("lt, gt, in or spec behind date", known);
+  if (operation === undefined) return words.fail("lt, gt, in or spec after date", known);
   words.take("lt, gt, in or spec");
   if (operation === "lt" || operation === "gt") {
     const time = words.take("a date such as 2030-12-31").text;
@@ -109,9 +109,7 @@ function readDate(words: WordReader): XmlElement {
   }
   const count = Object.keys(range).length + Object.keys(parts).length;
   if (count === 0) {
-    words.fail(
-      operation === "in_range" ? "start=DATE end=DATE" : "parts of a date such as hours=9-16",
-    );
+    words.fail(operation === "in_range" ? "start=DATE end=DATE" : "date fields such as hours=9-16");
   }
   const inner = operation === "in_range" ? "duration" : "date_spec";
   const children =

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { changeConfiguration } from "../change/change-configuration.ts";
 import { readArguments, readStatements } from "./read-statements.ts";
 
-/** The elements that one section holds afterwards, without ids that nobody chose. */
+/** Applies the text and returns the last configuration element as XML, without generated ids. */
 function xmlOf(text: string): string {
   const { statements, issues } = readStatements(text);
   expect(issues).toEqual([]);
@@ -22,15 +22,15 @@ function xmlOf(text: string): string {
 
 const AB = "primitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\nprimitive d Dummy\n";
 
-describe("what a statement means", () => {
+describe("statements translate to XML", () => {
   test.each([
     {
-      name: "an agent by its type alone is of heartbeat",
+      name: "the provider defaults to heartbeat",
       text: "primitive a Dummy",
       want: `<primitive id="a" class="ocf" provider="heartbeat" type="Dummy"/>`,
     },
     {
-      name: "or of pacemaker, where only that has it",
+      name: "the provider defaults to pacemaker for its own agents",
       text: "primitive a ping",
       want: `<primitive id="a" class="ocf" provider="pacemaker" type="ping"/>`,
     },
@@ -40,7 +40,7 @@ describe("what a statement means", () => {
       want: `<primitive id="a" class="ocf" provider="heartbeat" type="Dummy"/>`,
     },
     {
-      name: "a unit of systemd with an instance",
+      name: "a systemd unit with an instance",
       text: "primitive a systemd:postgresql@15-main",
       want: `<primitive id="a" class="systemd" type="postgresql@15-main"/>`,
     },
@@ -50,12 +50,12 @@ describe("what a statement means", () => {
       want: `<primitive id="a" template="t"><instance_attributes><nvpair name="state" value="1"/></instance_attributes></primitive>`,
     },
     {
-      name: "an interval and a time-out without their names",
+      name: "a positional interval and timeout",
       text: "primitive a Dummy op monitor 10s 20s",
       want: `<primitive id="a" class="ocf" provider="heartbeat" type="Dummy"><operations><op id="a-monitor-10s" name="monitor" interval="10s" timeout="20s"/></operations></primitive>`,
     },
     {
-      name: "underscores of old in the options of an operation",
+      name: "old-style underscores in operation options",
       text: "primitive a Dummy op stop on_fail=block",
       want: `<primitive id="a" class="ocf" provider="heartbeat" type="Dummy"><operations><op id="a-stop-0" name="stop" on-fail="block" interval="0"/></operations></primitive>`,
     },
@@ -120,7 +120,7 @@ describe("what a statement means", () => {
       want: `<rsc_order id="o" kind="Mandatory"><resource_set><resource_ref id="a"/><resource_ref id="b"/><resource_ref id="c"/></resource_set></rsc_order>`,
     },
     {
-      name: "parentheses: at the same time; brackets: any of them",
+      name: "parentheses make a set unordered, and brackets require only one member",
       text: `${AB}order o Serialize: a (b c) [ d:start ]`,
       want: `<rsc_order id="o" kind="Serialize"><resource_set><resource_ref id="a"/></resource_set><resource_set sequential="false"><resource_ref id="b"/><resource_ref id="c"/></resource_set><resource_set sequential="false" require-all="false" action="start"><resource_ref id="d"/></resource_set></rsc_order>`,
     },
@@ -130,7 +130,7 @@ describe("what a statement means", () => {
       want: `<rsc_ticket id="t1" ticket="ticketA" rsc="a" rsc-role="Master" loss-policy="fence"/>`,
     },
     {
-      name: "a node with an id of its own in standby",
+      name: "a standby node with an explicit id",
       text: `node $id="1084" n1 attributes standby=on`,
       want: `<node id="1084" uname="n1"><instance_attributes><nvpair name="standby" value="on"/></instance_attributes></node>`,
     },
@@ -145,36 +145,39 @@ describe("what a statement means", () => {
       want: `<fencing-level id="fencing-n1-2" target="n1" index="2" devices="f3"/>`,
     },
     {
-      name: "what crmsh has no words for",
+      name: "raw XML",
       text: `xml <acl_target id="joe"> \\\n  <role id="admin"/> \\\n</acl_target>`,
       want: `<acl_target id="joe"><role id="admin"/></acl_target>`,
     },
   ])("$name", ({ text, want }) => expect(xmlOf(text)).toBe(want));
 
-  test("`$id-ref` may name a resource: its set is meant", () => {
+  test("`$id-ref` to a resource resolves to that resource's set", () => {
     expect(xmlOf("primitive a Dummy meta priority=1\nprimitive b Dummy meta $id-ref=a")).toContain(
       `<meta_attributes id-ref="a-meta_attributes"/>`,
     );
   });
 });
 
-describe("what lines may look like", () => {
+describe("accepted line formats", () => {
   const want = `<primitive id="a" class="ocf" provider="heartbeat" type="Dummy"><instance_attributes><nvpair name="x" value="1 2"/></instance_attributes></primitive>`;
   test.each([
     ["single quotes", "primitive a Dummy params x='1 2'"],
     ["quotes around the whole pair", `primitive a Dummy params "x=1 2"`],
-    ["a backslash before the blank", "primitive a Dummy params x=1\\ 2"],
-    ["a quoted value that goes on in the next line", `primitive a Dummy params x="1\\\n 2"`],
+    ["a backslash before a space", "primitive a Dummy params x=1\\ 2"],
+    ["a quoted value that continues on the next line", `primitive a Dummy params x="1\\\n 2"`],
     ["byte order mark, CRLF, tabs", `\u{FEFF}primitive a Dummy \\\r\n\tparams\tx="1 2"\r\n`],
-    ["blanks behind the backslash", `primitive a Dummy \\  \n  params x="1 2"`],
-    ["a comment between and behind", `primitive a Dummy \\\n # which\n params x="1 2" # so`],
+    ["spaces after the backslash", `primitive a Dummy \\  \n  params x="1 2"`],
+    [
+      "a comment line and a trailing comment",
+      `primitive a Dummy \\\n # which\n params x="1 2" # so`,
+    ],
     ["the last line ends with a backslash", `primitive a Dummy params x="1 2" \\`],
     ["copied with the command", `sudo crm configure primitive a Dummy params x="1 2"`],
     ["copied with a here-document", `crm configure <<'EOF'\nprimitive a Dummy params x="1 2"\nEOF`],
     ["other letter case", `Primitive a Dummy PARAMS x="1 2"`],
   ])("%s", (_, text) => expect(xmlOf(text)).toBe(want));
 
-  test("arguments of a command are not split again", () => {
+  test("command arguments are not split again", () => {
     const args = ["primitive", "a", "Dummy", "params", `x=1 "2" \\ #3`];
     const [statement] = readArguments(args).statements;
     const element = statement?.kind === "define" ? statement.element : null;
@@ -183,7 +186,7 @@ describe("what lines may look like", () => {
   });
 });
 
-describe("errors say where, what was expected, and what was probably meant", () => {
+describe("errors give the position, the expected token and a suggestion", () => {
   test.each([
     [
       "primitve a Dummy",
@@ -191,20 +194,20 @@ describe("errors say where, what was expected, and what was probably meant", () 
     ],
     [
       "primitive a Dummy\n  params x=1",
-      `2:3: expected a statement such as primitive, group or location, found "params"; a line that goes on in the next one ends with a \\`,
+      `2:3: expected a statement such as primitive, group or location, found "params"; to continue a statement, end the previous line with \\`,
     ],
     [
       "primitive a Dummy \\\nprimitive b Dummy",
-      `2:1: expected NAME=VALUE or one of params, meta, utilization, operations, op, found "primitive"; the line above ends with a \\, so this one belongs to it`,
+      `2:1: expected NAME=VALUE or one of params, meta, utilization, operations, op, found "primitive"; the previous line ends with \\, so this line continues it`,
     ],
     [
       "primitive a Dummy parms x=1",
       `1:19: expected NAME=VALUE or one of params, meta, utilization, operations, op, found "parms"; did you mean params?`,
     ],
-    ["primitive a Dummy params x = 1", "1:28: write x=1, without blanks around the ="],
+    ["primitive a Dummy params x = 1", "1:28: write x=1, without spaces around the ="],
     [
       "primitive a ofc:heartbeat:Dummy",
-      `1:13: expected a class of agents (ocf, stonith, systemd, service, lsb, heartbeat, upstart, nagios) before the first colon, found "ofc:heartbeat:Dummy"; did you mean ocf:heartbeat:Dummy?`,
+      `1:13: expected an agent class (ocf, stonith, systemd, service, lsb, heartbeat, upstart, nagios) before the first colon, found "ofc:heartbeat:Dummy"; did you mean ocf:heartbeat:Dummy?`,
     ],
     [
       "primitive a",
@@ -216,31 +219,31 @@ describe("errors say where, what was expected, and what was probably meant", () 
     ],
     [
       `primitive a Dummy params x="1`,
-      `1:28: the " has no counterpart: expected another one on this line`,
+      `1:28: unterminated quote: expected a closing " on this line`,
     ],
     [
       "primitive a Dummy params x=\u{201D}1\u{201D}",
-      `1:28: \u{201D} is no quote here: write a plain " or '`,
+      `1:28: \u{201D} is a typographic quote: write a plain " or '`,
     ],
     ["group g", "1:7: expected the id of a resource, found the end of the statement"],
-    ["group g a a", "1:11: a stands twice in g"],
-    ["location l a inf n1", `1:14: expected a colon behind the score, found "inf"`],
+    ["group g a a", "1:11: a is listed twice in g"],
+    ["location l a inf n1", `1:14: expected a colon after the score, found "inf"`],
     [
       "location l a rol=Master inf: n1",
       `1:14: expected role=ROLE or resource-discovery=always|never|exclusive, found "rol=Master"; did you mean role=Master?`,
     ],
     [
       "location l a rule -inf: pingd le 0",
-      `1:31: expected a comparison (lt, gt, lte, gte, eq, ne) behind pingd, found "le"; did you mean lte?`,
+      `1:31: expected a comparison (lt, gt, lte, gte, eq, ne) after pingd, found "le"; did you mean lte?`,
     ],
     [
       "location l a rule a eq 1 and b eq 2 or c eq 3",
-      `1:37: expected and again, because one rule cannot have both: write two rules, found "or"`,
+      `1:37: expected "and" (one rule cannot mix "and" and "or"; write two rules), found "or"`,
     ],
     ["colocation c a b", `1:14: expected a score such as inf: or -inf:, found "a"`],
     [
       "colocation c inf: a:Mster b",
-      `1:19: expected one of Started, Stopped, Promoted, Unpromoted, Master, Slave behind a:, found "Mster"; did you mean Master?`,
+      `1:19: expected one of Started, Stopped, Promoted, Unpromoted, Master, Slave after a:, found "Mster"; did you mean Master?`,
     ],
     [
       "colocation c inf: a",
@@ -250,7 +253,7 @@ describe("errors say where, what was expected, and what was probably meant", () 
       "order o Mandatry: a b",
       `1:9: expected Mandatory:, Optional:, Serialize: or a score, found "Mandatry:"; did you mean Mandatory:?`,
     ],
-    ["order o inf: a ( b c", "1:16: the ( has no ) behind it"],
+    ["order o inf: a ( b c", "1:16: the ( has no matching )"],
     ["order o inf: a ( b [ c ] )", "1:20: sets cannot be nested"],
     ["order o inf: a ( b ]", "1:20: expected ), found ]"],
     ["property stonith-enabled", `1:10: expected NAME=VALUE, found "stonith-enabled"`],
@@ -258,14 +261,14 @@ describe("errors say where, what was expected, and what was probably meant", () 
       "alert a /x selct nodes",
       `1:12: expected one of attributes, meta, select, to, in this order, found "selct"; did you mean select?`,
     ],
-    ["bundle b docker image=x", "1:1: bundle is not read here: write xml <bundle ...>"],
+    ["bundle b docker image=x", "1:1: bundle is supported only as XML: write xml <bundle ...>"],
     ["\nxml <primitive id=a/>", `2:16: not well-formed`],
     ["xml <cib/>", "1:1: expected one element with an id, such as <primitive id=...>, found <cib>"],
     ["clone c a", "1:9: c: there is no resource a: define it too"],
     ["primitive web Dummy\ngroup g wep", "2:9: g: there is no resource wep; did you mean web?"],
-    ["primitive a Dummy\ngroup g a\ngroup h a", "3:9: a cannot be in g and in h"],
-    ["clone c c", "1:7: c would be inside of itself"],
-    ["primitive a Dummy\nprimitive a Dummy", "2:1: a is defined twice, first in line 1"],
+    ["primitive a Dummy\ngroup g a\ngroup h a", "3:9: a cannot be in both g and h"],
+    ["clone c c", "1:7: c would contain itself"],
+    ["primitive a Dummy\nprimitive a Dummy", "2:1: a is defined twice, first on line 1"],
   ])("%s", (text, want) => {
     const { statements, issues } = readStatements(text);
     const changed = changeConfiguration(emptyCib().root, statements, "create");
@@ -275,18 +278,18 @@ describe("errors say where, what was expected, and what was probably meant", () 
     expect(told.slice(0, want.length)).toBe(want);
   });
 
-  test("each statement tells its first error", () => {
+  test("each statement reports its first error", () => {
     const { issues } = readStatements("primitive a\ngroup\nlocation l a b\nprimitive b Dummy");
     expect(issues.map(({ place }) => place?.line)).toEqual([1, 2, 3]);
   });
 
-  test("after twenty errors the rest is not read, nor is a text of more than a MiB", () => {
+  test("stops after twenty errors, and rejects a text of more than 1 MiB", () => {
     expect(readStatements("foo\n".repeat(1000)).issues).toHaveLength(20);
     const [issue] = readStatements("#".repeat(2_000_000)).issues;
-    expect(issue?.message).toBe("the text has 2000000 characters; at most 1048576 are read");
+    expect(issue?.message).toBe("the text has 2000000 characters; the limit is 1048576");
   });
 
-  test("a monitor that would never run is warned about", () => {
+  test("warns about a monitor that would never run", () => {
     const [issue] = readStatements("primitive a Dummy op monitor timeout=20s").issues;
     expect([issue?.severity, issue?.message]).toEqual([
       "warning",

@@ -1,6 +1,6 @@
 /**
- * Statements in the words of crmsh, as elements of a CIB. Ids that nobody gave are missing in them,
- * and groups and clones name their members only: `changeConfiguration` puts them into a document.
+ * Parses crmsh statements into CIB elements. Generated ids are still missing, and groups and clones
+ * only refer to their members. `changeConfiguration` applies the statements to a document.
  */
 import { type XmlElement, parseXml } from "@quorate/cib";
 import type { Issue, Place } from "@quorate/core";
@@ -22,44 +22,42 @@ export type Statement =
   /** Adds an operation to a primitive. */
   | { readonly kind: "monitor"; readonly resource: Word; readonly operation: XmlElement }
   | { readonly kind: "regroup"; readonly change: GroupChange }
-  /** Has no words: commands make it. */
+  /** Has no crmsh syntax. CLI commands construct this statement directly. */
   | { readonly kind: "set"; readonly change: PairChange };
 
-/**
- * Changes single parameters or meta-attributes of a resource that exists, or options of the
- * cluster.
- */
+/** Changes individual parameters or meta-attributes of an existing resource, or cluster options. */
 export interface PairChange {
-  /** Null: the cluster. */
+  /** Null for cluster options. */
   readonly resource: string | null;
   readonly set: "cluster_property_set" | "instance_attributes" | "meta_attributes";
-  /** Value "": the pair goes. */
+  /** An empty value removes the pair. */
   readonly pairs: readonly (readonly [name: string, value: string])[];
 }
 
-/** A resource comes into a group, or leaves it. */
+/** Adds a resource to a group or removes it. */
 export interface GroupChange {
   readonly group: Word;
   readonly member: Word;
   readonly isAdded: boolean;
-  /** Null: behind all others. */
+  /** Where to insert the member. Null appends it. */
   readonly beside: { readonly side: "after" | "before"; readonly member: Word } | null;
 }
 
 export interface ReadStatements {
   readonly statements: readonly Statement[];
   /**
-   * All that is wrong, one error for each statement; without an error the statements are complete.
+   * The warnings, and at most one error per statement. If there is no error, `statements` is
+   * complete.
    */
   readonly issues: readonly Issue[];
 }
 
-/** More than a running cluster takes as one change. */
+/** A live cluster would not accept a larger change anyway. */
 const LENGTH_MAX = 1_048_576;
 
 export function readStatements(text: string): ReadStatements {
   if (text.length > LENGTH_MAX) {
-    const message = `the text has ${text.length} characters; at most ${LENGTH_MAX} are read`;
+    const message = `the text has ${text.length} characters; the limit is ${LENGTH_MAX}`;
     return { statements: [], issues: [{ severity: "error", path: "", place: null, message }] };
   }
   const ofPcs = pcsIssue(text);
@@ -69,7 +67,8 @@ export function readStatements(text: string): ReadStatements {
 }
 
 /**
- * One statement as arguments of a command. One that is a whole statement by itself is read as text.
+ * Parses command arguments as one statement. A single argument that contains whitespace is parsed
+ * as text.
  */
 export function readArguments(args: readonly string[]): ReadStatements {
   const [first = "", ...others] = args;
@@ -80,7 +79,7 @@ export function readArguments(args: readonly string[]): ReadStatements {
   return readAll([{ words, xml: isXml ? others.join(" ") : null }], []);
 }
 
-/** Statements whose words are split already. They may hold any character. */
+/** Parses statements that are already tokenized. The tokens may contain any character. */
 export function readWords(lines: readonly (readonly string[])[]): ReadStatements {
   return readAll(
     lines.map((words) => ({ words: wordsOfArguments(words), xml: null })),
@@ -88,7 +87,7 @@ export function readWords(lines: readonly (readonly string[])[]): ReadStatements
   );
 }
 
-/** After so many the text is none in these words. */
+/** Parsing stops after this many errors, because the text is probably not crmsh syntax. */
 const ERRORS_MAX = 20;
 
 function readAll(texts: readonly StatementText[], found: readonly Issue[]): ReadStatements {
@@ -113,24 +112,28 @@ function readAll(texts: readonly StatementText[], found: readonly Issue[]): Read
   return { statements, issues };
 }
 
-/** They mean something at the prompt of crmsh only: here everything is one step. */
+/**
+ * Commands that matter only at an interactive crmsh prompt. They are ignored, because the whole
+ * text is applied at once.
+ */
 const SESSION_WORDS = /^(?:configure|commit|verify|show|up|end|cd|exit|quit|bye|eof)$/i;
 
-/** What crmsh does at its prompt, and how it is done here. */
+/** Unsupported crmsh commands, each with advice on what to do instead. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
-  edit: "print all with show, change it, and load it with load push",
-  rename: "print all with show, change the name there, and load it with load push",
-  erase: "delete names what is to go; load push leaves nothing but what its file has",
-  save: "print it into a file: configure show > FILE",
-  load: "it is a form of its own: configure load update FILE",
-  filter: "print all with show, change it, and load it with load push",
-  set: "write the whole statement, and load it with load update",
+  edit: "save the output of configure show, edit it, and apply it with configure load push FILE",
+  rename:
+    "save the output of configure show, edit the name, and apply it with configure load push FILE",
+  erase: "use delete ID, or configure load push FILE to keep only the file's contents",
+  save: "run configure show > FILE",
+  load: "run it as a separate command: configure load update FILE",
+  filter: "save the output of configure show, edit it, and apply it with configure load push FILE",
+  set: "write the whole statement, and apply it with configure load update FILE",
   ptest: "quorate simulate shows what would happen",
   simulate: "quorate simulate shows what would happen",
-  upgrade: "a running cluster always has the newest grammar",
+  upgrade: "a running cluster always uses the newest schema",
 };
 
-/** crmsh has words for them, and `xml` does it here. */
+/** crmsh statements that are supported only in their `xml` form, mapped to the element name. */
 const AS_XML: Readonly<Record<string, string>> = {
   bundle: "bundle",
   acl_target: "acl_target",
@@ -189,16 +192,19 @@ function readStatement(words: WordReader): Statement | null {
     case "modgroup":
       return { kind: "regroup", change: readGroupChange(words) };
     case "delete":
-      return { kind: "delete", ids: [words.take("the id of what is to go"), ...words.takeAll()] };
+      return { kind: "delete", ids: [words.take("an id to delete"), ...words.takeAll()] };
     case "xml":
-      return words.fail("an element such as <primitive ...> behind xml");
+      return words.fail("an element such as <primitive ...> after xml");
     default:
       if (Object.hasOwn(ELSEWHERE, name)) {
-        throw new StatementError(`${name} is no statement here: ${ELSEWHERE[name]}`, word.place);
+        throw new StatementError(
+          `${name} is not supported as a statement: ${ELSEWHERE[name]}`,
+          word.place,
+        );
       }
       if (!Object.hasOwn(AS_XML, name)) throw unknownStatement(word);
       throw new StatementError(
-        `${name} is not read here: write xml <${AS_XML[name]} ...>`,
+        `${name} is supported only as XML: write xml <${AS_XML[name]} ...>`,
         word.place,
       );
   }

@@ -1,8 +1,11 @@
-/** Scores as crmsh writes them: `inf`, `-inf`, a number, or an old word. */
+/**
+ * Parses and prints crmsh scores: `inf`, `-inf`, a number, or the obsolete `advisory` and
+ * `mandatory`.
+ */
 
 const OLD_WORDS: Readonly<Record<string, string>> = { advisory: "0", mandatory: "INFINITY" };
 
-/** The score as a CIB has it; null: it is none. */
+/** Returns the score in CIB notation, or null if the text is not a score. */
 export function readScore(text: string): string | null {
   const word = text.toLowerCase();
   if (Object.hasOwn(OLD_WORDS, word)) return OLD_WORDS[word] ?? null;

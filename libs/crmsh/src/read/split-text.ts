@@ -1,6 +1,6 @@
 /**
- * Text to statements: one a line, a `\` at the end of a line continues it, `#` begins a comment.
- * Quotes are those of the shell.
+ * Splits text into tokenized statements, one per line. A trailing `\` continues a line, `#` starts
+ * a comment, and quoting works as in the shell.
  */
 import type { Issue } from "@quorate/core";
 import { CopiedLines } from "./copied-lines.ts";
@@ -8,7 +8,9 @@ import type { Word } from "./word.ts";
 
 export interface StatementText {
   readonly words: readonly Word[];
-  /** What stands behind `xml`, in the same columns; null: it is no such statement. */
+  /**
+   * The text after `xml`, padded to keep its line and column numbers. Null for other statements.
+   */
   readonly xml: string | null;
 }
 
@@ -34,7 +36,7 @@ export function splitText(text: string): SplitText {
   return { statements, issues };
 }
 
-/** Arguments of a command: the shell has split them. */
+/** Converts command arguments to tokens. The shell has already split them. */
 export function wordsOfArguments(args: readonly string[]): readonly Word[] {
   return args.map((text) => ({ text, place: null, startsLine: false }));
 }
@@ -61,7 +63,7 @@ function joinedLines(text: string, issues: Issue[]): Line[][] {
   return statements;
 }
 
-/** Of a statement; "" where none begins. */
+/** Returns the first line of a statement, or "" if no statement starts on this line. */
 function firstLine(copied: CopiedLines, at: number, issues: Issue[]): string {
   const line = copied.read(at);
   if (line.kind === "statement") return line.text;
@@ -70,9 +72,9 @@ function firstLine(copied: CopiedLines, at: number, issues: Issue[]): string {
   };
   if (line.kind === "command") {
     const command = line.text.length > 60 ? `${line.text.slice(0, 57)}...` : line.text;
-    warn(line.column, `left out, as it is a command of its own: ${command}`);
+    warn(line.column, `skipped, because it is not a configure statement: ${command}`);
   } else if (line.hidden) {
-    warn(1, "taken for a comment, because other lines have no # before them");
+    warn(1, "treated as a comment, because other lines do not start with #");
   }
   return "";
 }
@@ -89,7 +91,7 @@ function xmlStatement(lines: readonly Line[], from: number): StatementText {
   return { words: [{ text: "xml", place, startsLine: true }], xml };
 }
 
-/** Word processors and web pages put them in place of plain ones. */
+/** Typographic quotes, which word processors and web pages substitute for plain ones. */
 const TYPOGRAPHIC = /[\u{201C}-\u{201F}\u{2018}\u{2019}\u{2033}\u{AB}\u{BB}]/u;
 
 function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
@@ -124,7 +126,7 @@ function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
         at += 1;
       } else {
         if (quote === null && TYPOGRAPHIC.test(mark)) {
-          complain(line, at + 1, `${mark} is no quote here: write a plain " or '`);
+          complain(line, at + 1, `${mark} is a typographic quote: write a plain " or '`);
         }
         word.text += mark;
       }
@@ -133,7 +135,7 @@ function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
   }
   if (quote !== null) {
     const { line, column, mark } = quote;
-    complain(line, column, `the ${mark} has no counterpart: expected another one on this line`);
+    complain(line, column, `unterminated quote: expected a closing ${mark} on this line`);
     return [];
   }
   return words;

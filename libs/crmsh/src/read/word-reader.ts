@@ -1,11 +1,11 @@
 /**
- * Reads the words of one statement from the left. What does not fit ends the statement with an
- * error.
+ * Reads the tokens of one statement from left to right. An unexpected token aborts the statement
+ * with an error.
  */
 import type { Issue, Place } from "@quorate/core";
 import { PART_WORDS, STATEMENT_WORDS, type Word, nearestWord } from "./word.ts";
 
-/** Thrown inside of this package only: whoever reads a statement makes an issue of it. */
+/** Internal to this package: the statement parser converts it to an `Issue`. */
 export class StatementError extends Error {
   readonly place: Place | null;
 
@@ -32,12 +32,12 @@ export class WordReader {
     return this.#warnings;
   }
 
-  /** The word `ahead` of the next one; null: the statement has ended. */
+  /** Returns the next token, or the one `ahead` positions after it, or null past the end. */
   peek(ahead = 0): Word | null {
     return this.#words[this.#at + ahead] ?? null;
   }
 
-  /** Of the next word, or of the last one when there is none. */
+  /** Returns the position of the next token, or of the last token at the end of the statement. */
   place(): Place | null {
     return (this.peek() ?? this.#words.at(-1))?.place ?? null;
   }
@@ -49,21 +49,21 @@ export class WordReader {
     return word;
   }
 
-  /** The rest of the statement. */
+  /** Consumes all remaining tokens. */
   takeAll(): readonly Word[] {
     const rest = this.#words.slice(this.#at);
     this.#at = this.#words.length;
     return rest;
   }
 
-  /** Takes the next word when it is this one, in any letter case. */
+  /** Consumes the next token if it equals `text`, ignoring case. */
   takeWord(text: string): boolean {
     if (this.peek()?.text.toLowerCase() !== text) return false;
     this.#at += 1;
     return true;
   }
 
-  /** Takes the next word when it matches; the groups of the match, the first of them at 0. */
+  /** Consumes the next token if it matches, and returns the capture groups, starting at index 0. */
   takeMatch(pattern: RegExp): readonly string[] | null {
     const found = pattern.exec(this.peek()?.text ?? "");
     if (found === null) return null;
@@ -75,7 +75,10 @@ export class WordReader {
     this.#warnings.push({ severity: "warning", path: "", place, message });
   }
 
-  /** `known`: words of which one may have been meant. */
+  /**
+   * Throws an "expected ..., found ..." error. `known` holds the candidates for a "did you mean"
+   * hint.
+   */
   fail(expected: string, known: readonly string[] = []): never {
     const word = this.peek();
     const found = word === null ? "the end of the statement" : JSON.stringify(word.text);
@@ -83,7 +86,7 @@ export class WordReader {
     throw new StatementError(`expected ${expected}, found ${found}${hint}`, this.place());
   }
 
-  /** Nothing may be left. */
+  /** Fails if any token is left. */
   end(expected: string, known: readonly string[] = []): void {
     if (this.peek() !== null) this.fail(expected, known);
   }
@@ -92,18 +95,18 @@ export class WordReader {
 function hintFor(word: Word, known: readonly string[]): string {
   const text = word.text.toLowerCase();
   if (word.startsLine && STATEMENT_WORDS.includes(text)) {
-    return "; the line above ends with a \\, so this one belongs to it";
+    return "; the previous line ends with \\, so this line continues it";
   }
   const nearest = nearestWord(word.text, known);
   return nearest === null || nearest === word.text ? "" : `; did you mean ${nearest}?`;
 }
 
-/** For a first word that begins no statement. */
+/** Builds the error for an unknown statement keyword. */
 export function unknownStatement(word: Word): StatementError {
   const isPart = PART_WORDS.includes(word.text.toLowerCase()) || word.text.includes("=");
   const nearest = nearestWord(word.text, STATEMENT_WORDS);
   const meant = nearest === null ? "" : `; did you mean ${nearest}?`;
-  const hint = isPart ? "; a line that goes on in the next one ends with a \\" : meant;
+  const hint = isPart ? "; to continue a statement, end the previous line with \\" : meant;
   const expected = "expected a statement such as primitive, group or location";
   return new StatementError(`${expected}, found ${JSON.stringify(word.text)}${hint}`, word.place);
 }

@@ -1,11 +1,11 @@
-/** Words of statements, and the words that have a meaning there. */
+/** The token type and the keywords of crmsh statements. */
 import { editDistance } from "@quorate/core";
 import type { Place } from "@quorate/core";
 
-/** One word of a statement, without its quotes. */
+/** One token of a statement, without its quotes. */
 export interface Word {
   readonly text: string;
-  /** Null: it is an argument of a command, and stands in no text. */
+  /** Null if the token came from a command argument instead of a text. */
   readonly place: Place | null;
   readonly startsLine: boolean;
 }
@@ -36,7 +36,7 @@ export const STATEMENT_WORDS: readonly string[] = [
   "xml",
 ];
 
-/** They begin a part of a statement, so a list of pairs ends before them. */
+/** Keywords that start a clause, and so end a list of pairs. */
 export const PART_WORDS: readonly string[] = [
   "params",
   "meta",
@@ -51,7 +51,7 @@ export const PART_WORDS: readonly string[] = [
 
 const LENGTH_MAX = 40;
 
-/** The known word that was probably meant; null: none is near. */
+/** Returns the known word that was probably meant, or null if none is close. */
 export function nearestWord(given: string, known: Iterable<string>): string | null {
   if (given.length > LENGTH_MAX) return null;
   const plain = given.toLowerCase();

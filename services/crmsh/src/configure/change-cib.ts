@@ -1,4 +1,7 @@
-/** Statements become one change of the CIB: checked as a whole, and done beside no other change. */
+/**
+ * Applies statements as a single CIB change. The result is validated as a whole, and the write is
+ * retried if the CIB changed concurrently.
+ */
 import {
   type Cib,
   SCHEMA_NAME,
@@ -50,26 +53,26 @@ import type { Target } from "./target.ts";
 export interface CibChange {
   readonly read: ReadStatements;
   readonly mode: ChangeMode;
-  /** Of the text, for messages. */
+  /** The name of the input, for messages. */
   readonly name: string;
   readonly dryRun: boolean;
-  /** With `dryRun`. Default: text. */
+  /** The output format of a dry run. Default: text. */
   readonly outputAs?: OutputAs;
   /**
-   * Typed as a command of its own: what is wrong with it is refused, unless `force` is set. Scripts
-   * rely on it that the other ways in only warn.
+   * Set for direct commands such as `resource create`. These reject mistakes unless `force` is set.
+   * The other entry points only warn, because scripts rely on that.
    */
   readonly typed?: { readonly force: boolean };
 }
 
-/** Others may change the CIB between our look at it and our change; then we look again. */
+/** How often to try a change if other clients modify the CIB between the read and the write. */
 export const ATTEMPTS_MAX = 10;
 
 export async function changeCib(cli: Cli, target: Target, change: CibChange): Promise<number> {
   const { read, name, dryRun, outputAs = "text" } = change;
   tell(cli, read.issues, change, target);
   if (read.statements.length === 0) {
-    throw new CommandFailure(EXIT.badData, `${name} has no statement: nothing was changed`);
+    throw new CommandFailure(EXIT.badData, `${name} contains no statements; nothing was changed`);
   }
   let plan: Plan | null = null;
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
@@ -79,7 +82,7 @@ export async function changeCib(cli: Cli, target: Target, change: CibChange): Pr
     if (plan === null || !isCurrent) plan = await planOf(cli, target, { present, change });
     if (dryRun) return tellPlan(cli, target, { present, plan, outputAs });
     if (plan.changes.length === 0) {
-      cli.print("Nothing is to be changed");
+      cli.print("No changes needed");
       return EXIT.ok;
     }
     const version = await replaceCib(cli, target, withSection(present.root, plan.after));
@@ -88,7 +91,7 @@ export async function changeCib(cli: Cli, target: Target, change: CibChange): Pr
     cli.print(`CIB version is now ${formatVersion(version)}`);
     return EXIT.ok;
   }
-  const message = "others change the CIB all the time: nothing was changed. Try again";
+  const message = "other clients keep modifying the CIB; nothing was changed. Try again";
   throw new CommandFailure(EXIT.error, message);
 }
 
@@ -98,7 +101,7 @@ interface Planned {
   readonly outputAs: OutputAs;
 }
 
-/** What would change in the configuration, and what the cluster would do then. */
+/** Prints a dry run: the configuration changes and the cluster's resulting actions. */
 async function tellPlan(
   cli: Cli,
   target: Target,
@@ -117,11 +120,14 @@ async function tellPlan(
     for (const line of told.lines) cli.printLine(`  * ${line}`);
   }
   const isNothing = plan.changes.length === 0;
-  cli.print(isNothing ? "Nothing is to be changed" : "Nothing was changed: this is what would be");
+  cli.print(isNothing ? "No changes needed" : "Dry run: nothing was changed");
   return EXIT.ok;
 }
 
-/** Null: of a file that no cluster has run, nothing follows. */
+/**
+ * Simulates the cluster's reaction to the change. Returns null if no node is online, as in a CIB
+ * file that never ran.
+ */
 async function whatFollows(
   cli: Cli,
   target: Target,
@@ -136,8 +142,8 @@ async function whatFollows(
 }
 
 /**
- * Holds as long as the configuration is the one that it was made for, whatever becomes of the
- * status.
+ * A computed change. It stays valid while the configuration equals `before`, even if the status
+ * changes.
  */
 interface Plan {
   readonly before: XmlElement;
@@ -159,7 +165,8 @@ async function planOf(
   writeIssues(cli, refused.map(asError), change, target);
   tell(cli, others, change, target);
   if (refused.length > 0) {
-    const message = "nothing was changed. Correct it, or store it all the same with --force";
+    const message =
+      "nothing was changed. Fix the errors, or use --force to apply the change anyway";
     throw new CommandFailure(EXIT.badData, message);
   }
   const [was, is] = [configurationOf(before), configurationOf(root)];
@@ -175,8 +182,9 @@ export function configurationOf(root: XmlElement): XmlElement {
 }
 
 /**
- * Null: somebody else was quicker. The document has the version that it was made of, so no change
- * is lost. Its status is not sent: the cluster keeps its own.
+ * Replaces the CIB and returns the new version, or null if another client changed it first. The
+ * document carries the version that it was based on, so no concurrent change is lost. The status
+ * section is not sent, because the cluster keeps its own.
  */
 export async function replaceCib(
   cli: Cli,
@@ -203,9 +211,12 @@ interface Upgraded {
 }
 
 interface Changed extends Upgraded {
-  /** What the change brings with it, not what was wrong before. */
+  /** The issues that this change introduces. Existing issues are omitted. */
   readonly issues: readonly Issue[];
-  /** Messages of warnings about what was written, and not about what becomes of it. */
+  /**
+   * The messages of warnings about mistakes in the input, as opposed to its consequences for the
+   * cluster.
+   */
   readonly mistakes: ReadonlySet<string>;
 }
 
@@ -219,7 +230,7 @@ async function changedRoot(
     const { code, issues } = changed.error;
     const [only] = issues;
     if (issues.length === 1 && only?.place === null) {
-      // What it advises besides are words of `configure`
+      // Drop the advice after the colon, which applies only to `configure`
       const isKnown = change.typed !== undefined && code === "QUORATE_EXISTS";
       throw new QuorateError(code, isKnown ? only.message.replace(/:.*/s, "") : only.message);
     }
@@ -233,7 +244,7 @@ async function changedRoot(
   const strangers = isLive ? await unknownNodes(target, before, root) : [];
   const touched = touchedBy(before, root);
   const found = (await checkCib(cli, root, isLive, touched)).issues;
-  // Of a cluster that ran nothing yet, everything is news
+  // If the cluster has no resources yet, report all issues as new
   const isFirst = resourcesOf(before).length === 0;
   const old =
     found.length === 0 || isFirst ? [] : (await checkCib(cli, before, isLive, touched)).issues;
@@ -272,7 +283,10 @@ async function changedRoot(
   };
 }
 
-/** Only their agents are asked, for there may be hundreds; a new default concerns all of them. */
+/**
+ * Returns the ids of the changed resources, so that only their agents are queried (there may be
+ * hundreds). Returns undefined, meaning all, if the default timeout changed.
+ */
 function touchedBy(before: XmlElement, after: XmlElement): ReadonlySet<string> | undefined {
   if (defaultTimeoutMs(before) !== defaultTimeoutMs(after)) return undefined;
   return new Set(changedResources(before, after).flatMap((one) => attribute(one, "id") ?? []));
@@ -280,12 +294,15 @@ function touchedBy(before: XmlElement, after: XmlElement): ReadonlySet<string> |
 
 function silentAgent(name: string): Issue {
   const message =
-    `${name} cannot be asked here for its parameters, which are not checked, and the time-outs ` +
-    "that it advises: operations without one have 20 s";
+    `cannot read the metadata of ${name} on this machine, so its parameters are not checked ` +
+    "and operations without a timeout get 20 s";
   return { severity: "warning", path: "", place: null, message };
 }
 
-/** Where the agent could not be asked. */
+/**
+ * Warns about new resources without a monitor. This happens if the agent's advised operations could
+ * not be read.
+ */
 function unwatched(before: XmlElement, after: XmlElement): Issue[] {
   const known = new Set(resourcesOf(before).map((one) => attribute(one, "id")));
   const added = resourcesOf(after).filter(
@@ -299,7 +316,7 @@ function unwatched(before: XmlElement, after: XmlElement): Issue[] {
   );
   if (added.length === 0) return [];
   const names = added.map((one) => attribute(one, "id")).join(", ");
-  const message = `${names}: a failure is not noticed without op monitor interval=10s`;
+  const message = `${names}: no monitor, so failures go unnoticed; add op monitor interval=10s`;
   return [{ severity: "warning", path: "", place: null, message }];
 }
 
@@ -315,8 +332,8 @@ function keyOf({ severity, path, message }: Issue): string {
 }
 
 /**
- * How-tos have options of Pacemaker 1 too: they are upgraded as in a CIB of that age, where that
- * would leave the rest as it is.
+ * Upgrades Pacemaker 1 options, which how-tos still use, by treating the CIB as an old one. Skipped
+ * if that would also alter the existing configuration.
  */
 function upgraded(before: XmlElement, after: XmlElement): Upgraded {
   const asOld = (root: XmlElement): Upgraded =>
@@ -326,7 +343,10 @@ function upgraded(before: XmlElement, after: XmlElement): Upgraded {
   return isStable ? asOld(after) : { root: after, issues: [] };
 }
 
-/** A how-to names its own nodes. A node joins by `quorate join`, not by a line in the CIB. */
+/**
+ * Rejects node statements for unknown nodes, which are often copied from a how-to. Nodes are added
+ * with `quorate join`, not through the CIB.
+ */
 async function unknownNodes(
   { client }: Target,
   before: XmlElement,
@@ -343,12 +363,15 @@ async function unknownNodes(
   return added
     .filter((node) => !members.includes(nameOf(node)))
     .map(({ place, ...node }) => {
-      const message = `no node is called ${nameOf({ place, ...node })}: ${have}`;
+      const message = `unknown node ${nameOf({ place, ...node })}: ${have}`;
       return { severity: "error", path: "", place, message };
     });
 }
 
-/** @throws QuorateError when there are errors among them. */
+/**
+ * Prints the issues.
+ * @throws QuorateError if any of them is an error.
+ */
 function tell(cli: Cli, issues: readonly Issue[], change: CibChange, target: Target): void {
   writeIssues(cli, issues, change, target);
   if (issues.every(({ severity }) => severity === "warning")) return;
@@ -367,7 +390,7 @@ function writeIssues(
   for (const issue of issues) {
     const isOfText = issue.place !== null || issue.path === "";
     const place = isOfText ? name : (file ?? "live CIB");
-    // Who typed one line knows where it is
+    // A direct command needs no source position
     const line =
       typed === undefined
         ? issueLine(place, issue)

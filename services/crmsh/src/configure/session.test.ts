@@ -1,4 +1,4 @@
-/** `quorate configure` at the prompt: lines as they are typed, and what becomes of the CIB. */
+/** Tests the interactive `quorate configure` prompt. */
 import { type Cli, EXIT, type TypedLines } from "@quorate/cli";
 import { type ReadStatements } from "@quorate/crmsh";
 import { QuorateError } from "@quorate/core";
@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { runSession } from "./session.ts";
 
 interface Told {
-  /** Ids of each change, `?` before those that were only tried. */
+  /** The ids in each change. Dry runs are prefixed with `?`. */
   readonly changes: readonly string[];
   readonly said: string;
   readonly exit: number;
@@ -43,7 +43,7 @@ async function type(...typed: readonly string[]): Promise<Told> {
   return { changes, said, exit };
 }
 
-test("commit does at once what was typed, and the session goes on", async () => {
+test("commit applies the pending statements and the session continues", async () => {
   const { changes, exit } = await type(
     "primitive a \\",
     "  Dummy",
@@ -57,13 +57,13 @@ test("commit does at once what was typed, and the session goes on", async () => 
   expect([changes, exit]).toEqual([["?a", "a", "show a", "b"], 0]);
 });
 
-test("a wrong line is told at once, and the others are done", async () => {
+test("an invalid line is reported at once, and the other lines are still applied", async () => {
   const { changes, said } = await type("primitive a Dummy", "primitve b Dummy", "commit", "quit");
   expect(changes).toEqual(["a"]);
   expect(said).toContain("did you mean primitive?");
 });
 
-test("what the cluster refuses stays, to be completed or forgotten", async () => {
+test("rejected statements stay pending until refresh", async () => {
   const { changes, said, exit } = await type("primitive bad Dummy", "commit", "refresh", "commit");
   expect(changes).toEqual(["bad"]);
   expect(said).toContain("it is bad");
@@ -71,10 +71,10 @@ test("what the cluster refuses stays, to be completed or forgotten", async () =>
 });
 
 test.each([
-  { name: "Ctrl-D does it", typed: [], changes: ["a"] },
+  { name: "Ctrl-D commits", typed: [], changes: ["a"] },
   { name: "quit asks: yes", typed: ["quit", "y"], changes: ["a"] },
   { name: "quit asks: no", typed: ["quit", "n"], changes: [] },
-  { name: "Ctrl-C forgets it", typed: ["^C"], changes: [] },
-])("what was typed and not committed: $name", async ({ typed, changes }) => {
+  { name: "Ctrl-C discards", typed: ["^C"], changes: [] },
+])("uncommitted statements on exit: $name", async ({ typed, changes }) => {
   expect((await type("primitive a Dummy", ...typed)).changes).toEqual(changes);
 });

@@ -1,30 +1,33 @@
 /**
- * Statements that somebody types: each is checked at once, and `commit` does all of them in one
- * step.
+ * The interactive `configure` prompt. Each statement is parsed as it is typed, and `commit` applies
+ * all pending statements at once.
  */
 import { type Cli, EXIT, type TypedLines, explainError } from "@quorate/cli";
 import { issueLine } from "@quorate/terminal";
 import { type ReadStatements, type Statement, readStatements } from "@quorate/crmsh";
 
 export interface SessionActs {
-  /** The configuration, or parts of it. */
+  /** Prints the configuration, or only the given ids. */
   show(ids: readonly string[]): Promise<number>;
   change(read: ReadStatements, options: { readonly dryRun: boolean }): Promise<number>;
 }
 
 const HELP = `Type statements (primitive, group, clone, ms, location, colocation, order,
-property ...), one a line, then:
-  verify   say what would change
-  commit   do it, in one step
-  refresh  forget what was typed since the last commit
-  show     print the configuration as it is
-  quit     leave
+property ...), one per line, then:
+  verify   show what would change
+  commit   apply the pending statements as one change
+  refresh  discard the pending statements
+  show     print the current configuration
+  quit     exit
 `;
 const PROMPT = "configure# ";
 const MORE = "> ";
 const LEAVING = /^(?:quit|exit|bye|end|up|cd)$/;
 
-/** Ends with the exit code of the last commit. Ctrl-D commits what was typed, Ctrl-C forgets it. */
+/**
+ * Returns the exit code of the last command. Ctrl-D commits the pending statements, and Ctrl-C
+ * discards them.
+ */
 export async function runSession(cli: Cli, lines: TypedLines, acts: SessionActs): Promise<number> {
   const session = new Session(cli, lines, acts);
   try {
@@ -48,13 +51,11 @@ class Session {
   }
 
   async run(): Promise<number> {
-    this.#tell("Statements, one a line; commit does them, help says more");
+    this.#tell("Enter one statement per line, then commit to apply them. Type help for more");
     for (;;) {
       const text = await this.#readStatement();
       if (text === "interrupt") {
-        this.#tell(
-          this.#pending.length === 0 ? "" : "\nWhat was typed since the last commit is not done",
-        );
+        this.#tell(this.#pending.length === 0 ? "" : "\nUncommitted statements were discarded");
         return EXIT.interrupted;
       }
       if (text === "end") {
@@ -67,7 +68,7 @@ class Session {
     }
   }
 
-  /** True: that was the last. */
+  /** Runs one line of input. Returns true if the session should end. */
   async #obey(text: string): Promise<boolean> {
     const [word = "", ...others] = text.trim().split(/\s+/);
     if (LEAVING.test(word)) {
@@ -86,7 +87,7 @@ class Session {
 
   async #commit(options: { readonly dryRun: boolean }): Promise<void> {
     if (this.#pending.length === 0) {
-      this.#tell("Nothing was typed that is to be done");
+      this.#tell("No pending statements");
       return;
     }
     const read = { statements: this.#pending, issues: [] };
@@ -103,7 +104,7 @@ class Session {
     }
   }
 
-  /** With the lines that a `\` at the end of one joins to it. */
+  /** Reads one statement, including its `\` continuation lines. */
   async #readStatement(): Promise<{ readonly lines: string } | "end" | "interrupt"> {
     const lines: string[] = [];
     do {
@@ -115,15 +116,17 @@ class Session {
     return { lines: lines.join("\n") };
   }
 
-  /** What is wrong is told at once, and left out. */
+  /** Parses the input and prints its issues at once. Input with an error is discarded. */
   #statementsOf(text: string): readonly Statement[] {
     const { statements, issues } = readStatements(text);
-    for (const issue of issues) this.#tell(issueLine("what was typed", issue));
+    for (const issue of issues) this.#tell(issueLine("input", issue));
     return issues.every(({ severity }) => severity === "warning") ? statements : [];
   }
 
   async #isWanted(): Promise<boolean> {
-    const answer = await this.#lines.ask("What was typed is not done yet. Do it now? [y/n] ");
+    const answer = await this.#lines.ask(
+      "There are uncommitted statements. Commit them now? [y/n] ",
+    );
     return typeof answer === "object" && /^y(?:es)?$/i.test(answer.line.trim());
   }
 

@@ -1,5 +1,6 @@
 /**
- * Commands that change the configuration in the words of pcs: `quorate resource create web nginx`.
+ * Shared code for commands that change the configuration with pcs-style arguments, such as `quorate
+ * resource create web nginx`.
  */
 import type { XmlElement } from "@quorate/cib";
 import {
@@ -26,20 +27,21 @@ interface TypedOptions {
 }
 
 export interface TypedWords {
-  /** As behind `pcs`: `resource create ...`. */
+  /** The arguments as they would follow `pcs`, such as `resource create ...`. */
   readonly words: readonly string[];
-  /** What the command is called here, for messages. */
+  /** The usage line of the `quorate` command, for error messages. */
   readonly usage: string;
 }
 
-/** What pcs has no single change for. */
+/** Ready-made statements, for changes that no single pcs command expresses. */
 export interface TypedStatements {
   readonly statements: readonly Statement[];
   readonly name: string;
 }
 
 /**
- * Makes the change that `wordsOf` words the action of the command, with the options that all have.
+ * Adds the common options to the command, and an action that applies the change returned by
+ * `wordsOf`.
  */
 export function addTypedChange<Args extends readonly unknown[]>(
   cli: Cli,
@@ -47,8 +49,8 @@ export function addTypedChange<Args extends readonly unknown[]>(
   wordsOf: (isForced: boolean, ...args: Args) => Promise<TypedStatements | TypedWords>,
 ): void {
   withChangeFormat(cli, command)
-    .option("--force", "store it in spite of mistakes that are found in it")
-    .option("--dry-run", "only say what the cluster would do, and change nothing")
+    .option("--force", "apply the change even if validation finds mistakes")
+    .option("--dry-run", "show what the cluster would do, without changing anything")
     .action(
       cli.action((...args: Args) => {
         const options = command.opts<TypedOptions>();
@@ -77,7 +79,7 @@ async function change(
   return changeCib(cli, target, { read, ...how });
 }
 
-/** Of two values for one name nobody knows which was meant. */
+/** Rejects two different values for the same name, because the intent is ambiguous. */
 function refuseRepeated(words: readonly string[]): void {
   let part = new Map<string, string>();
   for (const word of words) {
@@ -92,7 +94,7 @@ function refuseRepeated(words: readonly string[]): void {
   }
 }
 
-/** @throws CommandFailure when the words do not fit. */
+/** @throws CommandFailure if the arguments are invalid. */
 function statementsOf({ words, usage }: TypedWords, root: XmlElement): ReadStatements {
   const meaning = translatePcs(words, root);
   switch (meaning.kind) {

@@ -1,4 +1,4 @@
-/** `pcs alert ...` as changes of the section `alerts`. Pure. */
+/** Translates `pcs alert ...` to changes of the `alerts` section. Pure. */
 import {
   type XmlElement,
   attribute,
@@ -76,13 +76,13 @@ function updateRecipient([id = "", ...rest]: readonly string[], root: XmlElement
 }
 
 interface Parts {
-  /** `path=...`, `value=...`, `id=...`, `description=...` */
+  /** The element's own attributes: `path`, `value`, `id` and `description`. */
   readonly own: ReadonlyMap<string, string>;
   readonly options: ReadonlyMap<string, string>;
   readonly meta: ReadonlyMap<string, string>;
 }
 
-/** Null: a word is no pair, or has no value. */
+/** Returns null if an argument is not a NAME=VALUE pair with a non-empty value. */
 function readParts(words: readonly string[]): Parts | null {
   const parts = { own: new Map(), options: new Map(), meta: new Map() };
   let into: Map<string, string> = parts.own;
@@ -95,7 +95,7 @@ function readParts(words: readonly string[]): Parts | null {
   return parts;
 }
 
-/** What it has already keeps its ids, so that a change of the CIB finds it. */
+/** Builds the element, reusing existing ids so that `cibadmin --modify` updates it in place. */
 function elementOf(
   name: "alert" | "recipient",
   id: string,
@@ -146,7 +146,7 @@ function find(name: string, id: string, root: XmlElement): XmlElement | null {
 }
 
 function unknown(name: string, id: string): PcsMeaning {
-  return usage(`there is no ${name} ${id}: quorate pcs alert config shows all`);
+  return usage(`there is no ${name} ${id}; list them with quorate pcs alert config`);
 }
 
 function freeId(wanted: string, root: XmlElement): string {

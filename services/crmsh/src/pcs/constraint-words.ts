@@ -1,4 +1,4 @@
-/** `pcs constraint ...` as statements. Pure. */
+/** Translates `pcs constraint ...` to crmsh statements. Pure. */
 import {
   type PcsMeaning,
   type PcsWord,
@@ -15,7 +15,7 @@ const INFINITY = "INFINITY";
 const SCORE = /^[+-]?(?:\d+|INFINITY)$/i;
 const ROLE = /^(?:master|slave|promoted|unpromoted|started|stopped)$/i;
 const ACTION = /^(?:start|stop|promote|demote)$/i;
-const IN_CRMSH = "write it in the words of crmsh: quorate configure";
+const IN_CRMSH = "resource sets need crmsh syntax: quorate configure";
 
 const SHOW: PcsWord = (_, root) => showSection(root, "constraints");
 
@@ -37,7 +37,10 @@ function removal(ids: readonly string[]): PcsMeaning {
     : calls(["configure", "delete", ...ids]);
 }
 
-/** `RESOURCE prefers|avoids NODE[=SCORE] ...`, or `RESOURCE rule [NAME=VALUE ...] EXPRESSION`. */
+/**
+ * Translates `RESOURCE prefers|avoids NODE[=SCORE] ...` or `RESOURCE rule [NAME=VALUE ...]
+ * EXPRESSION`.
+ */
 function location([resource, verb, ...rest]: readonly string[]): PcsMeaning {
   const known = ["prefers", "avoids", "rule"].includes(verb ?? "");
   if (resource === undefined || !known || rest.length === 0) {
@@ -65,7 +68,7 @@ function rule(resource: string, words: readonly string[]): PcsMeaning {
   return statements(["location", id, resource, "rule", ...ofRole, score, ...expression]);
 }
 
-/** `[ACTION] FIRST then [ACTION] SECOND [NAME=VALUE ...]`. */
+/** Translates `[ACTION] FIRST then [ACTION] SECOND [NAME=VALUE ...]`. */
 function order(words: readonly string[]): PcsMeaning {
   if (words[0] === "set")
     return { kind: "refused", instead: `${IN_CRMSH} order ID Mandatory: A B C` };
@@ -89,7 +92,10 @@ function order(words: readonly string[]): PcsMeaning {
   return statements(["order", id, `${kind}:`, first.text, second.text, ...others]);
 }
 
-/** `add [ROLE] WHO with [ROLE] WITH [SCORE] [NAME=VALUE ...]`; older versions had no `with`. */
+/**
+ * Translates `add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE ...]`. Older pcs
+ * versions had no `with`.
+ */
 function colocation(words: readonly string[]): PcsMeaning {
   const [verb = "", ...behind] = words;
   if (verb === "set") return { kind: "refused", instead: `${IN_CRMSH} colocation ID inf: A B C` };
@@ -121,11 +127,11 @@ function colocation(words: readonly string[]): PcsMeaning {
 
 interface Side {
   readonly id: string;
-  /** With its action or role. */
+  /** The id with its `:action` or `:role` suffix, if any. */
   readonly text: string;
 }
 
-/** `[WORD] RESOURCE`. */
+/** Parses `[ACTION] RESOURCE` or `[ROLE] RESOURCE`. */
 function sideOf(words: readonly string[], word: RegExp): Side | null {
   const [first, second, ...more] = words;
   if (first === undefined || more.length > 0) return null;
@@ -134,7 +140,7 @@ function sideOf(words: readonly string[], word: RegExp): Side | null {
   return { id: second, text: `${second}:${word === ROLE ? usualRole(first) : first}` };
 }
 
-/** As crmsh writes it. */
+/** Capitalizes a role as crmsh does. */
 function usualRole(role: string): string {
   return role.charAt(0).toUpperCase() + role.slice(1).toLowerCase();
 }

@@ -1,4 +1,4 @@
-/** `pcs resource create` and `pcs stonith create` as statements. Pure. */
+/** Translates `pcs resource create` and `pcs stonith create` to crmsh statements. Pure. */
 import { type XmlElement, attribute, descendants } from "@quorate/cib";
 import { type PcsMeaning, pairOf, statements, usage } from "./meaning.ts";
 
@@ -6,22 +6,22 @@ const USAGE =
   "pcs resource create ID AGENT [PARAMETER=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...] " +
   "[--group GROUP | clone [ID] [NAME=VALUE ...] | promotable [ID] [NAME=VALUE ...]] [--disabled]";
 const PARTS: ReadonlySet<string> = new Set(["op", "meta", "clone", "promotable", "master"]);
-/** They change how pcs asks and waits. */
+/** Flags that only control how pcs validates, prompts and waits. */
 const IGNORED = /^--(?:force|wait(?:=\S*)?|no-default-ops|future|agent-validation)$/;
 
 interface Parts {
   readonly parameters: readonly string[];
   readonly op: readonly string[];
   readonly meta: readonly string[];
-  /** Null: it is no clone. */
+  /** Null if the resource is not cloned. */
   readonly clone: { readonly word: string; readonly given: readonly string[] } | null;
   readonly group: string | null;
-  /** `--before` or `--after` another member. */
+  /** The position in the group, from `--before` or `--after`. */
   readonly place: readonly string[];
   readonly isDisabled: boolean;
 }
 
-/** `prefix`: the class that pcs leaves out, such as `stonith:`. */
+/** `prefix` is the agent class that pcs implies, such as `stonith:`. */
 export function createResource(args: readonly string[], root: XmlElement, prefix = ""): PcsMeaning {
   const [id, agent, ...rest] = args;
   if (id === undefined || agent === undefined) return usage(USAGE);
@@ -43,12 +43,18 @@ function wordsOf({ parameters, op, meta, isDisabled }: Parts): readonly string[]
   ];
 }
 
-/** One `op` may name several actions, each with its options behind it. */
+/**
+ * In pcs, one `op` may be followed by several actions, each with its options. crmsh needs an `op`
+ * for each.
+ */
 function operationWords(words: readonly string[]): readonly string[] {
   return words.flatMap((word) => (pairOf(word) === null ? ["op", word] : [word]));
 }
 
-/** `word`: `clone`, `promotable` or, in older versions, `master`. */
+/**
+ * Builds the `clone` statement. `word` is `clone`, `promotable` or, in older pcs versions,
+ * `master`.
+ */
 export function cloneWords(id: string, word: string, given: readonly string[]): readonly string[] {
   const isNamed = given[0] !== undefined && pairOf(given[0]) === null && given[0] !== "meta";
   const name = isNamed ? given[0]! : `${id}-${word === "master" ? "master" : "clone"}`;
@@ -58,7 +64,10 @@ export function cloneWords(id: string, word: string, given: readonly string[]): 
   return ["clone", name, id, ...told];
 }
 
-/** A group that exists gets further members, at its end unless `place` says where. */
+/**
+ * Builds the statements that create the group, or add members to it if it exists. They are appended
+ * unless `place` gives a position.
+ */
 export function groupLines(
   group: string,
   members: readonly string[],
@@ -71,7 +80,7 @@ export function groupLines(
   return members.map((member) => ["modgroup", group, "add", member, ...place]);
 }
 
-/** A text says what is wrong. */
+/** Returns the parsed arguments, or an error message. */
 function readParts(words: readonly string[]): Parts | string {
   const found: Record<"parameters" | "op" | "meta", string[]> = {
     parameters: [],
@@ -92,7 +101,7 @@ function readParts(words: readonly string[]): Parts | string {
       else place = [flag, value];
     } else if (word === "--disabled") isDisabled = true;
     else if (IGNORED.test(word)) continue;
-    else if (word.startsWith("--")) return `${word} is not known here`;
+    else if (word.startsWith("--")) return `${word} is not supported`;
     else if (PARTS.has(word) && !(word === "meta" && clone !== null)) {
       if (word === "op" || word === "meta") into = found[word];
       else into = (clone = { word, given: [] }).given;

@@ -1,15 +1,17 @@
-/** What one command of pcs becomes here. Pure. */
+/** The result of translating one pcs command. Pure. */
 import type { XmlElement } from "@quorate/cib";
 
 export type PcsMeaning =
-  /** Statements in the words of crmsh, done as one change. */
+  /** crmsh statements, applied as one change. */
   | { readonly kind: "statements"; readonly lines: readonly (readonly string[])[] }
-  /** Arguments of `quorate`, one call after the other while they succeed. */
+  /** `quorate` command lines, run in order until one fails. */
   | { readonly kind: "calls"; readonly calls: readonly (readonly string[])[] }
   | { readonly kind: "refused"; readonly instead: string }
   | { readonly kind: "usage"; readonly problem: string };
 
-/** `args`: what stands behind the words of the command. `root`: the CIB as it is. */
+/**
+ * Translates one pcs subcommand. `args` are the arguments after it, and `root` is the current CIB.
+ */
 export type PcsWord = (args: readonly string[], root: XmlElement) => PcsMeaning;
 export type PcsWords = Readonly<Record<string, PcsWord>>;
 
@@ -29,13 +31,13 @@ export function refused(instead: string): PcsWord {
   return () => ({ kind: "refused", instead });
 }
 
-/** `NAME=VALUE`; null: a word that is no pair. */
+/** Splits `NAME=VALUE`. Returns null if the argument is not a pair. */
 export function pairOf(word: string): readonly [name: string, value: string] | null {
   const at = word.indexOf("=");
   return at < 1 ? null : [word.slice(0, at), word.slice(at + 1)];
 }
 
-/** Null when one of them is no pair, or there is none. */
+/** Returns null if the list is empty or any argument is not a pair. */
 export function pairsOf(
   words: readonly string[],
 ): readonly (readonly [name: string, value: string])[] | null {

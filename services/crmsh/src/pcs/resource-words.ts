@@ -1,4 +1,4 @@
-/** `pcs resource ...` and `pcs stonith ...`. Pure. */
+/** Translates `pcs resource ...` and `pcs stonith ...`. Pure. */
 import type { XmlElement } from "@quorate/cib";
 import { translate } from "../translate.ts";
 import { cloneWords, createResource, groupLines } from "./create-words.ts";
@@ -14,7 +14,9 @@ import {
 } from "./meaning.ts";
 import { showSection } from "./show-section.ts";
 
-/** `prefix`: the class that pcs leaves out. Flags change how much pcs tells. */
+/**
+ * `prefix` is the agent class that pcs implies. Flags only affect pcs's verbosity and are ignored.
+ */
 function agents(verb: "describe" | "list", prefix = ""): PcsWord {
   return (args) => {
     const names = args.filter((word) => !word.startsWith("--"));
@@ -27,10 +29,10 @@ function agents(verb: "describe" | "list", prefix = ""): PcsWord {
   };
 }
 
-/** They change how pcs asks and waits. */
+/** Flags that only control how pcs prompts and waits. */
 const IGNORED = /^--(?:force|wait(?:=\S*)?)$/;
 
-/** What crmsh has too, by its word there. */
+/** Translates a pcs subcommand through its crmsh equivalent `verb`. */
 function asInCrmsh(verb: string, word = verb): PcsWord {
   return (args) => {
     const meant = translate(["resource", verb, ...args.filter((word) => !IGNORED.test(word))]);
@@ -47,7 +49,7 @@ function removal(ids: readonly string[]): PcsMeaning {
     : calls(["configure", "delete", ...named]);
 }
 
-/** `RESOURCE NAME=VALUE ...`; without a value it goes. */
+/** Translates `RESOURCE NAME=VALUE ...`. An empty value removes the pair. */
 function setting(word: string, ...flags: readonly string[]): PcsWord {
   return ([id, ...rest]) => {
     const pairs = pairsOf(rest.filter((one) => !IGNORED.test(one)));
@@ -61,14 +63,17 @@ function setting(word: string, ...flags: readonly string[]): PcsWord {
   };
 }
 
-/** Sections, and the statements that change them. */
+/** Maps each section to the crmsh statement that changes it. */
 const DEFAULTS = {
   op_defaults: "op_defaults",
   rsc_defaults: "rsc_defaults",
   crm_config: "property",
 };
 
-/** `[update|set] NAME=VALUE ...`; without a value one goes. Alone it shows them. */
+/**
+ * Translates `[update|set] NAME=VALUE ...`. An empty value removes the pair. Without arguments,
+ * shows the section.
+ */
 export function defaultsOf(section: keyof typeof DEFAULTS): PcsWord {
   return (args, root) => {
     const [first = ""] = args;
@@ -90,7 +95,7 @@ export function defaultsOf(section: keyof typeof DEFAULTS): PcsWord {
 function cloneOf(word: string): PcsWord {
   return ([first, ...rest]) => {
     if (first === undefined) return usage(`pcs resource ${word} RESOURCE [ID] [NAME=VALUE ...]`);
-    // In older versions the name of the new one was first
+    // Older pcs versions took the clone's id first
     const [second = ""] = rest;
     const isOld = word === "master" && second !== "" && !second.includes("=") && second !== "meta";
     if (isOld) return statements(cloneWords(second, word, [first, ...rest.slice(1)]));
@@ -112,7 +117,8 @@ function group([verb = "", name, ...members]: readonly string[], root: XmlElemen
 function operation([verb = "", ...rest]: readonly string[], root: XmlElement): PcsMeaning {
   if (verb === "defaults") return defaultsOf("op_defaults")(rest, root);
   const instead =
-    "print the resource with `quorate configure show ID`, change its op there, and load it with load update";
+    "save the output of `quorate configure show ID`, edit its op, and apply it with " +
+    "`quorate configure load update FILE`";
   return { kind: "refused", instead };
 }
 
@@ -166,7 +172,7 @@ export const STONITH_WORDS: PcsWords = {
     node === undefined ? usage("pcs stonith confirm NODE") : calls(["fence", "confirm", node]),
   history: () => calls(["crm", "stonith_admin", "-H", "*"]),
   level: refused(
-    "write fencing_topology in the words of crmsh: quorate configure fencing_topology NODE: DEVICE,DEVICE DEVICE",
+    "fencing levels need crmsh syntax: quorate configure fencing_topology NODE: DEVICE,DEVICE DEVICE",
   ),
   list: agents("list", "stonith"),
   describe: agents("describe", "stonith"),

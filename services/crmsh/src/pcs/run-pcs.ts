@@ -1,4 +1,4 @@
-/** `quorate pcs ...`: the commands of how-tos for Red Hat's systems. */
+/** Runs `quorate pcs ...`, so that how-tos for Red Hat systems work. */
 import {
   type CliEnvironment,
   CommandFailure,
@@ -16,10 +16,10 @@ import { runCrmsh } from "../run-crmsh.ts";
 import type { ToolCall } from "../tool-call.ts";
 import { translatePcs } from "./translate.ts";
 
-/** They change how pcs asks and waits. */
+/** Flags that only control how pcs prompts, logs and waits. */
 const IGNORED = /^--(?:force|debug|yes|request-timeout(?:=.*)?)$/;
 
-/** `run`: one command line of `quorate`. */
+/** `run` executes one `quorate` command line. */
 export async function runPcs(
   { args, connect }: ToolCall,
   outside: CliEnvironment,
@@ -58,7 +58,7 @@ export async function runPcs(
   }
 }
 
-/** `words` null: a flag lacks its value. */
+/** Extracts a leading `-f FILE`. `words` is null if the file is missing. */
 function fileOf(args: readonly string[]): {
   readonly file: string | null;
   readonly words: readonly string[] | null;

@@ -1,4 +1,6 @@
-/** What pcs prints by `config` or `show` of a part: that part in the words of crmsh. Pure. */
+/**
+ * Translates pcs's `config` and `show` subcommands: prints one CIB section in crmsh syntax. Pure.
+ */
 import { type XmlElement, attribute, child } from "@quorate/cib";
 import { type PcsMeaning, calls } from "./meaning.ts";
 

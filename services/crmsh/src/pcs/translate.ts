@@ -1,4 +1,7 @@
-/** Command lines of pcs: `pcs resource create`, `pcs constraint order`, `pcs status`. Pure. */
+/**
+ * Translates pcs command lines such as `pcs resource create`, `pcs constraint order` and `pcs
+ * status`. Pure.
+ */
 import { type XmlElement, child } from "@quorate/cib";
 import { nearestWord } from "@quorate/crmsh";
 import { ALERT_WORDS } from "./alert-words.ts";
@@ -17,9 +20,13 @@ import { RESOURCE_WORDS, STONITH_WORDS, defaultsOf } from "./resource-words.ts";
 const BY_INIT_AND_JOIN =
   "`quorate init` creates a cluster, and `quorate join` adds a machine to it";
 const BY_SYSTEMD =
-  "systemctl starts and stops quorate.target on a node, and `quorate node stop` takes a node out first";
+  "use systemctl to start or stop quorate.target on a node; " +
+  "`quorate node stop` takes the node out of the cluster first";
 
-/** `--all` means each node that the CIB names; without a name it is this one. */
+/**
+ * Runs the command for each named node. `--all` means all nodes in the CIB, and no name means the
+ * local node.
+ */
 function ofNodes(make: (node: readonly string[]) => readonly string[]): PcsWord {
   return (args, root) => {
     const names = args.filter((word) => !word.startsWith("--"));
@@ -84,7 +91,7 @@ const CLUSTER_WORDS: PcsWords = {
   setup: refused(BY_INIT_AND_JOIN),
   auth: refused(BY_INIT_AND_JOIN),
   node: refused(
-    "`quorate join` on a new machine adds it, and `quorate node remove` removes a node",
+    "add a node by running `quorate join` on it, and remove one with `quorate node remove`",
   ),
   start: refused(BY_SYSTEMD),
   stop: refused(BY_SYSTEMD),
@@ -93,7 +100,7 @@ const CLUSTER_WORDS: PcsWords = {
   standby: NODE_WORDS["standby"]!,
   unstandby: NODE_WORDS["unstandby"]!,
   verify: () => calls(["cib", "verify", "--live"]),
-  destroy: refused("a node leaves for good with `quorate node remove`"),
+  destroy: refused("remove a node permanently with `quorate node remove`"),
 };
 
 const LEVELS: Readonly<Record<string, PcsWords>> = {
@@ -110,11 +117,13 @@ const TOP_WORDS: PcsWords = {
   status: STATUS,
   config: () => calls(["configure", "show"]),
   host: refused(BY_INIT_AND_JOIN),
-  quorum: refused("`quorate status` tells the votes; with two nodes a third machine is a witness"),
-  acl: refused("roles are not there yet: whoever may use the socket of a node may do all"),
+  quorum: refused(
+    "`quorate status` shows the votes; a two-node cluster needs a third machine as a witness",
+  ),
+  acl: refused("manage access with `quorate user add NAME --role ROLE`: see docs/access.md"),
 };
 
-/** `args`: behind `pcs` and its own flags. */
+/** `args` are the arguments after `pcs` and its global flags. */
 export function translatePcs(args: readonly string[], root: XmlElement): PcsMeaning {
   const [first = "", verb = "", ...rest] = args;
   if (Object.hasOwn(TOP_WORDS, first)) return TOP_WORDS[first]!(args.slice(1), root);

@@ -81,7 +81,7 @@ test.each([
 });
 
 test.each([
-  { level: 1, want: /nodes are unfenced only after all of them are upgraded/ },
+  { level: 1, want: /unfencing is not available until all nodes are upgraded/ },
   { level: 2, want: /^taken: 1$/ },
 ])("unfencing at feature level $level", async ({ level, want }) => {
   const provides = `<nvpair id="f-p" name="provides" value="unfencing"/>`;

@@ -110,7 +110,9 @@ test("a user logs in, controls the cluster, and loses access as soon as removed"
   // On a terminal, status normally keeps retrying, but must exit on this error
   expect(await run({ HOME: home }, ["status"], true)).toMatchObject({
     exit: 4,
-    errors: expect.stringContaining("this cluster does not know you, or not any more"),
+    errors: expect.stringContaining(
+      "this cluster does not recognize your credentials; they may have been revoked",
+    ),
   });
   expect((await atHome(...login)).errors).toContain("alice was removed since the token was made");
   expect((await atNode("user", "list")).out).toContain("no users");
@@ -131,7 +133,7 @@ test.each([
   {
     name: "an invalid user name",
     args: ["user", "add", "a b", "--role", "operator"],
-    why: "is no name of a user",
+    why: "is not a valid user name",
   },
   {
     name: "a new user without a role",

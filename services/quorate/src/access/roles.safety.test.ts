@@ -60,7 +60,7 @@ describe("attributes of <cib>", () => {
     "root cannot set %s",
     async (setting) => {
       const attempt = () => change("root", "modify", "all", `<cib ${setting}/>`);
-      expect(await expectRefusal(UNSAFE, attempt)).toContain("only the cluster sets");
+      expect(await expectRefusal(UNSAFE, attempt)).toContain("only the cluster may set");
     },
   );
 

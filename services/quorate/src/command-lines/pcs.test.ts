@@ -179,11 +179,11 @@ test("shows and deletes constraints and resources", async () => {
 
 test.each([
   ["cluster setup web n1 n2", "`quorate init` creates a cluster"],
-  ["cluster start --all", "systemctl starts and stops quorate.target"],
+  ["cluster start --all", "use systemctl to start or stop quorate.target"],
   ["resource crate a Dummy", "did you mean create?"],
   ["resource create a", "pcs resource create ID AGENT"],
   ["resource create a Dummy fake", 'expected PARAMETER=VALUE, found "fake"'],
-  ["resource create a Dummy --goup g", "--goup is not known here"],
+  ["resource create a Dummy --goup g", "--goup is not supported"],
   ["constraint order a b", "pcs constraint order [ACTION] FIRST then"],
   ["resource enable", "usage: pcs resource enable RESOURCE"],
   ["-f", "-f needs a file"],

@@ -135,14 +135,14 @@ describe("a running cluster", () => {
     test("accepts a shorter timeout than recommended, with a warning", async () => {
       const words = "primitive db ocf:test:slow op stop timeout=5s";
       expect(await run(words.split(" "), given())).toBe(0);
-      expect(errors).toMatch(/ the agent of db advises 60 s for stop, which has 5 s: /);
+      expect(errors).toMatch(/ the agent of db advises 60 s for stop \(timeout is 5 s\)\. /);
     });
 
     test("warns about a missing agent but creates the resource", async () => {
       expect(
         await run("primitive db ocf:test:none op monitor interval=9s".split(" "), given()),
       ).toBe(0);
-      expect(errors).toContain("ocf:test:none cannot be asked here for its parameters");
+      expect(errors).toContain("cannot read the metadata of ocf:test:none on this machine");
       expect(findById(cib.root, "db")).not.toBeNull();
     });
   });
@@ -214,14 +214,14 @@ describe("a running cluster", () => {
 
   test("--dry-run prints the change without applying it", async () => {
     expect(await run(["--dry-run", "delete", "web"])).toBe(0);
-    expect(out).toBe("  * primitive web: removed\nNothing was changed: this is what would be\n");
+    expect(out).toBe("  * primitive web: removed\nDry run: nothing was changed\n");
     expect(operations).toEqual([]);
   });
 
   test("rejects node statements for nodes that are not in the cluster", async () => {
     expect(await run([], typed("node alice\nnode node3 attributes rack=1"))).toBe(65);
     expect(errors).toContain(
-      "standard input:1:6: error: no node is called alice: the cluster has node1, node2, node3",
+      "standard input:1:6: error: unknown node alice: the cluster has node1, node2, node3",
     );
     expect(errors).not.toContain("called node3");
     expect(await run("node node3 attributes rack=1".split(" "))).toBe(0);
@@ -235,8 +235,8 @@ describe("a running cluster", () => {
   });
 
   test.each([
-    ["primitive web Dummy", 108, "web exists already"],
-    ["delete wep", 105, "there is no wep; did you mean web?"],
+    ["primitive web Dummy", 108, "web already exists"],
+    ["delete wep", 105, "wep does not exist; did you mean web?"],
     ["show wep", 105, "there is no wep; did you mean web?"],
     ["load upd x.crm", 64, "load takes update, replace or push"],
     ["load update x.crm", 66, "x.crm cannot be read: there is no such file"],
@@ -274,7 +274,7 @@ describe("a file", () => {
     expect(await run(["--file", "cib.xml", "show"], noCluster)).toBe(0);
     writeFileSync(path("all.crm"), out);
     expect(await run(["--file", "cib.xml", "load", "replace", "all.crm"], noCluster)).toBe(0);
-    expect(out).toBe("Nothing is to be changed\n");
+    expect(out).toBe("No changes needed\n");
     expect(await run(["--file", "cib.xml", "verify"], noCluster)).toBe(0);
   });
 

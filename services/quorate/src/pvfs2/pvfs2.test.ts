@@ -199,14 +199,14 @@ test("check prints findings with line numbers, skipped checks and a summary", as
   const { exit, out } = await run("pvfs2", "check", "fs.conf");
   expect(exit).toBe(65);
   expect(out).toMatchInlineSnapshot(`
-    "fs.conf:1: advice: clients look for a lost server only every 2s, however quick the failover was
+    "fs.conf:1: advice: clients retry a lost server only every 2s, however quick the failover is
         write: ClientRetryLimit 44
                ClientRetryDelayMilliSecs 250
-    fs.conf:1: advice: a client that waits for an answer when its server is lost goes on waiting for 5m0s
+    fs.conf:1: advice: a client that is waiting for an answer when its server is lost keeps waiting for 5m0s
         write: ClientJobBMITimeoutSecs 5
-    fs.conf:1: advice: a client that waits for data when its server is lost goes on waiting for 5m0s
+    fs.conf:1: advice: a client that is waiting for data when its server is lost keeps waiting for 5m0s
         write: ClientJobFlowTimeoutSecs 5
-    fs.conf:10: error: writes are acknowledged before they are on the disk, and lost when the node fails
+    fs.conf:10: error: writes are acknowledged before they are on the disk, and are lost if the node fails
         write: TroveSyncData yes
     Not checked:
       * the storage of virtualnode1: give the server.conf of each server, too

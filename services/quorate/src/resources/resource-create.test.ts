@@ -139,18 +139,18 @@ describe("rejects mistakes unless --force is given", () => {
     ["resource create a Shelf bord=oak", "has no parameter bord; did you mean board?"],
     [
       "resource create a Shelf board=oak height=tall",
-      `takes no height="tall": expected an integer`,
+      `does not accept height="tall": expected an integer`,
     ],
     ["resource create a Shelf board=oak meta priorty=1", "did you mean priority?"],
     ["resource create a Shelf board=oak op monitor interval=soon", "expected a time such as 10s"],
     ["property set stonith-enabel=true", "did you mean stonith-enabled?"],
-    ["constraint location gone prefers node1", `rsc="gone" names no resource`],
+    ["constraint location gone prefers node1", `rsc="gone" is not a resource`],
   ])("%s", async (words, message) => {
     const before = readFileSync(file(), "utf8");
     expect(await quorate(words)).toBe(65);
     expect(errors).toMatch(/^error: /m);
     expect(errors).toContain(message);
-    expect(errors).toContain("quorate: nothing was changed. Correct it, or store it all the same");
+    expect(errors).toContain("quorate: nothing was changed. Fix the errors, or use --force");
     expect(readFileSync(file(), "utf8")).toBe(before);
     expect(await quorate(`${words} --dry-run`)).toBe(65);
     await done(`${words} --force`);
@@ -182,7 +182,7 @@ test("rejects a duplicate resource, and removes constraints and properties", asy
     "",
   ]);
   expect(await quorate("resource create a Shelf board=oak")).toBe(108);
-  expect(errors).toMatch(/^quorate: a exists already\n/);
+  expect(errors).toMatch(/^quorate: a already exists\n/);
 });
 
 test.each([

@@ -142,8 +142,16 @@ describe("a node with a watchdog", () => {
 });
 
 test.each<{ name: string; given: Given; want: RegExp }>([
-  { name: "another life", given: { notice: "20000ms/d0" }, want: /switch d; d has not said in/ },
-  { name: "no notice", given: { notice: "" }, want: /switch d; d has not said in this life/ },
+  {
+    name: "another life",
+    given: { notice: "20000ms/d0" },
+    want: /switch d; d has not announced a watchdog/,
+  },
+  {
+    name: "no notice",
+    given: { notice: "" },
+    want: /switch d; d has not announced a watchdog since it last booted/,
+  },
   { name: "too short a time", given: { option: "21s" }, want: /21000 ms, and .* up to 21200 ms/ },
   { name: "not wanted", given: { option: "0" }, want: /^no fence device can switch d$/ },
 ])("nothing is counted on: $name", ({ given, want }) => {
