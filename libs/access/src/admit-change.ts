@@ -30,7 +30,7 @@ import {
   refusalOfChange,
   refusalOfEffects,
 } from "./authorize.ts";
-import { withoutCounters } from "./refused-change.ts";
+import { withoutCounters } from "./write-access.ts";
 
 export interface ChangeRequest {
   readonly cib: Cib;

@@ -1,8 +1,8 @@
 import { readFileSync, readdirSync } from "node:fs";
-import { type Cib, READY_ROLES, applyOperation, parseCib, serializeXml } from "@quorate/cib";
+import { type Cib, BUILT_IN_ROLES, applyOperation, parseCib, serializeXml } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { type Caller, readableCib, refusalOf, refusalOfChange } from "./authorize.ts";
-import { listedCalls, rightOf } from "./calls.ts";
+import { listedCalls, rightOf } from "./call-rights.ts";
 
 const ON = `<nvpair id="acl" name="enable-acl" value="true"/>`;
 
@@ -32,7 +32,7 @@ const roleOf = (...permissions: string[]): string =>
   `<acl_target id="eve"><role id="r"/></acl_target><acl_role id="r">${permissions
     .map((text, at) => `<acl_permission id="p${at}" ${text}/>`)
     .join("")}</acl_role>`;
-const READY = READY_ROLES.map(
+const BUILT_IN = BUILT_IN_ROLES.map(
   (role) => `<acl_target id="${role}1"><role id="${role}"/></acl_target>`,
 ).join("");
 
@@ -153,7 +153,7 @@ function upgraded(acls: string): Cib {
 }
 
 test("ACLs apply only with enable-acl; root and hacluster always have full access", () => {
-  const off = cibOf(READY, "");
+  const off = cibOf(BUILT_IN, "");
   expect(idsRead(off, user("administrator1"))).toBe("");
   expect(
     refusalOf(
@@ -229,7 +229,7 @@ test.each([
     operator: "",
   },
 ] as const)("change of $name", ({ section, xml, operator }) => {
-  const before = cibOf(READY);
+  const before = cibOf(BUILT_IN);
   const after = applyOperation(before, { kind: "modify", section, xml, allowCreate: true });
   if (!after.ok) throw new Error(JSON.stringify(after.error));
   const refusal = (name: string): string => refusalOfChange(before, after.value, user(name)) ?? "";
@@ -245,7 +245,7 @@ test.each([
 ] as const)(
   "an operator may not $kind a resource, despite being allowed to set its target-role",
   (operation) => {
-    const before = cibOf(READY);
+    const before = cibOf(BUILT_IN);
     const after = applyOperation(before, operation);
     if (!after.ok) throw new Error(JSON.stringify(after.error));
     expect(refusalOfChange(before, after.value, user("operator1"))).toContain(
@@ -300,7 +300,7 @@ test("the rights table lists exactly the calls in the proto files", () => {
 });
 
 test("each call is allowed for the expected roles", () => {
-  const cib = cibOf(READY);
+  const cib = cibOf(BUILT_IN);
   const rows = listedCalls().map((path) => {
     const subject = { resource: "web", node: "n1", name: "standby" };
     const callers: [string, Caller][] = [
@@ -374,7 +374,7 @@ test("each call is allowed for the expected roles", () => {
 });
 
 test("an operator may set standby, but not the terminate attribute", () => {
-  const cib = cibOf(READY);
+  const cib = cibOf(BUILT_IN);
   const attributeCall = (name: string): string | null =>
     refusalOf(
       { path: "/quorate.policy.v1.PolicyService/SetAttribute", subject: { node: "n1", name } },

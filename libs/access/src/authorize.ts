@@ -22,11 +22,11 @@ import {
   accessMap,
   mayRead,
 } from "./access-map.ts";
-import { rightOf } from "./calls.ts";
+import { rightOf } from "./call-rights.ts";
 import { refusedEffect } from "./indirect-effects.ts";
-import { type User, areListsOn, permissionsOf } from "./permissions.ts";
+import { type User, isAclEnabled, permissionsOf } from "./permissions.ts";
 import { type ReadableCib, readablePart, unreadableElements } from "./readable-cib.ts";
-import { refusedChange } from "./refused-change.ts";
+import { refusedChange } from "./write-access.ts";
 
 export type Caller =
   /**
@@ -37,6 +37,7 @@ export type Caller =
   /** Presented a certificate from the cluster's certificate authority. */
   | { readonly kind: "node" }
   | { readonly kind: "user"; readonly user: User }
+  /** An unauthenticated client. */
   | { readonly kind: "stranger" };
 
 /** The request fields that authorization depends on. Each call has only some of them. */
@@ -48,7 +49,8 @@ export interface CallSubject {
   readonly value?: string | null | undefined;
 }
 
-const STRANGER = "this cluster does not recognize your credentials; they may have been revoked";
+const UNKNOWN_CALLER =
+  "this cluster does not recognize your credentials; they may have been revoked";
 
 /**
  * Returns why the caller may not make the call, or null if it is allowed. `path` is as in
@@ -64,7 +66,7 @@ export function refusalOf(
   if (right === "local")
     return "this call is allowed only locally on a node, for its administrators";
   if (caller.kind === "node") return null;
-  if (caller.kind === "stranger") return STRANGER;
+  if (caller.kind === "stranger") return UNKNOWN_CALLER;
   const { user } = caller;
   const permissions = permissionsOf(cib, user);
   if (permissions.length === 0) return withoutRights(cib, user);
@@ -129,7 +131,7 @@ function accessMapOf(cib: Cib, caller: Caller): AccessMap {
 /** Returns why the caller may not write the elements in which the documents differ, or null. */
 export function refusalOfChange(before: Cib, after: Cib, caller: Caller): string | null {
   if (!isRestricted(before, caller)) return null;
-  if (caller.kind !== "user") return STRANGER;
+  if (caller.kind !== "user") return UNKNOWN_CALLER;
   const { user } = caller;
   const path = refusedChange(before.root, after.root, permissionsOf(before, user));
   return path === null ? null : `${user.name} may not change ${path}`;
@@ -142,7 +144,7 @@ export function refusalOfEffects(
   privateParameters: PrivateParameters,
 ): string | null {
   if (!isRestricted(before, caller)) return null;
-  if (caller.kind !== "user") return STRANGER;
+  if (caller.kind !== "user") return UNKNOWN_CALLER;
   const { user } = caller;
   const permissions = permissionsOf(before, user);
   const change = { before: before.root, after: after.root, permissions, privateParameters };
@@ -160,7 +162,7 @@ function isAdministrator({ root }: Cib, permissions: readonly Permission[]): boo
 }
 
 function withoutRights(cib: Cib, { name }: User): string {
-  if (!areListsOn(cib))
+  if (!isAclEnabled(cib))
     return "the cluster property enable-acl is not true, so only the nodes' administrators have access";
   return `${name} has no role in this cluster`;
 }

@@ -1,11 +1,11 @@
 export { admitChange, mayHaveMask } from "./admit-change.ts";
 export { hiddenFrom, isRestricted, readableCib, refusalOf } from "./authorize.ts";
 export type { CallSubject, Caller } from "./authorize.ts";
-export { listedCalls, rightOf } from "./calls.ts";
-export type { CallRight } from "./calls.ts";
-export { areListsOn } from "./permissions.ts";
+export { listedCalls, rightOf } from "./call-rights.ts";
+export type { CallRight } from "./call-rights.ts";
+export { isAclEnabled } from "./permissions.ts";
 export type { User } from "./permissions.ts";
-export type { ReadyRole } from "./ready-roles.ts";
+export type { BuiltInRole } from "./built-in-roles.ts";
 export {
   USERS_DOCUMENT,
   parseUsers,

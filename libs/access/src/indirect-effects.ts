@@ -21,7 +21,7 @@ import {
 } from "@quorate/cib";
 import { type Permission, accessMap } from "./access-map.ts";
 import { unreadableElements } from "./readable-cib.ts";
-import { refusedChange } from "./refused-change.ts";
+import { refusedChange } from "./write-access.ts";
 
 export interface Change {
   readonly before: XmlElement;

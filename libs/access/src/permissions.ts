@@ -9,7 +9,7 @@ import {
   elementPath,
 } from "@quorate/cib";
 import type { Permission, PermissionKind } from "./access-map.ts";
-import { readyPermissions } from "./ready-roles.ts";
+import { builtInPermissions } from "./built-in-roles.ts";
 
 export interface User {
   readonly name: string;
@@ -18,23 +18,23 @@ export interface User {
 }
 
 /** Accounts that ACLs do not restrict, as in Pacemaker. */
-const UNRESTRAINED: ReadonlySet<string> = new Set(["root", "hacluster"]);
+const UNRESTRICTED_USERS: ReadonlySet<string> = new Set(["root", "hacluster"]);
 const KINDS: ReadonlySet<string | null> = new Set(["read", "write", "deny"]);
 
-function isUnrestrained({ name }: User): boolean {
-  return UNRESTRAINED.has(name);
+function isUnrestricted({ name }: User): boolean {
+  return UNRESTRICTED_USERS.has(name);
 }
 
 /** True if `enable-acl` is set. Otherwise ACLs are ignored and ordinary users have no access. */
-export function areListsOn(cib: Cib): boolean {
+export function isAclEnabled(cib: Cib): boolean {
   return clusterValue(cib, "enable-acl");
 }
 
 /** Returns the permissions of all roles of the user and the user's groups, in document order. */
 export function permissionsOf(cib: Cib, user: User): readonly Permission[] {
-  if (isUnrestrained(user)) return [{ kind: "write", xpath: "/cib" }];
+  if (isUnrestricted(user)) return [{ kind: "write", xpath: "/cib" }];
   const acls = child(child(cib.root, "configuration") ?? cib.root, "acls");
-  if (acls === null || !areListsOn(cib)) return [];
+  if (acls === null || !isAclEnabled(cib)) return [];
   const own = acls.children.filter((entry) => isAbout(entry, user));
   return own.flatMap((entry) => [
     ...permissionsIn(entry),
@@ -52,19 +52,19 @@ function isAbout(entry: XmlElement, { name, groups }: User): boolean {
 
 function permissionsOfRole(acls: XmlElement, id: string): readonly Permission[] {
   const written = children(acls, "acl_role").find((role) => attribute(role, "id") === id);
-  return written === undefined ? readyPermissions(id) : permissionsIn(written);
+  return written === undefined ? builtInPermissions(id) : permissionsIn(written);
 }
 
 function permissionsIn(holder: XmlElement): readonly Permission[] {
   return children(holder, "acl_permission").flatMap((permission) => {
     const kind = attribute(permission, "kind");
-    const xpath = placeOf(permission);
+    const xpath = xpathOf(permission);
     return KINDS.has(kind) && xpath !== null ? [{ kind: kind as PermissionKind, xpath }] : [];
   });
 }
 
 /** Returns the permission's XPath. `reference` and `object-type` are shorthands for one. */
-function placeOf(permission: XmlElement): string | null {
+function xpathOf(permission: XmlElement): string | null {
   const [xpath, reference, type, named] = ["xpath", "reference", "object-type", "attribute"].map(
     (name) => attribute(permission, name),
   );

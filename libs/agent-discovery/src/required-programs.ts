@@ -13,7 +13,7 @@ import {
   resourcesOf,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { type MissingProgram, OCF_EXIT, lastWords, missingProgram } from "@quorate/ocf";
+import { type MissingProgram, OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import type { CliEnvironment } from "@quorate/cli";
 import { agentDirectoriesOf } from "./agent-directories.ts";
 import { validate } from "./validate-parameters.ts";
@@ -106,7 +106,7 @@ async function missingHere(
     [...byAgent].slice(0, AGENTS_MAX).map(async ([agent, resource]) => {
       const run = (await validate(environment, root, resource))?.run;
       const lines = run?.code === OCF_EXIT.notInstalled ? run.stderr.split("\n") : [];
-      const programs = lines.flatMap((line) => missingProgram(lastWords(line)) ?? []);
+      const programs = lines.flatMap((line) => missingProgram(agentErrorText(line)) ?? []);
       return programs.slice(0, 1).map((program) => ({ resource, agent, program }));
     }),
   );

@@ -8,7 +8,7 @@ import {
   plainParameters,
 } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { OCF_EXIT, lastWords, missingProgram } from "@quorate/ocf";
+import { OCF_EXIT, agentErrorText, missingProgram } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime/agents";
 import type { CliEnvironment } from "@quorate/cli";
 import { askOcfAgents, runOcfAgent } from "./ocf-agents.ts";
@@ -115,8 +115,8 @@ const COMPLAINTS: ReadonlySet<number | null> = new Set([
  */
 function complaint({ run }: Validation): string {
   if (!COMPLAINTS.has(run.code)) return "";
-  const lines = run.stderr.split("\n").map((line) => lastWords(line));
+  const lines = run.stderr.split("\n").map((line) => agentErrorText(line));
   if (lines.some((line) => missingProgram(line) !== null)) return "";
   const logged = lines.findLast((line) => line.startsWith("ERROR: "));
-  return logged?.slice("ERROR: ".length) ?? lastWords(run.stderr);
+  return logged?.slice("ERROR: ".length) ?? agentErrorText(run.stderr);
 }

@@ -4,7 +4,7 @@
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
 import { checkCib } from "./check/check-cib.ts";
-import { withUsualCase } from "./schema/letter-case.ts";
+import { withCanonicalCase } from "./schema/letter-case.ts";
 import type { Cib, CibError, CibVersion, LoadedCib, XmlElement } from "./types.ts";
 import { SCHEMA_NAME, upgradeCib } from "./upgrade/upgrade.ts";
 import { leadingInteger } from "./values.ts";
@@ -22,7 +22,7 @@ const CONFIGURATION_SECTIONS = ["crm_config", "nodes", "resources", "constraints
 export function parseCib(text: string): Result<LoadedCib, CibError> {
   const parsed = parseXml(text);
   if (!parsed.ok) return err({ code: "QUORATE_CIB_INVALID", issues: parsed.error });
-  return loadCib(withUsualCase(parsed.value));
+  return loadCib(withCanonicalCase(parsed.value));
 }
 
 /** Like `parseCib`, for an already parsed tree. */

@@ -26,7 +26,7 @@ export {
   putConstraint,
   removeConstraints,
 } from "./changes/move-constraint.ts";
-export type { MoveWish } from "./changes/move-constraint.ts";
+export type { MoveSpec } from "./changes/move-constraint.ts";
 export { movesInForce } from "./changes/moves-in-force.ts";
 export type { MoveInForce } from "./changes/moves-in-force.ts";
 export {
@@ -42,9 +42,9 @@ export {
   findResource,
   hasTransientAttribute,
   movesOf,
-} from "./changes/small-edits.ts";
+} from "./changes/edit-helpers.ts";
 export { checkCib } from "./check/check-cib.ts";
-export { READY_ROLES } from "./check/check-references.ts";
+export { BUILT_IN_ROLES } from "./check/check-references.ts";
 export type { CheckOptions } from "./check/check-cib.ts";
 export { findTag, readTags } from "./tags.ts";
 export { digestCib, digestElement } from "./digest.ts";
@@ -66,8 +66,8 @@ export {
   withoutChild,
   withoutPlaces,
 } from "./xml/element.ts";
-export { withUsualCase } from "./schema/letter-case.ts";
-export { earlyErrors, liveErrors, runtimeWarnings } from "./check/live-limits.ts";
+export { withCanonicalCase } from "./schema/letter-case.ts";
+export { unfinishedUpgradeErrors, liveErrors, runtimeWarnings } from "./check/live-limits.ts";
 export { liveWarnings } from "./check/live-warnings.ts";
 export { clusterOption, readNvpairs, setsByPrecedence } from "./nvpair.ts";
 export {
@@ -75,15 +75,15 @@ export {
   isRecurring,
   timeoutOf,
   timeoutWarnings,
-} from "./check/operation-times.ts";
-export type { Advice, AdvisedOperation } from "./check/operation-times.ts";
+} from "./check/operation-timeouts.ts";
+export type { Advice, AdvisedOperation } from "./check/operation-timeouts.ts";
 export { CLUSTER_OPTIONS, META_ATTRIBUTES, NEWER_NAMES } from "./options/option-table.ts";
 export type { ClusterOptionName, MetaName, OptionTable } from "./options/option-table.ts";
 export { LIVE_ATTRIBUTES, applyOperation, updateStatus } from "./operation.ts";
 export { XML_LIMITS, parseXml } from "./xml/parse-xml.ts";
 export type { XmlLimits } from "./xml/parse-xml.ts";
-export { compilePattern } from "./pattern.ts";
-export type { Pattern } from "./pattern.ts";
+export { compilePattern } from "./posix-regex.ts";
+export type { Pattern } from "./posix-regex.ts";
 export {
   clusterValue,
   readClusterOption,
@@ -113,8 +113,8 @@ export {
 export { nodeAttributeMasker } from "./secrets/node-attributes.ts";
 export { expandReferences, hasReferences, referenceResolver } from "./references.ts";
 export type { ResolveReference } from "./references.ts";
-export { freeId, nodeAttributePairs, nodeAttributeXml, pairIn } from "./pair-edit.ts";
-export type { PairSetting } from "./pair-edit.ts";
+export { freeId, nodeAttributePairs, nodeAttributeXml, pairIn } from "./nvpair-edit.ts";
+export type { PairSetting } from "./nvpair-edit.ts";
 export { plainParameters } from "./options/plain-parameters.ts";
 export { serializeXml } from "./xml/serialize-xml.ts";
 export type { SerializeOptions } from "./xml/serialize-xml.ts";

@@ -7,7 +7,7 @@
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
 import { checkCib } from "./check/check-cib.ts";
-import { isSoundCib } from "./check/sound-cib.ts";
+import { isKnownValid } from "./check/incremental-check.ts";
 import {
   compareVersions,
   formatVersion,
@@ -142,14 +142,14 @@ function changeElement(
  */
 function finish(cib: Cib, changed: XmlElement): Result<Cib, CibError> {
   if (changed === cib.root) return ok(cib);
-  if (sameBut("status", changed, cib.root)) return ok(nextUpdate(cib, changed));
+  if (sameExcept("status", changed, cib.root)) return ok(nextUpdate(cib, changed));
   for (const name of ["configuration", "status"]) {
     if (child(changed, name) === null)
       return failure("QUORATE_CIB_INVALID", changed, `<${name}> cannot be removed`);
   }
   const root = withStandardSections(changed);
   if (equalElements(root, cib.root)) return ok(cib);
-  const issues = isSoundCib(root) ? [] : checkCib(root, { status: false });
+  const issues = isKnownValid(root) ? [] : checkCib(root, { status: false });
   if (issues.some((issue) => issue.severity === "error"))
     return err({ code: "QUORATE_CIB_INVALID", issues });
   const adminEpoch = Math.max(cib.version.adminEpoch, readVersion(root).adminEpoch);
@@ -164,7 +164,7 @@ function finish(cib: Cib, changed: XmlElement): Result<Cib, CibError> {
  * True if both elements share the same attribute and child objects, except for the child called
  * `name`.
  */
-function sameBut(name: string, a: XmlElement, b: XmlElement): boolean {
+function sameExcept(name: string, a: XmlElement, b: XmlElement): boolean {
   if (a.attributes !== b.attributes || a.children.length !== b.children.length) return false;
   return a.children.every(
     (inner, at) =>

@@ -16,7 +16,7 @@ export function similarName(given: string, names: Iterable<string>): string | nu
   const known = [...names];
   const [nearest] = known
     .map((name) => ({ name, distance: distanceOf(plainOf(name), plain) }))
-    .filter(({ name, distance }) => distance <= lettersWrong(plainOf(name), plain))
+    .filter(({ name, distance }) => distance <= typosAllowed(plainOf(name), plain))
     .toSorted((a, b) => a.distance - b.distance);
   if (nearest !== undefined) return nearest.name;
   return plain.length < PART_MIN
@@ -40,7 +40,7 @@ function distanceOf(name: string, given: string): number {
  * Returns the number of typos to tolerate. A two-letter name must be a prefix of the input: `ipp`
  * suggests `ip`, but `io` does not.
  */
-function lettersWrong(name: string, given: string): number {
+function typosAllowed(name: string, given: string): number {
   if (name.length < 3) return given.startsWith(name) ? 1 : 0;
   return Math.min(2, Math.floor(name.length / 3));
 }

@@ -5,4 +5,4 @@ export { printConfiguration } from "./print/print-configuration.ts";
 export type { PrintedConfiguration } from "./print/print-configuration.ts";
 export { readArguments, readStatements, readWords } from "./read/read-statements.ts";
 export type { PairChange, ReadStatements, Statement } from "./read/read-statements.ts";
-export { nearestWord } from "./read/word.ts";
+export { nearestWord } from "./read/keywords.ts";

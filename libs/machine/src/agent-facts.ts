@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import {
   type MissingProgram,
   OCF_EXIT,
-  lastWords,
+  agentErrorText,
   missingProgram,
   parseMetaData,
 } from "@quorate/ocf";
@@ -122,7 +122,7 @@ async function missingOfOcf(
   if (code !== OCF_EXIT.notInstalled) return [];
   return stderr
     .split("\n")
-    .flatMap((line) => missingProgram(lastWords(line)) ?? [])
+    .flatMap((line) => missingProgram(agentErrorText(line)) ?? [])
     .slice(0, 1);
 }
 

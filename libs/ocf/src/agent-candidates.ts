@@ -9,7 +9,7 @@ export interface CandidateName {
  * Maps the scripts that the 2007 PVFS2 guide had administrators copy to each node to equivalent
  * installed agents.
  */
-const STAND_INS: ReadonlyMap<string, CandidateName> = new Map([
+const FALLBACKS: ReadonlyMap<string, CandidateName> = new Map([
   ["Filesystem", { provider: "heartbeat", type: "Filesystem" }],
   ["Filesystem-qla-monitor", { provider: "quorate", type: "Filesystem-qla-monitor" }],
   ["PVFS2", { provider: "quorate", type: "PVFS2" }],
@@ -23,6 +23,6 @@ export function agentCandidates(agent: {
 }): readonly CandidateName[] {
   const provider = agent.provider ?? "heartbeat";
   const own = { provider, type: agent.type };
-  const standIn = provider === "external" ? STAND_INS.get(agent.type) : undefined;
-  return standIn === undefined ? [own] : [own, standIn];
+  const fallback = provider === "external" ? FALLBACKS.get(agent.type) : undefined;
+  return fallback === undefined ? [own] : [own, fallback];
 }

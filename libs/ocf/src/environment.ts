@@ -8,7 +8,7 @@
  * syslog.
  */
 
-import { EXIT_REASON_PREFIX } from "./agent-words.ts";
+import { EXIT_REASON_PREFIX } from "./agent-stderr.ts";
 
 /** The parts of an operation that are passed to its agent. */
 export interface AgentCall {

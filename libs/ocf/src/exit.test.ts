@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { exitReason, lastWords, printable } from "./agent-words.ts";
+import { exitReason, agentErrorText, printable } from "./agent-stderr.ts";
 import { meansActive, ocfCodeOfLsb, ocfExitName } from "./exit-code.ts";
 
 test.each([
@@ -46,10 +46,10 @@ test.each([
   { stderr: "Dec  7 22:29:00 ERROR: no lock\n", want: "ERROR: no lock" },
   { stderr: "x".repeat(600), want: "x".repeat(512) },
 ])("falls back to the last stderr line: $want.length characters", ({ stderr, want }) => {
-  expect(lastWords(stderr)).toBe(want);
+  expect(agentErrorText(stderr)).toBe(want);
 });
 
 test("strips terminal control sequences and keeps line breaks", () => {
-  const said = "\u001B[1;31mfailed\u001B[0m\r\na\tb\u0007\u009B2J\u202Egpj\nend";
-  expect(printable(said)).toBe("failed\na b  2J gpj\nend");
+  const reported = "\u001B[1;31mfailed\u001B[0m\r\na\tb\u0007\u009B2J\u202Egpj\nend";
+  expect(printable(reported)).toBe("failed\na b  2J gpj\nend");
 });

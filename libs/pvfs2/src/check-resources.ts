@@ -2,11 +2,11 @@
  * Checks that the cluster moves everything a server needs along with it: the address that clients
  * use, and the file system that holds its storage space.
  */
-import { type ClusterPart, type ClusterParts, clusterParts } from "./cluster-parts.ts";
+import { type ClusterPart, type ClusterParts, clusterParts } from "./cib-resources.ts";
 import type { Cib } from "@quorate/cib";
 import type { Finding } from "./finding.ts";
 import type { Pvfs2Config, Pvfs2Server, ServerAddress } from "./pvfs2-config.ts";
-import { liesIn, ownersByPath, pathsOf, plainPath } from "./storage-paths.ts";
+import { isWithin, ownersByPath, pathsOf, plainPath } from "./storage-paths.ts";
 
 /** Resolves a host name to numeric addresses. Returns an empty list if the name is unknown. */
 export type AddressesOf = (host: string) => readonly string[];
@@ -183,7 +183,7 @@ class ServerCheck {
   #storage(daemon: ClusterPart): void {
     for (const { path, setting } of pathsOf(this.#server)) {
       if (this.#isShared(path)) continue;
-      const directories = this.#parts.mounts.filter((mount) => liesIn(path, directoryOf(mount)));
+      const directories = this.#parts.mounts.filter((mount) => isWithin(path, directoryOf(mount)));
       const longest = Math.max(0, ...directories.map((mount) => directoryOf(mount).length));
       const mounts = directories.filter((mount) => directoryOf(mount).length === longest);
       const missing =

@@ -4,7 +4,7 @@ import {
   betterRetries,
   isLongDelay,
   isLongWait,
-  lastsMs,
+  retryDurationMs,
   readRetries,
 } from "./client-retries.ts";
 import { durationText } from "./duration-text.ts";
@@ -19,16 +19,19 @@ export interface FailoverTime {
 
 export function checkRetries(config: Pvfs2Config, budget: FailoverTime | null): readonly Finding[] {
   const now = readRetries(config);
-  const better = betterRetries(now, budget?.maxMs ?? Math.min(lastsMs(now), UNKNOWN_MS_MAX));
+  const better = betterRetries(
+    now,
+    budget?.maxMs ?? Math.min(retryDurationMs(now), UNKNOWN_MS_MAX),
+  );
   const at = placeOf(config);
   const findings: Finding[] = [];
-  if (budget !== null && lastsMs(now) <= budget.maxMs) {
+  if (budget !== null && retryDurationMs(now) <= budget.maxMs) {
     const needed = durationText(budget.maxMs);
     findings.push({
       severity: "warning",
       ...at("ClientRetryLimit"),
       message:
-        `clients may give up after ${durationText(lastsMs(now))} (${countText(now)}), and a failover ` +
+        `clients may give up after ${durationText(retryDurationMs(now))} (${countText(now)}), and a failover ` +
         `of ${budget.resource} may take ${needed}: applications would get errors`,
       instead: changes(now, better),
     });

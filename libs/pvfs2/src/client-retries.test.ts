@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { DEFAULT_RETRIES, betterRetries, lastsMs, readInteger } from "./client-retries.ts";
+import { DEFAULT_RETRIES, betterRetries, retryDurationMs, readInteger } from "./client-retries.ts";
 
 test("the retry settings of the 2007 guide last two and a half minutes", () => {
-  expect(lastsMs({ limit: 5, delayMs: 33_000, answerMs: 30_000, transferMs: 30_000 })).toBe(
+  expect(retryDurationMs({ limit: 5, delayMs: 33_000, answerMs: 30_000, transferMs: 30_000 })).toBe(
     150_000,
   );
 });
@@ -18,7 +18,7 @@ test.each([0, 1_000, 332_700, 3_600_000])(
             { limit, delayMs, answerMs, transferMs: answerMs },
             neededMs,
           );
-          expect(lastsMs(better)).toBeGreaterThanOrEqual(neededMs);
+          expect(retryDurationMs(better)).toBeGreaterThanOrEqual(neededMs);
           expect(better.delayMs).toBeLessThanOrEqual(1_000);
           expect(Number.isSafeInteger(better.limit)).toBe(true);
           expect(betterRetries(better, neededMs), "suggestions are stable").toStrictEqual(better);

@@ -42,9 +42,9 @@ const MARGIN = 10;
 export function readRetries({
   clientSettings,
 }: Pick<Pvfs2Config, "clientSettings">): ClientRetries {
-  const numberOf = (name: string, unit: number, usual: number): number => {
+  const numberOf = (name: string, unit: number, defaultValue: number): number => {
     const written = readInteger(lastSetting(clientSettings, name));
-    if (written === null) return usual;
+    if (written === null) return defaultValue;
     return written < 0 ? Number.POSITIVE_INFINITY : written * unit;
   };
   return {
@@ -68,7 +68,7 @@ export function readInteger(setting: Setting | null): number | null {
 }
 
 /** Returns the minimum time until a client gives up. */
-export function lastsMs({ limit, ...times }: ClientRetries): number {
+export function retryDurationMs({ limit, ...times }: ClientRetries): number {
   const attemptMs = Math.min(times.delayMs, times.answerMs, times.transferMs);
   return limit === 0 || attemptMs === 0 ? 0 : limit * attemptMs;
 }
@@ -92,6 +92,6 @@ export function betterRetries(now: ClientRetries, neededMs: number): ClientRetri
     answerMs: WAIT_MS,
     transferMs: WAIT_MS,
   };
-  const limit = Math.ceil((neededMs + neededMs / MARGIN) / lastsMs({ limit: 1, ...times }));
+  const limit = Math.ceil((neededMs + neededMs / MARGIN) / retryDurationMs({ limit: 1, ...times }));
   return { limit: Math.max(now.limit, limit), ...times };
 }

@@ -58,8 +58,8 @@ export function readDescription(
     required: ["fileSystem", "servers", "fenceDevices"],
     optional: ["port", "fstype", "spares", "pauseTolerance"],
   });
-  const text = (key: string, pattern: RegExp, expected: string, usual?: string): string =>
-    reader.text(root[key] ?? usual, [key], { pattern, expected });
+  const text = (key: string, pattern: RegExp, expected: string, defaultValue?: string): string =>
+    reader.text(root[key] ?? defaultValue, [key], { pattern, expected });
   const fileSystem = text("fileSystem", /^[\w-]{1,64}$/, "a name, such as pvfs2-fs");
   const port = Number(text("port", /^[1-9]\d{0,4}$/, "a TCP port, such as 3334", "3334"));
   if (port > 65_535) reader.report(["port"], `expected a TCP port up to 65535, got ${port}`);

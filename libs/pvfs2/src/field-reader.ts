@@ -40,7 +40,7 @@ export class FieldReader {
     const known = [...keys.required, ...keys.optional];
     if (!isMapping(value)) {
       this.report(path, `expected a mapping with ${keys.required.join(", ")}`);
-      return Object.fromEntries(keys.required.map((key) => [key, WRONG]));
+      return Object.fromEntries(keys.required.map((key) => [key, ALREADY_REPORTED]));
     }
     const fields: Record<string, unknown> = {};
     for (const key of Object.keys(value)) {
@@ -49,13 +49,13 @@ export class FieldReader {
     }
     for (const key of keys.required.filter((one) => !Object.hasOwn(fields, one))) {
       this.report([...path, key], "is missing");
-      fields[key] = WRONG;
+      fields[key] = ALREADY_REPORTED;
     }
     return fields;
   }
 
   list(value: unknown, path: FieldPath, most: number): readonly (readonly [unknown, FieldPath])[] {
-    if (value === WRONG) return [];
+    if (value === ALREADY_REPORTED) return [];
     if (!Array.isArray(value)) {
       this.report(path, "expected a list");
       return [];
@@ -68,7 +68,7 @@ export class FieldReader {
   }
 
   text(value: unknown, path: FieldPath, { pattern, expected }: TextRule): string {
-    if (value === WRONG) return "";
+    if (value === ALREADY_REPORTED) return "";
     if (typeof value === "string" && value.length <= TEXT_MAX && pattern.test(value)) return value;
     const got = typeof value === "string" ? `"${value.slice(0, 80)}"` : "a list or a mapping";
     this.report(path, `expected ${expected}, got ${value === "" ? "nothing" : got}`);
@@ -94,7 +94,7 @@ export class FieldReader {
 }
 
 /** Marks a field whose problem has already been reported. */
-const WRONG = Symbol("wrong");
+const ALREADY_REPORTED = Symbol("wrong");
 
 function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);

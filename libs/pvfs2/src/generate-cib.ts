@@ -11,7 +11,7 @@ import {
 } from "./cluster-description.ts";
 
 /** The path of the file system's configuration on every node. */
-export const CONF_PLACE: string = "/etc/pvfs2/pvfs2-fs.conf";
+export const CONF_PATH: string = "/etc/pvfs2/pvfs2-fs.conf";
 
 /** `pauseTolerance` is the value of the cluster property, such as `3s`. */
 export function generateCib(description: ClusterDescription, pauseTolerance: string): string {
@@ -128,7 +128,7 @@ function serverGroup(
       `${id}_daemon`,
       "PVFS2",
       {
-        fsconfig: CONF_PLACE,
+        fsconfig: CONF_PATH,
         alias: aliasOf(server, port),
         ip,
         port: String(port),

@@ -3,7 +3,7 @@
  * server.conf per server. Later releases and OrangeFS have a single file with a `<ServerOptions>`
  * section per server.
  */
-import { type ConfOption, type ConfSection, type ConfText, readConfText } from "./conf-text.ts";
+import { type ConfOption, type ConfSection, type ConfText, readConfText } from "./parse-conf.ts";
 import type { Finding } from "./finding.ts";
 
 export interface ConfFile {
@@ -70,7 +70,7 @@ export function readPvfs2Config(files: readonly ConfFile[]): Pvfs2Config {
   const findings = read.flatMap(({ name, text }) =>
     text.problems.map(({ line, message }) => errorAt(name, line, message)),
   );
-  if (main === undefined) return { ...NOTHING, findings: [whyNoMain(read)] };
+  if (main === undefined) return { ...NOTHING, findings: [noMainFileFinding(read)] };
   const servers = readServers(main, own, findings);
   const clientSettings = settingsOf(main, (option) => isGeneral(option.section));
   const defaults = main.text.sections.find(({ name }) => name === "defaults");
@@ -116,7 +116,7 @@ function isMain({ text }: ReadFile): boolean {
 /**
  * Explains why no file is a file system configuration. Other problems in such files are irrelevant.
  */
-function whyNoMain([first]: readonly ReadFile[]): Finding {
+function noMainFileFinding([first]: readonly ReadFile[]): Finding {
   const file = first?.name ?? "";
   const refusal = first?.text.sections.length === 0 ? first.text.problems[0] : undefined;
   if (refusal !== undefined) return errorAt(file, refusal.line, refusal.message);
@@ -177,12 +177,12 @@ function readServers(
   for (const { file, host } of hosts) {
     const isKnown = servers.some(({ addresses }) => includesAddress(addresses, host?.value ?? ""));
     if (isKnown || file.text.problems.length > 0) continue;
-    findings.push(errorAt(file.name, host?.line ?? 1, whyNobodys(file, host, main)));
+    findings.push(errorAt(file.name, host?.line ?? 1, unmatchedFileMessage(file, host, main)));
   }
   return servers;
 }
 
-function whyNobodys(file: ReadFile, host: Setting | null, main: ReadFile): string {
+function unmatchedFileMessage(file: ReadFile, host: Setting | null, main: ReadFile): string {
   if (isMain(file)) {
     return `this file defines another file system than ${main.name}: check one at a time`;
   }
@@ -261,7 +261,7 @@ function unknownAliases(main: ReadFile, servers: readonly Pvfs2Server[]): readon
  * The sections in which each failover-related option is allowed. Anywhere else, pvfs2-server
  * rejects the whole file.
  */
-const PLACES: Readonly<Record<string, readonly string[]>> = {
+const ALLOWED_SECTIONS: Readonly<Record<string, readonly string[]>> = {
   trovesyncmeta: ["storagehints"],
   trovesyncdata: ["storagehints"],
   tcpbindspecific: ["defaults", "serveroptions"],
@@ -281,7 +281,7 @@ function misplaced(read: readonly ReadFile[]): readonly Finding[] {
   return read.flatMap(({ name: file, text }) =>
     text.options.flatMap(({ name, line, section }) => {
       const key = name.toLowerCase();
-      const places = Object.hasOwn(PLACES, key) ? PLACES[key]! : null;
+      const places = Object.hasOwn(ALLOWED_SECTIONS, key) ? ALLOWED_SECTIONS[key]! : null;
       const isOldForm = section.parent === null && places?.includes("defaults") === true;
       if (places === null || isOldForm || places.includes(section.name)) return [];
       const where = section.parent === null ? "outside any section" : `in <${section.name}>`;

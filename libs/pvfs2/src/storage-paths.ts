@@ -43,7 +43,7 @@ export function plainPath(path: string): string {
 }
 
 /** True if the path is the directory or lies inside it. */
-export function liesIn(path: string, directory: string): boolean {
+export function isWithin(path: string, directory: string): boolean {
   const outer = plainPath(directory);
   return path === outer || path.startsWith(outer === "/" ? outer : `${outer}/`);
 }

@@ -2,11 +2,11 @@
  * Determines from the scheduler's decision whether a resource move is complete, in progress or
  * impossible. Pure.
  */
-import type { Cib, MoveWish } from "@quorate/cib";
+import type { Cib, MoveSpec } from "@quorate/cib";
 import { readState, schedule } from "./schedule.ts";
 import type { Assignment, ClusterState, ResourceTree } from "./types.ts";
 
-export type MoveGoal = Omit<MoveWish, "endMs">;
+export type MoveGoal = Omit<MoveSpec, "endMs">;
 
 export interface MoveOutlook {
   /**
@@ -52,7 +52,7 @@ export function moveSubject(
   cib: Cib,
   nowMs: number,
   resource: string,
-): Pick<MoveWish, "role"> & { readonly nodes: readonly string[] } {
+): Pick<MoveSpec, "role"> & { readonly nodes: readonly string[] } {
   const { tree, resources } = readState(cib, nowMs);
   const parts = partsOf(tree, resource);
   const isPromotable = tree.some(

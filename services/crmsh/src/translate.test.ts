@@ -13,14 +13,14 @@ function meaningOf(line: string): string {
 }
 
 test("lists the skipped steps after a failure", async () => {
-  let told = "";
-  const environment = fakeCliEnvironment({ writeError: (text: string) => void (told += text) });
+  let reported = "";
+  const environment = fakeCliEnvironment({ writeError: (text: string) => void (reported += text) });
   const code = await runCrmsh(
     translate(["resource", "restart", "web"])!,
     environment,
     async (args) => (args.includes("--wait") ? 124 : 0),
   );
-  expect([code, told]).toEqual([
+  expect([code, reported]).toEqual([
     124,
     "Not done:\n  quorate crm crm_resource -r web -m -p target-role -v Started\n",
   ]);

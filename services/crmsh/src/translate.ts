@@ -2,9 +2,9 @@
  * Translates crmsh command lines such as `crm resource stop web`, `crm node standby` and `crm
  * status`. Pure.
  */
-import { NODE_WORDS } from "./node-words.ts";
-import { RESOURCE_WORDS } from "./resource-words.ts";
-import { type Meaning, type Word, calls, refused, tool } from "./words.ts";
+import { NODE_COMMANDS } from "./node-commands.ts";
+import { RESOURCE_COMMANDS } from "./resource-commands.ts";
+import { type Meaning, type Subcommand, calls, refused, tool } from "./subcommand.ts";
 
 export type Translation = Meaning | { readonly kind: "usage"; readonly problem: string };
 
@@ -27,7 +27,7 @@ const STATUS_FLAGS: Readonly<Record<string, string>> = {
   html: "--output-as=html",
 };
 
-const STATUS: Word = {
+const STATUS: Subcommand = {
   usage: `[${Object.keys(STATUS_FLAGS).join("|")}]`,
   make(args) {
     const flags = args.map((word) =>
@@ -37,7 +37,7 @@ const STATUS: Word = {
   },
 };
 
-const AGENTS: Word = {
+const AGENTS: Subcommand = {
   usage: "list CLASS [PROVIDER], or info AGENT",
   make([verb = "", first, second, ...more]) {
     if (first === undefined || more.length > 0) return null;
@@ -52,7 +52,7 @@ const AGENTS: Word = {
 const IN_YAML = "nodes, addresses and keys are in quorate.yaml: see deploy/README.md";
 
 /** The top-level `crm` commands that have no subcommand table. */
-const TOP_WORDS: Readonly<Record<string, Word>> = {
+const TOP_COMMANDS: Readonly<Record<string, Subcommand>> = {
   status: STATUS,
   st: STATUS,
   configure: { usage: "...", make: (args) => calls(["configure", ...args]) },
@@ -71,7 +71,7 @@ const TOP_WORDS: Readonly<Record<string, Word>> = {
   template: refused("write the statements into a file: quorate configure load update FILE"),
 };
 
-const CIB_WORDS: Readonly<Record<string, Word>> = {
+const CIB_COMMANDS: Readonly<Record<string, Subcommand>> = {
   new: ofShadow("-c"),
   reset: ofShadow("-r"),
   use: ofShadow("-s"),
@@ -80,7 +80,7 @@ const CIB_WORDS: Readonly<Record<string, Word>> = {
   diff: { usage: "", make: () => calls(tool("crm_shadow", "-d")) },
 };
 
-function ofShadow(flag: string, ...more: readonly string[]): Word {
+function ofShadow(flag: string, ...more: readonly string[]): Subcommand {
   return {
     usage: "NAME",
     make: ([name, ...rest]) =>
@@ -98,10 +98,10 @@ function ofShadow(flag: string, ...more: readonly string[]): Word {
   };
 }
 
-const LEVELS: Readonly<Record<string, Readonly<Record<string, Word>>>> = {
-  resource: RESOURCE_WORDS,
-  node: NODE_WORDS,
-  cib: CIB_WORDS,
+const LEVELS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
+  resource: RESOURCE_COMMANDS,
+  node: NODE_COMMANDS,
+  cib: CIB_COMMANDS,
 };
 
 /** Global crm flags that are ignored, because no command prompts and every command waits. */
@@ -112,7 +112,7 @@ export function translate(args: readonly string[]): Translation | null {
   const from = args.findIndex((arg) => !IGNORED.test(arg));
   const [first = "", ...rest] = from < 0 ? [] : args.slice(from);
   const name = first.startsWith("conf") && "configure".startsWith(first) ? "configure" : first;
-  if (Object.hasOwn(TOP_WORDS, name)) return meaningOf(TOP_WORDS[name]!, `crm ${name}`, rest);
+  if (Object.hasOwn(TOP_COMMANDS, name)) return meaningOf(TOP_COMMANDS[name]!, `crm ${name}`, rest);
   const words = Object.hasOwn(LEVELS, name) ? LEVELS[name]! : null;
   if (words === null) return null;
   const [verb = "", ...behind] = rest;
@@ -122,7 +122,7 @@ export function translate(args: readonly string[]): Translation | null {
   return { kind: "usage", problem: `crm ${name} takes one of ${known}${found}` };
 }
 
-function meaningOf(word: Word, command: string, args: readonly string[]): Translation {
+function meaningOf(word: Subcommand, command: string, args: readonly string[]): Translation {
   const meaning = word.make(args);
   if (meaning !== null) return meaning;
   return { kind: "usage", problem: `usage: ${command} ${word.usage}`.trimEnd() };

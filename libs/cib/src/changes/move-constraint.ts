@@ -5,9 +5,9 @@
 import type { CibOperation, XmlElement } from "../types.ts";
 import { attribute, child, children, descendants, findById, makeElement } from "../xml/element.ts";
 import { serializeXml } from "../xml/serialize-xml.ts";
-import { BAN_PREFIX, PREFER_PREFIX } from "./small-edits.ts";
+import { BAN_PREFIX, PREFER_PREFIX } from "./edit-helpers.ts";
 
-export interface MoveWish {
+export interface MoveSpec {
   readonly resource: string;
   readonly node: string;
   /** "prefer" pins the resource to the node; "ban" keeps it off the node. */
@@ -18,13 +18,13 @@ export interface MoveWish {
   readonly endMs: number | null;
 }
 
-export function moveId({ resource, node, kind }: Omit<MoveWish, "endMs" | "role">): string {
+export function moveId({ resource, node, kind }: Omit<MoveSpec, "endMs" | "role">): string {
   return kind === "ban" ? `${BAN_PREFIX}${resource}-on-${node}` : PREFER_PREFIX + resource;
 }
 
-export function moveConstraint(wish: MoveWish): XmlElement {
-  const { resource, node, kind, role, endMs } = wish;
-  const id = moveId(wish);
+export function moveConstraint(move: MoveSpec): XmlElement {
+  const { resource, node, kind, role, endMs } = move;
+  const id = moveId(move);
   const score = kind === "ban" ? "-INFINITY" : "INFINITY";
   const common = { id, rsc: resource, role };
   if (endMs === null) return makeElement("rsc_location", { ...common, node, score });

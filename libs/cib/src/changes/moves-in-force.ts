@@ -2,7 +2,7 @@
 import type { XmlElement } from "../types.ts";
 import { attribute, child, children } from "../xml/element.ts";
 import { endOfMove, nodeOfMove } from "./move-constraint.ts";
-import { BAN_PREFIX, PREFER_PREFIX } from "./small-edits.ts";
+import { BAN_PREFIX, PREFER_PREFIX } from "./edit-helpers.ts";
 
 export interface MoveInForce {
   /** The id of the constraint. */

@@ -2,17 +2,17 @@
  * Builds the CIB operations for common administrative changes, for both the CLI and the gRPC API.
  * Pure.
  */
-import { nodeAttributeXml } from "../pair-edit.ts";
+import { nodeAttributeXml } from "../nvpair-edit.ts";
 import type { CibOperation, XmlElement } from "../types.ts";
 import {
-  type MoveWish,
+  type MoveSpec,
   moveConstraint,
   moveId,
   putConstraint,
   removeConstraints,
 } from "./move-constraint.ts";
 import { movesInForce } from "./moves-in-force.ts";
-import { metaAttributeXml, movesOf } from "./small-edits.ts";
+import { metaAttributeXml, movesOf } from "./edit-helpers.ts";
 
 /**
  * Returns the operations for a move. The new constraint is written first, so that the resource does
@@ -20,14 +20,14 @@ import { metaAttributeXml, movesOf } from "./small-edits.ts";
  */
 export function moveOperations(
   root: XmlElement,
-  wish: MoveWish,
+  move: MoveSpec,
   nowMs: number,
 ): readonly CibOperation[] {
-  const put = putConstraint(root, moveConstraint(wish));
+  const put = putConstraint(root, moveConstraint(move));
   const older = movesInForce(root).filter(({ id, resource, kind, node, endMs }) => {
     const isOver = endMs !== null && endMs <= nowMs;
-    const isOpposed = kind !== wish.kind && node === wish.node;
-    return resource === wish.resource && id !== moveId(wish) && (isOver || isOpposed);
+    const isOpposed = kind !== move.kind && node === move.node;
+    return resource === move.resource && id !== moveId(move) && (isOver || isOpposed);
   });
   return older.length === 0 ? [put] : [put, removeConstraints(older.map(({ id }) => id))];
 }

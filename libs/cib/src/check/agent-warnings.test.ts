@@ -114,9 +114,9 @@ test.each([
 });
 
 test("warns about a missing agent, but not about one without metadata", () => {
-  const said =
+  const reported =
     "disk: ocf:test:mount is not installed on this machine; did you mean ocf:test:mount?";
-  expect(warningsOf(disk(""), ABSENT)).toEqual([said]);
+  expect(warningsOf(disk(""), ABSENT)).toEqual([reported]);
   expect(warningsOf(disk(set("speed")), null)).toEqual([]);
 });
 

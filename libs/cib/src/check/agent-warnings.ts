@@ -185,7 +185,7 @@ function missingNames(
     .map(({ name }) => name);
 }
 
-const AROUND: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
+const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 
 /**
  * Returns the names of all parameters that the resource may receive: its own, its template's and
@@ -196,7 +196,7 @@ function givenNames(root: XmlElement, resource: XmlElement): ReadonlySet<string>
   const resources = child(child(root, "configuration") ?? root, "resources") ?? root;
   // A clone may hold a group
   const around = [...resources.children, ...resources.children.flatMap((one) => one.children)]
-    .filter((one) => AROUND.has(one.name) && child(one, "instance_attributes") !== null)
+    .filter((one) => CONTAINERS.has(one.name) && child(one, "instance_attributes") !== null)
     .filter((one) => [...descendants(one)].includes(resource));
   const template = templateOf(root, resource);
   const inner = [resource, ...(template === null ? [] : [template])].flatMap((one) => [

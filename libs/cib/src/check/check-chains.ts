@@ -19,7 +19,7 @@ const ENDS: Readonly<Record<string, readonly [string, string]>> = {
 export function checkChains(position: Position, issues: IssueList): void {
   for (const [name, ends] of Object.entries(ENDS)) {
     const constraints = children(position.element, name);
-    const { length, from } = longestChain(readTies(constraints, ends));
+    const { length, from } = longestChain(readEdges(constraints, ends));
     if (length > CHAIN_MAX)
       issues.add(
         "error",
@@ -29,13 +29,13 @@ export function checkChains(position: Position, issues: IssueList): void {
   }
 }
 
-type Ties = ReadonlyMap<string, readonly string[]>;
+type Edges = ReadonlyMap<string, readonly string[]>;
 
-function readTies(
+function readEdges(
   constraints: readonly XmlElement[],
   [one, other]: readonly [string, string],
-): Ties {
-  const ties = new Map<string, string[]>();
+): Edges {
+  const edges = new Map<string, string[]>();
   for (const constraint of constraints) {
     const listed = children(constraint, "resource_set").flatMap(readRow);
     const row =
@@ -43,12 +43,12 @@ function readTies(
     for (const [at, from] of row.slice(0, -1).entries()) {
       const to = row[at + 1] ?? null;
       if (from === null || to === null) continue;
-      const known = ties.get(from);
-      if (known === undefined) ties.set(from, [to]);
+      const known = edges.get(from);
+      if (known === undefined) edges.set(from, [to]);
       else known.push(to);
     }
   }
-  return ties;
+  return edges;
 }
 
 /**
@@ -63,13 +63,13 @@ function readRow(set: XmlElement): (string | null)[] {
  * Visits each resource once. In a graph with cycles, the result may therefore be shorter than the
  * longest chain.
  */
-function longestChain(ties: Ties): { readonly length: number; readonly from: string } {
+function longestChain(edges: Edges): { readonly length: number; readonly from: string } {
   const lengths = new Map<string, number>();
   let longest = { length: 0, from: "" };
-  for (const start of ties.keys()) {
+  for (const start of edges.keys()) {
     const open = lengths.has(start) ? [] : [start];
     for (let at = open.at(-1); at !== undefined; at = open.at(-1)) {
-      const next: readonly string[] = ties.get(at) ?? [];
+      const next: readonly string[] = edges.get(at) ?? [];
       if (!lengths.has(at)) {
         lengths.set(at, 0);
         open.push(...next.filter((one) => !lengths.has(one)));

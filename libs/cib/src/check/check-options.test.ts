@@ -3,7 +3,7 @@
  * metadata`).
  */
 import { describe, expect, test } from "vitest";
-import { OPTIONS_WITHOUT_EFFECT } from "../options/option-names.ts";
+import { OPTIONS_WITHOUT_EFFECT } from "../options/obsolete-options.ts";
 import { CLUSTER_OPTIONS } from "../options/option-table.ts";
 import { parseXml } from "../xml/parse-xml.ts";
 import { checkCib } from "./check-cib.ts";
@@ -21,8 +21,10 @@ const pair = (name: string, value: string): string =>
 
 /** Returns the messages about a cluster option's value, without the "has no effect" warning. */
 function aboutCluster(name: string, value: string): string[] {
-  const said = messages(`<cluster_property_set id="o">${pair(name, value)}</cluster_property_set>`);
-  return said.filter((message) => !message.includes("has no effect"));
+  const reported = messages(
+    `<cluster_property_set id="o">${pair(name, value)}</cluster_property_set>`,
+  );
+  return reported.filter((message) => !message.includes("has no effect"));
 }
 
 function aboutResource(name: string, value: string): string[] {
@@ -115,10 +117,10 @@ test("every cluster option is in one of these groups, an enum, or free text", ()
 describe("options without effect", () => {
   test.each([...OPTIONS_WITHOUT_EFFECT.keys()])("warns that %s has no effect", (name) => {
     expect(CLUSTER_OPTIONS).toHaveProperty(name);
-    const said = messages(
+    const reported = messages(
       `<cluster_property_set id="o">${pair(name, "#default")}</cluster_property_set>`,
     );
-    expect(said).toEqual([]);
+    expect(reported).toEqual([]);
     const given = messages(
       `<cluster_property_set id="o">${pair(name, "10")}</cluster_property_set>`,
     );

@@ -8,7 +8,7 @@ import {
   LEGACY_META_ATTRIBUTES,
   LEGACY_OPERATION_OPTIONS,
   OPTIONS_WITHOUT_EFFECT,
-} from "../options/option-names.ts";
+} from "../options/obsolete-options.ts";
 import {
   ALERT_OPTIONS,
   CLUSTER_OPTIONS,

@@ -13,8 +13,8 @@ import { pathOf } from "./issue-list.ts";
  * Roles that exist without an `acl_role` element. They are defined in built-in-roles.ts of
  * `@quorate/access`.
  */
-export const READY_ROLES = ["observer", "operator", "administrator"] as const;
-const READY: ReadonlySet<string> = new Set(READY_ROLES);
+export const BUILT_IN_ROLES = ["observer", "operator", "administrator"] as const;
+const BUILT_IN: ReadonlySet<string> = new Set(BUILT_IN_ROLES);
 
 const RESOURCE_NAMES = new Set(["primitive", "group", "clone", "master", "bundle", "template"]);
 const BUNDLE_CONTAINERS = new Set(["docker", "podman", "rkt"]);
@@ -149,7 +149,12 @@ function checkOthers(
   const isKnown = id === null || known.byId.has(id) || known.nodes.has(id.toLowerCase());
   if (element.name === "obj_ref" && !isKnown)
     warn(`obj_ref refers to "${id}", which does not exist`);
-  if (element.name === "role" && id !== null && known.byId.get(id) !== "acl_role" && !READY.has(id))
+  if (
+    element.name === "role" &&
+    id !== null &&
+    known.byId.get(id) !== "acl_role" &&
+    !BUILT_IN.has(id)
+  )
     warn(`role "${id}" is not defined by an acl_role`);
   if (element.name === "rsc_location") checkNode(attribute(element, "node"), known, warn);
   if (element.name !== "fencing-level") return;

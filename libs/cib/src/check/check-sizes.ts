@@ -34,10 +34,10 @@ export function checkSizes(position: Position, issues: IssueList): void {
   }
   if (element.name === "constraints") checkChains(position, issues);
   for (const inner of element.children)
-    if (WAYS.has(inner.name)) checkSizes({ element: inner, above: position }, issues);
+    if (CHECKED_CONTAINERS.has(inner.name)) checkSizes({ element: inner, above: position }, issues);
 }
 
-const WAYS: ReadonlySet<string> = new Set([
+const CHECKED_CONTAINERS: ReadonlySet<string> = new Set([
   "configuration",
   "nodes",
   "resources",

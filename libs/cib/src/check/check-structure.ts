@@ -2,7 +2,7 @@
 import type { Alternative, ChildRule, ElementRule, Schema } from "../schema/schema-notation.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute } from "../xml/element.ts";
-import { specialProblems } from "./check-special.ts";
+import { valueDependentProblems } from "./value-dependent-rules.ts";
 import { checkValue } from "./check-values.ts";
 import type { IssueList, Position } from "./issue-list.ts";
 
@@ -27,8 +27,9 @@ export function checkStructure(
   if (rule === undefined) return;
   checkAttributes(position, rule, options);
   if (rule.demanding) checkDemands(position, rule, options);
-  const problems = specialProblems(element);
-  if (problems.length > 0) problems.forEach((problem) => tell(options, position, "error", problem));
+  const problems = valueDependentProblems(element);
+  if (problems.length > 0)
+    problems.forEach((problem) => report(options, position, "error", problem));
   // Indexed loop: a large status section has tens of thousands of elements, and iterators would be
   // a third of the cost
   for (let at = 0; at < element.children.length; at += 1) {
@@ -36,7 +37,7 @@ export function checkStructure(
     if (inner.name === options.stopAt) continue;
     const below = { element: inner, above: position };
     if (!rule.children.has(inner.name))
-      tell(options, below, "error", unexpectedChild(inner, element, rule));
+      report(options, below, "error", unexpectedChild(inner, element, rule));
     else if (options.isFlat !== true) checkStructure(below, schema, options);
   }
 }
@@ -51,7 +52,7 @@ function checkDemands(
   for (const [name, range] of counted) checkCount(position, name, range, options);
 }
 
-function tell(
+function report(
   { issues, lenient }: StructureOptions,
   position: Position,
   severity: "error" | "warning",
@@ -66,7 +67,7 @@ function checkAttributes(position: Position, rule: ElementRule, options: Structu
     const expected = rule.attributes.get(name);
     if (expected === undefined) {
       if (!rule.open)
-        tell(
+        report(
           options,
           position,
           "error",
@@ -78,7 +79,7 @@ function checkAttributes(position: Position, rule: ElementRule, options: Structu
     const value = attributes[name] ?? "";
     const problem = checkValue(expected.kind, value);
     if (problem !== null)
-      tell(
+      report(
         options,
         position,
         problem.severity,
@@ -87,7 +88,7 @@ function checkAttributes(position: Position, rule: ElementRule, options: Structu
   }
   for (const name of rule.required)
     if (!Object.hasOwn(attributes, name))
-      tell(options, position, "error", `<${owner}> lacks the attribute ${name}`);
+      report(options, position, "error", `<${owner}> lacks the attribute ${name}`);
 }
 
 function checkCount(
@@ -99,9 +100,9 @@ function checkCount(
   const { element } = position;
   let count = 0;
   for (const inner of element.children) if (inner.name === name) count += 1;
-  if (count < least) tell(options, position, "error", `<${element.name}> lacks <${name}>`);
+  if (count < least) report(options, position, "error", `<${element.name}> lacks <${name}>`);
   if (count > most)
-    tell(
+    report(
       options,
       position,
       "error",
@@ -124,8 +125,8 @@ function checkExactlyOne(
   if (begun.length === 1 && complete.length === 1) return;
   const choice = alternatives.map((alternative) => alternative.join(" and ")).join(", or ");
   if (begun.length > 1)
-    tell(options, position, "error", `<${element.name}> has more than one of: ${choice}`);
-  else tell(options, position, "error", `<${element.name}> needs ${choice}`);
+    report(options, position, "error", `<${element.name}> has more than one of: ${choice}`);
+  else report(options, position, "error", `<${element.name}> needs ${choice}`);
 }
 
 function checkAtMostOne(
@@ -136,7 +137,7 @@ function checkAtMostOne(
   const { element } = position;
   const given = alternatives.flat().filter((member) => has(element, member));
   if (given.length > 1)
-    tell(
+    report(
       options,
       position,
       "error",

@@ -1,5 +1,5 @@
 /** Validates an attribute value against its kind in the schema. */
-import { compilePattern } from "../pattern.ts";
+import { compilePattern } from "../posix-regex.ts";
 import { WORDS, isWordKind } from "../schema/schema-notation.ts";
 import type { ValueKind } from "../schema/schema-notation.ts";
 import { parseTimeMs, readIntervalMs } from "../values.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseCib } from "../cib.ts";
-import { earlyErrors, liveErrors, runtimeWarnings } from "./live-limits.ts";
+import { unfinishedUpgradeErrors, liveErrors, runtimeWarnings } from "./live-limits.ts";
 
 const primitive = (id: string, inner = ""): string =>
   `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${inner}</primitive>`;
@@ -103,6 +103,6 @@ test("unfencing is rejected until the upgrade is finished", () => {
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>${resources.join("")}</resources><constraints/></configuration><status/></cib>`,
   );
   if (!parsed.ok) throw new Error("the document is valid");
-  const places = earlyErrors(parsed.value.cib.root).map(({ path }) => path.slice(-17));
+  const places = unfinishedUpgradeErrors(parsed.value.cib.root).map(({ path }) => path.slice(-17));
   expect(places).toEqual(['nvpair[@id="a-n"]', 'nvpair[@id="c-n"]']);
 });

@@ -9,13 +9,13 @@ import { clusterValue } from "../options/read-option.ts";
 import type { XmlElement } from "../types.ts";
 import { parseBoolean, parseWord } from "../values.ts";
 import { attribute, child, descendants } from "../xml/element.ts";
-import { remembered } from "../xml/remembered.ts";
+import { memoized } from "../xml/memoize.ts";
 import { liveIssue } from "./live-issue.ts";
 import { sizeErrors } from "./live-sizes.ts";
 import { promotionWarnings } from "./promotion-warnings.ts";
 
 /** Agents that need Corosync membership, as "provider type". */
-const OF_COROSYNC: ReadonlySet<string> = new Set([
+const COROSYNC_AGENTS: ReadonlySet<string> = new Set([
   "pacemaker controld",
   "pacemaker o2cb",
   "ocfs2 o2cb",
@@ -29,7 +29,7 @@ export function runtimeWarnings(root: XmlElement): Issue[] {
   const configuration = child(root, "configuration") ?? root;
   const ofAgents = [...descendants(configuration)].flatMap((element) => {
     const agent = `${attribute(element, "provider") ?? ""} ${attribute(element, "type") ?? ""}`;
-    if (element.name !== "primitive" || !OF_COROSYNC.has(agent)) return [];
+    if (element.name !== "primitive" || !COROSYNC_AGENTS.has(agent)) return [];
     const message =
       "this resource will not start: the kernel lock manager (DLM) needs Corosync, which this " +
       "cluster does not run. GFS2, OCFS2 and shared LVM depend on DLM";
@@ -60,12 +60,12 @@ function quorumWarnings(root: XmlElement): Issue[] {
 
 /** Returns the errors that prevent loading the CIB into a live cluster, in document order. */
 export function liveErrors(root: XmlElement): Issue[] {
-  return [...unknownIn(child(root, "configuration") ?? root), ...sizeErrors(root)];
+  return [...unsupportedIn(child(root, "configuration") ?? root), ...sizeErrors(root)];
 }
 
-const unknownIn = remembered((element): readonly Issue[] => {
+const unsupportedIn = memoized((element): readonly Issue[] => {
   const problem = liveProblem(element);
-  const below = element.children.flatMap(unknownIn);
+  const below = element.children.flatMap(unsupportedIn);
   if (problem === null) return below;
   const message = `${problem}; this release supports that only in simulation`;
   return [liveIssue("error", element, message), ...below];
@@ -75,7 +75,7 @@ const unknownIn = remembered((element): readonly Issue[] => {
  * Returns the additional errors that apply until a rolling upgrade is finished, in document order.
  * Unfencing is rejected because a DC of an older version would unfence a node repeatedly.
  */
-export function earlyErrors(root: XmlElement): Issue[] {
+export function unfinishedUpgradeErrors(root: XmlElement): Issue[] {
   const configuration = child(root, "configuration") ?? root;
   const message =
     "unfencing is not available until all nodes are upgraded; then run `quorate upgrade finish`";

@@ -5,7 +5,7 @@
 import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { attribute, child, children, descendants } from "../xml/element.ts";
-import { remembered } from "../xml/remembered.ts";
+import { memoized } from "../xml/memoize.ts";
 import { liveIssue } from "./live-issue.ts";
 
 /** Linux's limit for one environment string, including the final NUL (MAX_ARG_STRLEN). */
@@ -24,7 +24,7 @@ export function sizeErrors(root: XmlElement): readonly Issue[] {
   return resources === null ? [] : errorsOf(resources);
 }
 
-const errorsOf = remembered((resources): readonly Issue[] => {
+const errorsOf = memoized((resources): readonly Issue[] => {
   const values = [...descendants(resources)].filter(isAttributeSet).flatMap(longValues);
   const sizes = primitiveSizes(resources, { inherited: 0, templates: templatesOf(resources) });
   const problem = `the parameters of this resource exceed ${RESOURCE_BYTES_MAX} bytes in total`;

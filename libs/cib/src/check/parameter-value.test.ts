@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { expectedValue } from "./parameter-value.ts";
 
 const select = { type: "select", options: ["onoff", "cycle"], default: "onoff" };
-const of = (type: string, usual: string | null = null) => ({ type, default: usual });
+const of = (type: string, defaultValue: string | null = null) => ({ type, default: defaultValue });
 
 test.each([
   [of("integer"), "12", null],

@@ -19,18 +19,20 @@ const TYPES: Readonly<Record<string, readonly [pattern: RegExp, expected: string
 
 /** Describes the expected value, or returns null if the value is valid or cannot be checked. */
 export function expectedValue(
-  { type = "string", options = [], default: usual }: TypedParameter,
+  { type = "string", options = [], default: defaultValue }: TypedParameter,
   given: string,
 ): string | null {
   const value = given.trim();
   if (value === "") return null;
   if (options.length > 0) {
-    const isListed = [usual, ...options].some((one) => one?.toLowerCase() === value.toLowerCase());
+    const isListed = [defaultValue, ...options].some(
+      (one) => one?.toLowerCase() === value.toLowerCase(),
+    );
     return isListed ? null : `one of ${options.join(", ")}`;
   }
   const [pattern, expected] = Object.hasOwn(TYPES, type) ? TYPES[type]! : [];
   if (pattern === undefined || expected === undefined || pattern.test(value)) return null;
   // Some agents declare the wrong type. Skip the check if their own default fails it too
-  const isMeant = (usual ?? "") === "" || pattern.test(usual!.trim());
+  const isMeant = (defaultValue ?? "") === "" || pattern.test(defaultValue!.trim());
   return isMeant ? expected : null;
 }

@@ -91,6 +91,6 @@ test.each<Given & { readonly name: string; readonly want: string | null }>([
     want: null,
   },
 ])("$name", ({ want, ...given }) => {
-  const told = want === null ? [] : [`3: store-clone is not promotable, but ${want}`];
-  expect(warningsOf(given)).toEqual(told);
+  const expected = want === null ? [] : [`3: store-clone is not promotable, but ${want}`];
+  expect(warningsOf(given)).toEqual(expected);
 });

@@ -9,7 +9,7 @@ import { attribute, child, descendants } from "../xml/element.ts";
 import { liveIssue } from "./live-issue.ts";
 
 /** Meta attributes that apply only to promotable clones. */
-const OF_PROMOTABLE: ReadonlySet<string> = new Set([
+const PROMOTABLE_ONLY: ReadonlySet<string> = new Set([
   "master-max",
   "master-node-max",
   "promoted-max",
@@ -58,7 +58,7 @@ function reasonOf(clone: XmlElement, asked: ReadonlyMap<string, string>): string
   const constraint = ids.map((id) => asked.get(id)).find((found) => found !== undefined);
   if (constraint !== undefined) return `constraint ${constraint} requires a promoted instance`;
   const option = metaPairs(clone).map((pair) => attribute(pair, "name") ?? "");
-  const only = option.find((name) => OF_PROMOTABLE.has(name));
+  const only = option.find((name) => PROMOTABLE_ONLY.has(name));
   if (only !== undefined) return `its ${only} is for promotable clones only`;
   const monitor = parts.find((part) => part.name === "op" && isPromoted(attribute(part, "role")));
   if (monitor === undefined) return null;

@@ -4,7 +4,7 @@
  */
 import type { Issue } from "@quorate/core";
 import { liveIssue } from "../check/live-issue.ts";
-import { freeId } from "../pair-edit.ts";
+import { freeId } from "../nvpair-edit.ts";
 import type { CibOperation, XmlElement } from "../types.ts";
 import { readIntervalMs } from "../values.ts";
 import { attribute, child, descendants, makeElement } from "../xml/element.ts";

@@ -12,12 +12,12 @@ export interface PreferredTag {
   readonly score: number;
 }
 
-const USUAL_SCORE = 100;
+const DEFAULT_SCORE = 100;
 
 /** Parses `ssd` or `ssd:500`. Returns null if the text is invalid. */
 export function parsePreferredTag(text: string): PreferredTag | null {
   const [tag = "", score, more] = text.trim().split(":");
   if (tag === "" || more !== undefined) return null;
-  if (score === undefined) return { tag, score: USUAL_SCORE };
+  if (score === undefined) return { tag, score: DEFAULT_SCORE };
   return isNumber(score) ? { tag, score: parseScore(score) } : null;
 }

@@ -31,7 +31,7 @@ import {
 type Text = string | null | undefined;
 
 type MeaningOf<O extends Option> =
-  | Extract<O["usual"], null>
+  | Extract<O["defaultValue"], null>
   | (O["kind"] extends "boolean"
       ? boolean
       : O["kind"] extends "text"
@@ -74,16 +74,16 @@ export function readOperationOption<N extends OperationOptionName>(
   return read(OPERATION[name], text) as OperationValue<N>;
 }
 
-function read({ kind, usual, older = [] }: Option, text: Text): Option["usual"] {
-  if (text === null || text === undefined) return usual;
-  return parseOption(kind, text) ?? parseWord(text, older) ?? usual;
+function read({ kind, defaultValue, older = [] }: Option, text: Text): Option["defaultValue"] {
+  if (text === null || text === undefined) return defaultValue;
+  return parseOption(kind, text) ?? parseWord(text, older) ?? defaultValue;
 }
 
 /** Pacemaker keeps counts and delays in 31 bits. */
 const INT_MAX = 2 ** 31 - 1;
 
 /** Returns null if the text is invalid for this kind. */
-function parseOption(kind: OptionKind, text: string): Option["usual"] {
+function parseOption(kind: OptionKind, text: string): Option["defaultValue"] {
   if (typeof kind !== "string") return parseWord(text, kind);
   switch (kind) {
     case "text":

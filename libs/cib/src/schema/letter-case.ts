@@ -9,10 +9,10 @@ import { CONFIGURATION_SCHEMA } from "./schema-configuration.ts";
 import { WORDS, isWordKind } from "./schema-notation.ts";
 
 /** Returns the same object if nothing needs to change. */
-export function withUsualCase(element: XmlElement): XmlElement {
+export function withCanonicalCase(element: XmlElement): XmlElement {
   if (element.name === "status") return element;
   const changes = changesOf(element);
-  const children = element.children.map(withUsualCase);
+  const children = element.children.map(withCanonicalCase);
   const isSame = children.every((child, at) => child === element.children[at]);
   if (changes.length === 0 && isSame) return element;
   const attributes = { ...element.attributes, ...Object.fromEntries(changes) };
@@ -23,12 +23,12 @@ function changesOf({ name, attributes }: XmlElement): readonly (readonly [string
   const rules = CONFIGURATION_SCHEMA.get(name)?.attributes;
   if (rules === undefined) return [];
   return Object.entries(attributes).flatMap(([key, value]) => {
-    const usual = usualForm(rules.get(key)?.kind ?? "text", value);
-    return usual === null || usual === value ? [] : [[key, usual] as const];
+    const canonical = canonicalForm(rules.get(key)?.kind ?? "text", value);
+    return canonical === null || canonical === value ? [] : [[key, canonical] as const];
   });
 }
 
-function usualForm(kind: string, value: string): string | null {
+function canonicalForm(kind: string, value: string): string | null {
   if (kind === "boolean") return parseWord(value.trim(), ["true", "false"]);
   return isWordKind(kind) ? parseWord(value, WORDS[kind]) : null;
 }

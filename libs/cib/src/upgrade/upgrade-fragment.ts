@@ -7,7 +7,7 @@
 import type { Issue } from "@quorate/core";
 import { IssueList } from "../check/issue-list.ts";
 import type { Position } from "../check/issue-list.ts";
-import { withUsualCase } from "../schema/letter-case.ts";
+import { withCanonicalCase } from "../schema/letter-case.ts";
 import type { CibOperation, XmlElement } from "../types.ts";
 import {
   attribute,
@@ -34,20 +34,20 @@ export function upgradeFragment(
   given: XmlElement,
   operation: Pick<CibOperation, "kind" | "section">,
 ): UpgradedFragment {
-  return upgradeForms(withUsualCase(given), operation);
+  return upgradeForms(withCanonicalCase(given), operation);
 }
 
 function upgradeForms(
   xml: XmlElement,
   { kind, section }: Pick<CibOperation, "kind" | "section">,
 ): UpgradedFragment {
-  const way = isOld(xml) ? wayTo(xml, section) : null;
-  if (way === null) return { xml, issues: [] };
+  const ancestors = isOld(xml) ? ancestorsOf(xml, section) : null;
+  if (ancestors === null) return { xml, issues: [] };
   const refusal = kind === "modify" ? incomplete(xml) : null;
   if (refusal !== null) return { xml, issues: [refusal] };
 
   const given = kind === "modify" ? withOpenIntervals(xml) : xml;
-  const document = way.reduceRight((inner, outer) => withChildren(outer, [inner]), given);
+  const document = ancestors.reduceRight((inner, outer) => withChildren(outer, [inner]), given);
   const notes = new UpgradeNotes();
   notes.add(
     { element: xml, above: null },
@@ -59,7 +59,7 @@ function upgradeForms(
   const named = upgradeOptionNames(plain, notes);
   const complete =
     kind === "delete" ? named : mapChildren(named, (part) => [completeIds(part, true)]);
-  const found = takeOut(complete, way.length);
+  const found = takeOut(complete, ancestors.length);
   if (found === null) return { xml, issues: [...notes.issues(), moved(xml)] };
   return { xml: kind === "modify" ? withoutOpenIntervals(found) : found, issues: notes.issues() };
 }
@@ -76,7 +76,7 @@ function isOld(xml: XmlElement): boolean {
 }
 
 /** The sections of a Heartbeat 2 configuration, with the elements that each contains. */
-const HOMES: ReadonlyMap<string, readonly string[]> = new Map([
+const SECTION_CHILDREN: ReadonlyMap<string, readonly string[]> = new Map([
   ["crm_config", ["cluster_property_set"]],
   ["nodes", ["node"]],
   ["resources", ["primitive", "group", "clone", "master_slave"]],
@@ -87,11 +87,11 @@ const HOMES: ReadonlyMap<string, readonly string[]> = new Map([
  * Returns the ancestors that the element would have in a document, outermost first, or null if it
  * belongs nowhere.
  */
-function wayTo({ name }: XmlElement, section: CibOperation["section"]): XmlElement[] | null {
+function ancestorsOf({ name }: XmlElement, section: CibOperation["section"]): XmlElement[] | null {
   const outside = [makeElement("cib"), makeElement("configuration")];
   if (name === "configuration") return outside.slice(0, 1);
-  if (HOMES.has(name)) return outside;
-  for (const [home, names] of HOMES) {
+  if (SECTION_CHILDREN.has(name)) return outside;
+  for (const [home, names] of SECTION_CHILDREN) {
     if (names.includes(name)) return [...outside, makeElement(home)];
   }
   if (!["instance_attributes", "meta_attributes", "operations", "op"].includes(name)) return null;

@@ -101,8 +101,8 @@ function attributeSet(resource: XmlElement, others: readonly XmlElement[]): XmlE
 }
 
 function metaPair(id: string, name: string, value: string): XmlElement {
-  const today = HEARTBEAT_META_NAMES.get(name) ?? name.replaceAll("_", "-");
-  return makeNvpair(id, today, today === "target-role" ? upgradeRole(value) : value);
+  const current = HEARTBEAT_META_NAMES.get(name) ?? name.replaceAll("_", "-");
+  return makeNvpair(id, current, current === "target-role" ? upgradeRole(value) : value);
 }
 
 function upgradeInner(position: Position, notes: UpgradeNotes): readonly XmlElement[] {

@@ -116,35 +116,37 @@ describe("schema version detection", () => {
   };
 
   test.each([
-    { attributes: `validate-with="pacemaker-1.0"`, schema: SCHEMA_NAME, said: [] },
-    { attributes: `validate-with="pacemaker-2.10"`, schema: SCHEMA_NAME, said: [] },
-    { attributes: `validate-with="pacemaker-3.0"`, schema: SCHEMA_NAME, said: [] },
-    { attributes: `validate-with="pacemaker-3.10"`, schema: SCHEMA_NAME, said: [] },
-    { attributes: `validate-with="none"`, schema: "none", said: [] },
+    { attributes: `validate-with="pacemaker-1.0"`, schema: SCHEMA_NAME, reported: [] },
+    { attributes: `validate-with="pacemaker-2.10"`, schema: SCHEMA_NAME, reported: [] },
+    { attributes: `validate-with="pacemaker-3.0"`, schema: SCHEMA_NAME, reported: [] },
+    { attributes: `validate-with="pacemaker-3.10"`, schema: SCHEMA_NAME, reported: [] },
+    { attributes: `validate-with="none"`, schema: "none", reported: [] },
     {
       attributes: ``,
       schema: SCHEMA_NAME,
-      said: [`warning validate-with is not set; assuming ${SCHEMA_NAME}`],
+      reported: [`warning validate-with is not set; assuming ${SCHEMA_NAME}`],
     },
     {
       attributes: `validate-with="pacemaker-4.0"`,
       schema: "pacemaker-4.0",
-      said: [
+      reported: [
         `error unknown schema validate-with="pacemaker-4.0"; expected a Heartbeat 2 or Pacemaker schema up to ${SCHEMA_NAME}`,
       ],
     },
     {
       attributes: `validate-with="pacemaker-2.11"`,
       schema: "pacemaker-2.11",
-      said: [
+      reported: [
         `error unknown schema validate-with="pacemaker-2.11"; expected a Heartbeat 2 or Pacemaker schema up to ${SCHEMA_NAME}`,
       ],
     },
-  ])("$attributes", ({ attributes, schema, said }) => {
+  ])("$attributes", ({ attributes, schema, reported }) => {
     const { root, issues } = upgradeCib(document(attributes));
     expect(attribute(root, "validate-with")).toBe(schema);
-    expect(issues.map(({ severity, message }) => `${severity} ${message}`)).toEqual(said);
-    expect(loadCib(document(attributes)).ok).toBe(!said.some((line) => line.startsWith("error")));
+    expect(issues.map(({ severity, message }) => `${severity} ${message}`)).toEqual(reported);
+    expect(loadCib(document(attributes)).ok).toBe(
+      !reported.some((line) => line.startsWith("error")),
+    );
   });
 
   test.each([

@@ -12,7 +12,7 @@ import { isHeartbeat, upgradeHeartbeat } from "./upgrade-heartbeat.ts";
 import { completeIds } from "./upgrade-ids.ts";
 import { UpgradeNotes, mapChild } from "./upgrade-notes.ts";
 import { upgradeOptionNames } from "./upgrade-options.ts";
-import { placeFenceDevicesLast } from "./upgrade-spares.ts";
+import { placeFenceDevicesLast } from "./upgrade-fence-priority.ts";
 
 /** The newest schema. Every loaded document uses it, unless it has `validate-with="none"`. */
 export const SCHEMA_NAME = "pacemaker-3.9";

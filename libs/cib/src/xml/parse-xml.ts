@@ -16,7 +16,7 @@ import { err, ok } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { setAttribute } from "./element.ts";
 import { readPlainXml } from "./plain-xml.ts";
-import { describeProblem } from "./tag-context.ts";
+import { describeProblem } from "./parse-error-context.ts";
 import { placeAt, scanTags, tagIssues } from "./tag-scan.ts";
 import type { TagScan } from "./tag-scan.ts";
 

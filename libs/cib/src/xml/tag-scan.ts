@@ -95,15 +95,15 @@ export function tagIssues(text: string, findings: readonly TagFinding[]): Issue[
  */
 function passMarkup(scan: Scan, at: number): number {
   const { text } = scan;
-  if (text.startsWith("<!--", at)) return behind(text, "-->", at + 4);
-  if (text.startsWith("<![CDATA[", at)) return behind(text, "]]>", at + 9);
-  if (text.startsWith("<?", at)) return behind(text, "?>", at + 2);
-  if (text.startsWith("<!", at)) return behindDoctype(text, at);
+  if (text.startsWith("<!--", at)) return offsetAfter(text, "-->", at + 4);
+  if (text.startsWith("<![CDATA[", at)) return offsetAfter(text, "]]>", at + 9);
+  if (text.startsWith("<?", at)) return offsetAfter(text, "?>", at + 2);
+  if (text.startsWith("<!", at)) return offsetAfterDoctype(text, at);
   if (text.startsWith("</", at)) return passEndTag(scan, at);
   return passStartTag(scan, at);
 }
 
-function behind(text: string, mark: string, from: number): number {
+function offsetAfter(text: string, mark: string, from: number): number {
   const found = text.indexOf(mark, from);
   return found < 0 ? -1 : found + mark.length;
 }
@@ -112,7 +112,7 @@ function behind(text: string, mark: string, from: number): number {
  * Finds the end of a DOCTYPE as the parser does: it skips quoted identifiers, and an internal
  * subset ends at the first `]` followed by `>`.
  */
-function behindDoctype(text: string, at: number): number {
+function offsetAfterDoctype(text: string, at: number): number {
   for (let index = at; index < text.length; index += 1) {
     const char = text.charAt(index);
     if (char === ">") return index + 1;
@@ -153,7 +153,7 @@ function passStartTag(scan: Scan, at: number): number {
 function passEndTag(scan: Scan, at: number): number {
   const { text, open } = scan;
   const name = tagName(text, at + 2);
-  const end = behind(text, ">", at + 2);
+  const end = offsetAfter(text, ">", at + 2);
   if (open.at(-1)?.name === name) {
     open.pop();
     return end;

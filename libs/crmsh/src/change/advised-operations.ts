@@ -45,12 +45,12 @@ export function withAdvisedOperations(
   const resources = configuration === null ? null : child(configuration, "resources");
   if (configuration === null || resources === null) return after;
   const old = new Map(definitionsOf(before).map((one) => [attribute(one, "id"), one]));
-  const usualMs = defaultTimeoutMs(after);
+  const defaultMs = defaultTimeoutMs(after);
   const advise = (element: XmlElement): XmlElement => {
     const known = old.get(attribute(element, "id")) ?? null;
     if (known === element) return element;
     if (isDefinition(element)) {
-      const advised = (advice(element) ?? []).map((one) => ofUse(one, usualMs));
+      const advised = (advice(element) ?? []).map((one) => withoutCoveredTimeout(one, defaultMs));
       return withOperations(element, advised, known === null ? null : operationsOf(known));
     }
     const inside = element.children.map(advise);
@@ -82,8 +82,11 @@ function operationsOf(resource: XmlElement): readonly XmlElement[] {
 }
 
 /** Drops the advised timeout if the default in `op_defaults` is at least as long. */
-function ofUse(advised: AdvisedOperation, usualMs: number | null): AdvisedOperation {
-  const isCovered = usualMs !== null && usualMs >= (advised.timeoutMs ?? 0);
+function withoutCoveredTimeout(
+  advised: AdvisedOperation,
+  defaultMs: number | null,
+): AdvisedOperation {
+  const isCovered = defaultMs !== null && defaultMs >= (advised.timeoutMs ?? 0);
   return isCovered ? { ...advised, timeoutMs: null } : advised;
 }
 

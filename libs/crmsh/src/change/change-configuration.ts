@@ -10,7 +10,7 @@ import {
   withAttribute,
   withChildren,
   withSection,
-  withUsualCase,
+  withCanonicalCase,
 } from "@quorate/cib";
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { type ChangeMode, ConfigurationDraft } from "./configuration-draft.ts";
@@ -43,7 +43,7 @@ export function changeConfiguration(
   }
   const changed = withReferences(draft.finish(), draft.issues);
   if (draft.issues.length > 0) return err({ code: draft.code, issues: draft.issues });
-  return ok(withSection(root, withUsualCase(changed)));
+  return ok(withSection(root, withCanonicalCase(changed)));
 }
 
 /** Elements whose `id` refers to another element. */

@@ -15,13 +15,13 @@ import {
 import type { Issue, Place } from "@quorate/core";
 import { completeIds, freeId, targetOf, withOldIds } from "./complete-ids.ts";
 import { withoutReferences } from "./delete-references.ts";
-import { membersOf, nested, sideBySide } from "./members.ts";
+import { membersOf, nestResources, flattenResources } from "./flatten-resources.ts";
 import { changedPairs, isPlainSet, withPair, withPairs } from "./merge-pairs.ts";
-import { referencedIds, sameMeaning } from "../print/same-meaning.ts";
+import { referencedIds, areEquivalent } from "../print/element-equivalence.ts";
 import type { GroupChange, PairChange } from "../read/read-statements.ts";
 import { redirectConstraint } from "./redirect-constraints.ts";
-import { regroup } from "./regroup.ts";
-import { type Word, nearestWord } from "../read/word.ts";
+import { regroup } from "./modgroup.ts";
+import { type Word, nearestWord } from "../read/keywords.ts";
 
 /**
  * How definitions are applied:
@@ -34,7 +34,7 @@ export type ChangeMode = "create" | "update" | "replace";
 /**
  * The section that each element type belongs to. Options and fencing levels are handled separately.
  */
-const HOMES: Readonly<Record<string, string>> = {
+const SECTION_OF: Readonly<Record<string, string>> = {
   primitive: "resources",
   template: "resources",
   group: "resources",
@@ -60,7 +60,11 @@ const OPTION_SETS: Readonly<Record<string, string>> = {
 };
 
 /** Meta-attributes that operators set to stop or unmanage a resource. An update preserves them. */
-const OF_OPERATORS: ReadonlySet<string> = new Set(["target-role", "is-managed", "maintenance"]);
+const OPERATOR_SETTINGS: ReadonlySet<string> = new Set([
+  "target-role",
+  "is-managed",
+  "maintenance",
+]);
 
 export class ConfigurationDraft {
   readonly issues: Issue[] = [];
@@ -79,7 +83,7 @@ export class ConfigurationDraft {
     this.#referenced = new Set(referencedIds(configuration));
     for (const section of configuration.children) {
       const entries =
-        section.name === "resources" ? sideBySide(section.children) : section.children;
+        section.name === "resources" ? flattenResources(section.children) : section.children;
       this.#old.set(section.name, entries);
       const stays = mode !== "replace" || section.name === "nodes";
       this.#sections.set(section.name, stays ? entries : []);
@@ -94,13 +98,13 @@ export class ConfigurationDraft {
     else if (name === "fencing-topology") this.#setLevels(element);
     else if (Object.hasOwn(OPTION_SETS, name) && name !== "crm_config") {
       for (const set of element.children) this.#setOptions(name, set);
-    } else if (Object.hasOwn(HOMES, name) && attribute(element, "id") !== null) {
-      const home = HOMES[name] ?? "";
-      const entries = home === "resources" ? sideBySide([element]) : [element];
+    } else if (Object.hasOwn(SECTION_OF, name) && attribute(element, "id") !== null) {
+      const home = SECTION_OF[name] ?? "";
+      const entries = home === "resources" ? flattenResources([element]) : [element];
       for (const entry of entries) this.#put(home, entry, word);
     } else {
       const expected = "expected one element with an id, such as <primitive id=...>";
-      this.complain(`${expected}, found <${name}>`, word.place);
+      this.addError(`${expected}, found <${name}>`, word.place);
     }
   }
 
@@ -113,14 +117,14 @@ export class ConfigurationDraft {
     const isTopology = ({ text }: Word): boolean => /^fencing[_-]topology$/i.test(text);
     if (ids.some(isTopology)) this.#sections.set("fencing-topology", []);
     for (const { text: id, place } of ids.filter((word) => !isTopology(word))) {
-      const home = this.#homeOf(id);
+      const home = this.#sectionOf(id);
       if (home === "nodes") {
-        this.complain(`${id} is a node: remove it with quorate node remove ${id}`, place);
+        this.addError(`${id} is a node: remove it with quorate node remove ${id}`, place);
       } else if (home === null) {
         const known = [...this.#sections.values()].flat().map((one) => attribute(one, "id") ?? "");
         const nearest = nearestWord(id, known);
         const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
-        this.complain(`${id} does not exist${hint}`, place, "QUORATE_NOT_FOUND");
+        this.addError(`${id} does not exist${hint}`, place, "QUORATE_NOT_FOUND");
       } else {
         gone.add(id);
       }
@@ -128,7 +132,7 @@ export class ConfigurationDraft {
     const result = withoutReferences(this.#sections, gone);
     for (const { device, target } of result.devices) {
       const message = `${device} is used to fence ${target}: change fencing_topology first`;
-      this.complain(message, ids.find(({ text }) => text === device)?.place ?? null);
+      this.addError(message, ids.find(({ text }) => text === device)?.place ?? null);
     }
     for (const [name, entries] of result.sections) this.#sections.set(name, entries);
   }
@@ -142,7 +146,7 @@ export class ConfigurationDraft {
         resources.map((one) => attribute(one, "id") ?? ""),
       );
       const hint = nearest === null || nearest === id ? "" : `; did you mean ${nearest}?`;
-      this.complain(`there is no primitive ${id}${hint}`, place, "QUORATE_NOT_FOUND");
+      this.addError(`there is no primitive ${id}${hint}`, place, "QUORATE_NOT_FOUND");
       return;
     }
     const list = child(resource, "operations") ?? makeElement("operations");
@@ -169,7 +173,7 @@ export class ConfigurationDraft {
       const known = resources.map((one) => attribute(one, "id") ?? "");
       const nearest = nearestWord(id, known);
       const hint = nearest === null ? "" : `; did you mean ${nearest}?`;
-      this.complain(`there is no resource ${id}${hint}`, null, "QUORATE_NOT_FOUND");
+      this.addError(`there is no resource ${id}${hint}`, null, "QUORATE_NOT_FOUND");
       return;
     }
     const changed = withChildren(old, changedPairs(old.children, pairs, { name: set, id: null }));
@@ -178,11 +182,11 @@ export class ConfigurationDraft {
 
   regroup(change: GroupChange): void {
     const { resources, problem } = regroup(this.#entries("resources"), change);
-    if (problem !== null) this.complain(problem.message, problem.word.place, "QUORATE_NOT_FOUND");
+    if (problem !== null) this.addError(problem.message, problem.word.place, "QUORATE_NOT_FOUND");
     this.#sections.set("resources", resources);
   }
 
-  complain(message: string, place: Place | null, code?: CibError["code"]): void {
+  addError(message: string, place: Place | null, code?: CibError["code"]): void {
     if (this.issues.length === 0 && code !== undefined) this.code = code;
     this.issues.push({ severity: "error", path: "", place, message });
   }
@@ -192,7 +196,7 @@ export class ConfigurationDraft {
     let result = this.#before;
     for (const [name, entries] of this.#sections) {
       const settled = entries.map((entry) => this.#settled(name, entry));
-      const inside = name === "resources" ? nested(settled, this.issues) : settled;
+      const inside = name === "resources" ? nestResources(settled, this.issues) : settled;
       const section = child(result, name) ?? makeElement(name);
       const isNew = child(result, name) === null;
       if (!isNew || inside.length > 0) result = withSection(result, withChildren(section, inside));
@@ -209,14 +213,14 @@ export class ConfigurationDraft {
     const old = id === null ? undefined : entries[this.#indexOf(entries).get(id) ?? -1];
     if (old === undefined || old === entry) return entry;
     const withIds = withOldIds(entry, old);
-    return sameMeaning(withIds, old, this.#referenced) ? old : withIds;
+    return areEquivalent(withIds, old, this.#referenced) ? old : withIds;
   }
 
   #entries(section: string): readonly XmlElement[] {
     return this.#sections.get(section) ?? [];
   }
 
-  #homeOf(id: string): string | null {
+  #sectionOf(id: string): string | null {
     for (const [name, entries] of this.#sections) {
       if (entries.some((entry) => attribute(entry, "id") === id)) return name;
     }
@@ -229,7 +233,7 @@ export class ConfigurationDraft {
     if (this.#defined.has(id)) {
       const line = this.#defined.get(id)?.line;
       const where = line === undefined ? "" : `, first on line ${line}`;
-      this.complain(`${id} is defined twice${where}`, word.place);
+      this.addError(`${id} is defined twice${where}`, word.place);
       return;
     }
     this.#defined.set(id, word.place);
@@ -245,9 +249,9 @@ export class ConfigurationDraft {
       if (section === "resources") this.#redirectTo(element);
     } else if (this.#mode === "create") {
       const instead = "change it with `load update` or remove it with `delete`";
-      this.complain(`${id} already exists: ${instead}`, word.place, "QUORATE_EXISTS");
+      this.addError(`${id} already exists: ${instead}`, word.place, "QUORATE_EXISTS");
     } else {
-      const kept = this.#mode === "update" ? withSettingsOfOperators(element, old) : element;
+      const kept = this.#mode === "update" ? withOperatorSettings(element, old) : element;
       const changed = entries.with(at, kept);
       this.#indexes.set(changed, index);
       this.#sections.set(section, changed);
@@ -323,11 +327,11 @@ export class ConfigurationDraft {
       this.#sections.set("nodes", [...nodes, { ...node, attributes }]);
       return;
     }
-    if (sameMeaning({ ...node, attributes: old.attributes }, old, this.#referenced)) return;
+    if (areEquivalent({ ...node, attributes: old.attributes }, old, this.#referenced)) return;
     let sets = [...old.children];
     for (const set of node.children) {
       const isKnown = sets.some((one) =>
-        sameMeaning(
+        areEquivalent(
           { ...set, attributes: { ...set.attributes, id: attribute(one, "id") ?? "" } },
           one,
           this.#referenced,
@@ -350,7 +354,7 @@ export class ConfigurationDraft {
         : [level],
     );
     if (levels.length === 0) {
-      this.complain(
+      this.addError(
         "the configuration has no nodes yet: write NODE: before the devices",
         topology.place,
       );
@@ -377,13 +381,13 @@ function keyOf(level: XmlElement): string {
   return `${attribute(level, "index") ?? ""} ${targetOf(level)}`;
 }
 
-function withSettingsOfOperators(element: XmlElement, old: XmlElement): XmlElement {
+function withOperatorSettings(element: XmlElement, old: XmlElement): XmlElement {
   const pairsOf = (resource: XmlElement): XmlElement[] =>
     children(resource, "meta_attributes").flatMap((set) => children(set, "nvpair"));
   const named = new Set(pairsOf(element).map((pair) => attribute(pair, "name")));
   const kept = pairsOf(old).filter((pair) => {
     const name = attribute(pair, "name") ?? "";
-    return OF_OPERATORS.has(name) && !named.has(name);
+    return OPERATOR_SETTINGS.has(name) && !named.has(name);
   });
   const sets = withPairs(element.children, kept, { name: "meta_attributes", id: null });
   return kept.length === 0 ? element : withChildren(element, sets);

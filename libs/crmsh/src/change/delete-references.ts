@@ -1,7 +1,7 @@
 /** Deletes elements from a configuration, together with the references to them. */
 import { type XmlElement, attribute, children, withChildren } from "@quorate/cib";
-import { MEMBER } from "../read/element-at.ts";
-import { membersOf } from "./members.ts";
+import { MEMBER } from "../read/positioned-element.ts";
+import { membersOf } from "./flatten-resources.ts";
 
 type Sections = ReadonlyMap<string, readonly XmlElement[]>;
 

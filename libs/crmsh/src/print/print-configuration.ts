@@ -12,11 +12,11 @@ import {
   withChildren,
 } from "@quorate/cib";
 import { targetOf } from "../change/complete-ids.ts";
-import { describeElement } from "./describe-element.ts";
-import { sideBySide } from "../change/members.ts";
+import { describeElement } from "./element-to-statement.ts";
+import { flattenResources } from "../change/flatten-resources.ts";
 import { readStatements } from "../read/read-statements.ts";
-import { referencedIds, sameMeaning } from "./same-meaning.ts";
-import { layOut } from "./statement-words.ts";
+import { referencedIds, areEquivalent } from "./element-equivalence.ts";
+import { layOut } from "./statement-layout.ts";
 
 interface Printed {
   /** The ids that select this statement in `configure show`. */
@@ -96,14 +96,14 @@ function printSection(section: XmlElement, referenced: ReadonlySet<string>): Pri
 
 /** Prints the members of a group or clone before the group or clone itself. */
 function printResource(resource: XmlElement, referenced: ReadonlySet<string>): Printed[] {
-  const [alone = resource, ...others] = sideBySide([resource]);
-  const words = describedText(alone, referenced);
+  const [flat = resource, ...others] = flattenResources([resource]);
+  const words = describedText(flat, referenced);
   if (words === null) {
-    const ids = [alone, ...others].map((one) => attribute(one, "id") ?? "");
+    const ids = [flat, ...others].map((one) => attribute(one, "id") ?? "");
     return [{ ids, text: xmlText(resource) }];
   }
   const inside = resource.children.filter(({ name }) => name === "primitive" || name === "group");
-  const isContainer = alone !== resource;
+  const isContainer = flat !== resource;
   const before = isContainer ? inside.flatMap((inner) => printResource(inner, referenced)) : [];
   return [...before, { ids: [attribute(resource, "id") ?? ""], text: words }];
 }
@@ -138,16 +138,16 @@ function describedText(element: XmlElement, referenced: ReadonlySet<string>): st
 function isSame(read: XmlElement, element: XmlElement, referenced: ReadonlySet<string>): boolean {
   if (element.name === "node") {
     const attributes = { id: attribute(read, "uname") ?? "", ...read.attributes };
-    return sameMeaning({ ...read, attributes }, element, referenced);
+    return areEquivalent({ ...read, attributes }, element, referenced);
   }
   if (element.name === "fencing-topology") {
-    return sameMeaning(inOrder(read), inOrder(element), referenced);
+    return areEquivalent(inOrder(read), inOrder(element), referenced);
   }
   const [set, own] = [read.children[0], element.children[0]];
   const isDefaults = element.name === "rsc_defaults" || element.name === "op_defaults";
   if (isDefaults && set !== undefined && own !== undefined)
-    return sameMeaning(set, own, referenced);
-  return sameMeaning(read, element, referenced);
+    return areEquivalent(set, own, referenced);
+  return areEquivalent(read, element, referenced);
 }
 
 /** Sorts fencing levels by target and index, because their document order has no meaning. */

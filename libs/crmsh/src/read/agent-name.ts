@@ -16,7 +16,7 @@ const CLASSES: readonly string[] = [
  * Agents that only the provider `pacemaker` has. For all others, the default provider is
  * `heartbeat`.
  */
-const OF_PACEMAKER: ReadonlySet<string> = new Set([
+const PACEMAKER_AGENTS: ReadonlySet<string> = new Set([
   "attribute",
   "ClusterMon",
   "controld",
@@ -57,5 +57,5 @@ export function readAgent(words: WordReader): Readonly<Record<string, string>> {
 }
 
 function providerOf(type: string): string {
-  return OF_PACEMAKER.has(type) ? "pacemaker" : "heartbeat";
+  return PACEMAKER_AGENTS.has(type) ? "pacemaker" : "heartbeat";
 }

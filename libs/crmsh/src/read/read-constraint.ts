@@ -1,6 +1,6 @@
 /** Parses `location`, `colocation`, `order` and `rsc_ticket` statements. */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./element-at.ts";
+import { elementAt } from "./positioned-element.ts";
 import { readId } from "./read-resource.ts";
 import {
   ACTION,
@@ -13,7 +13,7 @@ import {
 import { readRules } from "./read-rule.ts";
 import { readScore } from "./score.ts";
 import { StatementError, type WordReader } from "./word-reader.ts";
-import type { Word } from "./word.ts";
+import type { Word } from "./keywords.ts";
 
 const KINDS: readonly string[] = ["Mandatory", "Optional", "Serialize"];
 const DISCOVERIES: readonly string[] = ["always", "never", "exclusive"];

@@ -1,9 +1,9 @@
 /** Parses a resource's `op NAME [interval=TIME] [timeout=TIME] ...` clause. */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./element-at.ts";
+import { elementAt } from "./positioned-element.ts";
 import { readPairSet, readPairs } from "./read-pairs.ts";
 import type { WordReader } from "./word-reader.ts";
-import { nearestWord } from "./word.ts";
+import { nearestWord } from "./keywords.ts";
 
 const OPERATIONS: readonly string[] = [
   "start",

@@ -3,7 +3,7 @@
  * statements.
  */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./element-at.ts";
+import { elementAt } from "./positioned-element.ts";
 import { readPairSet, readPairs } from "./read-pairs.ts";
 import { readId } from "./read-resource.ts";
 import { readRules } from "./read-rule.ts";

@@ -3,11 +3,11 @@
  * another set.
  */
 import { HEARTBEAT_META_NAMES, type XmlElement, attribute, withAttribute } from "@quorate/cib";
-import { elementAt } from "./element-at.ts";
+import { elementAt } from "./positioned-element.ts";
 import { readRules } from "./read-rule.ts";
 import { readScore } from "./score.ts";
 import { StatementError, type WordReader } from "./word-reader.ts";
-import { PART_WORDS } from "./word.ts";
+import { PART_WORDS } from "./keywords.ts";
 
 /** Parses the tokens after the set's keyword, such as `params`. */
 export function readPairSet(words: WordReader, name: string): XmlElement {
@@ -47,7 +47,7 @@ export function readPairs(words: WordReader): XmlElement[] {
     } else if (name !== undefined && !name.startsWith("$")) {
       pairs.push(elementAt("nvpair", { attributes: { id, name, value }, place }));
     } else {
-      refuseBlanks(words);
+      rejectSpacedPair(words);
       break;
     }
     words.take("NAME=VALUE");
@@ -56,7 +56,7 @@ export function readPairs(words: WordReader): XmlElement[] {
 }
 
 /** Rejects `ip = 10.0.0.1`, which splits into three tokens, with a specific message. */
-function refuseBlanks(words: WordReader): void {
+function rejectSpacedPair(words: WordReader): void {
   const [name, next, value] = [words.peek(), words.peek(1), words.peek(2)];
   if (name === null || next?.text.startsWith("=") !== true) return;
   const rest = next.text === "=" ? `=${value?.text ?? ""}` : next.text;

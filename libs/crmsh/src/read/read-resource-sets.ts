@@ -4,9 +4,9 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Place } from "@quorate/core";
-import { elementAt } from "./element-at.ts";
+import { elementAt } from "./positioned-element.ts";
 import { StatementError } from "./word-reader.ts";
-import { type Word, nearestWord } from "./word.ts";
+import { type Word, nearestWord } from "./keywords.ts";
 
 /** The values allowed after the colon in `RESOURCE:ROLE` or `RESOURCE:ACTION`. */
 export interface Qualifier {

@@ -1,11 +1,11 @@
 /** Parses `primitive`, `rsc_template`, `group`, `clone` and `ms` statements. */
 import type { XmlElement } from "@quorate/cib";
 import { readAgent } from "./agent-name.ts";
-import { MEMBER, elementAt } from "./element-at.ts";
+import { MEMBER, elementAt } from "./positioned-element.ts";
 import { readOperation } from "./read-operation.ts";
 import { readPairSet } from "./read-pairs.ts";
 import { StatementError, type WordReader } from "./word-reader.ts";
-import type { Word } from "./word.ts";
+import type { Word } from "./keywords.ts";
 
 const SETS: Readonly<Record<string, string>> = {
   params: "instance_attributes",

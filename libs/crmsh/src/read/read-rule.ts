@@ -1,6 +1,6 @@
 /** Parses `rule [$id=ID] [role=ROLE] [SCORE:] EXPRESSION [and|or EXPRESSION ...]`. */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./element-at.ts";
+import { elementAt } from "./positioned-element.ts";
 import { readScore } from "./score.ts";
 import type { WordReader } from "./word-reader.ts";
 

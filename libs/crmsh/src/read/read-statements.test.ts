@@ -274,8 +274,8 @@ describe("errors give the position, the expected token and a suggestion", () => 
     const changed = changeConfiguration(emptyCib().root, statements, "create");
     const all = [...issues, ...(changed.ok ? [] : changed.error.issues)];
     const [first] = all.filter(({ severity }) => severity === "error");
-    const told = `${first?.place?.line}:${first?.place?.column}: ${first?.message}`;
-    expect(told.slice(0, want.length)).toBe(want);
+    const reported = `${first?.place?.line}:${first?.place?.column}: ${first?.message}`;
+    expect(reported.slice(0, want.length)).toBe(want);
   });
 
   test("each statement reports its first error", () => {

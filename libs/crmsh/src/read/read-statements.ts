@@ -4,17 +4,17 @@
  */
 import { type XmlElement, parseXml } from "@quorate/cib";
 import type { Issue, Place } from "@quorate/core";
-import { elementAt } from "./element-at.ts";
+import { elementAt } from "./positioned-element.ts";
 import { readAlert } from "./read-alert.ts";
 import { readColocation, readLocation, readOrder, readTicket } from "./read-constraint.ts";
 import { readMonitor } from "./read-operation.ts";
 import { readNode, readOptionSet, readTag, readTopology } from "./read-options.ts";
 import { readReference, ROLE } from "./read-resource-sets.ts";
 import { readContainer, readPrimitive } from "./read-resource.ts";
-import { type StatementText, splitText, wordsOfArguments } from "./split-text.ts";
-import { pcsIssue } from "./pcs-lines.ts";
+import { type StatementText, splitText, wordsOfArguments } from "./tokenize.ts";
+import { pcsIssue } from "./detect-pcs.ts";
 import { StatementError, WordReader, unknownStatement } from "./word-reader.ts";
-import type { Word } from "./word.ts";
+import type { Word } from "./keywords.ts";
 
 export type Statement =
   | { readonly kind: "define"; readonly element: XmlElement; readonly word: Word }
@@ -119,7 +119,7 @@ function readAll(texts: readonly StatementText[], found: readonly Issue[]): Read
 const SESSION_WORDS = /^(?:configure|commit|verify|show|up|end|cd|exit|quit|bye|eof)$/i;
 
 /** Unsupported crmsh commands, each with advice on what to do instead. */
-const ELSEWHERE: Readonly<Record<string, string>> = {
+const UNSUPPORTED_ADVICE: Readonly<Record<string, string>> = {
   edit: "save the output of configure show, edit it, and apply it with configure load push FILE",
   rename:
     "save the output of configure show, edit the name, and apply it with configure load push FILE",
@@ -196,9 +196,9 @@ function readStatement(words: WordReader): Statement | null {
     case "xml":
       return words.fail("an element such as <primitive ...> after xml");
     default:
-      if (Object.hasOwn(ELSEWHERE, name)) {
+      if (Object.hasOwn(UNSUPPORTED_ADVICE, name)) {
         throw new StatementError(
-          `${name} is not supported as a statement: ${ELSEWHERE[name]}`,
+          `${name} is not supported as a statement: ${UNSUPPORTED_ADVICE[name]}`,
           word.place,
         );
       }

@@ -3,7 +3,7 @@
  * with an error.
  */
 import type { Issue, Place } from "@quorate/core";
-import { PART_WORDS, STATEMENT_WORDS, type Word, nearestWord } from "./word.ts";
+import { PART_WORDS, STATEMENT_WORDS, type Word, nearestWord } from "./keywords.ts";
 
 /** Internal to this package: the statement parser converts it to an `Issue`. */
 export class StatementError extends Error {

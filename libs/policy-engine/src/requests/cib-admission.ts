@@ -7,7 +7,7 @@ import {
   type Cib,
   type CibOperation,
   applyOperation,
-  earlyErrors,
+  unfinishedUpgradeErrors,
   liveErrors,
   parseXml,
   pauseToleranceErrors,
@@ -41,7 +41,7 @@ export function admitCibOperation(
 function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly string[] {
   return [
     ...liveErrors(root),
-    ...(featureLevel < UNFENCING_LEVEL ? earlyErrors(root) : []),
+    ...(featureLevel < UNFENCING_LEVEL ? unfinishedUpgradeErrors(root) : []),
     ...watchdogErrors(root, cib.root),
     ...pauseToleranceErrors(root),
   ].map(({ path, message }) => `${path}: ${message}`);

@@ -48,7 +48,7 @@ import {
 } from "@quorate/crmsh";
 import { readState } from "@quorate/scheduler";
 import { checkCib } from "@quorate/service-pacemaker-tools";
-import type { Target } from "./target.ts";
+import type { Target } from "./cib-target.ts";
 
 export interface CibChange {
   readonly read: ReadStatements;
@@ -70,7 +70,7 @@ export const ATTEMPTS_MAX = 10;
 
 export async function changeCib(cli: Cli, target: Target, change: CibChange): Promise<number> {
   const { read, name, dryRun, outputAs = "text" } = change;
-  tell(cli, read.issues, change, target);
+  reportIssues(cli, read.issues, change, target);
   if (read.statements.length === 0) {
     throw new CommandFailure(EXIT.badData, `${name} contains no statements; nothing was changed`);
   }
@@ -80,7 +80,7 @@ export async function changeCib(cli: Cli, target: Target, change: CibChange): Pr
     const isCurrent: boolean =
       plan !== null && equalElements(plan.before, configurationOf(present.root));
     if (plan === null || !isCurrent) plan = await planOf(cli, target, { present, change });
-    if (dryRun) return tellPlan(cli, target, { present, plan, outputAs });
+    if (dryRun) return printPlan(cli, target, { present, plan, outputAs });
     if (plan.changes.length === 0) {
       cli.print("No changes needed");
       return EXIT.ok;
@@ -102,22 +102,23 @@ interface Planned {
 }
 
 /** Prints a dry run: the configuration changes and the cluster's resulting actions. */
-async function tellPlan(
+async function printPlan(
   cli: Cli,
   target: Target,
   { present, plan, outputAs }: Planned,
 ): Promise<number> {
-  const told = plan.changes.length === 0 ? null : await whatFollows(cli, target, { present, plan });
+  const predicted =
+    plan.changes.length === 0 ? null : await predictEffect(cli, target, { present, plan });
   if (outputAs === "json") {
-    const effect = told?.effect ?? { fencing: [], actions: [], dropped: [] };
-    cli.printJson({ configuration: plan.changes, changes: told?.lines ?? [], ...effect });
+    const effect = predicted?.effect ?? { fencing: [], actions: [], dropped: [] };
+    cli.printJson({ configuration: plan.changes, changes: predicted?.lines ?? [], ...effect });
     return EXIT.ok;
   }
   for (const line of plan.changes) cli.printLine(`  * ${line}`);
-  if (told !== null) {
+  if (predicted !== null) {
     const none = "Nothing would start, stop or move";
-    cli.print(told.lines.length === 0 ? none : "What the cluster would do:");
-    for (const line of told.lines) cli.printLine(`  * ${line}`);
+    cli.print(predicted.lines.length === 0 ? none : "What the cluster would do:");
+    for (const line of predicted.lines) cli.printLine(`  * ${line}`);
   }
   const isNothing = plan.changes.length === 0;
   cli.print(isNothing ? "No changes needed" : "Dry run: nothing was changed");
@@ -128,7 +129,7 @@ async function tellPlan(
  * Simulates the cluster's reaction to the change. Returns null if no node is online, as in a CIB
  * file that never ran.
  */
-async function whatFollows(
+async function predictEffect(
   cli: Cli,
   target: Target,
   { present, plan }: Pick<Planned, "plan" | "present">,
@@ -163,7 +164,7 @@ async function planOf(
   const refused = issues.filter(isRefused);
   const others = issues.filter((issue) => !isRefused(issue));
   writeIssues(cli, refused.map(asError), change, target);
-  tell(cli, others, change, target);
+  reportIssues(cli, others, change, target);
   if (refused.length > 0) {
     const message =
       "nothing was changed. Fix the errors, or use --force to apply the change anyway";
@@ -241,7 +242,7 @@ async function changedRoot(
   const advised = withAdvisedOperations(before, changed.value, asked.advice);
   const { root, issues: notes } = upgraded(before, advised);
   const isLive = target.file === null;
-  const strangers = isLive ? await unknownNodes(target, before, root) : [];
+  const nodeErrors = isLive ? await unknownNodes(target, before, root) : [];
   const touched = touchedBy(before, root);
   const found = (await checkCib(cli, root, isLive, touched)).issues;
   // If the cluster has no resources yet, report all issues as new
@@ -257,7 +258,7 @@ async function changedRoot(
   const { wrong, doubtful } = isValidated
     ? await refusals(cli.environment, root, changedOnes)
     : { wrong: [], doubtful: [] };
-  const silent = asked.silent.map(silentAgent);
+  const silent = asked.silent.map(noMetadataWarning);
   const loaded = loadCib(root);
   const written = [
     ...(loaded.ok ? loaded.value.issues : []),
@@ -270,10 +271,10 @@ async function changedRoot(
     root,
     issues: [
       ...notes,
-      ...strangers,
+      ...nodeErrors,
       ...own,
       ...silent,
-      ...unwatched(before, root),
+      ...missingMonitorWarnings(before, root),
       ...programs,
       ...wrong,
       ...doubtful,
@@ -292,7 +293,7 @@ function touchedBy(before: XmlElement, after: XmlElement): ReadonlySet<string> |
   return new Set(changedResources(before, after).flatMap((one) => attribute(one, "id") ?? []));
 }
 
-function silentAgent(name: string): Issue {
+function noMetadataWarning(name: string): Issue {
   const message =
     `cannot read the metadata of ${name} on this machine, so its parameters are not checked ` +
     "and operations without a timeout get 20 s";
@@ -303,7 +304,7 @@ function silentAgent(name: string): Issue {
  * Warns about new resources without a monitor. This happens if the agent's advised operations could
  * not be read.
  */
-function unwatched(before: XmlElement, after: XmlElement): Issue[] {
+function missingMonitorWarnings(before: XmlElement, after: XmlElement): Issue[] {
   const known = new Set(resourcesOf(before).map((one) => attribute(one, "id")));
   const added = resourcesOf(after).filter(
     (one) =>
@@ -372,7 +373,7 @@ async function unknownNodes(
  * Prints the issues.
  * @throws QuorateError if any of them is an error.
  */
-function tell(cli: Cli, issues: readonly Issue[], change: CibChange, target: Target): void {
+function reportIssues(cli: Cli, issues: readonly Issue[], change: CibChange, target: Target): void {
   writeIssues(cli, issues, change, target);
   if (issues.every(({ severity }) => severity === "warning")) return;
   throw new QuorateError(

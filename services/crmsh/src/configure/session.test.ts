@@ -5,17 +5,17 @@ import { QuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
 import { runSession } from "./session.ts";
 
-interface Told {
+interface Outcome {
   /** The ids in each change. Dry runs are prefixed with `?`. */
   readonly changes: readonly string[];
-  readonly said: string;
+  readonly stderr: string;
   readonly exit: number;
 }
 
-async function type(...typed: readonly string[]): Promise<Told> {
+async function type(...typed: readonly string[]): Promise<Outcome> {
   const left = [...typed];
   const changes: string[] = [];
-  let said = "";
+  let stderr = "";
   const lines: TypedLines = {
     async ask() {
       const line = left.shift();
@@ -24,7 +24,7 @@ async function type(...typed: readonly string[]): Promise<Told> {
     },
     close: () => {},
   };
-  const environment = { writeError: (text: string) => void (said += text) };
+  const environment = { writeError: (text: string) => void (stderr += text) };
   const cli = { environment, address: async () => "" } as unknown as Cli;
   const exit = await runSession(cli, lines, {
     show: async (ids) => {
@@ -40,7 +40,7 @@ async function type(...typed: readonly string[]): Promise<Told> {
       return EXIT.ok;
     },
   });
-  return { changes, said, exit };
+  return { changes, stderr, exit };
 }
 
 test("commit applies the pending statements and the session continues", async () => {
@@ -58,15 +58,20 @@ test("commit applies the pending statements and the session continues", async ()
 });
 
 test("an invalid line is reported at once, and the other lines are still applied", async () => {
-  const { changes, said } = await type("primitive a Dummy", "primitve b Dummy", "commit", "quit");
+  const { changes, stderr } = await type("primitive a Dummy", "primitve b Dummy", "commit", "quit");
   expect(changes).toEqual(["a"]);
-  expect(said).toContain("did you mean primitive?");
+  expect(stderr).toContain("did you mean primitive?");
 });
 
 test("rejected statements stay pending until refresh", async () => {
-  const { changes, said, exit } = await type("primitive bad Dummy", "commit", "refresh", "commit");
+  const { changes, stderr, exit } = await type(
+    "primitive bad Dummy",
+    "commit",
+    "refresh",
+    "commit",
+  );
   expect(changes).toEqual(["bad"]);
-  expect(said).toContain("it is bad");
+  expect(stderr).toContain("it is bad");
   expect(exit).toBe(65);
 });
 

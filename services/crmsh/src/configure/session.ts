@@ -6,7 +6,7 @@ import { type Cli, EXIT, type TypedLines, explainError } from "@quorate/cli";
 import { issueLine } from "@quorate/terminal";
 import { type ReadStatements, type Statement, readStatements } from "@quorate/crmsh";
 
-export interface SessionActs {
+export interface SessionActions {
   /** Prints the configuration, or only the given ids. */
   show(ids: readonly string[]): Promise<number>;
   change(read: ReadStatements, options: { readonly dryRun: boolean }): Promise<number>;
@@ -28,8 +28,12 @@ const LEAVING = /^(?:quit|exit|bye|end|up|cd)$/;
  * Returns the exit code of the last command. Ctrl-D commits the pending statements, and Ctrl-C
  * discards them.
  */
-export async function runSession(cli: Cli, lines: TypedLines, acts: SessionActs): Promise<number> {
-  const session = new Session(cli, lines, acts);
+export async function runSession(
+  cli: Cli,
+  lines: TypedLines,
+  actions: SessionActions,
+): Promise<number> {
+  const session = new Session(cli, lines, actions);
   try {
     return await session.run();
   } finally {
@@ -40,46 +44,46 @@ export async function runSession(cli: Cli, lines: TypedLines, acts: SessionActs)
 class Session {
   readonly #cli: Cli;
   readonly #lines: TypedLines;
-  readonly #acts: SessionActs;
+  readonly #actions: SessionActions;
   #pending: Statement[] = [];
   #exit: number = EXIT.ok;
 
-  constructor(cli: Cli, lines: TypedLines, acts: SessionActs) {
+  constructor(cli: Cli, lines: TypedLines, actions: SessionActions) {
     this.#cli = cli;
     this.#lines = lines;
-    this.#acts = acts;
+    this.#actions = actions;
   }
 
   async run(): Promise<number> {
-    this.#tell("Enter one statement per line, then commit to apply them. Type help for more");
+    this.#print("Enter one statement per line, then commit to apply them. Type help for more");
     for (;;) {
       const text = await this.#readStatement();
       if (text === "interrupt") {
-        this.#tell(this.#pending.length === 0 ? "" : "\nUncommitted statements were discarded");
+        this.#print(this.#pending.length === 0 ? "" : "\nUncommitted statements were discarded");
         return EXIT.interrupted;
       }
       if (text === "end") {
-        this.#tell("");
+        this.#print("");
         if (this.#pending.length > 0) await this.#commit({ dryRun: false });
         return this.#exit;
       }
-      const isOver = await this.#obey(text.lines);
+      const isOver = await this.#execute(text.lines);
       if (isOver) return this.#exit;
     }
   }
 
   /** Runs one line of input. Returns true if the session should end. */
-  async #obey(text: string): Promise<boolean> {
+  async #execute(text: string): Promise<boolean> {
     const [word = "", ...others] = text.trim().split(/\s+/);
     if (LEAVING.test(word)) {
-      if (this.#pending.length > 0 && (await this.#isWanted()))
+      if (this.#pending.length > 0 && (await this.#confirmCommit()))
         await this.#commit({ dryRun: false });
       return true;
     }
     if (word === "commit") await this.#commit({ dryRun: false });
     else if (word === "verify") await this.#commit({ dryRun: true });
     else if (word === "refresh") this.#pending = [];
-    else if (word === "show") await this.#attempt(() => this.#acts.show(others));
+    else if (word === "show") await this.#attempt(() => this.#actions.show(others));
     else if (word === "help" || word === "?") this.#cli.environment.writeError(HELP);
     else if (word !== "") this.#pending.push(...this.#statementsOf(text));
     return false;
@@ -87,11 +91,11 @@ class Session {
 
   async #commit(options: { readonly dryRun: boolean }): Promise<void> {
     if (this.#pending.length === 0) {
-      this.#tell("No pending statements");
+      this.#print("No pending statements");
       return;
     }
     const read = { statements: this.#pending, issues: [] };
-    await this.#attempt(() => this.#acts.change(read, options));
+    await this.#attempt(() => this.#actions.change(read, options));
     if (this.#exit === EXIT.ok && !options.dryRun) this.#pending = [];
   }
 
@@ -119,18 +123,18 @@ class Session {
   /** Parses the input and prints its issues at once. Input with an error is discarded. */
   #statementsOf(text: string): readonly Statement[] {
     const { statements, issues } = readStatements(text);
-    for (const issue of issues) this.#tell(issueLine("input", issue));
+    for (const issue of issues) this.#print(issueLine("input", issue));
     return issues.every(({ severity }) => severity === "warning") ? statements : [];
   }
 
-  async #isWanted(): Promise<boolean> {
+  async #confirmCommit(): Promise<boolean> {
     const answer = await this.#lines.ask(
       "There are uncommitted statements. Commit them now? [y/n] ",
     );
     return typeof answer === "object" && /^y(?:es)?$/i.test(answer.line.trim());
   }
 
-  #tell(line: string): void {
+  #print(line: string): void {
     this.#cli.environment.writeError(`${line}\n`);
   }
 }

@@ -11,7 +11,7 @@ import {
 import { visibleText } from "@quorate/terminal";
 import { readWords } from "@quorate/crmsh";
 import { changeCib } from "../configure/change-cib.ts";
-import { targetOf } from "../configure/target.ts";
+import { targetOf } from "../configure/cib-target.ts";
 import { runCrmsh } from "../run-crmsh.ts";
 import type { ToolCall } from "../tool-call.ts";
 import { translatePcs } from "./translate.ts";

@@ -2,7 +2,7 @@
  * Translates pcs's `config` and `show` subcommands: prints one CIB section in crmsh syntax. Pure.
  */
 import { type XmlElement, attribute, child } from "@quorate/cib";
-import { type PcsMeaning, calls } from "./meaning.ts";
+import { type PcsMeaning, calls } from "./subcommand.ts";
 
 export function showSection(root: XmlElement, name: string): PcsMeaning {
   const configuration = child(root, "configuration");

@@ -4,18 +4,18 @@
  */
 import { type XmlElement, child } from "@quorate/cib";
 import { nearestWord } from "@quorate/crmsh";
-import { ALERT_WORDS } from "./alert-words.ts";
-import { CONSTRAINT_WORDS } from "./constraint-words.ts";
+import { ALERT_COMMANDS } from "./alert-commands.ts";
+import { CONSTRAINT_COMMANDS } from "./constraint-commands.ts";
 import {
   type PcsMeaning,
-  type PcsWord,
-  type PcsWords,
+  type PcsSubcommand,
+  type PcsSubcommands,
   calls,
   pairsOf,
   refused,
   usage,
-} from "./meaning.ts";
-import { RESOURCE_WORDS, STONITH_WORDS, defaultsOf } from "./resource-words.ts";
+} from "./subcommand.ts";
+import { RESOURCE_COMMANDS, STONITH_COMMANDS, defaultsOf } from "./resource-commands.ts";
 
 const BY_INIT_AND_JOIN =
   "`quorate init` creates a cluster, and `quorate join` adds a machine to it";
@@ -27,7 +27,7 @@ const BY_SYSTEMD =
  * Runs the command for each named node. `--all` means all nodes in the CIB, and no name means the
  * local node.
  */
-function ofNodes(make: (node: readonly string[]) => readonly string[]): PcsWord {
+function ofNodes(make: (node: readonly string[]) => readonly string[]): PcsSubcommand {
   return (args, root) => {
     const names = args.filter((word) => !word.startsWith("--"));
     const all = args.includes("--all") ? nodesOf(root) : names;
@@ -41,10 +41,10 @@ function nodesOf(root: XmlElement): readonly string[] {
   return nodes?.children.flatMap(({ attributes }) => attributes["uname"] ?? []) ?? [];
 }
 
-const setNode = (name: string, value: string): PcsWord =>
+const setNode = (name: string, value: string): PcsSubcommand =>
   ofNodes((node) => ["crm", "crm_attribute", ...node, "-t", "nodes", "-n", name, "-v", value]);
 
-function nodeAttributes(...flags: readonly string[]): PcsWord {
+function nodeAttributes(...flags: readonly string[]): PcsSubcommand {
   return ([node, ...rest]) => {
     const pairs = pairsOf(rest);
     if (node === undefined || pairs === null)
@@ -65,7 +65,7 @@ function nodeAttributes(...flags: readonly string[]): PcsWord {
   };
 }
 
-const NODE_WORDS: PcsWords = {
+const NODE_COMMANDS: PcsSubcommands = {
   standby: ofNodes((node) => ["crm", "crm_standby", "-v", "on", ...node]),
   unstandby: ofNodes((node) => ["crm", "crm_standby", "-v", "off", ...node]),
   maintenance: setNode("maintenance", "true"),
@@ -74,10 +74,10 @@ const NODE_WORDS: PcsWords = {
   utilization: nodeAttributes("-z"),
 };
 
-const STATUS: PcsWord = (args) =>
+const STATUS: PcsSubcommand = (args) =>
   calls(["crm", "crm_mon", "-1", ...(args.includes("--full") ? ["-Afr"] : ["-r"])]);
 
-const PROPERTY_WORDS: PcsWords = {
+const PROPERTY_COMMANDS: PcsSubcommands = {
   set: defaultsOf("crm_config"),
   unset: (names) => calls(...names.map((name) => ["crm", "crm_attribute", "-D", "-n", name])),
   "": defaultsOf("crm_config"),
@@ -86,7 +86,7 @@ const PROPERTY_WORDS: PcsWords = {
   show: defaultsOf("crm_config"),
 };
 
-const CLUSTER_WORDS: PcsWords = {
+const CLUSTER_COMMANDS: PcsSubcommands = {
   status: STATUS,
   setup: refused(BY_INIT_AND_JOIN),
   auth: refused(BY_INIT_AND_JOIN),
@@ -97,23 +97,23 @@ const CLUSTER_WORDS: PcsWords = {
   stop: refused(BY_SYSTEMD),
   enable: refused("systemctl enable quorate.target starts the cluster at boot"),
   disable: refused("systemctl disable quorate.target"),
-  standby: NODE_WORDS["standby"]!,
-  unstandby: NODE_WORDS["unstandby"]!,
+  standby: NODE_COMMANDS["standby"]!,
+  unstandby: NODE_COMMANDS["unstandby"]!,
   verify: () => calls(["cib", "verify", "--live"]),
   destroy: refused("remove a node permanently with `quorate node remove`"),
 };
 
-const LEVELS: Readonly<Record<string, PcsWords>> = {
-  resource: RESOURCE_WORDS,
-  stonith: STONITH_WORDS,
-  constraint: CONSTRAINT_WORDS,
-  property: PROPERTY_WORDS,
-  node: NODE_WORDS,
-  cluster: CLUSTER_WORDS,
-  alert: ALERT_WORDS,
+const LEVELS: Readonly<Record<string, PcsSubcommands>> = {
+  resource: RESOURCE_COMMANDS,
+  stonith: STONITH_COMMANDS,
+  constraint: CONSTRAINT_COMMANDS,
+  property: PROPERTY_COMMANDS,
+  node: NODE_COMMANDS,
+  cluster: CLUSTER_COMMANDS,
+  alert: ALERT_COMMANDS,
 };
 
-const TOP_WORDS: PcsWords = {
+const TOP_COMMANDS: PcsSubcommands = {
   status: STATUS,
   config: () => calls(["configure", "show"]),
   host: refused(BY_INIT_AND_JOIN),
@@ -126,10 +126,10 @@ const TOP_WORDS: PcsWords = {
 /** `args` are the arguments after `pcs` and its global flags. */
 export function translatePcs(args: readonly string[], root: XmlElement): PcsMeaning {
   const [first = "", verb = "", ...rest] = args;
-  if (Object.hasOwn(TOP_WORDS, first)) return TOP_WORDS[first]!(args.slice(1), root);
+  if (Object.hasOwn(TOP_COMMANDS, first)) return TOP_COMMANDS[first]!(args.slice(1), root);
   const words = Object.hasOwn(LEVELS, first) ? LEVELS[first]! : null;
   if (words === null)
-    return usage(unknown("pcs", first, [...Object.keys(LEVELS), ...Object.keys(TOP_WORDS)]));
+    return usage(unknown("pcs", first, [...Object.keys(LEVELS), ...Object.keys(TOP_COMMANDS)]));
   if (Object.hasOwn(words, verb)) return words[verb]!(rest, root);
   return usage(unknown(`pcs ${first}`, verb, Object.keys(words)));
 }

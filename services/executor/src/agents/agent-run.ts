@@ -6,7 +6,7 @@ import {
   isDefinite,
   isFailure,
 } from "@quorate/executor";
-import { OCF_EXIT, exitReason, lastWords } from "@quorate/ocf";
+import { OCF_EXIT, exitReason, agentErrorText } from "@quorate/ocf";
 import { type RunResult, type RunningProcess, groupAlive } from "@quorate/runtime";
 import { type Missing, whatIsMissing } from "./missing-agent.ts";
 import { readableStderr } from "./redact.ts";
@@ -111,7 +111,7 @@ export function outcomeOf(
 ): RunOutcome {
   if (result.spawnError !== null) return unspawned(result, operation);
   const stderr = readableStderr(result.stderr, operation.parameters);
-  const said = lastWords(stderr);
+  const said = agentErrorText(stderr);
   const last = said === "" ? "" : `; last output: ${said}`;
   if (result.timedOut)
     return {

@@ -1,4 +1,4 @@
-import { lastWords } from "@quorate/ocf";
+import { agentErrorText } from "@quorate/ocf";
 import { OUTPUT_LENGTH_MAX } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { readableStderr, redact } from "./redact.ts";
@@ -33,5 +33,5 @@ test.each([
 ])("leaves no part of a secret at $name", ({ before, after }) => {
   const parameters = { password: "tiger-in-the-tank" };
   const kept = `${before}tiger-in-the-tank${after}`.slice(-OUTPUT_LENGTH_MAX); // as runProcess does
-  expect(lastWords(readableStderr(kept, parameters))).not.toMatch(/tiger|tank/);
+  expect(agentErrorText(readableStderr(kept, parameters))).not.toMatch(/tiger|tank/);
 });

@@ -7,7 +7,7 @@ import {
   parseXml,
   serializeXml,
   upgradeFragment,
-  withUsualCase,
+  withCanonicalCase,
 } from "@quorate/cib";
 import { type Cli, checkText } from "@quorate/cli";
 import { changeWarnings } from "@quorate/agent-discovery";
@@ -56,7 +56,7 @@ export async function sendChange(
 function inUsualCase(text: string): string {
   const parsed = parseXml(text);
   if (!parsed.ok) return text;
-  const usual = withUsualCase(parsed.value);
+  const usual = withCanonicalCase(parsed.value);
   return usual === parsed.value ? text : serializeXml(usual);
 }
 

@@ -4,7 +4,7 @@
 import { type Caller, refusalOf } from "@quorate/access";
 import {
   type CibOperation,
-  type MoveWish,
+  type MoveSpec,
   clearOperation,
   enableOperation,
   findResource,
@@ -86,7 +86,7 @@ export function createOperateService(parts: OperateServiceParts): {
       throw new QuorateError("QUORATE_USAGE", "the lifetime is too long: 0 means until ClearMoves");
     }
     const kind = node ? "prefer" : "ban";
-    const wish: MoveWish = { resource, node: place, kind, role: subject.role, endMs };
+    const wish: MoveSpec = { resource, node: place, kind, role: subject.role, endMs };
     const who = { by, caller: callerOf(call) };
     return { ...(await change(moveOperations(cib.root, wish, nowMs), who)), endMs };
   }

@@ -3,13 +3,13 @@ import { randomBytes } from "node:crypto";
 import {
   USERS_DOCUMENT,
   type UserList,
-  areListsOn,
+  isAclEnabled,
   parseUsers,
   userNameProblem,
   usersText,
 } from "@quorate/access";
 import {
-  READY_ROLES,
+  BUILT_IN_ROLES,
   type XmlElement,
   attribute,
   child,
@@ -44,7 +44,7 @@ export function addUserCommands(program: Command, cli: Cli): void {
     .description("give a user a role and print their login command")
     .option(
       "--role <role>",
-      `${READY_ROLES.join(", ")}, or a role defined in the CIB (default: the current role)`,
+      `${BUILT_IN_ROLES.join(", ")}, or a role defined in the CIB (default: the current role)`,
     )
     .option(
       "--valid <minutes>",
@@ -104,18 +104,18 @@ function currentRoles(acls: XmlElement, name: string): readonly string[] {
   const target = targetOf(acls, name);
   const roles = target === null ? [] : rolesOf(target);
   if (roles.length > 0) return roles;
-  const message = `${name} has no role yet: add --role with one of ${READY_ROLES.join(", ")}`;
+  const message = `${name} has no role yet: add --role with one of ${BUILT_IN_ROLES.join(", ")}`;
   throw new CommandFailure(EXIT.usage, message);
 }
 
 function requireRole(acls: XmlElement, role: string): void {
   const isKnown =
-    READY_ROLES.some((ready) => ready === role) ||
+    BUILT_IN_ROLES.some((ready) => ready === role) ||
     children(acls, "acl_role").some((one) => attribute(one, "id") === role);
   if (!isKnown) {
     throw new CommandFailure(
       EXIT.notFound,
-      `there is no role ${role}: use ${READY_ROLES.join(", ")}, ` +
+      `there is no role ${role}: use ${BUILT_IN_ROLES.join(", ")}, ` +
         "or define it in the CIB's acls section",
     );
   }
@@ -140,7 +140,7 @@ async function giveRole(
       : { kind: "replace", section: "acls", xml, force: false },
     by,
   );
-  if (areListsOn(cib)) return;
+  if (isAclEnabled(cib)) return;
   await client.cibApply(enableAclOperation(cib.root), by);
   cli.printText("Set the cluster property enable-acl=true, so roles are now enforced.");
 }
@@ -186,7 +186,7 @@ async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
     const from = keys.length === 0 ? "" : `  from ${machinesOf(keys)}`;
     cli.printLine(`${name.padEnd(width)}  ${roles.join(", ") || "no role"}${from}`);
   }
-  if (rows.length > 0 && !areListsOn(cib))
+  if (rows.length > 0 && !isAclEnabled(cib))
     cli.printText(
       "These roles are not enforced, because the cluster property enable-acl is not true.",
     );

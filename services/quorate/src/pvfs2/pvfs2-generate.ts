@@ -11,7 +11,7 @@ import {
 import { issueLine, visibleLine } from "@quorate/terminal";
 import { platformText, recommendedPauseTolerance } from "@quorate/preflight";
 import {
-  CONF_PLACE,
+  CONF_PATH,
   type ClusterDescription,
   EXAMPLE_DESCRIPTION,
   type FieldProblem,
@@ -149,7 +149,7 @@ function nextSteps(
     `pause-tolerance is ${tolerance.value}, ${tolerance.reason}`,
     "",
     "Next:",
-    `  * Copy ${confFile} to ${CONF_PLACE} on every node`,
+    `  * Copy ${confFile} to ${CONF_PATH} on every node`,
     "  * Add these lines to /etc/hosts of every node and client:",
     ...servers.map(({ ip, name }) => `      ${ip} ${name}`),
     ...(nodes === 2

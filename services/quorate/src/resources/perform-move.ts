@@ -4,7 +4,7 @@
 import {
   type Cib,
   type CibOperation,
-  type MoveWish,
+  type MoveSpec,
   type XmlElement,
   applyOperation,
   endOfMove,
@@ -31,7 +31,7 @@ import {
 export interface Move {
   readonly cli: Cli;
   readonly client: QuorateClient;
-  readonly request: MoveWish;
+  readonly request: MoveSpec;
 }
 
 /** Sets the constraint and returns without waiting (`--keep`). */
@@ -189,7 +189,7 @@ async function remove(move: Move, removal: CibOperation): Promise<void> {
 }
 
 /** False if another move has since replaced the constraint, which has the same id. */
-function isOurs(constraint: XmlElement | null, { node, endMs }: MoveWish): boolean {
+function isOurs(constraint: XmlElement | null, { node, endMs }: MoveSpec): boolean {
   return constraint !== null && nodeOfMove(constraint) === node && endOfMove(constraint) === endMs;
 }
 
@@ -203,7 +203,7 @@ function whyNot(cib: Cib, { cli, request }: Move): string {
   return `${why}.\nFor details: ${more}`;
 }
 
-function directionOf({ kind, node }: MoveWish): string {
+function directionOf({ kind, node }: MoveSpec): string {
   return kind === "ban" ? `away from ${node}` : `to ${node}`;
 }
 

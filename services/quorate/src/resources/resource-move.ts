@@ -2,7 +2,7 @@
 import { type Cli, CommandFailure, EXIT, endOfSpan, fetchCib, parseSeconds } from "@quorate/cli";
 import { addChange } from "@quorate/dry-run";
 import { moveSubject } from "@quorate/scheduler";
-import { type MoveWish, findResource, movesOf, clearOperation } from "@quorate/cib";
+import { type MoveSpec, findResource, movesOf, clearOperation } from "@quorate/cib";
 import { nodePlace } from "@quorate/service-pacemaker-tools";
 import { type Command, Option } from "commander";
 import { moveAndKeep, moveAndWait } from "./perform-move.ts";
@@ -79,7 +79,7 @@ async function moveResource(
     ? ({ role: "Started", nodes: [node] } as const)
     : moveSubject(cib, cli.environment.wallMs(), id);
   const place = node ?? onlyNode(id, subject.nodes);
-  const request: MoveWish = { resource: id, node: place, kind, role: subject.role, endMs };
+  const request: MoveSpec = { resource: id, node: place, kind, role: subject.role, endMs };
   const move = { cli, client, request };
   return keep ? moveAndKeep(move, cib) : moveAndWait(move, cib, wait === false ? 0 : wait);
 }

@@ -8,20 +8,27 @@ import {
   makeElement,
   serializeXml,
 } from "@quorate/cib";
-import { type PcsMeaning, type PcsWord, type PcsWords, calls, pairOf, usage } from "./meaning.ts";
+import {
+  type PcsMeaning,
+  type PcsSubcommand,
+  type PcsSubcommands,
+  calls,
+  pairOf,
+  usage,
+} from "./subcommand.ts";
 import { showSection } from "./show-section.ts";
 
-const SHOW: PcsWord = (_, root) => showSection(root, "alerts");
+const SHOW: PcsSubcommand = (_, root) => showSection(root, "alerts");
 const PAIRS = "[options NAME=VALUE ...] [meta NAME=VALUE ...]";
 
-export const ALERT_WORDS: PcsWords = {
+export const ALERT_COMMANDS: PcsSubcommands = {
   create: createAlert,
   update: updateAlert,
   delete: (ids) => removal("alert", ids),
   remove: (ids) => removal("alert", ids),
   recipient: (args, root) => {
     const [verb = "", ...rest] = args;
-    const word = RECIPIENT_WORDS[verb];
+    const word = RECIPIENT_COMMANDS[verb];
     return word === undefined
       ? usage("pcs alert recipient add|update|delete ...")
       : word(rest, root);
@@ -31,7 +38,7 @@ export const ALERT_WORDS: PcsWords = {
   show: SHOW,
 };
 
-const RECIPIENT_WORDS: PcsWords = {
+const RECIPIENT_COMMANDS: PcsSubcommands = {
   add: addRecipient,
   update: updateRecipient,
   delete: (ids) => removal("recipient", ids),

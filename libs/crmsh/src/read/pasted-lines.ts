@@ -2,9 +2,9 @@
  * Classifies lines that were pasted from web pages and terminals. They may include shell or crmsh
  * prompts, a leading `crm configure`, here-documents and unrelated commands.
  */
-import { STATEMENT_WORDS } from "./word.ts";
+import { STATEMENT_WORDS } from "./keywords.ts";
 
-export type CopiedLine =
+export type PastedLine =
   /** Any prefix is replaced by spaces, so that column numbers match the original text. */
   | { readonly kind: "statement"; readonly text: string }
   /** A command other than `configure`. */
@@ -32,7 +32,7 @@ const OTHER_LEVEL =
   /^\s*(?:cib|resource|ra|cluster|corosync|site|options|history|script|report|status|crm)(?=\s|$)/;
 
 /** Classifies the lines of one text. They must be read in order. */
-export class CopiedLines {
+export class PastedLines {
   readonly #lines: readonly string[];
   /**
    * True if `# crm configure ...` is a root prompt. If the text also has bare statements, it is a
@@ -47,7 +47,7 @@ export class CopiedLines {
   }
 
   /** `at` must be the index of a line that is not a `\` continuation. */
-  read(at: number): CopiedLine {
+  read(at: number): PastedLine {
     const line = this.#lines[at] ?? "";
     if (this.#hereEnd !== null) {
       if (line.trim() === this.#hereEnd) {
@@ -67,7 +67,7 @@ export class CopiedLines {
     return { kind: "comment", hidden: read.kind === "statement" && read.text.trim() !== "" };
   }
 
-  #readCall(line: string, call: { readonly from: number; readonly length: number }): CopiedLine {
+  #readCall(line: string, call: { readonly from: number; readonly length: number }): PastedLine {
     const start = call.from + call.length;
     // a bare `crm` starts a session
     if (line.slice(start).trim() === "") return statementIn(line, line.length);
@@ -82,7 +82,7 @@ export class CopiedLines {
 }
 
 /** Classifies a line that was typed at a crmsh prompt. */
-function readTyped(line: string, from: number, level: string): CopiedLine {
+function readTyped(line: string, from: number, level: string): PastedLine {
   const text = line.slice(from);
   const configure = CONFIGURE.exec(text)?.[0];
   if (configure !== undefined) return statementIn(line, from + configure.length);
@@ -95,7 +95,7 @@ function readTyped(line: string, from: number, level: string): CopiedLine {
   return isStatement ? statementIn(line, from) : commandIn(line, from);
 }
 
-function readBare(line: string): CopiedLine {
+function readBare(line: string): PastedLine {
   if (ANSWER.test(line)) return { kind: "comment", hidden: false };
   const comment = readComment(line);
   if (comment !== null) return comment;
@@ -105,15 +105,15 @@ function readBare(line: string): CopiedLine {
   return line.trim() === "crm" ? { kind: "statement", text: "" } : commandIn(line, 0);
 }
 
-function readComment(line: string): CopiedLine | null {
+function readComment(line: string): PastedLine | null {
   return /^\s*#/.test(line) ? { kind: "comment", hidden: false } : null;
 }
 
-function statementIn(line: string, from: number): CopiedLine {
+function statementIn(line: string, from: number): PastedLine {
   return { kind: "statement", text: blanked(line, from) };
 }
 
-function commandIn(line: string, from: number): CopiedLine {
+function commandIn(line: string, from: number): PastedLine {
   const text = line.slice(from);
   const column = from + text.length - text.trimStart().length + 1;
   return { kind: "command", text: text.trim(), column };

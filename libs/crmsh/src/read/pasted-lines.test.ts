@@ -3,16 +3,19 @@ import { describe, expect, test } from "vitest";
 import { readStatements } from "./read-statements.ts";
 
 /** Returns the ids that the text defines, and the formatted issues. */
-function read(text: string): { readonly ids: readonly string[]; readonly told: readonly string[] } {
+function read(text: string): {
+  readonly ids: readonly string[];
+  readonly reported: readonly string[];
+} {
   const { statements, issues } = readStatements(text);
   const ids = statements.map((one) =>
     one.kind === "define" ? (one.element.attributes["id"] ?? one.element.name) : one.kind,
   );
-  const told = issues.map(
+  const reported = issues.map(
     ({ severity, place, message }) =>
       `${severity === "error" ? "error " : ""}${place?.line}:${place?.column}: ${message}`,
   );
-  return { ids, told };
+  return { ids, reported };
 }
 
 const A = "primitive a Dummy";
@@ -31,10 +34,10 @@ describe("prompts and commands before a statement", () => {
     `crm(live/alice)configure# ${A}`,
     `crm(drbd)# configure ${A}`,
     `configure ${A}`,
-  ])("%s", (line) => expect(read(line)).toEqual({ ids: ["a"], told: [] }));
+  ])("%s", (line) => expect(read(line)).toEqual({ ids: ["a"], reported: [] }));
 
   test("error columns refer to the original line", () => {
-    expect(read("root@n1:~# crm configure primitve a Dummy").told[0]).toMatch(
+    expect(read("root@n1:~# crm configure primitve a Dummy").reported[0]).toMatch(
       /^error 1:26: expected a statement/,
     );
   });
@@ -63,7 +66,7 @@ crm(live)configure# quit`;
       `${line}:${column}: skipped, because it is not a configure statement: ${command}`;
     expect(read(text)).toEqual({
       ids: ["a"],
-      told: [
+      reported: [
         left(3, 12, "cib new drbd"),
         left(7, 12, "cib commit drbd"),
         left(8, 12, "node standby"),
@@ -74,12 +77,14 @@ crm(live)configure# quit`;
   test.each(["EOF", "EOC", "'END'"])("a here-document that ends with %s", (end) => {
     const last = end.replaceAll("'", "");
     const text = `# crm conf <<${end}\n${A}\n${last}\n# crm configure primitive b Dummy`;
-    expect(read(text)).toEqual({ ids: ["a", "b"], told: [] });
+    expect(read(text)).toEqual({ ids: ["a", "b"], reported: [] });
   });
 
   test("skips other crm commands with a warning", () => {
-    const { ids, told } = read(`sudo crm configure ${A}\nsudo crm status\n$ crm resource stop a`);
-    expect([ids, told.length, told[0]]).toEqual([
+    const { ids, reported } = read(
+      `sudo crm configure ${A}\nsudo crm status\n$ crm resource stop a`,
+    );
+    expect([ids, reported.length, reported[0]]).toEqual([
       ["a"],
       2,
       "2:1: skipped, because it is not a configure statement: sudo crm status",
@@ -89,19 +94,19 @@ crm(live)configure# quit`;
   test("skips other shell commands with a warning", () => {
     expect(read(`[root@n1 ~]# cat site.crm\n${A}\n# crm configure`)).toEqual({
       ids: ["a"],
-      told: ["1:14: skipped, because it is not a configure statement: cat site.crm"],
+      reported: ["1:14: skipped, because it is not a configure statement: cat site.crm"],
     });
   });
 
   test("next to bare statements, a line starting with # crm is a comment, with a warning", () => {
     expect(read(`# crm configure primitive old Dummy\n${A}`)).toEqual({
       ids: ["a"],
-      told: ["1:1: treated as a comment, because other lines do not start with #"],
+      reported: ["1:1: treated as a comment, because other lines do not start with #"],
     });
   });
 
   test.each([
     ["rename a b", "rename is not supported as a statement: save the output of configure show"],
     ["save a.txt", "save is not supported as a statement: run configure show > FILE"],
-  ])("%s", (text, want) => expect(read(text).told[0]).toContain(want));
+  ])("%s", (text, want) => expect(read(text).reported[0]).toContain(want));
 });

@@ -1,6 +1,6 @@
 import { Prng } from "@quorate/core";
 import { describe, expect, test } from "vitest";
-import { compilePattern } from "./pattern.ts";
+import { compilePattern } from "./posix-regex.ts";
 
 /** Returns the match as `whole|group|group`, or "no pattern" or "no match". */
 function outcome(pattern: string, text: string, ignoreCase = false): string {

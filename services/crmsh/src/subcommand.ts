@@ -3,7 +3,7 @@
  * instead. Pure.
  */
 
-export interface Word {
+export interface Subcommand {
   /** The arguments, as shown in the usage line. */
   readonly usage: string;
   /** Returns null if the arguments are invalid. */
@@ -26,7 +26,7 @@ export function tool(name: string, ...args: readonly (string | null | undefined)
   return ["crm", name, ...args.filter((arg): arg is string => typeof arg === "string")];
 }
 
-export function refused(instead: string): Word {
+export function refused(instead: string): Subcommand {
   return { usage: "...", make: () => ({ kind: "refused", instead }) };
 }
 

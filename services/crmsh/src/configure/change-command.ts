@@ -15,10 +15,10 @@ import {
 } from "@quorate/cli";
 import { type ReadStatements, type Statement, readWords } from "@quorate/crmsh";
 import type { Command } from "commander";
-import { pairOf } from "../pcs/meaning.ts";
+import { pairOf } from "../pcs/subcommand.ts";
 import { translatePcs } from "../pcs/translate.ts";
 import { changeCib } from "./change-cib.ts";
-import { targetOf } from "./target.ts";
+import { targetOf } from "./cib-target.ts";
 
 interface TypedOptions {
   readonly force?: boolean;
@@ -102,8 +102,8 @@ function statementsOf({ words, usage }: TypedWords, root: XmlElement): ReadState
       return readWords(meaning.lines);
     case "usage": {
       const [problem = ""] = meaning.problem.split(/;? ?(?:usage: )?pcs /);
-      const told = problem === "" ? "" : `${problem}; `;
-      throw new CommandFailure(EXIT.usage, `${told}usage: quorate ${usage}`);
+      const prefix = problem === "" ? "" : `${problem}; `;
+      throw new CommandFailure(EXIT.usage, `${prefix}usage: quorate ${usage}`);
     }
     case "refused":
       throw new CommandFailure(EXIT.usage, meaning.instead);

@@ -3,7 +3,7 @@
  * build the XML for a `modify` operation. An existing nvpair is updated in place, whatever its id.
  * Pure.
  */
-import { pairIn } from "../pair-edit.ts";
+import { pairIn } from "../nvpair-edit.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute, child, descendants, findById, makeElement } from "../xml/element.ts";
 import { serializeXml } from "../xml/serialize-xml.ts";

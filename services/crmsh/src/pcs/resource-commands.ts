@@ -1,23 +1,23 @@
 /** Translates `pcs resource ...` and `pcs stonith ...`. Pure. */
 import type { XmlElement } from "@quorate/cib";
 import { translate } from "../translate.ts";
-import { cloneWords, createResource, groupLines } from "./create-words.ts";
+import { cloneWords, createResource, groupLines } from "./create-commands.ts";
 import {
   type PcsMeaning,
-  type PcsWord,
-  type PcsWords,
+  type PcsSubcommand,
+  type PcsSubcommands,
   calls,
   pairsOf,
   refused,
   statements,
   usage,
-} from "./meaning.ts";
+} from "./subcommand.ts";
 import { showSection } from "./show-section.ts";
 
 /**
  * `prefix` is the agent class that pcs implies. Flags only affect pcs's verbosity and are ignored.
  */
-function agents(verb: "describe" | "list", prefix = ""): PcsWord {
+function agents(verb: "describe" | "list", prefix = ""): PcsSubcommand {
   return (args) => {
     const names = args.filter((word) => !word.startsWith("--"));
     const [name] = names;
@@ -33,7 +33,7 @@ function agents(verb: "describe" | "list", prefix = ""): PcsWord {
 const IGNORED = /^--(?:force|wait(?:=\S*)?)$/;
 
 /** Translates a pcs subcommand through its crmsh equivalent `verb`. */
-function asInCrmsh(verb: string, word = verb): PcsWord {
+function asInCrmsh(verb: string, word = verb): PcsSubcommand {
   return (args) => {
     const meant = translate(["resource", verb, ...args.filter((word) => !IGNORED.test(word))]);
     if (meant === null) return usage(`pcs resource ${word} RESOURCE`);
@@ -50,7 +50,7 @@ function removal(ids: readonly string[]): PcsMeaning {
 }
 
 /** Translates `RESOURCE NAME=VALUE ...`. An empty value removes the pair. */
-function setting(word: string, ...flags: readonly string[]): PcsWord {
+function setting(word: string, ...flags: readonly string[]): PcsSubcommand {
   return ([id, ...rest]) => {
     const pairs = pairsOf(rest.filter((one) => !IGNORED.test(one)));
     if (id === undefined || pairs === null)
@@ -74,7 +74,7 @@ const DEFAULTS = {
  * Translates `[update|set] NAME=VALUE ...`. An empty value removes the pair. Without arguments,
  * shows the section.
  */
-export function defaultsOf(section: keyof typeof DEFAULTS): PcsWord {
+export function defaultsOf(section: keyof typeof DEFAULTS): PcsSubcommand {
   return (args, root) => {
     const [first = ""] = args;
     const words = ["update", "set"].includes(first) ? args.slice(1) : args;
@@ -92,7 +92,7 @@ export function defaultsOf(section: keyof typeof DEFAULTS): PcsWord {
   };
 }
 
-function cloneOf(word: string): PcsWord {
+function cloneOf(word: string): PcsSubcommand {
   return ([first, ...rest]) => {
     if (first === undefined) return usage(`pcs resource ${word} RESOURCE [ID] [NAME=VALUE ...]`);
     // Older pcs versions took the clone's id first
@@ -122,10 +122,10 @@ function operation([verb = "", ...rest]: readonly string[], root: XmlElement): P
   return { kind: "refused", instead };
 }
 
-const SHOW: PcsWord = (ids) =>
+const SHOW: PcsSubcommand = (ids) =>
   ids.length === 0 ? calls(["crm", "crm_mon", "-1", "-r"]) : calls(["configure", "show", ...ids]);
 
-export const RESOURCE_WORDS: PcsWords = {
+export const RESOURCE_COMMANDS: PcsSubcommands = {
   "": SHOW,
   status: () => calls(["crm", "crm_mon", "-1", "-r"]),
   show: SHOW,
@@ -157,15 +157,15 @@ export const RESOURCE_WORDS: PcsWords = {
   agents: agents("list"),
 };
 
-function onNode(flag: string): PcsWord {
+function onNode(flag: string): PcsSubcommand {
   return ([node, ...more]) =>
     node === undefined || more.some((word) => word !== "--off")
       ? usage("pcs stonith fence NODE [--off]")
       : calls(["crm", "stonith_admin", more.includes("--off") ? "-F" : flag, node]);
 }
 
-export const STONITH_WORDS: PcsWords = {
-  ...RESOURCE_WORDS,
+export const STONITH_COMMANDS: PcsSubcommands = {
+  ...RESOURCE_COMMANDS,
   create: (args, root) => createResource(args, root, "stonith:"),
   fence: onNode("-B"),
   confirm: ([node]) =>

@@ -1,9 +1,9 @@
 /** Implements `modgroup`, which adds a resource to a group or removes it. */
 import { type XmlElement, attribute, withChildren } from "@quorate/cib";
-import { MEMBER, elementAt } from "../read/element-at.ts";
-import { membersOf } from "./members.ts";
+import { MEMBER, elementAt } from "../read/positioned-element.ts";
+import { membersOf } from "./flatten-resources.ts";
 import type { GroupChange } from "../read/read-statements.ts";
-import { type Word, nearestWord } from "../read/word.ts";
+import { type Word, nearestWord } from "../read/keywords.ts";
 
 export interface Regrouped {
   readonly resources: readonly XmlElement[];
@@ -11,7 +11,7 @@ export interface Regrouped {
   readonly problem: { readonly message: string; readonly word: Word } | null;
 }
 
-/** `resources` must be in the flat form of members.ts. */
+/** `resources` must be in the flat form of flatten-resources.ts. */
 export function regroup(resources: readonly XmlElement[], change: GroupChange): Regrouped {
   const { group, member, isAdded, beside } = change;
   const fail = (message: string, word: Word): Regrouped => ({

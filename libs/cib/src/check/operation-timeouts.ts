@@ -32,14 +32,14 @@ export function defaultTimeoutMs(root: XmlElement): number | null {
 
 /** Returns one warning for each resource with an operation timeout below its agent's advice. */
 export function timeoutWarnings(root: XmlElement, advice: Advice): Issue[] {
-  const usualMs = defaultTimeoutMs(root) ?? DEFAULT_TIMEOUT_MS;
+  const defaultMs = defaultTimeoutMs(root) ?? DEFAULT_TIMEOUT_MS;
   const resources = child(child(root, "configuration") ?? root, "resources");
   const primitives = [...descendants(resources ?? root)].filter(({ name }) => name === "primitive");
   return primitives.flatMap((primitive) => {
     const template = findById(root, attribute(primitive, "template") ?? "");
     const advised = advice(template ?? primitive) ?? [];
     const own = [primitive, ...(template === null ? [] : [template])].flatMap(operationsOf);
-    const short = advised.flatMap((one) => shortText(one, own, usualMs) ?? []);
+    const short = advised.flatMap((one) => shortText(one, own, defaultMs) ?? []);
     if (short.length === 0) return [];
     const message =
       `the agent of ${attribute(primitive, "id")} advises ${[...new Set(short)].join(", ")}. ` +
@@ -57,13 +57,15 @@ const ALWAYS: ReadonlySet<string> = new Set(["start", "stop"]);
 function shortText(
   advised: AdvisedOperation,
   operations: readonly XmlElement[],
-  usualMs: number,
+  defaultMs: number,
 ): string | null {
   const { name, timeoutMs, depth } = advised;
-  const given = operations.filter((op) => attribute(op, "name") === name && isMeant(op, advised));
+  const given = operations.filter(
+    (op) => attribute(op, "name") === name && appliesToRole(op, advised),
+  );
   if (timeoutMs === null || depth > 0 || (given.length === 0 && !ALWAYS.has(name))) return null;
-  const times = given.map((op) => readIntervalMs(timeoutOf(op)) ?? usualMs);
-  const leastMs = times.length === 0 ? usualMs : Math.min(...times);
+  const times = given.map((op) => readIntervalMs(timeoutOf(op)) ?? defaultMs);
+  const leastMs = times.length === 0 ? defaultMs : Math.min(...times);
   if (leastMs >= timeoutMs) return null;
   return `${timeoutMs / 1_000} s for ${name} (timeout is ${leastMs / 1_000} s)`;
 }
@@ -72,7 +74,7 @@ function shortText(
  * True if the advice applies to the operation's role. Monitors may have a different timeout for
  * each role.
  */
-function isMeant(operation: XmlElement, { role }: AdvisedOperation): boolean {
+function appliesToRole(operation: XmlElement, { role }: AdvisedOperation): boolean {
   const own = attribute(operation, "role");
   if (role === null || own === null) return true;
   const isPromoted = (word: string): boolean => parseWord(word, ["Promoted", "Master"]) !== null;

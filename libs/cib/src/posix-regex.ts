@@ -4,8 +4,8 @@
  * length times text length. JavaScript's RegExp can take exponential time and lacks `[[:digit:]]`.
  * Source: POSIX.1, XBD 9.4; R. Cox, "Regular Expression Matching".
  */
-import { readPattern } from "./pattern-syntax.ts";
-import type { Instruction } from "./pattern-syntax.ts";
+import { readPattern } from "./posix-regex-compiler.ts";
+import type { Instruction } from "./posix-regex-compiler.ts";
 
 export interface Pattern {
   /**
@@ -30,7 +30,7 @@ export function compilePattern(
  * One thread of the NFA simulation. `marks` holds the start and end offsets of the match and of
  * each group, or -1 if unset.
  */
-interface Way {
+interface Thread {
   readonly at: number;
   readonly marks: readonly number[];
 }
@@ -40,21 +40,21 @@ function run(
   groups: number,
   text: readonly string[],
 ): readonly string[] | null {
-  let ways: Way[] = [],
+  let threads: Thread[] = [],
     best: readonly number[] | null = null;
-  for (let place = 0; place <= text.length; place++) {
-    const here = new Reach(instructions, place, text.length);
-    for (const way of ways) here.add(way);
+  for (let position = 0; position <= text.length; position++) {
+    const here = new ThreadList(instructions, position, text.length);
+    for (const thread of threads) here.add(thread);
     if (best === null)
-      here.add({ at: 0, marks: [place, ...Array.from({ length: groups * 2 + 1 }, () => -1)] });
-    ways = [];
-    for (const { at, marks } of here.ways) {
+      here.add({ at: 0, marks: [position, ...Array.from({ length: groups * 2 + 1 }, () => -1)] });
+    threads = [];
+    for (const { at, marks } of here.threads) {
       const instruction = instructions[at];
-      if (instruction === undefined) best = better(best, marks.with(1, place));
-      else if (instruction.kind === "character" && instruction.accepts(text[place] ?? ""))
-        ways.push({ at: at + 1, marks });
+      if (instruction === undefined) best = better(best, marks.with(1, position));
+      else if (instruction.kind === "character" && instruction.accepts(text[position] ?? ""))
+        threads.push({ at: at + 1, marks });
     }
-    if (ways.length === 0 && best !== null) break;
+    if (threads.length === 0 && best !== null) break;
   }
   if (best === null) return null;
   const marks = best;
@@ -72,32 +72,32 @@ function better(old: readonly number[] | null, found: readonly number[]): readon
  * The threads that are reachable at one text position without consuming a character. If several
  * reach the same instruction, the first wins.
  */
-class Reach {
-  readonly ways: Way[] = [];
+class ThreadList {
+  readonly threads: Thread[] = [];
   readonly #instructions: readonly Instruction[];
-  readonly #place: number;
+  readonly #position: number;
   readonly #end: number;
   readonly #seen = new Set<number>();
 
-  constructor(instructions: readonly Instruction[], place: number, end: number) {
+  constructor(instructions: readonly Instruction[], position: number, end: number) {
     this.#instructions = instructions;
-    this.#place = place;
+    this.#position = position;
     this.#end = end;
   }
 
-  add(first: Way): void {
+  add(first: Thread): void {
     const open = [first];
-    for (let way = open.pop(); way !== undefined; way = open.pop()) {
-      const { at, marks } = way;
+    for (let thread = open.pop(); thread !== undefined; thread = open.pop()) {
+      const { at, marks } = thread;
       if (this.#seen.has(at)) continue;
       this.#seen.add(at);
       const instruction = this.#instructions[at];
-      if (instruction === undefined || instruction.kind === "character") this.ways.push(way);
+      if (instruction === undefined || instruction.kind === "character") this.threads.push(thread);
       else if (instruction.kind === "fork")
         open.push(...instruction.to.toReversed().map((to) => ({ at: to, marks })));
       else if (instruction.kind === "mark")
-        open.push({ at: at + 1, marks: marks.with(instruction.index, this.#place) });
-      else if (this.#place === (instruction.kind === "start" ? 0 : this.#end))
+        open.push({ at: at + 1, marks: marks.with(instruction.index, this.#position) });
+      else if (this.#position === (instruction.kind === "start" ? 0 : this.#end))
         open.push({ at: at + 1, marks });
     }
   }

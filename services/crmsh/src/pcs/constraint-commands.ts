@@ -1,14 +1,14 @@
 /** Translates `pcs constraint ...` to crmsh statements. Pure. */
 import {
   type PcsMeaning,
-  type PcsWord,
-  type PcsWords,
+  type PcsSubcommand,
+  type PcsSubcommands,
   calls,
   pairOf,
   pairsOf,
   statements,
   usage,
-} from "./meaning.ts";
+} from "./subcommand.ts";
 import { showSection } from "./show-section.ts";
 
 const INFINITY = "INFINITY";
@@ -17,9 +17,9 @@ const ROLE = /^(?:master|slave|promoted|unpromoted|started|stopped)$/i;
 const ACTION = /^(?:start|stop|promote|demote)$/i;
 const IN_CRMSH = "resource sets need crmsh syntax: quorate configure";
 
-const SHOW: PcsWord = (_, root) => showSection(root, "constraints");
+const SHOW: PcsSubcommand = (_, root) => showSection(root, "constraints");
 
-export const CONSTRAINT_WORDS: PcsWords = {
+export const CONSTRAINT_COMMANDS: PcsSubcommands = {
   location,
   order,
   colocation,
@@ -116,7 +116,7 @@ function colocation(words: readonly string[]): PcsMeaning {
   const id = given.get("id") ?? `colocation-${who.id}-${other.id}-${score}`;
   const rest = options.flatMap((word) => (/^(?:id|score)=/.test(word) ? [] : [word]));
   const ofRole = (name: string, role: string | undefined): string =>
-    role === undefined ? name : `${name}:${usualRole(role)}`;
+    role === undefined ? name : `${name}:${capitalizedRole(role)}`;
   const sides = [
     ofRole(who.text, given.get("rsc-role")),
     ofRole(other.text, given.get("with-rsc-role")),
@@ -137,10 +137,10 @@ function sideOf(words: readonly string[], word: RegExp): Side | null {
   if (first === undefined || more.length > 0) return null;
   if (second === undefined) return { id: first, text: first };
   if (!word.test(first)) return null;
-  return { id: second, text: `${second}:${word === ROLE ? usualRole(first) : first}` };
+  return { id: second, text: `${second}:${word === ROLE ? capitalizedRole(first) : first}` };
 }
 
 /** Capitalizes a role as crmsh does. */
-function usualRole(role: string): string {
+function capitalizedRole(role: string): string {
   return role.charAt(0).toUpperCase() + role.slice(1).toLowerCase();
 }

@@ -1,6 +1,6 @@
 /** Translates `pcs resource create` and `pcs stonith create` to crmsh statements. Pure. */
 import { type XmlElement, attribute, descendants } from "@quorate/cib";
-import { type PcsMeaning, pairOf, statements, usage } from "./meaning.ts";
+import { type PcsMeaning, pairOf, statements, usage } from "./subcommand.ts";
 
 const USAGE =
   "pcs resource create ID AGENT [PARAMETER=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...] " +
@@ -60,8 +60,8 @@ export function cloneWords(id: string, word: string, given: readonly string[]): 
   const name = isNamed ? given[0]! : `${id}-${word === "master" ? "master" : "clone"}`;
   const options = given.slice(isNamed ? 1 : 0).filter((one) => one !== "meta");
   const meta = word === "clone" ? options : [...options, "promotable=true"];
-  const told = meta.length > 0 ? ["meta", ...meta] : [];
-  return ["clone", name, id, ...told];
+  const metaClause = meta.length > 0 ? ["meta", ...meta] : [];
+  return ["clone", name, id, ...metaClause];
 }
 
 /**

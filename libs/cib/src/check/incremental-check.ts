@@ -6,7 +6,7 @@
 import { CONFIGURATION_SCHEMA, definesId } from "../schema/schema-configuration.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute } from "../xml/element.ts";
-import { remembered } from "../xml/remembered.ts";
+import { memoized } from "../xml/memoize.ts";
 import { checkSizes } from "./check-sizes.ts";
 import { checkStructure } from "./check-structure.ts";
 import { IssueList } from "./issue-list.ts";
@@ -25,58 +25,58 @@ interface Ids {
  * True if `checkCib` would find no error outside the status section. False means that it might find
  * one.
  */
-export function isSoundCib(root: XmlElement): boolean {
+export function isKnownValid(root: XmlElement): boolean {
   if (root.name !== "cib" || attribute(root, "validate-with") === "none") return false;
-  if (!hasSoundSizes(root) || !isSoundAlone(root)) return false;
-  if (!root.children.every(isSoundTree)) return false;
+  if (!hasValidSizes(root) || !isValidElement(root)) return false;
+  if (!root.children.every(isValidTree)) return false;
   const parts = root.children.filter(({ name }) => name === "configuration");
-  return parts.length === 1 && hasSoundIds(parts[0]!.children);
+  return parts.length === 1 && hasValidIds(parts[0]!.children);
 }
 
 /** Size limits apply within a section, so each section is checked separately. */
-function hasSoundSizes(root: XmlElement): boolean {
+function hasValidSizes(root: XmlElement): boolean {
   return root.children.every(
-    ({ name, children }) => name !== "configuration" || children.every(isSoundSize),
+    ({ name, children }) => name !== "configuration" || children.every(isValidSize),
   );
 }
 
-const isSoundSize = remembered((section): boolean => {
+const isValidSize = memoized((section): boolean => {
   const issues = new IssueList();
   checkSizes({ element: section, above: null }, issues);
   return issues.errors === 0;
 });
 
-function isSoundAlone(element: XmlElement): boolean {
+function isValidElement(element: XmlElement): boolean {
   const issues = new IssueList();
   const options = { issues, lenient: false, stopAt: "status", isFlat: true };
   checkStructure({ element, above: null }, CONFIGURATION_SCHEMA, options);
   return issues.errors === 0;
 }
 
-function isSoundTree(element: XmlElement): boolean {
+function isValidTree(element: XmlElement): boolean {
   if (element.name === "status") return true;
-  return element.children.length === 0 ? isSoundAlone(element) : isSoundParent(element);
+  return element.children.length === 0 ? isValidElement(element) : isValidParent(element);
 }
 
-const isSoundParent = remembered(
-  (element): boolean => isSoundAlone(element) && element.children.every(isSoundTree),
+const isValidParent = memoized(
+  (element): boolean => isValidElement(element) && element.children.every(isValidTree),
 );
 
-function hasSoundIds(sections: readonly XmlElement[]): boolean {
+function hasValidIds(sections: readonly XmlElement[]): boolean {
   const all = sections.map(idsOf);
   if (!all.every(({ areUnique }) => areUnique)) return false;
-  const areApart = sections.every((section, at) =>
-    sections.slice(at + 1).every((other) => isApart(section)(other)),
+  const areDisjoint = sections.every((section, at) =>
+    sections.slice(at + 1).every((other) => hasDisjointIds(section)(other)),
   );
-  if (!areApart) return false;
+  if (!areDisjoint) return false;
   const isTemplate = (id: string): boolean =>
     all.some(({ defined }) => defined.get(id) === "template");
   return all.every(({ templates }) => [...templates].every(isTemplate));
 }
 
 /** True if the two sections have no id in common. */
-const isApart = remembered((section) =>
-  remembered((other): boolean => {
+const hasDisjointIds = memoized((section) =>
+  memoized((other): boolean => {
     const [few, many] = [idsOf(section).defined, idsOf(other).defined].toSorted(
       (a, b) => a.size - b.size,
     );
@@ -85,7 +85,7 @@ const isApart = remembered((section) =>
   }),
 );
 
-const idsOf = remembered((section): Ids => {
+const idsOf = memoized((section): Ids => {
   const defined = new Map<string, string>();
   const templates = new Set<string>();
   let count = 0;

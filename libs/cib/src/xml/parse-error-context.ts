@@ -85,48 +85,50 @@ function take(pattern: RegExp, text: string, at: number): string {
 }
 
 /** Adds the affected element and attribute to the parser's message. */
-export function describeProblem(text: string, index: number, said: string): XmlProblem {
+export function describeProblem(text: string, index: number, parserMessage: string): XmlProblem {
   const context = contextAt(text, index);
-  if (context === null) return { at: index, message: said };
+  if (context === null) return { at: index, message: parserMessage };
   const { element, attribute } = context;
   const found =
     index < text.length ? JSON.stringify(text.charAt(index)) : "the end of the document";
-  const isUnfinished = said.startsWith("Unclosed start tag");
+  const isUnfinished = parserMessage.startsWith("Unclosed start tag");
   if (attribute === null) {
     const message = isUnfinished
       ? `expected an attribute, "/" or ">" in ${element}, found ${found}`
-      : `${said} in ${element}`;
+      : `${parserMessage} in ${element}`;
     return { at: index, message };
   }
   const named = `attribute ${attribute.name} of ${element}`;
-  const problem = attributeProblem(text, index, { attribute, named, said });
+  const problem = attributeProblem(text, index, { attribute, named, parserMessage });
   if (problem !== null) return problem;
-  if (!isUnfinished) return { at: index, message: `${said} in ${named}` };
+  if (!isUnfinished) return { at: index, message: `${parserMessage} in ${named}` };
   return { at: index, message: `expected a space, "/" or ">" after ${named}, found ${found}` };
 }
 
 interface AttributeProblem {
   readonly attribute: AttributeContext;
   readonly named: string;
-  readonly said: string;
+  readonly parserMessage: string;
 }
 
 /** Describes common attribute mistakes in plain words, at the attribute's position. */
 function attributeProblem(
   text: string,
   index: number,
-  { attribute, named, said }: AttributeProblem,
+  { attribute, named, parserMessage }: AttributeProblem,
 ): XmlProblem | null {
   const { name, at, value } = attribute;
   if (value === "none") return { at, message: `${named} has no value: expected ${name}="..."` };
   if (value === "unquoted")
     return { at, message: `${named} has a value without quotes: expected ${name}="..."` };
-  if (said.startsWith("Duplicate attribute")) return { at, message: `${named} is given twice` };
+  if (parserMessage.startsWith("Duplicate attribute"))
+    return { at, message: `${named} is given twice` };
   if (value === "complete") return null;
   // After a `>`, the `<` most likely starts the next tag
   const isStray = text[index] === "<" && !text.slice(at, index).includes(">");
   if (isStray)
     return { at: index, message: `"<" is not allowed in the value of ${named}: write &lt;` };
-  const isOpen = text[index] === "<" || /^(?:Unclosed attribute|Missing end quote)/.test(said);
+  const isOpen =
+    text[index] === "<" || /^(?:Unclosed attribute|Missing end quote)/.test(parserMessage);
   return isOpen ? { at, message: `the value of ${named} has no closing quote` } : null;
 }

@@ -5,7 +5,7 @@
 import { type XmlElement, attribute, descendants, equalElements } from "@quorate/cib";
 
 /** Elements whose ids are usually generated. */
-const WITH_MADE_ID: ReadonlySet<string> = new Set([
+const WITH_GENERATED_ID: ReadonlySet<string> = new Set([
   "instance_attributes",
   "meta_attributes",
   "utilization",
@@ -62,7 +62,7 @@ const MIXED: ReadonlySet<string> = new Set([
  * `referenced` holds the ids that other elements refer to. The ids of `a` and `b` themselves must
  * always match.
  */
-export function sameMeaning(
+export function areEquivalent(
   a: XmlElement,
   b: XmlElement,
   referenced: ReadonlySet<string>,
@@ -89,7 +89,7 @@ export function referencedIds(root: XmlElement): ReadonlySet<string> {
 
 function plainForm(element: XmlElement, referenced: ReadonlySet<string>): XmlElement {
   const { name } = element;
-  const isMade = (id: string): boolean => WITH_MADE_ID.has(name) && !referenced.has(id);
+  const isMade = (id: string): boolean => WITH_GENERATED_ID.has(name) && !referenced.has(id);
   const attributes = Object.entries(element.attributes).filter(
     ([key, value]) => !(key === "id" && isMade(value)) && DEFAULTS[name]?.[key] !== value,
   );

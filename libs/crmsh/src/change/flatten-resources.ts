@@ -5,14 +5,14 @@
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { MEMBER, elementAt } from "../read/element-at.ts";
-import { nearestWord } from "../read/word.ts";
+import { MEMBER, elementAt } from "../read/positioned-element.ts";
+import { nearestWord } from "../read/keywords.ts";
 
 const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);
 const MEMBERS: ReadonlySet<string> = new Set(["primitive", "group"]);
 
 /** Flattens the resources. Each group or clone is followed by its members. */
-export function sideBySide(resources: readonly XmlElement[]): XmlElement[] {
+export function flattenResources(resources: readonly XmlElement[]): XmlElement[] {
   return resources.flatMap((resource) => {
     if (!CONTAINERS.has(resource.name)) return [resource];
     const inside = resource.children.filter(({ name }) => MEMBERS.has(name));
@@ -22,7 +22,7 @@ export function sideBySide(resources: readonly XmlElement[]): XmlElement[] {
         ? elementAt(MEMBER, { attributes, place: inner.place })
         : inner;
     });
-    return [{ ...resource, children }, ...sideBySide(inside)];
+    return [{ ...resource, children }, ...flattenResources(inside)];
   });
 }
 
@@ -36,10 +36,10 @@ export function membersOf({ children }: XmlElement): readonly string[] {
  * Moves members back into their groups and clones; other resources keep their order. Invalid
  * memberships are added to `issues`.
  */
-export function nested(resources: readonly XmlElement[], issues: Issue[]): XmlElement[] {
+export function nestResources(resources: readonly XmlElement[], issues: Issue[]): XmlElement[] {
   const byId = new Map(resources.map((resource) => [attribute(resource, "id") ?? "", resource]));
   const holders = new Map<string, string>();
-  const complain = (member: XmlElement, message: string): void => {
+  const addError = (member: XmlElement, message: string): void => {
     issues.push({ severity: "error", path: "", place: member.place, message });
   };
   for (const holder of resources) {
@@ -50,16 +50,16 @@ export function nested(resources: readonly XmlElement[], issues: Issue[]): XmlEl
       if (!byId.has(id)) {
         const nearest = nearestWord(id, byId.keys());
         const hint = nearest === null ? ": define it too" : `; did you mean ${nearest}?`;
-        complain(member, `${holderId}: there is no resource ${id}${hint}`);
+        addError(member, `${holderId}: there is no resource ${id}${hint}`);
       } else if (other !== undefined) {
-        complain(member, `${id} cannot be in both ${other} and ${holderId}`);
+        addError(member, `${id} cannot be in both ${other} and ${holderId}`);
       }
       holders.set(id, holderId);
     }
   }
   const circle = resources.find((resource) => isInItself(attribute(resource, "id") ?? "", holders));
   if (circle !== undefined)
-    complain(circle, `${attribute(circle, "id") ?? ""} would contain itself`);
+    addError(circle, `${attribute(circle, "id") ?? ""} would contain itself`);
   if (issues.some(({ severity }) => severity === "error")) return [];
   const inside = (resource: XmlElement): XmlElement => {
     if (!resource.children.some(({ name }) => name === MEMBER)) return resource;

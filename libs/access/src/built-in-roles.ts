@@ -5,15 +5,15 @@
 import {
   BAN_PREFIX,
   PREFER_PREFIX,
-  READY_ROLES,
+  BUILT_IN_ROLES,
   type XmlElement,
   attribute,
   parseBoolean,
 } from "@quorate/cib";
 import type { Permission } from "./access-map.ts";
-import { isMoveConstraint } from "./move-shape.ts";
+import { isMoveConstraint } from "./move-constraint.ts";
 
-export type ReadyRole = (typeof READY_ROLES)[number];
+export type BuiltInRole = (typeof BUILT_IN_ROLES)[number];
 
 const READ_ALL: Permission = { kind: "read", xpath: "/cib" };
 const RESOURCE_TYPES = ["primitive", "group", "clone", "master", "bundle"] as const;
@@ -26,7 +26,7 @@ const EXPECTED_PAUSE = /^\d{1,10}ms\/[\w.-]{1,64}$/;
 
 const isBoolean = pairWith((value) => parseBoolean(value) !== null);
 
-const ROLES: Readonly<Record<ReadyRole, readonly Permission[]>> = {
+const ROLES: Readonly<Record<BuiltInRole, readonly Permission[]>> = {
   observer: [READ_ALL],
   operator: [
     READ_ALL,
@@ -54,8 +54,8 @@ const ROLES: Readonly<Record<ReadyRole, readonly Permission[]>> = {
 };
 
 /** Returns the permissions of a built-in role, or none if `id` names no such role. */
-export function readyPermissions(id: string): readonly Permission[] {
-  const name = READY_ROLES.find((role) => role === id);
+export function builtInPermissions(id: string): readonly Permission[] {
+  const name = BUILT_IN_ROLES.find((role) => role === id);
   return name === undefined ? [] : ROLES[name];
 }
 

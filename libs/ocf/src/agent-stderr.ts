@@ -34,7 +34,7 @@ export function exitReason(stderr: string, lengthMax = 512): string {
 /**
  * Returns the error message of a failed agent: its exit reason, or else its last line on stderr.
  */
-export function lastWords(stderr: string, lengthMax = 512): string {
+export function agentErrorText(stderr: string, lengthMax = 512): string {
   const reason = exitReason(stderr, lengthMax);
   if (reason !== "") return reason;
   const line = stderr

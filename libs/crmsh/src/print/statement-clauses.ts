@@ -2,7 +2,7 @@
 import { type XmlElement, attribute, children, parseBoolean } from "@quorate/cib";
 import { SET_MARK } from "../read/read-resource-sets.ts";
 import { scoreWord } from "../read/score.ts";
-import { pairWord, quoted } from "./statement-words.ts";
+import { pairWord, quoted } from "./statement-layout.ts";
 
 /** Prints `$id-ref=ID` for a reference, or `$id=ID` if the element's id is in `referenced`. */
 export function idWords(element: XmlElement, referenced: ReadonlySet<string>): string[] {

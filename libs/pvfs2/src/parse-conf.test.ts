@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CONF_LENGTH_MAX, readConfText } from "./conf-text.ts";
+import { CONF_LENGTH_MAX, readConfText } from "./parse-conf.ts";
 
 /** Formats each option as `section/name=value|value@line`. */
 function optionsOf(text: string): string {

@@ -4,10 +4,16 @@
  */
 import { type XmlElement, attribute, children } from "@quorate/cib";
 import { targetOf } from "../change/complete-ids.ts";
-import { idWords, pairSetWords, pairWords, resourceSetWords, ruleWords } from "./describe-parts.ts";
-import { membersOf } from "../change/members.ts";
+import {
+  idWords,
+  pairSetWords,
+  pairWords,
+  resourceSetWords,
+  ruleWords,
+} from "./statement-clauses.ts";
+import { membersOf } from "../change/flatten-resources.ts";
 import { scoreWord } from "../read/score.ts";
-import { pairWord, quoted } from "./statement-words.ts";
+import { pairWord, quoted } from "./statement-layout.ts";
 
 type Parts = string[][];
 type Ids = ReadonlySet<string>;

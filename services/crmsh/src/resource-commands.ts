@@ -1,7 +1,14 @@
 /** Translates `crm resource ...`. */
-import { type Meaning, type Word, calls, readAttributeWords, refused, tool } from "./words.ts";
+import {
+  type Meaning,
+  type Subcommand,
+  calls,
+  readAttributeWords,
+  refused,
+  tool,
+} from "./subcommand.ts";
 
-function ofEach(make: (resource: string) => readonly string[][]): Word {
+function ofEach(make: (resource: string) => readonly string[][]): Subcommand {
   return {
     usage: "RESOURCE ...",
     make: (args) => (args.length === 0 ? null : calls(...args.flatMap(make))),
@@ -12,14 +19,14 @@ function meta(resource: string, name: string, value: string): string[] {
   return tool("crm_resource", "-r", resource, "-m", "-p", name, "-v", value);
 }
 
-function role(value: string): Word {
+function role(value: string): Subcommand {
   return ofEach((resource) => [meta(resource, "target-role", value)]);
 }
 
 /**
  * Translates `RESOURCE [NODE] [LIFETIME] [force]`. The optional arguments may come in any order.
  */
-function moving(flag: string): Word {
+function moving(flag: string): Subcommand {
   return {
     usage: "RESOURCE [NODE] [LIFETIME] [force]",
     make(args) {
@@ -39,7 +46,7 @@ function moving(flag: string): Word {
 }
 
 /** Translates a subcommand that takes `[RESOURCE] [NODE]`. */
-function looking(flag: string): Word {
+function withOptionalTarget(flag: string): Subcommand {
   return {
     usage: "[RESOURCE] [NODE]",
     make([resource, node, ...more]) {
@@ -52,7 +59,7 @@ function looking(flag: string): Word {
   };
 }
 
-function attributes(kind: string | null): Word {
+function attributes(kind: string | null): Subcommand {
   return {
     usage: "RESOURCE set NAME VALUE, or delete NAME, or show NAME",
     make([resource, ...rest]) {
@@ -76,7 +83,7 @@ function failCount([resource, verb, node, value, ...more]: readonly string[]): M
   return verb === "set" ? { kind: "refused", instead } : null;
 }
 
-const LIST: Word = {
+const LIST: Subcommand = {
   usage: "[RESOURCE]",
   make: ([resource, ...more]) => {
     if (more.length > 0) return null;
@@ -85,13 +92,13 @@ const LIST: Word = {
   },
 };
 
-const ofOne = (make: (resource: string) => string[]): Word => ({
+const ofOne = (make: (resource: string) => string[]): Subcommand => ({
   usage: "RESOURCE",
   make: ([resource, ...more]) =>
     resource === undefined || more.length > 0 ? null : calls(make(resource)),
 });
 
-export const RESOURCE_WORDS: Readonly<Record<string, Word>> = {
+export const RESOURCE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   status: LIST,
   show: LIST,
   list: LIST,
@@ -120,8 +127,8 @@ export const RESOURCE_WORDS: Readonly<Record<string, Word>> = {
   unmove: ofOne((resource) => tool("crm_resource", "-U", "-r", resource)),
   unmigrate: ofOne((resource) => tool("crm_resource", "-U", "-r", resource)),
   unban: ofOne((resource) => tool("crm_resource", "-U", "-r", resource)),
-  cleanup: looking("-C"),
-  refresh: looking("-R"),
+  cleanup: withOptionalTarget("-C"),
+  refresh: withOptionalTarget("-R"),
   reprobe: {
     usage: "[NODE]",
     make: ([node, ...more]) =>
@@ -130,7 +137,7 @@ export const RESOURCE_WORDS: Readonly<Record<string, Word>> = {
         : calls(tool("crm_resource", "-R", ...(node === undefined ? [] : ["-N", node]))),
   },
   locate: ofOne((resource) => tool("crm_resource", "-W", "-r", resource)),
-  operations: looking("-O"),
+  operations: withOptionalTarget("-O"),
   constraints: ofOne((resource) => ["why", resource]),
   scores: {
     usage: "",

@@ -1,11 +1,11 @@
 /** Translates `crm node ...`. If the node is omitted, the local node is used. */
-import { type Word, calls, readAttributeWords, refused, tool } from "./words.ts";
+import { type Subcommand, calls, readAttributeWords, refused, tool } from "./subcommand.ts";
 
 function onNode(node: string | undefined): readonly string[] {
   return node === undefined ? [] : ["-N", node];
 }
 
-function setting(name: string, value: string): Word {
+function setting(name: string, value: string): Subcommand {
   return {
     usage: "[NODE]",
     make: ([node, ...more]) =>
@@ -15,7 +15,7 @@ function setting(name: string, value: string): Word {
   };
 }
 
-function attributes(...place: readonly string[]): Word {
+function attributes(...place: readonly string[]): Subcommand {
   return {
     usage: "NODE set NAME VALUE, or delete NAME, or show NAME",
     make([node, ...rest]) {
@@ -28,14 +28,14 @@ function attributes(...place: readonly string[]): Word {
   };
 }
 
-const LIST: Word = {
+const LIST: Subcommand = {
   usage: "",
   make: (args) => (args.length > 0 ? null : calls(tool("crm_node", "-l"))),
 };
 
 const LIFETIMES = ["reboot", "forever"];
 
-export const NODE_WORDS: Readonly<Record<string, Word>> = {
+export const NODE_COMMANDS: Readonly<Record<string, Subcommand>> = {
   status: LIST,
   show: LIST,
   list: LIST,

@@ -3,8 +3,8 @@
  * a comment, and quoting works as in the shell.
  */
 import type { Issue } from "@quorate/core";
-import { CopiedLines } from "./copied-lines.ts";
-import type { Word } from "./word.ts";
+import { PastedLines } from "./pasted-lines.ts";
+import type { Word } from "./keywords.ts";
 
 export interface StatementText {
   readonly words: readonly Word[];
@@ -47,9 +47,9 @@ function joinedLines(text: string, issues: Issue[]): Line[][] {
   const statements: Line[][] = [];
   let open: Line[] | null = null;
   const lines = text.replace(/^\u{FEFF}/u, "").split(/\r\n|\n|\r/);
-  const copied = new CopiedLines(lines);
+  const pasted = new PastedLines(lines);
   for (const [at, given] of lines.entries()) {
-    const line = open === null ? firstLine(copied, at, issues) : given;
+    const line = open === null ? firstLine(pasted, at, issues) : given;
     const isComment = open !== null && /^\s*#(?:\s|$)/.test(line);
     if (isComment || (open === null && line.trim() === "")) continue;
     const isContinued = CONTINUED.test(line);
@@ -64,8 +64,8 @@ function joinedLines(text: string, issues: Issue[]): Line[][] {
 }
 
 /** Returns the first line of a statement, or "" if no statement starts on this line. */
-function firstLine(copied: CopiedLines, at: number, issues: Issue[]): string {
-  const line = copied.read(at);
+function firstLine(pasted: PastedLines, at: number, issues: Issue[]): string {
+  const line = pasted.read(at);
   if (line.kind === "statement") return line.text;
   const warn = (column: number, message: string): void => {
     issues.push({ severity: "warning", path: "", place: { line: at + 1, column }, message });
@@ -96,7 +96,7 @@ const TYPOGRAPHIC = /[\u{201C}-\u{201F}\u{2018}\u{2019}\u{2033}\u{AB}\u{BB}]/u;
 
 function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
   const words: Word[] = [];
-  const complain = (line: number, column: number, message: string): void => {
+  const addError = (line: number, column: number, message: string): void => {
     issues.push({ severity: "error", path: "", place: { line, column }, message });
   };
   let word: { text: string; line: number; column: number; startsLine: boolean } | null = null;
@@ -126,7 +126,7 @@ function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
         at += 1;
       } else {
         if (quote === null && TYPOGRAPHIC.test(mark)) {
-          complain(line, at + 1, `${mark} is a typographic quote: write a plain " or '`);
+          addError(line, at + 1, `${mark} is a typographic quote: write a plain " or '`);
         }
         word.text += mark;
       }
@@ -135,7 +135,7 @@ function wordsOf(lines: readonly Line[], issues: Issue[]): Word[] {
   }
   if (quote !== null) {
     const { line, column, mark } = quote;
-    complain(line, column, `unterminated quote: expected a closing ${mark} on this line`);
+    addError(line, column, `unterminated quote: expected a closing ${mark} on this line`);
     return [];
   }
   return words;

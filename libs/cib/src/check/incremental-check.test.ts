@@ -5,7 +5,7 @@ import type { XmlElement } from "../types.ts";
 import { attribute, child, descendants, withAttribute, withChildren } from "../xml/element.ts";
 import { parseXml } from "../xml/parse-xml.ts";
 import { checkCib } from "./check-cib.ts";
-import { isSoundCib } from "./sound-cib.ts";
+import { isKnownValid } from "./incremental-check.ts";
 
 const COMPLETE = readFileSync(new URL("../../testdata/complete.xml", import.meta.url), "utf8");
 const STEPS = 100;
@@ -61,17 +61,17 @@ test.each(Array.from({ length: 30 }, (_, seed) => seed))(
   (seed) => {
     const prng = new Prng(seed);
     let present = complete();
-    let sound = 0;
+    let valid = 0;
     for (let step = 0; step < STEPS; step += 1) {
       const next = changed(present, prng);
       if (child(next, "configuration") === null) continue;
-      expect(isSoundCib(next), `step ${step}`).toBe(hasNoError(next));
-      if (!isSoundCib(next)) continue;
+      expect(isKnownValid(next), `step ${step}`).toBe(hasNoError(next));
+      if (!isKnownValid(next)) continue;
       present = next;
-      sound += 1;
+      valid += 1;
     }
-    expect(sound).toBeGreaterThan(10);
-    expect(sound).toBeLessThan(STEPS);
+    expect(valid).toBeGreaterThan(10);
+    expect(valid).toBeLessThan(STEPS);
   },
 );
 
@@ -85,7 +85,7 @@ test.each([
     <constraints/></configuration><status/></cib>`;
   const read = (changedText: string): boolean => {
     const parsed = parseXml(changedText);
-    return parsed.ok && isSoundCib(parsed.value);
+    return parsed.ok && isKnownValid(parsed.value);
   };
   expect(read(text)).toBe(true);
   expect(read(text.replace(from, to))).toBe(false);

@@ -5,7 +5,7 @@ import { attribute, child } from "../xml/element.ts";
 const NONE: readonly string[] = [];
 
 /** Returns a message for each value-dependent rule that the element violates. */
-export function specialProblems(element: XmlElement): readonly string[] {
+export function valueDependentProblems(element: XmlElement): readonly string[] {
   if (element.name === "primitive" || element.name === "template") return agentProblems(element);
   if (element.name === "date_expression") return dateProblems(element);
   if (element.name === "rule") return ruleProblems(element);

@@ -1,5 +1,5 @@
 /**
- * Compiles a regular expression to the instructions that pattern.ts runs. Behaviour that POSIX
+ * Compiles a regular expression to the instructions that posix-regex.ts runs. Behaviour that POSIX
  * leaves undefined follows glibc. Word boundaries (`\<`, `\b`) and collating symbols (`[.a.]`) are
  * not supported and make the pattern invalid.
  */
@@ -40,7 +40,7 @@ const ESCAPES: Readonly<Record<string, RegExp>> = {
   S: /^\S$/,
 };
 
-class NoPattern extends Error {}
+class InvalidPattern extends Error {}
 
 /** Returns null if the pattern is invalid. `groups` is the number of capture groups. */
 export function readPattern(
@@ -53,7 +53,7 @@ export function readPattern(
     reader.readWhole()(instructions);
     return { instructions, groups: reader.groups };
   } catch (error) {
-    if (error instanceof NoPattern) return null;
+    if (error instanceof InvalidPattern) return null;
     throw error;
   }
 }
@@ -96,7 +96,7 @@ class Reader {
   #readPiece(): Part {
     const isEdge = /[$^]/.test(this.#text[this.#at] ?? "");
     let part = this.#readAtom();
-    if (isEdge && /[*+?{]/.test(this.#text[this.#at] ?? "")) throw new NoPattern();
+    if (isEdge && /[*+?{]/.test(this.#text[this.#at] ?? "")) throw new InvalidPattern();
     for (
       let [least, most] = this.#readRepeat();
       most > 0 || least === 0;
@@ -114,12 +114,12 @@ class Reader {
     if (!this.#take("{")) return [1, 0];
     const [, first = "", comma, last = ""] =
       /^(\d*)(,?)(\d*)\}/.exec(this.#text.slice(this.#at, this.#at + 10).join("")) ?? [];
-    if (comma === undefined || first + comma === "") throw new NoPattern();
+    if (comma === undefined || first + comma === "") throw new InvalidPattern();
     this.#at += first.length + comma.length + last.length + 1;
     const least = Number(first),
       most = comma === "" ? least : last === "" ? Infinity : Number(last);
     if (least > REPEAT_MAX || (most !== Infinity && most > REPEAT_MAX) || most < least)
-      throw new NoPattern();
+      throw new InvalidPattern();
     return [least, most];
   }
 
@@ -140,10 +140,10 @@ class Reader {
       case "+":
       case "?":
       case "{":
-        throw new NoPattern();
+        throw new InvalidPattern();
       case "\\": {
         const escaped = this.#text[this.#at++];
-        if (escaped === undefined || /[<>bB`']/.test(escaped)) throw new NoPattern();
+        if (escaped === undefined || /[<>bB`']/.test(escaped)) throw new InvalidPattern();
         const known = Object.hasOwn(ESCAPES, escaped) ? ESCAPES[escaped] : undefined;
         return this.#accept(
           known === undefined ? (one) => one === escaped : (one) => known.test(one),
@@ -155,10 +155,10 @@ class Reader {
   }
 
   #readGroup(): Part {
-    if (++this.#depth > DEPTH_MAX) throw new NoPattern();
+    if (++this.#depth > DEPTH_MAX) throw new InvalidPattern();
     const group = ++this.groups,
       inner = this.readWhole();
-    if (!this.#take(")")) throw new NoPattern();
+    if (!this.#take(")")) throw new InvalidPattern();
     this.#depth--;
     return (out) => {
       out.push({ kind: "mark", index: group * 2 });
@@ -171,7 +171,7 @@ class Reader {
     const either = (one: string): boolean =>
       accepts(one.toLowerCase()) || accepts(one.toUpperCase());
     return (out) => {
-      if (out.length >= LENGTH_MAX) throw new NoPattern();
+      if (out.length >= LENGTH_MAX) throw new InvalidPattern();
       out.push({ kind: "character", accepts: this.#ignoreCase ? either : accepts });
     };
   }
@@ -183,14 +183,14 @@ class Reader {
     for (let first = true; first || this.#text[this.#at] !== "]"; first = false) {
       const from = this.#text[this.#at++];
       if (from === undefined || (from === "[" && /[.=]/.test(this.#text[this.#at] ?? "")))
-        throw new NoPattern();
+        throw new InvalidPattern();
       if (from === "[" && this.#take(":")) {
         tests.push(this.#readClass());
         continue;
       }
       const isRange = this.#text[this.#at] === "-" && this.#text[this.#at + 1] !== "]";
       const to = isRange ? this.#text[this.#at + 1] : from;
-      if (to === undefined || to < from) throw new NoPattern();
+      if (to === undefined || to < from) throw new InvalidPattern();
       if (isRange) this.#at += 2;
       tests.push((one) => one.length > 0 && one >= from && one <= to);
     }
@@ -202,7 +202,7 @@ class Reader {
     const end = this.#text.indexOf(":", this.#at),
       name = this.#text.slice(this.#at, end).join("");
     const known = Object.hasOwn(CLASSES, name) ? CLASSES[name] : undefined;
-    if (end < 0 || known === undefined || this.#text[end + 1] !== "]") throw new NoPattern();
+    if (end < 0 || known === undefined || this.#text[end + 1] !== "]") throw new InvalidPattern();
     this.#at = end + 2;
     return (one) => known.test(one);
   }
@@ -226,7 +226,7 @@ function repeated(part: Part, least: number, most: number): Part {
     const again = out.length,
       forks: Extract<Instruction, { kind: "fork" }>[] = [];
     for (let time = least; time < (most === Infinity ? least + 1 : most); time++) {
-      if (out.length >= LENGTH_MAX) throw new NoPattern();
+      if (out.length >= LENGTH_MAX) throw new InvalidPattern();
       const fork: Instruction = { kind: "fork", to: [] };
       fork.to = [out.push(fork)];
       forks.push(fork);

@@ -12,8 +12,8 @@ export type PcsMeaning =
 /**
  * Translates one pcs subcommand. `args` are the arguments after it, and `root` is the current CIB.
  */
-export type PcsWord = (args: readonly string[], root: XmlElement) => PcsMeaning;
-export type PcsWords = Readonly<Record<string, PcsWord>>;
+export type PcsSubcommand = (args: readonly string[], root: XmlElement) => PcsMeaning;
+export type PcsSubcommands = Readonly<Record<string, PcsSubcommand>>;
 
 export function statements(...lines: readonly (readonly string[])[]): PcsMeaning {
   return { kind: "statements", lines };
@@ -27,7 +27,7 @@ export function usage(problem: string): PcsMeaning {
   return { kind: "usage", problem };
 }
 
-export function refused(instead: string): PcsWord {
+export function refused(instead: string): PcsSubcommand {
   return () => ({ kind: "refused", instead });
 }
 
