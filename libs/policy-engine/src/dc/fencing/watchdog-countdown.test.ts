@@ -152,7 +152,7 @@ test.each<{ name: string; given: Given; want: RegExp }>([
     given: { notice: "" },
     want: /switch d; d has not announced a watchdog since it last booted/,
   },
-  { name: "too short a time", given: { option: "21s" }, want: /21000 ms, and .* up to 21200 ms/ },
+  { name: "too short a time", given: { option: "21s" }, want: /21000 ms, but .* up to 21200 ms/ },
   { name: "not wanted", given: { option: "0" }, want: /^no fence device can switch d$/ },
 ])("nothing is counted on: $name", ({ given, want }) => {
   expect(trace("ask +100000", given).split(" | ")[0]).toMatch(want);
