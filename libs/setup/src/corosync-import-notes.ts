@@ -26,7 +26,9 @@ export const SETTING_NOTE_RULES: readonly SettingNoteRule[] = [
     of: /^quorum\.wait_for_all$/,
     unless: "0",
     kind: "changed",
-    text: "on a cold start, the majority waits up to policyEngine.initialDeadTimeMs for the other nodes",
+    text:
+      "on a cold start, the majority waits up to " +
+      "policyEngine.initialDeadTimeMs for the other nodes",
   },
   {
     of: /^quorum\.(?:auto_tie_breaker|last_man_standing|allow_downscale)$/,

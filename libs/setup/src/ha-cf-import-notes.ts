@@ -77,7 +77,9 @@ export const DIRECTIVE_NOTES: Readonly<Record<string, DirectiveNote>> = {
   record_pengine_inputs: unneeded,
   respawn: {
     kind: "missing",
-    text: "ipfail and mgmtd are no longer needed; use a systemd unit to keep other programs running",
+    text:
+      "ipfail and mgmtd are no longer needed; use a systemd unit to " +
+      "keep other programs running",
   },
   rtprio: unneeded,
   serial,

@@ -158,7 +158,9 @@ function timesOf(old: OldTimes, keep: boolean, notes: ImportNote[]): NetworkTime
   const { deadTimeName: subject, deadTimeDefaultMs } = old;
   const before = old.deadTimeMs ?? deadTimeDefaultMs;
   if (!keep) {
-    const text = `a node is suspected after ${timeText(DEAD_MS)} of silence, not ${timeText(before)}, and is lost when pause-tolerance has passed or its power is off`;
+    const text =
+      `a node is suspected after ${timeText(DEAD_MS)} of silence, not ${timeText(before)}, ` +
+      `and is lost when pause-tolerance has passed or its power is off`;
     notes.push({ kind: "changed", subject, line: null, text });
     return null;
   }

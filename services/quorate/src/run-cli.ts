@@ -44,10 +44,13 @@ export async function runCli(
     .version(version, "--version")
     .option(
       "--connect <address>",
-      "cluster to connect to: a context from `quorate login`, one of its nodes, unix:PATH or HOST:PORT " +
+      "cluster to connect to: a context from `quorate login`, one of " +
+        "its nodes, unix:PATH or HOST:PORT " +
         "(default: QUORATE_SOCKET, then the current context, then this node)",
     )
     .addHelpText("after", EXIT_HELP)
+    // The default of 40 leaves descriptions unwrapped next to long command names
+    .configureHelp({ minWidthToWrap: 30 })
     .showHelpAfterError("(see --help)")
     .exitOverride()
     .configureOutput({

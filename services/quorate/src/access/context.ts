@@ -80,7 +80,8 @@ async function list(cli: Cli): Promise<number> {
   ]);
   if (rows.length === 0) {
     cli.printText(
-      "You are not logged in to any cluster. Run `quorate user add` on a node to get a login command.",
+      "You are not logged in to any cluster. Run `quorate user add` " +
+        "on a node to get a login command.",
     );
     return EXIT.ok;
   }

@@ -50,7 +50,8 @@ export function backupText(cib: Cib, origin: BackupOrigin): string {
   const root = withSection(withAttributes(cib.root, RUNTIME_ATTRIBUTES), makeElement("status"));
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<!-- Configuration of a Quorate cluster, ${contentText(cib, isPartial)}. To restore: quorate restore FILE -->`,
+    `<!-- Configuration of a Quorate cluster, ${contentText(cib, isPartial)}. To ` +
+      `restore: quorate restore FILE -->`,
     `<?${head}?>`,
     serializeXml(root, { indent: true }),
   ].join("\n");

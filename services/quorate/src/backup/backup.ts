@@ -42,7 +42,8 @@ export function addBackupCommands(program: Command, cli: Cli): void {
   const backupCommand = program
     .command("backup <file>")
     .description(
-      "save the cluster configuration to a file (- for standard output); only administrators get the passwords",
+      "save the cluster configuration to a file (- for standard output); only " +
+        "administrators get the passwords",
     );
   addChangeAction(
     cli,
@@ -142,14 +143,17 @@ function requireSameCluster(name: string, text: string, cluster: string): void {
     origin === null
       ? "has no `quorate backup` header, so its cluster is unknown"
       : `is a backup of the cluster ${origin.cluster}`;
-  const message = `${name} ${what}. This cluster is ${cluster}; nothing was changed. Use --force to restore anyway`;
+  const message =
+    `${name} ${what}. This cluster is ${cluster}; nothing was ` +
+    `changed. Use --force to restore anyway`;
   throw new CommandFailure(EXIT.unsafe, message);
 }
 
 function refusePartial(name: string, text: string): void {
   if (originOf(text)?.isPartial !== true) return;
   const message =
-    `${name} contains only the part of the configuration that its author could read, and restoring ` +
+    `${name} contains only the part of the configuration that its ` +
+    `author could read, and restoring ` +
     "it would delete the rest; nothing was changed. Use --force to restore anyway";
   throw new CommandFailure(EXIT.unsafe, message);
 }

@@ -70,7 +70,8 @@ function planText({ cluster, node, cutOff, newestMs }: RecoveryPlan, isFencing: 
     "  * FENCING IS DISABLED: their resources start here at once, even if those nodes still run",
   ];
   return [
-    `Recovery forms a new cluster ${cluster} from the data on ${node}, after a permanent loss of quorum:`,
+    `Recovery forms a new cluster ${cluster} from the data on ${node}, ` +
+      `after a permanent loss of quorum:`,
     `  * Stored on ${node}: ${known}. Later changes on other nodes are lost`,
     `  * Excluded nodes: ${others}. If they return, the new cluster ignores their data`,
     "  * Resources that may be running on them start only after those nodes are known to be off",
@@ -86,7 +87,8 @@ function doneText({ cluster, node, cutOff }: RecoveryPlan, isThere: boolean): st
   return [
     `${state} For each of ${cutOff.join(", ")}:`,
     "  * Unless a fence device handles it, power it off and run: quorate fence confirm NODE",
-    "  * Then re-add it with an empty store (quorate node replace NODE) or remove it (quorate node remove NODE)",
+    "  * Then re-add it with an empty store (quorate node replace NODE) or remove it " +
+      "(quorate node remove NODE)",
   ].join("\n");
 }
 

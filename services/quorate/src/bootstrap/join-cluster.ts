@@ -145,7 +145,9 @@ async function becomeMember(cli: Cli, admit: () => Promise<void>): Promise<reado
   );
   if (online !== null) return online;
   const reason = isAdmitted || why === "" ? "see `quorate status`" : why;
-  const message = `this machine is not online after ${JOIN_SECONDS} s: ${reason}. Run the same command again to resume`;
+  const message =
+    `this machine is not online after ${JOIN_SECONDS} s: ${reason}. ` +
+    `Run the same command again to resume`;
   throw new CommandFailure(EXIT.timeout, message);
 }
 
@@ -161,6 +163,8 @@ function checkClockOffset(differenceMs: number, host: string): void {
 function readNetwork(text: string): ClusterNetwork {
   const parsed = parseNetwork(text);
   if (parsed.ok) return parsed.value;
-  const message = `this version cannot parse the cluster's network configuration: ${parsed.error.join("; ")}`;
+  const message =
+    `this version cannot parse the cluster's network configuration: ` +
+    `${parsed.error.join("; ")}`;
   throw new CommandFailure(EXIT.badData, message);
 }

@@ -10,7 +10,8 @@ const POLL_MS = 1_000;
 /** The previous key expires 10 s after the last node has the new one (40 s with `secure: true`). */
 const TIMEOUT_MS = 120_000;
 const STALE_TOKENS =
-  "Earlier join tokens are invalid now, but still listed. To remove them: quorate token revoke --all";
+  "Earlier join tokens are invalid now, but still listed. To " +
+  "remove them: quorate token revoke --all";
 
 export function addKeysCommand(program: Command, cli: Cli): void {
   const keys = program.command("keys").description("manage the secrets that all nodes share");

@@ -119,12 +119,14 @@ async function revoke(
   const machines = [...new Set(revoked.flatMap(({ usedBy }) => usedBy))];
   if (machines.length > 0) {
     cli.printText(
-      `The cluster key was already handed to ${machines.join(", ")}. If you did not expect that, run: quorate keys rotate`,
+      `The cluster key was already handed to ${machines.join(", ")}. If you did not expect ` +
+        `that, run: quorate keys rotate`,
     );
   }
   if (featureLevel < JOIN_TOKENS_LEVEL) {
     cli.environment.writeError(
-      "Warning: nodes that run release 0.3.0 still accept revoked tokens. Upgrade them, or run `quorate keys rotate`.\n",
+      "Warning: nodes that run release 0.3.0 still accept revoked tokens. Upgrade them, or " +
+        "run `quorate keys rotate`.\n",
     );
   }
   return EXIT.ok;

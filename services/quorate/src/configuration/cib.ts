@@ -43,11 +43,13 @@ export function addCibCommands(program: Command, cli: Cli): void {
   cib
     .command("verify [file]")
     .description(
-      "validate a CIB file (- for standard input) or the running CIB, and show scheduler warnings; exit 65 if invalid",
+      "validate a CIB file (- for standard input) or the running CIB, and show scheduler " +
+        "warnings; exit 65 if invalid",
     )
     .option(
       "--live",
-      "also report features that a running cluster does not support; without a file, check the running CIB",
+      "also report features that a running cluster does not support; " +
+        "without a file, check the running CIB",
     )
     .option("--strict", "exit 78 if there are warnings")
     .option("-q, --quiet", "print only problems")

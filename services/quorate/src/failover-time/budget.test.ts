@@ -77,7 +77,7 @@ test("prints each step's time and any timeout conflicts for a file", async () =>
     Until it is fenced, if the first attempt succeeds:
       n1                           3m20s by pdu
       n2                           3m20s by pdu
-      n3                           never: no fence device covers it
+      n3                           never: no fence device can fence it
 
     web                            4m2s in total
       start ip                     20s

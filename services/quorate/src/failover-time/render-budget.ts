@@ -58,7 +58,7 @@ function fencingRows(fencing: FailoverBudget["fencing"]): readonly Row[] {
 
 /** Describes a node's fencing path, for example `60s by ipmi2, else pdu1 and pdu2`. */
 function fencePathText({ steps, maxMs }: FenceBudget): string {
-  if (steps.length === 0) return "never: no fence device covers it";
+  if (steps.length === 0) return "never: no fence device can fence it";
   const levels = [...new Set(steps.map(({ level }) => level))].map((level) =>
     steps
       .filter((step) => step.level === level)

@@ -114,7 +114,8 @@ function remainingSteps(report: ImportReport): readonly string[] {
   }
   if (nodes.length === 2) {
     steps.push(
-      "A two-node cluster loses quorum when either node fails. Add a witness: --witness NAME=ADDRESS",
+      "A two-node cluster loses quorum when either node fails. Add a " +
+        "witness: --witness NAME=ADDRESS",
     );
   }
   if (new Set(links.map(({ addresses }) => [...addresses.values()].join())).size === 1) {
@@ -136,7 +137,8 @@ function remainingSteps(report: ImportReport): readonly string[] {
     steps.push(`Once the CIB is loaded: quorate property set pause-tolerance=${value}`);
   }
   steps.push(
-    "Stop and disable the old cluster on ALL nodes before Quorate starts on any: both would use the same disks",
+    "Stop and disable the old cluster on ALL nodes before Quorate starts on any: both " +
+      "would use the same disks",
     "Stop Debian's default nats-server on every node: systemctl disable --now nats-server",
     `Then start this node: systemctl enable --now ${unitsOf({ witness }).join(" ")}`,
   );

@@ -43,6 +43,8 @@ export function cibFile({ root }: Cib): SetupFile {
   const bytes = Buffer.byteLength(text);
   if (bytes <= INITIAL_CIB_BYTES_MAX) return { path: "cib.xml", text, secret: true };
   const advice = "omit --cib, and load it in parts with `quorate cib create`";
-  const message = `the CIB has ${bytes} bytes, but an initial CIB is limited to ${INITIAL_CIB_BYTES_MAX}: ${advice}`;
+  const message =
+    `the CIB has ${bytes} bytes, but an initial CIB is limited to ` +
+    `${INITIAL_CIB_BYTES_MAX}: ${advice}`;
   throw new CommandFailure(EXIT.badData, message);
 }

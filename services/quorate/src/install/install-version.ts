@@ -141,11 +141,11 @@ function linkTo(directory: string, link: string): string {
 
 /** Symlinks the commands and manual pages system-wide. Returns the paths taken by foreign files. */
 function linkCommands(directory: string, { commands, tools, manuals }: InstallPaths): string[] {
-  const toolNames = [commands, ...tools].flatMap((directory) =>
-    listOf(directory).flatMap((name) => {
-      const present = inspectPath(join(directory, name));
+  const toolNames = [commands, ...tools].flatMap((binDirectory) =>
+    listOf(binDirectory).flatMap((name) => {
+      const present = inspectPath(join(binDirectory, name));
       const isOurs = present.kind === "link" && OUR_TOOL.test(present.target);
-      return isOurs ? [{ link: join(directory, name), target: `${CURRENT}/bin/quorate` }] : [];
+      return isOurs ? [{ link: join(binDirectory, name), target: `${CURRENT}/bin/quorate` }] : [];
     }),
   );
   const pages = listOf(join(directory, "dist/man")).map((page) => ({

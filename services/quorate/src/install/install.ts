@@ -91,7 +91,8 @@ function report(
     ...(changed.length === 0 ? [] : [`Units changed: ${changed.join(", ")}`]),
     ...edited.map(
       (name) =>
-        `${name} had local edits, now saved in ${name}.old. Move them to a drop-in: systemctl edit ${name}`,
+        `${name} had local edits, now saved in ${name}.old. Move them to a drop-in: ` +
+        `systemctl edit ${name}`,
     ),
     ...(isReloaded ? [] : ["systemd did not reload the units: run systemctl daemon-reload"]),
     ...foreignFiles.map((file) => `${file} was not installed by Quorate, and was left unchanged`),

@@ -22,7 +22,8 @@ export async function awaitDisarmed(
   const poll = async (): Promise<true | null> => !isDisarming(await client.status(), name) || null;
   if ((await pollUntil(poll, { seconds: limit })) !== null) return;
   const message =
-    `${name} has left the cluster, but its watchdog is still armed after ${limit} s and may reset ` +
+    `${name} has left the cluster, but its watchdog is still armed ` +
+    `after ${limit} s and may reset ` +
     "the machine. Disarming needs quorum: see `journalctl -u quorate-watchdog` there";
   throw new CommandFailure(EXIT.timeout, message);
 }
@@ -30,7 +31,10 @@ export async function awaitDisarmed(
 /** Returns a warning to append if the node's watchdog is still armed, or else an empty string. */
 export function armedWarning(node: NodeStatus): string {
   if (!isArmed(node)) return "";
-  return ". Its watchdog is still armed, and will reset the machine if quorum is lost or the services stop";
+  return (
+    ". Its watchdog is still armed, and will reset the machine if " +
+    "quorum is lost or the services stop"
+  );
 }
 
 /** A node that is unreachable may be off already, and will never report that it has disarmed. */

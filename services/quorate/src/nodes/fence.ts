@@ -22,7 +22,9 @@ export function addFenceCommands(program: Command, cli: Cli): void {
     .command("fence")
     .description("fence a node, or show, test and confirm fencing")
     .usage(
-      "NODE [--off | --reboot]\n       quorate fence history [NODE]\n       quorate fence rehearse [--device ID]\n       quorate fence confirm NODE\n       quorate fence create ID AGENT [NAME=VALUE ...]",
+      "NODE [--off | --reboot]\n       quorate fence history [NODE]\n       quorate fence " +
+        "rehearse [--device ID]\n       quorate fence confirm NODE\n       quorate fence " +
+        "create ID AGENT [NAME=VALUE ...]",
     );
   fence
     .argument("[node]", "node to fence; its resources are recovered on other nodes")
@@ -161,7 +163,9 @@ async function rehearse(cli: Cli, device: string | null, outputAs: OutputAs): Pr
 
 function deviceCheckLine({ node, device, gateway, isProven, detail }: FencingProof): string {
   const way = device === null ? "" : ` ${device}${gateway === null ? "" : ` by ${gateway}`}:`;
-  return `${node.padEnd(12)} ${isProven ? "proven    " : "NOT proven"}${way} ${visibleLine(detail)}`;
+  return (
+    `${node.padEnd(12)} ${isProven ? "proven    " : "NOT proven"}${way} ` + `${visibleLine(detail)}`
+  );
 }
 
 async function confirmFence(cli: Cli, node: string, checked: boolean): Promise<number> {

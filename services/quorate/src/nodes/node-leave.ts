@@ -100,8 +100,10 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   });
   if (outcome === null) {
     const message =
-      `${name} has not left within ${wait} s, and is still trying: see \`quorate status\` for its ` +
-      `active resources. If you power it off now, it will be fenced. To cancel: quorate node start ${name}`;
+      `${name} has not left within ${wait} s, and is still trying: see ` +
+      `\`quorate status\` for its ` +
+      `active resources. If you power it off now, it will be fenced. ` +
+      `To cancel: quorate node start ${name}`;
     throw new CommandFailure(EXIT.timeout, message);
   }
   await awaitDisarmed(cli, latest, { name, seconds: wait });
@@ -121,14 +123,17 @@ async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): P
   }
   if (!shutdown) {
     cli.printText(
-      `${name} ${online ? "is online" : "was not stopped: it will join as soon as its services are running"}`,
+      `${name} ` +
+        `${online ? "is online" : "was not stopped: it will join as soon as its services are running"}`,
     );
     return EXIT.ok;
   }
   if (wait > 0) {
     const isBack = await until(cli, wait, (status) => nodeOf(status, name).online || null);
     if (isBack === null) {
-      const message = `${name} is allowed to rejoin, but has not within ${wait} s. Are its services running?`;
+      const message =
+        `${name} is allowed to rejoin, but has not within ${wait} ` +
+        `s. Are its services running?`;
       throw new CommandFailure(EXIT.timeout, message);
     }
   }
@@ -205,5 +210,8 @@ function lastText(name: string): string {
 }
 
 function lostText(name: string): string {
-  return `${name} was lost or could not stop its resources, so it is being fenced: see \`quorate status\``;
+  return (
+    `${name} was lost or could not stop its resources, so it is ` +
+    `being fenced: see \`quorate status\``
+  );
 }

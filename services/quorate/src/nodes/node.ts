@@ -119,7 +119,10 @@ function addMemberCommands(node: Command, cli: Cli): void {
 }
 
 function rotationAdvice(name: string): string {
-  return `${name} still has the cluster key. Unless its disk was wiped, replace the key while it is off: quorate keys rotate`;
+  return (
+    `${name} still has the cluster key. Unless its disk was wiped, replace the key while ` +
+    `it is off: quorate keys rotate`
+  );
 }
 
 /** Formats one line per node: name, state and number of resource instances. */
@@ -128,7 +131,8 @@ function nodeTable(nodes: readonly NodeStatus[]): string {
   const stateWidth = Math.max(...nodes.map(({ state }) => state.length), 0);
   const lines = nodes.map(
     ({ name, state, resourceCount }) =>
-      `${name.padEnd(width)}  ${state.padEnd(stateWidth)}  ${resourceCount} resource${resourceCount === 1 ? "" : "s"}`,
+      `${name.padEnd(width)}  ${state.padEnd(stateWidth)}  ${resourceCount} ` +
+      `resource${resourceCount === 1 ? "" : "s"}`,
   );
   return `${textOfLines(lines)}${lines.length === 0 ? "" : "\n"}`;
 }

@@ -15,7 +15,8 @@ interface Options {
 
 export function addPreflightCommand(program: Command, cli: Cli): void {
   const description =
-    "check names, clocks, links, disks, addresses, programs and fence devices on all nodes; changes nothing";
+    "check names, clocks, links, disks, addresses, programs and fence devices on all " +
+    "nodes; changes nothing";
   withOutputAs(program.command("preflight").description(description))
     .option("--json", "the same as --output-as json")
     .addHelpText("after", "\nExit codes: 0 no problems, 1 problems found.")

@@ -146,7 +146,9 @@ function selectDeadLetters(
 ): readonly DeadLetterStatus[] {
   const unknown = ids.filter((id) => !letters.some((letter) => String(letter.id) === id));
   if (unknown.length > 0) {
-    const message = `there is no dead letter ${unknown.join(", ")}. Nothing was done. See \`quorate notify deadletters\``;
+    const message =
+      `there is no dead letter ${unknown.join(", ")}. Nothing was done. See \`quorate ` +
+      `notify deadletters\``;
     throw new CommandFailure(EXIT.notFound, message);
   }
   if (ids.length > 0) return letters.filter(({ id }) => ids.includes(String(id)));
@@ -236,7 +238,8 @@ async function silence(
   const end = options.all === true ? "--all" : recipients.join(" ");
   const until = LOCAL_TIMES.moment(untilMs, nowMs);
   cli.printText(
-    `${recipients.join(", ")}: silenced until ${until}. To end it early: quorate notify silence --end ${end}`,
+    `${recipients.join(", ")}: silenced until ${until}. To end it early: quorate notify ` +
+      `silence --end ${end}`,
   );
   return EXIT.ok;
 }

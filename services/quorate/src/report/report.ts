@@ -79,7 +79,8 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
   for (const remark of collected.remarks) environment.writeError(`${remark}\n`);
   cli.note({ file: path });
   cli.printText(
-    `Wrote ${name}, readable only by you. Passwords, keys and tokens are masked, but names and addresses are not. ` +
+    `Wrote ${name}, readable only by you. Passwords, keys and tokens are masked, but ` +
+      `names and addresses are not. ` +
       "It has only this node's log, so run this command on the other nodes too.",
   );
   return EXIT.ok;

@@ -37,7 +37,7 @@ export function addConstraintCommands(program: Command, cli: Cli): void {
     const command = constraint
       .command(`${kind} [words...]`)
       .description(description)
-      .usage(`${usage} [options]`)
+      .usage(`${usage} [options]`.replace(/ (?=\[(?:kind|options))/, "\n         "))
       .allowUnknownOption() // -INFINITY looks like an option
       .addHelpText("after", `\n  quorate ${example}`);
     addTypedChange(cli, command, async (_, given: readonly string[]): Promise<TypedWords> => {

@@ -170,7 +170,8 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
     await send(lasting, [putConstraint(cib.root, moveConstraint(lasting.request))]);
     const why = "No node may run it without the move constraint";
     cli.printText(
-      `${runs} on ${places}. ${why}, so the constraint is kept.\n${remainingConstraintText(lasting)}`,
+      `${runs} on ${places}. ${why}, so the constraint is ` +
+        `kept.\n${remainingConstraintText(lasting)}`,
     );
     return EXIT.ok;
   }
@@ -217,12 +218,17 @@ function remainingConstraintText(move: Move): string {
   const { resource, role, endMs } = move.request;
   const place = placeOfMove({ ...move.request, isPromotedOnly: role === "Promoted" });
   const how = endMs === null ? "To end that" : "To end that sooner";
-  return `It is kept ${place} until ${endText(move)}. ${how}:\n  quorate resource clear ${resource}`;
+  return (
+    `It is kept ${place} until ${endText(move)}. ${how}:\n  ` + `quorate resource clear ${resource}`
+  );
 }
 
 /** After an error, it is unknown whether the constraint was written or removed. */
 function unknownOutcomeText(move: Move): string {
   const { resource } = move.request;
   const end = endText(move);
-  return `the move constraint may remain until ${end}. To remove it: quorate resource clear ${resource}`;
+  return (
+    `the move constraint may remain until ${end}. To remove it: ` +
+    `quorate resource clear ${resource}`
+  );
 }

@@ -11,6 +11,7 @@ import { agentNamed } from "../agents/agent.ts";
 import { addDeleteCommand } from "./constraint.ts";
 
 const CREATE = "ID AGENT [NAME=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...]";
+const CREATE_WRAPPED = CREATE.replace(" [op ", "\n         [op ");
 const CREATE_HELP = `
   quorate resource create vip IPaddr2 ip=10.0.0.10 cidr_netmask=24 --group site
   quorate resource create web nginx op monitor interval=20s --group site
@@ -30,7 +31,7 @@ export function addCreateCommand(resource: Command, cli: Cli): void {
   const create = resource
     .command("create <id> <agent> [words...]")
     .description("create a resource, after validating it with its agent")
-    .usage(`${CREATE}\n         [clone|promotable [NAME=VALUE ...]] [options]`)
+    .usage(`${CREATE_WRAPPED}\n         [clone|promotable [NAME=VALUE ...]] [options]`)
     .option("--group <group>", "append it to this group, creating the group if needed")
     .option("--before <resource>", "with --group: start it before this member")
     .option("--after <resource>", "with --group: start it right after this member")
@@ -69,7 +70,7 @@ export function addFenceCreateCommand(fence: Command, cli: Cli): void {
   const create = fence
     .command("create <id> <agent> [words...]")
     .description("create a fence device: quorate fence create ipmi1 fence_ipmilan ip=...")
-    .usage(`${CREATE} [options]`);
+    .usage(`${CREATE_WRAPPED} [options]`);
   addTypedChange(
     cli,
     create,
@@ -102,7 +103,7 @@ export function addUpdateCommands(resource: Command, cli: Cli): void {
   const update = resource
     .command("update <resource> <words...>")
     .description("change a resource's parameters; NAME= removes one")
-    .usage(`${UPDATE} [options]`);
+    .usage(`${UPDATE}\n         [options]`);
   addTypedChange(cli, update, async (_, id: string, given: readonly string[]) => {
     const at = given.indexOf("meta");
     const [own, meta] = at < 0 ? [given, []] : [given.slice(0, at), given.slice(at + 1)];
