@@ -216,7 +216,7 @@ test.each([
   {
     name: "an unknown placeholder",
     text: '{"body": "{{mesage}}"}',
-    says: /\{\{mesage\}\} is no/,
+    says: /unknown placeholder \{\{mesage\}\}; did you mean/,
   },
   { name: "an unknown key", text: '{"body": 1, "marcup": 2}', says: /marcup/ },
   { name: "a token but no tokenFile", text: '{"body": "{{token}}"}', says: /tokenFile/ },
