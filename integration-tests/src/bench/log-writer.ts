@@ -61,7 +61,7 @@ export async function writeLog({ config, entries, onIndex }: Writing): Promise<v
       timers: { ...clock, after: never, every: never },
       log: silentLogger,
       store: logStore.log,
-      roster: { tell: ignore },
+      roster: { publish: ignore },
       nodes: { send: ignore, askExecutor: ignore, askGateway: ignore },
       seed: ignore,
       executeLocal: ignore,

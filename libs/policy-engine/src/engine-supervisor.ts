@@ -6,24 +6,24 @@
  */
 import { type Log, type MonotonicMs, type Timers, isQuorateError } from "@quorate/core";
 
-export interface EngineLife {
+export interface EngineInstance {
   /** `onStarted` gets null, or why it cannot start. */
   start(onStarted: (failure: unknown) => void): void;
   end(onEnded: () => void): void;
 }
 
 /** What a life tells of itself. */
-export interface LifeEnds {
+export interface InstanceHooks {
   /** It cannot go on after this. */
   readonly onFailure: (error: unknown) => void;
   /** The next one is to begin now. */
-  readonly onRenewal: () => void;
+  readonly onRestartRequest: () => void;
 }
 
-export interface LivesOptions<L extends EngineLife> {
+export interface EngineSupervisorOptions<L extends EngineInstance> {
   readonly timers: Timers;
   readonly log: Log;
-  readonly begin: (ends: LifeEnds) => L;
+  readonly begin: (hooks: InstanceHooks) => L;
   /** Ends the process. */
   readonly crash: (error: unknown) => void;
   readonly pauseMs?: { readonly first: number; readonly max: number };
@@ -31,25 +31,25 @@ export interface LivesOptions<L extends EngineLife> {
 
 const PAUSE_MS = { first: 1_000, max: 30_000 };
 /** After a life that lasted so long the pauses begin again. */
-const CALM_MS = 60_000;
+const BACKOFF_RESET_MS = 60_000;
 
-export class Lives<L extends EngineLife> {
-  readonly #options: LivesOptions<L>;
+export class EngineSupervisor<L extends EngineInstance> {
+  readonly #options: EngineSupervisorOptions<L>;
   readonly #pauseMs: { readonly first: number; readonly max: number };
   #present: L;
   #nextPauseMs: number;
-  #bornAtMs: MonotonicMs;
+  #startedAtMs: MonotonicMs;
   #isOver = false;
   #cancelNext = (): void => {};
   /** Told when the life that ends now has ended. */
   #whenEnded: (() => void)[] | null = null;
 
-  constructor(options: LivesOptions<L>) {
+  constructor(options: EngineSupervisorOptions<L>) {
     this.#options = options;
     this.#pauseMs = options.pauseMs ?? PAUSE_MS;
     this.#nextPauseMs = this.#pauseMs.first;
-    this.#bornAtMs = options.timers.nowMs();
-    this.#present = this.#bear();
+    this.#startedAtMs = options.timers.nowMs();
+    this.#present = this.#createInstance();
   }
 
   get present(): L {
@@ -69,26 +69,27 @@ export class Lives<L extends EngineLife> {
     else this.#whenEnded.push(onOver);
   }
 
-  #bear(): L {
-    this.#bornAtMs = this.#options.timers.nowMs();
-    const isPresent = (): boolean => this.#present === life && this.#whenEnded === null;
-    const life: L = this.#options.begin({
+  #createInstance(): L {
+    this.#startedAtMs = this.#options.timers.nowMs();
+    const isPresent = (): boolean => this.#present === instance && this.#whenEnded === null;
+    const instance: L = this.#options.begin({
       onFailure: (error) => {
         if (!isStoreFailure(error)) return this.#options.crash(error);
-        if (isPresent()) this.#onRefusal(error);
+        if (isPresent()) this.#onWriteFailure(error);
       },
-      onRenewal: () => {
+      onRestartRequest: () => {
         if (!isPresent()) return;
         this.#options.log.info({}, "the policy-engine begins again with what is stored now");
         this.#end(() => this.#next());
       },
     });
-    return life;
+    return instance;
   }
 
-  #onRefusal(error: unknown): void {
+  #onWriteFailure(error: unknown): void {
     const { timers, log } = this.#options;
-    if (timers.nowMs() - this.#bornAtMs > CALM_MS) this.#nextPauseMs = this.#pauseMs.first;
+    if (timers.nowMs() - this.#startedAtMs > BACKOFF_RESET_MS)
+      this.#nextPauseMs = this.#pauseMs.first;
     const pauseMs = this.#nextPauseMs;
     this.#nextPauseMs = Math.min(2 * pauseMs, this.#pauseMs.max);
     const message =
@@ -106,17 +107,17 @@ export class Lives<L extends EngineLife> {
       const waiting = this.#whenEnded ?? [];
       this.#whenEnded = null;
       if (!this.#isOver) then();
-      for (const tell of waiting) tell();
+      for (const callback of waiting) callback();
     });
   }
 
   #next(): void {
     if (this.#isOver) return;
-    const life = this.#bear();
-    this.#present = life;
-    life.start((failure) => {
-      if (failure === null || this.#present !== life) return;
-      if (isStoreFailure(failure)) this.#onRefusal(failure);
+    const instance = this.#createInstance();
+    this.#present = instance;
+    instance.start((failure) => {
+      if (failure === null || this.#present !== instance) return;
+      if (isStoreFailure(failure)) this.#onWriteFailure(failure);
       else this.#options.crash(failure);
     });
   }

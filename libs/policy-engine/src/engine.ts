@@ -20,26 +20,26 @@ import {
 import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport } from "@quorate/membership";
 import type { Entry, Message, RaftStatus, Ready, Snapshot } from "@quorate/raft";
-import { Consensus } from "./consensus/raft-driver.ts";
+import { RaftDriver } from "./consensus/raft-driver.ts";
 import { Dc } from "./dc/dc.ts";
 import type { CommandCodec, EngineEffect, EngineInput, EngineStored } from "./io/engine-io.ts";
 import type { EngineConfig } from "./io/engine-config.ts";
-import { DeviceWatch } from "./device-checks/device-warning-reporter.ts";
+import { DeviceWarningReporter } from "./device-checks/device-warning-reporter.ts";
 import type { StoredIdentity } from "./io/store-identity.ts";
-import { Doubts } from "./consensus/stale-store-alarms.ts";
-import { Founding } from "./consensus/cluster-discovery.ts";
-import { MemberDesk } from "./requests/member-changes.ts";
+import { StaleStoreAlarms } from "./consensus/stale-store-alarms.ts";
+import { ClusterDiscovery } from "./consensus/cluster-discovery.ts";
+import { MemberChanges } from "./requests/member-changes.ts";
 import { membersOf } from "./consensus/member-identity.ts";
-import { OwnStore, senderOf } from "./consensus/local-store.ts";
-import { LEAP, recoverState, tidingsFor } from "./consensus/recovered-state.ts";
+import { LocalStore, senderOf } from "./consensus/local-store.ts";
+import { LEAP, recoverState, removalNoticeFor } from "./consensus/recovered-state.ts";
 import { type RecoveryPlan, planRecovery } from "./consensus/recovery.ts";
-import { SpokenStores, mayStillRun } from "./consensus/peer-stores.ts";
+import { PeerStores, mayStillRun } from "./consensus/peer-stores.ts";
 import type { Electorate } from "./consensus/voters.ts";
 import { Witness } from "./consensus/witness.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
 import { LeaseQuorum } from "./consensus/lease-quorum.ts";
 import { Intake } from "./requests/intake.ts";
-import { Situation } from "./io/local-observations.ts";
+import { LocalObservations } from "./io/local-observations.ts";
 import {
   FIRST_LEVEL_REQUEST,
   INITIAL_CIB_REQUEST,
@@ -51,13 +51,13 @@ import {
   restoreReplica,
 } from "@quorate/replica";
 import { type Outlook, outlookOf } from "./explain/cluster-outlook.ts";
-import { ReplicaKeeper } from "./consensus/replica-maintenance.ts";
+import { ReplicaMaintenance } from "./consensus/replica-maintenance.ts";
 import { StepOutput } from "./io/step-output.ts";
-import { Alone } from "./local/no-quorum-controller.ts";
+import { NoQuorumController } from "./local/no-quorum-controller.ts";
 import { QuorumOutages } from "./local/quorum-outages.ts";
-import { Allowances } from "./liveness/pause-allowances.ts";
+import { PauseAllowances } from "./liveness/pause-allowances.ts";
 import { EXPECTED_PAUSE_ATTRIBUTE } from "./state-queries/expected-pause.ts";
-import { LifeSigns } from "./liveness/fence-confirmation-guard.ts";
+import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
 
 export interface ListedNodes extends Required<Pick<EngineConfig, "voters" | "witnesses">> {
   /** They come from the cluster, and not from a file of this node. */
@@ -77,41 +77,41 @@ export interface EngineOptions {
 export class Engine {
   readonly replica: Replica;
   /** How long unresponsive nodes, and the return of quorum, are still waited for. */
-  readonly allowances: Allowances;
+  readonly allowances: PauseAllowances;
   /** Used between steps, also while the disk stalls. */
   readonly leases: LeaseQuorum;
   /** The parts read the same object: `list` changes it. */
   readonly #config: { -readonly [Key in keyof EngineConfig]: EngineConfig[Key] };
   readonly #codec: CommandCodec;
   readonly #out: StepOutput = new StepOutput();
-  readonly #situation: Situation;
-  readonly #store: OwnStore;
-  readonly #founding: Founding;
-  readonly #doubts: Doubts;
-  readonly #consensus: Consensus;
+  readonly #observations: LocalObservations;
+  readonly #store: LocalStore;
+  readonly #discovery: ClusterDiscovery;
+  readonly #staleStore: StaleStoreAlarms;
+  readonly #consensus: RaftDriver;
   readonly #intake: Intake;
-  readonly #keeper: ReplicaKeeper;
+  readonly #maintenance: ReplicaMaintenance;
   readonly #dc: Dc;
-  readonly #alone: Alone;
+  readonly #noQuorum: NoQuorumController;
   readonly #outages: QuorumOutages;
-  readonly #members: MemberDesk = new MemberDesk();
+  readonly #members: MemberChanges = new MemberChanges();
   readonly #levels: KnownLevels = new KnownLevels();
-  readonly #signs: LifeSigns = new LifeSigns();
+  readonly #contacts: RecentContacts = new RecentContacts();
   /** The same of nodes that speak as members of another cluster. */
-  readonly #foreignSigns: LifeSigns = new LifeSigns();
-  readonly #stores: SpokenStores = new SpokenStores();
-  readonly #devices: DeviceWatch = new DeviceWatch();
+  readonly #foreignContacts: RecentContacts = new RecentContacts();
+  readonly #stores: PeerStores = new PeerStores();
+  readonly #devices: DeviceWarningReporter = new DeviceWarningReporter();
   #witness: Witness;
   /** Last operation of each resource on this node that is no recurring one. */
   readonly #ownResults = new Map<string, OperationResult>();
   /** Of its next question to the scheduler. Those of the DC are positive. */
-  #aloneToken = -1;
+  #noQuorumToken = -1;
   /** Whom membership was told to hear. */
   #seeded = "";
   #hasWarnedOfList = false;
-  #answeredStrangerAtMs = Number.NEGATIVE_INFINITY;
+  #answeredNonMemberAtMs = Number.NEGATIVE_INFINITY;
   /** Events up to this entry were told: a state that came anew makes some of them again. */
-  #toldUpTo: LogIndex = 0;
+  #publishedUpTo: LogIndex = 0;
   /** The store is not what this engine knows any more: it does nothing, see effect `beginAgain`. */
   #isOver = false;
 
@@ -120,29 +120,35 @@ export class Engine {
     const out = this.#out;
     this.#config = config;
     this.#codec = codec;
-    const store = new OwnStore({ config, stored, hash, out });
+    const store = new LocalStore({ config, stored, hash, out });
     this.#store = store;
     const replica = createReplica(stored.identity.founders ?? store.electorate.voters, emptyCib);
     this.replica = replica;
     if (stored.snapshot !== undefined)
       restoreReplica(replica, codec.decodeState(stored.snapshot.data));
-    const allowances = new Allowances({ node: config.node, replica, rules: config });
+    const allowances = new PauseAllowances({ node: config.node, replica, rules: config });
     this.allowances = allowances;
     allowances.expectedPauses.refresh(time.nowMs);
-    const consensus = new Consensus({ config, store, stored, seed, out });
+    const consensus = new RaftDriver({ config, store, stored, seed, out });
     this.#consensus = consensus;
-    const situation = new Situation(consensus.status);
-    this.#situation = situation;
-    this.#founding = new Founding({ config, store, situation, out });
+    const observations = new LocalObservations(consensus.status);
+    this.#observations = observations;
+    this.#discovery = new ClusterDiscovery({ config, store, observations, out });
     const { hardState: saved } = stored;
-    this.#doubts = new Doubts({ config, store, founding: this.#founding, situation, saved });
-    const shared = { config, codec, replica, store, consensus, situation, out };
-    this.#keeper = new ReplicaKeeper(shared);
+    this.#staleStore = new StaleStoreAlarms({
+      config,
+      store,
+      discovery: this.#discovery,
+      observations,
+      saved,
+    });
+    const shared = { config, codec, replica, store, consensus, observations, out };
+    this.#maintenance = new ReplicaMaintenance(shared);
     this.leases = new LeaseQuorum(shared);
     this.#intake = new Intake({
       ...shared,
       levels: this.#levels,
-      signs: this.#signs,
+      contacts: this.#contacts,
       allowances,
       members: this.#members,
       seed,
@@ -155,13 +161,13 @@ export class Engine {
       allowances,
       startedAtMs: time.nowMs,
     });
-    const { node, session, aloneGraceMs: graceMs, commandDeadTimeMs: retryMs } = config;
-    this.#alone = new Alone({ node, session, graceMs, retryMs }, time.nowMs);
+    const { node, session, noQuorumGraceMs: graceMs, commandDeadTimeMs: retryMs } = config;
+    this.#noQuorum = new NoQuorumController({ node, session, graceMs, retryMs }, time.nowMs);
     this.#outages = new QuorumOutages({ node, session });
     this.#witness = new Witness(node, config.witnesses);
     if (stored.isCopy === true && this.clusterUuid !== null) store.doubt(0);
     // A snapshot may have been stored when the members that it knows were not
-    store.takeRoster(replica.roster);
+    store.applyMemberList(replica.roster);
   }
 
   /** The configuration lists other nodes now. Who votes, the roster says. */
@@ -184,7 +190,7 @@ export class Engine {
   }
 
   get raftStatus(): RaftStatus {
-    return this.#situation.raft;
+    return this.#observations.raft;
   }
 
   get connectedQuorum(): boolean {
@@ -192,7 +198,7 @@ export class Engine {
   }
 
   get report(): MembershipReport | null {
-    return this.#situation.report;
+    return this.#observations.report;
   }
 
   /** What this node can say of the cluster now. */
@@ -214,17 +220,17 @@ export class Engine {
 
   /** Why this store has no part in a cluster; "" when it has. */
   get bootstrapWhy(): string {
-    return this.clusterUuid === null ? this.#founding.why : this.#store.removedWhy;
+    return this.clusterUuid === null ? this.#discovery.why : this.#store.removedWhy;
   }
 
   /** Why this node's word does not count in the cluster now; "" when it does. */
-  get doubtWhy(): string {
-    return this.#doubts.why;
+  get staleStoreWhy(): string {
+    return this.#staleStore.why;
   }
 
   /** Nodes that say the same of theirs. */
-  get inDoubt(): readonly NodeName[] {
-    return this.#doubts.others;
+  get peersWithStaleStore(): readonly NodeName[] {
+    return this.#staleStore.others;
   }
 
   /**
@@ -234,24 +240,24 @@ export class Engine {
   get storeless(): readonly NodeName[] {
     const members = membersOf(this.#store.identity) ?? {};
     // A founder was heard without a cluster a moment ago, and has the store that is known
-    const applicants = [...this.#members.applicants(this.#situation.tickedAtMs)].filter(
+    const applicants = [...this.#members.applicants(this.#observations.tickedAtMs)].filter(
       ([node, { storeId }]) => members[node]?.storeId !== storeId,
     );
     return applicants.map(([node]) => node);
   }
 
   /** Nodes of this recovered cluster that speak for another one: two were made of one. */
-  get elsewhere(): readonly NodeName[] {
-    if (this.#store.identity.former === undefined || !this.#store.hasPart) return [];
-    const { tickedAtMs } = this.#situation;
+  get inOtherCluster(): readonly NodeName[] {
+    if (this.#store.identity.former === undefined || !this.#store.isMember) return [];
+    const { tickedAtMs } = this.#observations;
     const names = [...this.replica.nodes.keys()];
-    return names.filter((name) => this.#foreignSigns.isSpeaking(name, tickedAtMs));
+    return names.filter((name) => this.#foreignContacts.isRecent(name, tickedAtMs));
   }
 
   /** Nodes whose name another machine may have taken, while their own may still run resources. */
-  get doubtful(): readonly NodeName[] {
+  get possiblyReplaced(): readonly NodeName[] {
     const heard = (this.report?.peers ?? []).filter(({ state }) => state === "alive");
-    const { tickedAtMs } = this.#situation;
+    const { tickedAtMs } = this.#observations;
     return heard
       .filter((peer) => peer.bootId !== null && mayStillRun(this.replica, peer))
       .map(({ node }) => node)
@@ -271,8 +277,8 @@ export class Engine {
       bootstrapWhy,
       leader: this.raftStatus.leader,
       report,
-      listenedMs: this.#situation.listenedMs(nowMs) ?? 0,
-      speaking: names.filter((name) => this.#signs.isSpeaking(name, nowMs)),
+      listenedMs: this.#observations.listenedMs(nowMs) ?? 0,
+      recentSenders: names.filter((name) => this.#contacts.isRecent(name, nowMs)),
       storeless,
     });
   }
@@ -300,22 +306,22 @@ export class Engine {
       case "membership":
         return this.#onMembership(input.report, time);
       case "executorReply":
-        this.#signs.note(input.node, time.nowMs);
+        this.#contacts.note(input.node, time.nowMs);
         return this.#dc.onExecutorReply(input, time);
       case "executorReport":
-        this.#signs.note(input.report.node, time.nowMs);
+        this.#contacts.note(input.report.node, time.nowMs);
         return this.#dc.onExecutorReport(input.report, time);
       case "fenceReply":
         return this.#dc.onFenceReply(input.reply, time);
       case "localResult":
-        this.#alone.onResult(input.result, time);
+        this.#noQuorum.onResult(input.result, time);
         return this.#noteOwn(input.result);
       case "scheduled":
-        if (input.token < 0) this.#alone.onScheduled(input.token, input.decision, time);
+        if (input.token < 0) this.#noQuorum.onScheduled(input.token, input.decision, time);
         else this.#dc.onScheduled(input.token, input.decision, time);
         return;
       case "scheduleFailed":
-        if (input.token < 0) this.#alone.onScheduleFailed(input.token, input.why, time);
+        if (input.token < 0) this.#noQuorum.onScheduleFailed(input.token, input.why, time);
         else this.#dc.onScheduleFailed(input.token, input.why, time);
         return;
       case "request":
@@ -325,7 +331,7 @@ export class Engine {
       case "recover":
         return this.#recover(input, time);
       case "snapshotDone":
-        return this.#keeper.onSnapshotDone(input.index, input.isStored);
+        return this.#maintenance.onSnapshotDone(input.index, input.isStored);
       case "resign":
         return this.#resign();
     }
@@ -333,13 +339,13 @@ export class Engine {
 
   /** Why nobody takes a change from here; "": the cluster has a part for this store, or may have. */
   get #outsideWhy(): string {
-    const isOutside = this.clusterUuid === null ? this.#founding.isRefused : !this.#store.hasPart;
+    const isOutside = this.clusterUuid === null ? this.#discovery.isRefused : !this.#store.isMember;
     return isOutside ? this.bootstrapWhy : "";
   }
 
   /** Proposals become inputs of the next step; everything else goes out now. */
   #collect(): void {
-    for (const effect of [...this.#dc.drain(), ...this.#alone.drain()]) {
+    for (const effect of [...this.#dc.drain(), ...this.#noQuorum.drain()]) {
       if (effect.kind === "transferLeadership") this.#out.raft({ kind: "transfer", to: effect.to });
       else if (effect.kind === "propose")
         this.#consensus.propose(this.#codec.encode(effect.command));
@@ -362,33 +368,37 @@ export class Engine {
 
   #tick(time: Time): void {
     const { nowMs } = time;
-    this.#situation.tickedAtMs = nowMs;
+    this.#observations.tickedAtMs = nowMs;
     if (this.clusterUuid === null) {
-      const identity = this.#founding.tick(nowMs);
-      if (identity !== null) this.#found(identity);
+      const identity = this.#discovery.tick(nowMs);
+      if (identity !== null) this.#onBootstrapped(identity);
       return;
     }
     this.#warnOfList();
-    const mayCampaign = this.#doubts.whyNotCampaign(nowMs) === null;
+    const mayCampaign = this.#staleStore.whyNotCampaign(nowMs) === null;
     this.#consensus.tick(mayCampaign);
-    for (const alarm of this.#doubts.tell(time)) this.#intake.add(alarm.requestId, alarm, nowMs);
+    for (const alarm of this.#staleStore.announce(time))
+      this.#intake.add(alarm.requestId, alarm, nowMs);
     this.#reportOutages(nowMs);
-    this.#consensus.proposeAgain(this.#situation.leads);
+    this.#consensus.proposeAgain(this.#observations.leads);
     this.#consensus.campaignIfDue(nowMs, () => mayCampaign);
-    this.#store.persistPromises(nowMs);
+    this.#store.persistPeerCounts(nowMs);
     this.#intake.forwardDue(time);
     this.#intake.expire(time);
     this.#intake.askToRead(nowMs);
-    if (this.#situation.leads) this.#lead(time);
+    if (this.#observations.leads) this.#lead(time);
     this.#dc.tick(time);
-    for (const message of this.#dc.leading ? this.#devices.news(this.replica.cib, nowMs) : []) {
+    for (const message of this.#dc.leading
+      ? this.#devices.newWarnings(this.replica.cib, nowMs)
+      : []) {
       this.#out.log("warn", message);
     }
-    if (this.report !== null && !this.report.connectedQuorum) this.#actAlone(this.report, time);
+    if (this.report !== null && !this.report.connectedQuorum)
+      this.#applyNoQuorumPolicy(this.report, time);
   }
 
   #reportOutages(nowMs: number): void {
-    if (!this.connectedQuorum || this.raftStatus.leader === null || !this.#store.hasPart) return;
+    if (!this.connectedQuorum || this.raftStatus.leader === null || !this.#store.isMember) return;
     for (const alarm of this.#outages.due(this.replica, nowMs))
       this.#intake.add(alarm.requestId, alarm, nowMs);
   }
@@ -401,7 +411,7 @@ export class Engine {
   }
 
   /** Nothing was applied or voted for yet: both begin with the roster. */
-  #found(identity: StoredIdentity): void {
+  #onBootstrapped(identity: StoredIdentity): void {
     this.#store.bootstrap.initialised(identity);
     this.#store.learn(identity);
     resetNodes(this.replica, identity.founders ?? this.electorate.voters);
@@ -410,7 +420,7 @@ export class Engine {
 
   /** What the leader does, whether it is the DC or not. */
   #lead(time: Time): void {
-    const alarm = this.#keeper.mend(time);
+    const alarm = this.#maintenance.repairDivergence(time);
     if (alarm !== null) this.#intake.forward([alarm], time);
     const successor = this.#witness.successor(this.report, time.nowMs);
     if (successor !== null) this.#out.raft({ kind: "transfer", to: successor });
@@ -428,26 +438,26 @@ export class Engine {
     this.#intake.forward([{ ...what, atMs: time.wallMs, requestId }], time);
   }
 
-  #actAlone({ node, bootId }: MembershipReport, time: Time): void {
+  #applyNoQuorumPolicy({ node, bootId }: MembershipReport, time: Time): void {
     if (this.allowances.quorumWaitLeftMs > 0) return;
     const { cib, nodes } = this.replica;
     this.#outages.onPolicyApplied(clusterValue(cib, "no-quorum-policy"));
-    const isThisLife = nodes.get(node)?.bootId === bootId;
-    if (this.#alone.tick(cib, this.#aloneToken, time, isThisLife)) this.#aloneToken -= 1;
+    const isThisBoot = nodes.get(node)?.bootId === bootId;
+    if (this.#noQuorum.tick(cib, this.#noQuorumToken, time, isThisBoot)) this.#noQuorumToken -= 1;
   }
 
   // Others are heard.
 
   #onMembership(report: MembershipReport, time: Time): void {
     const { nowMs } = time;
-    this.#situation.onReport(report, nowMs);
+    this.#observations.onReport(report, nowMs);
     this.#stores.onReport(report, nowMs);
     this.allowances.onReport(report);
-    this.#alone.onQuorum(report.connectedQuorum);
+    this.#noQuorum.onQuorum(report.connectedQuorum);
     this.#outages.onQuorum(report.connectedQuorum, time);
     const { replica } = this;
-    if (this.#consensus.leaderMayBeDead(report, this.#situation, { replica, nowMs }))
-      this.#consensus.campaignIfDue(nowMs, () => this.#doubts.whyNotCampaign(nowMs) === null);
+    if (this.#consensus.leaderMayBeDead(report, this.#observations, { replica, nowMs }))
+      this.#consensus.campaignIfDue(nowMs, () => this.#staleStore.whyNotCampaign(nowMs) === null);
     this.#dc.onMembership(report, time);
   }
 
@@ -455,16 +465,17 @@ export class Engine {
     if (isLeasePacket(packet)) return; // the loop gives these to `leases`
     const sender = senderOf(packet);
     const { nowMs } = time;
-    this.#signs.note(sender, nowMs);
+    this.#contacts.note(sender, nowMs);
     this.#levels.note(sender, packet.featureLevel);
-    this.#store.recall(packet.remembered);
-    const speaker = this.#store.speakerOf(packet);
-    if (speaker !== "known") this.#stores.note(sender, speaker, nowMs);
+    this.#store.checkRememberedCount(packet.remembered);
+    const senderStore = this.#store.senderStoreOf(packet);
+    if (senderStore !== "known") this.#stores.note(sender, senderStore, nowMs);
     if (packet.kind !== "hello") {
       const isOurs = packet.clusterId === this.clusterUuid && this.#store.isFromMember(packet);
-      if (!isOurs || !this.#store.hearPromises(packet, nowMs)) return this.#answerStranger(packet);
+      if (!isOurs || !this.#store.observeWriteCount(packet, nowMs))
+        return this.#answerNonMember(packet);
     }
-    if (speaker === "known") this.#stores.note(sender, speaker, nowMs);
+    if (senderStore === "known") this.#stores.note(sender, senderStore, nowMs);
     switch (packet.kind) {
       case "hello":
         return this.#onHello(packet.hello, nowMs);
@@ -472,11 +483,11 @@ export class Engine {
         this.#members.forget(sender);
         return this.#out.raft({ kind: "message", message: packet.message });
       case "propose":
-        if (this.#situation.leads) this.#intake.takeOn(packet, time);
+        if (this.#observations.leads) this.#intake.acceptForwarded(packet, time);
         return;
       case "digest":
         // Another version may keep more in its state
-        if (packet.featureLevel === FEATURE_LEVEL) this.#keeper.hear(packet);
+        if (packet.featureLevel === FEATURE_LEVEL) this.#maintenance.onDigest(packet);
         return;
     }
   }
@@ -486,51 +497,51 @@ export class Engine {
     // Whoever led those that were cut off with this node leads no more
     if (this.#store.isRemovedBy(hello)) this.#end();
     if (!hello.initialised) this.#members.note(hello, nowMs);
-    if (hello.isOld === true) this.#doubts.note(hello.node, nowMs);
+    if (hello.isOld === true) this.#staleStore.note(hello.node, nowMs);
     // Somebody who starts needs the word of a member; two running nodes have nothing to say to each
     // other here.
-    if (!hello.initialised && this.#store.hasPart && hello.node !== this.#config.node)
+    if (!hello.initialised && this.#store.isMember && hello.node !== this.#config.node)
       this.#store.sendHello(hello.node);
   }
 
   /** It still takes itself for a member: it is told who the members are. */
-  #answerStranger(packet: Packet): void {
-    const { tickedAtMs } = this.#situation;
-    const isQuiet = tickedAtMs - this.#answeredStrangerAtMs < this.#config.helloIntervalMs;
-    const tidings = tidingsFor(packet.clusterId, this.#store.identity);
-    if (tidings === null) this.#foreignSigns.note(senderOf(packet), tickedAtMs);
-    if (tidings === null || isQuiet) return;
-    this.#answeredStrangerAtMs = tickedAtMs;
-    this.#store.sendHello(senderOf(packet), tidings);
+  #answerNonMember(packet: Packet): void {
+    const { tickedAtMs } = this.#observations;
+    const isQuiet = tickedAtMs - this.#answeredNonMemberAtMs < this.#config.helloIntervalMs;
+    const notice = removalNoticeFor(packet.clusterId, this.#store.identity);
+    if (notice === null) this.#foreignContacts.note(senderOf(packet), tickedAtMs);
+    if (notice === null || isQuiet) return;
+    this.#answeredNonMemberAtMs = tickedAtMs;
+    this.#store.sendHello(senderOf(packet), notice);
   }
 
   // Raft is ready with something.
 
   #onReady(ready: Ready, time: Time): void {
     const { hardState, install, messages, status, committed, snapshotWanted } = ready;
-    if (hardState !== null) this.#doubts.onHardState(hardState);
+    if (hardState !== null) this.#staleStore.onHardState(hardState);
     this.#store.persistReady(ready);
     for (const message of messages) this.#send(message);
     if (status !== null) this.#onStatus(status);
     if (install !== null) this.#install(install, time);
     for (const entry of committed) this.#apply(entry, time);
     this.#intake.answerReads(ready);
-    if (snapshotWanted) this.#out.raft({ kind: "snapshot", ...this.#keeper.make() });
-    else this.#keeper.keepSnapshot();
+    if (snapshotWanted) this.#out.raft({ kind: "snapshot", ...this.#maintenance.createSnapshot() });
+    else this.#maintenance.snapshotIfDue();
   }
 
   /** A program that does not know of doubts would count the answer of this node. */
   #send(message: Message): void {
-    const isInDoubt = "doubt" in message && message.doubt !== undefined;
-    if (isInDoubt && (this.#levels.of(message.to) ?? STALE_STORE_LEVEL) < STALE_STORE_LEVEL) return;
+    const isStale = "doubt" in message && message.doubt !== undefined;
+    if (isStale && (this.#levels.of(message.to) ?? STALE_STORE_LEVEL) < STALE_STORE_LEVEL) return;
     const head = this.#store.head(this.clusterUuid!, message.to);
     this.#out.send(message.to, { ...head, kind: "raft", message });
   }
 
   #onStatus(status: RaftStatus): void {
     const isNewLeader = status.leader !== this.raftStatus.leader;
-    this.#situation.raft = status;
-    if (isNewLeader) this.#keeper.onLeader();
+    this.#observations.raft = status;
+    if (isNewLeader) this.#maintenance.onLeader();
     if (status.leader !== null) this.#consensus.onLeader();
     if (status.role !== "leader" && this.#dc.leading) this.#dc.stepDown();
     if (status.role !== "leader") this.#members.settled();
@@ -540,12 +551,12 @@ export class Engine {
 
   /** What was missed is told as if its entries had come: events, answers, members. */
   #install(snapshot: Snapshot, time: Time): void {
-    this.#toldUpTo = Math.max(this.#toldUpTo, this.replica.applied);
-    const events = this.#keeper.install(snapshot, this.#toldUpTo);
+    this.#publishedUpTo = Math.max(this.#publishedUpTo, this.replica.applied);
+    const events = this.#maintenance.install(snapshot, this.#publishedUpTo);
     if (events.length > 0) this.#out.effect({ kind: "events", events });
     this.#intake.settle(snapshot.index);
     this.allowances.expectedPauses.refresh(time.nowMs);
-    this.#store.takeRoster(this.replica.roster);
+    this.#store.applyMemberList(this.replica.roster);
     this.#seed();
   }
 
@@ -555,23 +566,24 @@ export class Engine {
     assert(index === replica.applied + 1, `entry ${index} follows ${replica.applied}`);
     if (data.length === 0) replica.applied = index;
     else this.#applyCommand(entry, time);
-    this.#keeper.compare();
-    const isOwnTerm = this.#situation.leads && term === this.raftStatus.term;
+    this.#maintenance.compare();
+    const isOwnTerm = this.#observations.leads && term === this.raftStatus.term;
     if (isOwnTerm && !this.#dc.leading && !this.#witness.isWitness) this.#takeOver(term, time);
   }
 
   #applyCommand({ index, data }: Entry, time: Time): void {
     const command = this.#codec.decode(data);
-    this.#keeper.onApplied(data.byteLength);
+    this.#maintenance.onApplied(data.byteLength);
     const outcome = applyCommand(this.replica, index, command);
     if (command.kind === "members") {
       this.#members.settled();
-      this.#store.takeRoster(this.replica.roster);
+      this.#store.applyMemberList(this.replica.roster);
     }
     if (command.kind === "attribute" && command.name === EXPECTED_PAUSE_ATTRIBUTE)
       this.allowances.expectedPauses.refresh(time.nowMs);
     const { events } = outcome;
-    if (events.length > 0 && index > this.#toldUpTo) this.#out.effect({ kind: "events", events });
+    if (events.length > 0 && index > this.#publishedUpTo)
+      this.#out.effect({ kind: "events", events });
     if ("requestId" in command && this.#intake.isApplied(command.requestId))
       this.#out.answer(command.requestId, outcome);
     if (this.#dc.leading) this.#dc.onApplied(index, command, outcome, time);
@@ -615,10 +627,10 @@ export class Engine {
   }
 
   #resign(): void {
-    if (!this.#situation.leads) return;
+    if (!this.#observations.leads) return;
     const { node } = this.#config;
     const others = this.electorate.voters.filter((name) => name !== node);
-    this.#consensus.handOver(others.filter((name) => !this.#witness.has(name)));
+    this.#consensus.transferLeadership(others.filter((name) => !this.#witness.has(name)));
   }
 
   /**
@@ -643,7 +655,7 @@ export class Engine {
     const about = { node, clusterUuid, by, atMs: wallMs };
     const identity = recoverState(replica, this.#store.identity, about);
     const term = this.#consensus.status.term + LEAP;
-    const { index, data } = this.#keeper.make();
+    const { index, data } = this.#maintenance.createSnapshot();
     const hardState = { term, votedFor: null, commit: index };
     this.#store.persist({ hardState, install: { index, term, data }, identity });
     this.#out.log("warn", replica.outbox.at(-1)!.message, { term });

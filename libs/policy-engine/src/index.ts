@@ -1,23 +1,31 @@
 export { Bootstrap } from "./consensus/bootstrap.ts";
-export type { BootstrapStep, Surroundings } from "./consensus/bootstrap.ts";
+export type { BootstrapStep, DiscoveredPeers } from "./consensus/bootstrap.ts";
 export { LogStore } from "./consensus/log-store.ts";
 export type { LogStoreOptions, RecordChange, RecordStore } from "./consensus/log-store.ts";
 export { anotherMachineText } from "./consensus/peer-stores.ts";
 export type { RecoveryPlan } from "./consensus/recovery.ts";
-export { oldStoreText } from "./consensus/stale-store.ts";
+export { staleStoreText } from "./consensus/stale-store.ts";
 export { listWarning } from "./consensus/voters.ts";
 export { DeviceRetries } from "./dc/fencing/device-retries.ts";
 export { GatewayProbes } from "./dc/fencing/gateway-probes.ts";
 export { PowerChecks } from "./dc/fencing/power-checks.ts";
 export { UnresponsiveNodes } from "./dc/transition/unresponsive-nodes.ts";
-export type { ProofChange } from "./device-checks/check-results.ts";
-export { ProofWatch, proofOf } from "./device-checks/check-schedule.ts";
-export { proofWarnings } from "./device-checks/check-warnings.ts";
-export { rehearsalChanges } from "./device-checks/fence-test-results.ts";
-export { judgeRehearsal, planRehearsal } from "./device-checks/fence-test.ts";
-export type { FencingProof, Rehearsal, RehearsalStep } from "./device-checks/fence-test.ts";
-export { Lives } from "./engine-supervisor.ts";
-export type { EngineLife, LifeEnds, LivesOptions } from "./engine-supervisor.ts";
+export type { DeviceCheckCommand } from "./device-checks/check-results.ts";
+export { DeviceCheckSchedule, lastDeviceCheck } from "./device-checks/check-schedule.ts";
+export { deviceCheckWarnings } from "./device-checks/check-warnings.ts";
+export { fenceTestChanges } from "./device-checks/fence-test-results.ts";
+export { judgeFenceTest, planFenceTest } from "./device-checks/fence-test.ts";
+export type {
+  DeviceCheckResult,
+  FenceTestPlan,
+  FenceTestStep,
+} from "./device-checks/fence-test.ts";
+export { EngineSupervisor } from "./engine-supervisor.ts";
+export type {
+  EngineInstance,
+  InstanceHooks,
+  EngineSupervisorOptions,
+} from "./engine-supervisor.ts";
 export { Engine } from "./engine.ts";
 export type { ListedNodes } from "./engine.ts";
 export { Outbox } from "./event-subscriptions.ts";
@@ -55,7 +63,7 @@ export { isRequestCommand } from "./io/request-command.ts";
 export type { RequestCommand } from "./io/request-command.ts";
 export type { Hello, StoredIdentity, StoredPromises } from "./io/store-identity.ts";
 export { secondsText } from "./liveness/format-seconds.ts";
-export { Allowances, DISK_ALLOWANCE_MS } from "./liveness/pause-allowances.ts";
+export { PauseAllowances, DISK_ALLOWANCE_MS } from "./liveness/pause-allowances.ts";
 export type { Suspect } from "./liveness/pause-allowances.ts";
 export { maskedEvent } from "./masked-event.ts";
 export { PolicyLoop, unanswered } from "./policy-loop.ts";
@@ -73,19 +81,19 @@ export { maskedProblems } from "./problems/masked-problems.ts";
 export { NearMissWarnings } from "./problems/near-miss-warnings.ts";
 export {
   OWN_PROBLEMS,
-  TOLD_PROBLEMS,
+  ANNOUNCED_PROBLEMS,
   knownProblems,
   mergeProblems,
   ownProblems,
   problemsNote,
-  toldProblems,
+  announcedProblems,
 } from "./problems/problem-attributes.ts";
-export { ProblemHold, isMomentary } from "./problems/problem-debounce.ts";
-export type { HoldTimes } from "./problems/problem-debounce.ts";
-export { problemNews } from "./problems/problem-events.ts";
+export { ProblemDebounce, isMomentary } from "./problems/problem-debounce.ts";
+export type { DebounceTimes } from "./problems/problem-debounce.ts";
+export { problemEvents } from "./problems/problem-events.ts";
 export { INITIAL_CIB_BYTES_MAX } from "./requests/intake.ts";
-export { nodesOff, planEntry } from "./requests/join-plan.ts";
-export type { Entrant } from "./requests/join-plan.ts";
+export { nodesOff, planJoin } from "./requests/join-plan.ts";
+export type { JoinRequest } from "./requests/join-plan.ts";
 export {
   ALL_TOKENS_REVOKED,
   JOIN_TOKENS_DOCUMENT,
@@ -98,7 +106,7 @@ export {
   withoutToken,
 } from "./requests/join-tokens.ts";
 export type { JoinToken, JoinTokens } from "./requests/join-tokens.ts";
-export { RosterKeeper } from "./roster-publisher.ts";
+export { RosterPublisher } from "./roster-publisher.ts";
 export {
   EXPECTED_PAUSE_ATTRIBUTE,
   EXPECTED_PAUSE_MS_MAX,
@@ -112,10 +120,10 @@ export { privateName, withoutPrivateAttributes } from "./state-queries/private-a
 export { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
 export type { RestartPause } from "./state-queries/restart-pause.ts";
 export { watchdogNotice, watchdogView } from "./state-queries/watchdog-notice.ts";
-export type { Life, WatchdogView } from "./state-queries/watchdog-notice.ts";
+export type { NodeBoot, WatchdogView } from "./state-queries/watchdog-notice.ts";
 export { LeaseQuorum } from "./consensus/lease-quorum.ts";
 export { WatchdogQueries } from "./watchdog-query.ts";
-export type { WatchdogQueryLoop, WatchdogQuestion } from "./watchdog-query.ts";
+export type { WatchdogQueryLoop, WatchdogQuery } from "./watchdog-query.ts";
 export { AttributeWriter } from "./background/attribute-writer.ts";
 export type { AttributeSetting } from "./background/attribute-writer.ts";
 export { BackgroundTasks } from "./background/background-tasks.ts";

@@ -106,22 +106,22 @@ function leaving(): Replica {
   );
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const replica = createReplica(["a", "b"], parsed.value.cib);
-  const life = (node: string): { node: string; bootId: string } => ({ node, bootId: `${node}1` });
+  const boot = (node: string): { node: string; bootId: string } => ({ node, bootId: `${node}1` });
   applyCommand(replica, 1, {
     kind: "view",
     atMs: 0,
     dc: "a",
-    members: [life("a"), life("b")],
+    members: [boot("a"), boot("b")],
     gone: [],
   });
   applyCommand(replica, 2, {
     kind: "joined",
     atMs: 0,
-    ...life("a"),
+    ...boot("a"),
     session: "A",
     history: [resultOf({ task: "start", meta: {} })],
   });
-  applyCommand(replica, 3, { kind: "joined", atMs: 0, ...life("b"), session: "B", history: [] });
+  applyCommand(replica, 3, { kind: "joined", atMs: 0, ...boot("b"), session: "B", history: [] });
   applyCommand(replica, 4, {
     kind: "attribute",
     atMs: 0,

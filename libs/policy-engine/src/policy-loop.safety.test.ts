@@ -92,7 +92,7 @@ test("a write that stalls for an hour ends nothing, and the newest report surviv
   const loop = new PolicyLoop(options, ports as unknown as PolicyPorts);
   for (; nowMs < 3_600_000; nowMs += 50) {
     loop.post({ kind: "tick" });
-    loop.post({ kind: "packet" } as EngineInput);
+    loop.post({ kind: "packet", packet: { kind: "raft" } } as EngineInput);
     loop.post({ kind: "membership", report: { sequence: nowMs } } as EngineInput);
   }
   loop.post({ kind: "scheduleFailed", token: 1, why: "" });

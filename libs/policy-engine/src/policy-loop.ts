@@ -27,7 +27,7 @@ import type { OutgoingRequest } from "./io/effects.ts";
 import { Outbox } from "./event-subscriptions.ts";
 import { maskedEvent } from "./masked-event.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
-import type { RosterKeeper } from "./roster-publisher.ts";
+import type { RosterPublisher } from "./roster-publisher.ts";
 import type { RequestCommand } from "./io/request-command.ts";
 
 type Of<K extends EngineEffect["kind"]> = Extract<EngineEffect, { readonly kind: K }>;
@@ -41,7 +41,7 @@ export interface PolicyPorts {
     save(change: PersistEffect, written: Written): void;
     keep(snapshot: Snapshot, onKept: (failure: unknown, isStored: boolean) => void): void;
   };
-  readonly roster: Pick<RosterKeeper, "tell">;
+  readonly roster: Pick<RosterPublisher, "publish">;
   /** The other nodes, and this one's services that the DC commands. */
   readonly nodes: {
     send(to: NodeName, packet: Packet): void;
@@ -232,7 +232,7 @@ export class PolicyLoop {
       case "seed":
         return ports.seed(effect.members);
       case "roster":
-        return ports.roster.tell({ names: effect.names, learners: effect.learners });
+        return ports.roster.publish({ names: effect.names, learners: effect.learners });
       case "snapshot":
         return this.#keep(effect.snapshot);
       case "beginAgain":

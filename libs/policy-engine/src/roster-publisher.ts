@@ -11,7 +11,7 @@ export interface RosterPorts {
 
 const RETRY_MS = 1_000;
 
-export class RosterKeeper {
+export class RosterPublisher {
   readonly #ports: RosterPorts;
   #wanted: KnownRoster | null = null;
   #isWriting = false;
@@ -22,11 +22,11 @@ export class RosterKeeper {
   /** `known`: what the store says, which is told at once. */
   constructor(ports: RosterPorts, known: KnownRoster) {
     this.#ports = ports;
-    this.tell(known);
+    this.publish(known);
   }
 
   /** Takes the place of what was told before. */
-  tell(roster: KnownRoster): void {
+  publish(roster: KnownRoster): void {
     this.#wanted = roster;
     this.#write();
   }

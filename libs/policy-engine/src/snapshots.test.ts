@@ -58,7 +58,7 @@ test("beside an older program nothing is forgotten, and nobody can finish the up
   cluster.run(4);
   expect([cluster.answers.get(asked), levels(cluster)]).toEqual(["ok", [2, 2, 2]]);
   expect(foundings(cluster)).toEqual([null, null, null]); // ids of its events stay as they are
-  expect(cluster.told).toContain(
+  expect(cluster.eventLog).toContain(
     "n1: The cluster has feature level 2 now (root): no node can go back to an older version",
   );
   for (let rounds = 0; rounds < 3; rounds += 1) cluster.write(cluster.leader, 20);
@@ -84,7 +84,7 @@ test("who lags behind the log gets a snapshot, with what it missed and was asked
   const asked = cluster.ask(late, command);
   cluster.away.add(late);
   cluster.write(leader, 100);
-  cluster.told.length = 0;
+  cluster.eventLog.length = 0;
   const waiting = cluster.ask(late, command); // never leaves the node, but another took it over
   cluster.give(leader, {
     kind: "request",
@@ -105,7 +105,7 @@ test("who lags behind the log gets a snapshot, with what it missed and was asked
   const replicas = NAMES.map((name) => replicaDigest(cluster.engines.get(name)!.replica));
   expect([new Set(replicas).size, cluster.installed]).toEqual([1, [late]]);
   expect([cluster.answers.get(asked), cluster.answers.get(waiting)]).toEqual(["ok", "ok"]);
-  expect(cluster.told.filter((text) => text === `${late}: note 99`)).toHaveLength(2);
+  expect(cluster.eventLog.filter((text) => text === `${late}: note 99`)).toHaveLength(2);
 });
 
 test("a node starts from its snapshot and the entries after it", () => {
@@ -160,7 +160,7 @@ describe("nodes that come and go", () => {
     expect([cluster.installed, cluster.engines.get("n4")!.bootstrapWhy]).toEqual([["n4"], ""]);
     const replicas = [...cluster.engines.values()].map(({ replica }) => replicaDigest(replica));
     expect(new Set(replicas).size).toBe(1);
-    expect(cluster.told.filter((text) => text.startsWith("n1: n4"))).toEqual([
+    expect(cluster.eventLog.filter((text) => text.startsWith("n1: n4"))).toEqual([
       "n1: n4 belongs to the cluster now; it votes when it has all data",
       "n1: n4 has all data and votes",
     ]);

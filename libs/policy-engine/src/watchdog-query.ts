@@ -1,16 +1,16 @@
 /** Answers this node's watchdog service, which asks whether the node may keep running. */
 import type { SessionId, WallMs } from "@quorate/core";
 import type { CommandOutcome } from "@quorate/replica";
-import type { WatchdogVerdict, WatchdogWord } from "@quorate/watchdog";
+import type { WatchdogVerdict, WatchdogNoticeRequest } from "@quorate/watchdog";
 import type { PolicyLoop } from "./policy-loop.ts";
-import { type Life, watchdogNotice, watchdogView } from "./state-queries/watchdog-notice.ts";
+import { type NodeBoot, watchdogNotice, watchdogView } from "./state-queries/watchdog-notice.ts";
 
-export interface WatchdogQuestion {
+export interface WatchdogQuery {
   readonly requestId: string;
-  readonly life: Life;
+  readonly boot: NodeBoot;
   /** Identifies the watchdog process that asks. */
   readonly session: SessionId;
-  readonly word: WatchdogWord;
+  readonly noticeRequest: WatchdogNoticeRequest;
   readonly wallMs: () => WallMs;
 }
 
@@ -33,23 +33,23 @@ export class WatchdogQueries {
    * Answers once, after a linearizable read. While reads are late, a majority of the voters can
    * confirm the lease instead (lease-quorum.ts).
    */
-  answer(question: WatchdogQuestion, onAnswer: OnAnswer): void {
-    const { requestId, life, session, word, wallMs } = question;
+  answer(question: WatchdogQuery, onAnswer: OnAnswer): void {
+    const { requestId, boot, session, noticeRequest, wallMs } = question;
     const loop = this.#loop;
     const { replica } = loop.engine;
     let isAnswered = false;
     const answer = (failure: CommandOutcome["error"]): void => {
-      if (!isAnswered) onAnswer(failure, watchdogView(replica, life));
+      if (!isAnswered) onAnswer(failure, watchdogView(replica, boot));
       isAnswered = true;
     };
     if (this.#hasRead && this.#unanswered !== null)
-      loop.requestLease({ id: requestId, bootId: life.bootId }, () => answer(null));
+      loop.requestLease({ id: requestId, bootId: boot.bootId }, () => answer(null));
     this.#unanswered = requestId;
     loop.ask({ kind: "read", requestId }, ({ error }) => {
       if (error !== null) return answer(error);
       this.#hasRead = true;
       if (this.#unanswered === requestId) this.#unanswered = null;
-      const notice = watchdogNotice(replica, life, { session, word, atMs: wallMs() });
+      const notice = watchdogNotice(replica, boot, { session, noticeRequest, atMs: wallMs() });
       // The next answer shows whether the notice was written
       if (notice !== null)
         loop.post({ kind: "request", requestId: notice.requestId, command: notice });

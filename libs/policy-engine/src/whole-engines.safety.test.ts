@@ -68,7 +68,7 @@ class Cluster {
   /** When schedulers were asked. */
   readonly askedAtMs: number[] = [];
   /** Types of the events of the first node. */
-  readonly told: string[] = [];
+  readonly eventTypes: string[] = [];
   /** Nobody takes over. */
   transfersFail = false;
   readonly transfers: string[] = [];
@@ -97,7 +97,7 @@ class Cluster {
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,
-      aloneGraceMs: 10_000,
+      noQuorumGraceMs: 10_000,
       initialCib: CIB,
       commandDeadTimeMs: 5_000,
       admitProgressMs: 2_000,
@@ -226,7 +226,7 @@ class Cluster {
       );
     }
     if (effect.kind === "events" && node === NAMES[0])
-      this.told.push(...effect.events.map(({ type }) => type));
+      this.eventTypes.push(...effect.events.map(({ type }) => type));
     if (effect.kind === "fenceRequest") this.gateways.push(effect.gateway);
     if (effect.kind !== "schedule") return;
     const { failing, decision } = this;
@@ -400,13 +400,13 @@ test("a DC that was held up itself holds it against nobody that it heard nothing
   const { leader } = cluster;
   cluster.nowMs += 8_000; // stopped, swapped out or starved: answers of that time are still to be read
   for (let ticks = 0; ticks < 100; ticks++) cluster.tick();
-  expect([cluster.leader, cluster.told.filter((type) => type === "node.lost")]).toEqual([
+  expect([cluster.leader, cluster.eventTypes.filter((type) => type === "node.lost")]).toEqual([
     leader,
     [],
   ]);
   const silent = NAMES.find((name) => name !== leader)!;
   cluster.mute.add(silent);
-  cluster.runUntil(() => cluster.told.includes("node.lost"), 300);
+  cluster.runUntil(() => cluster.eventTypes.includes("node.lost"), 300);
 });
 
 test("a DC that gets through to no other executor takes nobody for lost, and lets another lead", () => {
@@ -415,10 +415,10 @@ test("a DC that gets through to no other executor takes nobody for lost, and let
   cluster.confined.add(leader);
   cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
   for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
-  expect([cluster.leader === leader, cluster.told.filter((type) => type === "node.lost")]).toEqual([
-    false,
-    [],
-  ]);
+  expect([
+    cluster.leader === leader,
+    cluster.eventTypes.filter((type) => type === "node.lost"),
+  ]).toEqual([false, []]);
 });
 
 test("that their executors fell silent one after the other makes no difference", () => {
@@ -431,7 +431,7 @@ test("that their executors fell silent one after the other makes no difference",
   cluster.runUntil(() => cluster.transfers.length > 0, 300);
   cluster.mute.clear();
   for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
-  expect(cluster.told.filter((type) => type === "node.lost")).toEqual([]);
+  expect(cluster.eventTypes.filter((type) => type === "node.lost")).toEqual([]);
 });
 
 test("a DC whose way to the others is open again before anybody took over goes on as before", () => {
@@ -447,7 +447,7 @@ test("a DC whose way to the others is open again before anybody took over goes o
   expect([
     cluster.leader,
     cluster.transfers.length - asked,
-    cluster.told.filter((type) => type === "node.lost"),
+    cluster.eventTypes.filter((type) => type === "node.lost"),
   ]).toEqual([leader, 0, []]);
 });
 
@@ -459,10 +459,10 @@ test("a scheduler that fails is asked again after a pause, nothing is done meanw
   expect(
     [second - first, third - second].every((pause) => pause >= 10_000 && pause <= 10_200),
   ).toBe(true);
-  expect([cluster.ordered, cluster.told.filter((type) => type === "policy.undecided")]).toEqual([
-    [],
-    ["policy.undecided"],
-  ]);
+  expect([
+    cluster.ordered,
+    cluster.eventTypes.filter((type) => type === "policy.undecided"),
+  ]).toEqual([[], ["policy.undecided"]]);
   cluster.failing = null;
   const asked = cluster.askedAtMs.length;
   cluster.runUntil(() => cluster.nowMs > third + 30_000, 1_000);
@@ -476,8 +476,8 @@ test("a node that only the DC does not reach is not lost: another leads, and the
   cluster.broken.add(`${leader}>${other}`);
   cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
   for (let ticks = 0; ticks < 300; ticks++) cluster.tick();
-  expect(cluster.told.filter((type) => type === "node.lost")).toEqual([]);
-  expect(cluster.told.filter((type) => type === "dc.unreached")).toEqual(["dc.unreached"]);
+  expect(cluster.eventTypes.filter((type) => type === "node.lost")).toEqual([]);
+  expect(cluster.eventTypes.filter((type) => type === "dc.unreached")).toEqual(["dc.unreached"]);
   expect(cluster.engines.get(leader)!.replica.unreached.size).toBe(0);
 });
 
@@ -488,7 +488,7 @@ test("nor is one that the DC has never heard: the path may have been broken befo
   cluster.broken.add(`${leader}>${other}`);
   cluster.unknown.add(`${leader}>${other}`);
   cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
-  expect(cluster.told.filter((type) => type === "node.lost")).toEqual([]);
+  expect(cluster.eventTypes.filter((type) => type === "node.lost")).toEqual([]);
 });
 
 test("nor when membership does not say who hears a node, as in version 0.1.0", () => {
@@ -498,14 +498,14 @@ test("nor when membership does not say who hears a node, as in version 0.1.0", (
   cluster.broken.add(`${leader}>${other}`);
   cluster.saysWhoHears = false;
   cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 300);
-  expect(cluster.told.filter((type) => type === "node.lost")).toEqual([]);
+  expect(cluster.eventTypes.filter((type) => type === "node.lost")).toEqual([]);
 });
 
 test("a node that no DC reaches is lost after one hand-over", () => {
   const cluster = ready();
   const other = NAMES.find((name) => name !== cluster.leader)!;
   cluster.mute.add(other);
-  cluster.runUntil(() => cluster.told.includes("node.lost"), 300);
+  cluster.runUntil(() => cluster.eventTypes.includes("node.lost"), 300);
   expect(cluster.transfers).toHaveLength(1);
   expect(cluster.nowMs).toBeLessThan(20_000);
 });
@@ -516,11 +516,11 @@ test("a node whose services are being restarted is waited for, and another DC wo
   cluster.mute.add(other);
   cluster.starting.add(other);
   for (let ticks = 0; ticks < 240; ticks++) cluster.tick();
-  expect([cluster.transfers, cluster.told.filter((type) => type === "node.lost")]).toEqual([
+  expect([cluster.transfers, cluster.eventTypes.filter((type) => type === "node.lost")]).toEqual([
     [],
     [],
   ]);
-  cluster.runUntil(() => cluster.told.includes("node.lost"), 400);
+  cluster.runUntil(() => cluster.eventTypes.includes("node.lost"), 400);
 });
 
 test("an executor that answers a moment after its membership knows of it costs no hand-over", () => {
@@ -535,7 +535,7 @@ test("an executor that answers a moment after its membership knows of it costs n
   for (let ticks = 0; ticks < 200; ticks++) cluster.tick();
   expect([
     cluster.transfers,
-    cluster.told.filter((type) => /node.lost|unreached/.test(type)),
+    cluster.eventTypes.filter((type) => /node.lost|unreached/.test(type)),
   ]).toEqual([[], []]);
 });
 
@@ -543,7 +543,7 @@ test("when nobody takes over, the node that is not reached is lost in the end", 
   const cluster = ready();
   cluster.transfersFail = true;
   cluster.mute.add(NAMES.find((name) => name !== cluster.leader)!);
-  cluster.runUntil(() => cluster.told.includes("node.lost"), 500);
+  cluster.runUntil(() => cluster.eventTypes.includes("node.lost"), 500);
 });
 
 test("a node is fenced through one of the view, whether or not its executor has answered the new claim", () => {

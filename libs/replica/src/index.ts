@@ -16,19 +16,19 @@ export type {
 export { draft, ownAlarm } from "./state/event-draft.ts";
 export { STARTING_TASKS, currentStreak, streakKey } from "./state/failure-streaks.ts";
 export type { ResourceOnNode } from "./state/failure-streaks.ts";
-export { isSentenced } from "./state/fence-intents.ts";
+export { hasFenceIntent } from "./state/fence-intents.ts";
 export { FENCE_REQUEST } from "./state/fence-request.ts";
-export { ALONE_SESSION_PREFIX } from "./state/local-operations.ts";
+export { NO_QUORUM_SESSION_PREFIX } from "./state/local-operations.ts";
 export { votersOf } from "./state/member-list.ts";
 export type { MemberList, Roster } from "./state/member-list.ts";
-export { isSurprise, recordResult } from "./state/operation-history.ts";
+export { isUnexpectedProbeResult, recordResult } from "./state/operation-history.ts";
 export { createReplica, newNodeRecord, replicaDigest, resetNodes } from "./state/replica.ts";
 export type {
   DeadLetter,
   DecisionRecord,
   Displaced,
   FenceRecord,
-  KeptDocument,
+  StoredDocument,
   NodeCondition,
   NodeRecord,
   Replica,
@@ -50,7 +50,7 @@ export {
   historyOf,
   nodeAttribute,
   nodeState,
-  setStanding,
+  setNodeStatus,
   transientAttribute,
   transientAttributes,
   withConfiguredNodes,

@@ -88,7 +88,7 @@ test.each([
   if (!isCopy) {
     const why = cluster.replace();
     expect(why).toContain("may be another machine now");
-    expect(world.nodes.get(cluster.dc)!.engine!.doubtful).toEqual([target]);
+    expect(world.nodes.get(cluster.dc)!.engine!.possiblyReplaced).toEqual([target]);
   }
   cluster.wait(15_000);
   expect([cluster.condition, cluster.started]).toEqual(["fencing", []]);

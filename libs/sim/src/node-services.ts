@@ -5,7 +5,7 @@
 import type { SessionId } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { MembershipLoop, MembershipReport } from "@quorate/membership";
-import { type EngineInput, type EngineLife, Lives } from "@quorate/policy-engine";
+import { type EngineInput, type EngineInstance, EngineSupervisor } from "@quorate/policy-engine";
 import { type SimExecutor, startExecutor } from "./daemons/executor.ts";
 import { type SimGateway, startGateway } from "./daemons/gateway.ts";
 import { minorityReport, startMembership, withoutFenced } from "./daemons/membership.ts";
@@ -23,7 +23,7 @@ const PROGRESS_MS = 500;
 /** How soon systemd starts a policy engine again that failed to start. */
 const RESTART_MS = 500;
 
-interface EngineRun extends EngineLife {
+interface EngineRun extends EngineInstance {
   readonly engine: PolicyEngine;
 }
 
@@ -45,7 +45,7 @@ export class NodeServices {
   #notifier: Process | null = null;
   /** Runs the timers that belong to no single daemon. Null while all are down. */
   #supervisor: Process | null = null;
-  #engineRuns: Lives<EngineRun> | null = null;
+  #engineRuns: EngineSupervisor<EngineRun> | null = null;
   readonly #killed = new Set<Daemon>();
   /** The executor's disk wait at its last progress; null if it made none since the last report. */
   #executorProgress: number | null = null;
@@ -205,7 +205,7 @@ export class NodeServices {
   #startEngine(supervisor: Process): void {
     const node = this.#node;
     const world = this.#world;
-    const runs = new Lives<EngineRun>({
+    const runs = new EngineSupervisor<EngineRun>({
       timers: supervisor.timers(() => node.time(), world.prng),
       log: node.log,
       crash: (error) => world.fail(error),

@@ -2,11 +2,11 @@ export { watchdogErrors } from "./config-errors.ts";
 export { leaseBounds, resetsWithinMs } from "./lease-times.ts";
 export type { LeaseBounds, WatchdogTimes } from "./lease-times.ts";
 export type {
-  KeeperConfig,
-  KeeperEffect,
-  KeeperInput,
-  NodeStanding,
-  WatchdogWord,
+  WatchdogCoreConfig,
+  WatchdogEffect,
+  WatchdogInput,
+  LeaseStatus,
+  WatchdogNoticeRequest,
 } from "./watchdog-core.ts";
 export { WatchdogLoop } from "./watchdog-loop.ts";
 export type { WatchdogPorts, WatchdogVerdict } from "./watchdog-loop.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type NodeStanding, WatchdogKeeper } from "./watchdog-core.ts";
+import { type LeaseStatus, WatchdogCore } from "./watchdog-core.ts";
 
 /**
  * Steps: `+MS` passes time without a tick, `tick`, `armed:S` and `refused` answer for the device,
@@ -9,7 +9,7 @@ import { type NodeStanding, WatchdogKeeper } from "./watchdog-core.ts";
  */
 function trace(script: string): string {
   let bounds = {};
-  const keeper = new WatchdogKeeper({ leaseMs: 10_000, timeoutMs: 5_000 });
+  const core = new WatchdogCore({ leaseMs: 10_000, timeoutMs: 5_000 });
   let nowMs = 1_000;
   const step = (text: string): string => {
     const [verb = "", first = "-", second = "0"] = text.split(":");
@@ -21,17 +21,17 @@ function trace(script: string): string {
     if (verb.startsWith("+") || verb === "bounds") return "";
     const effects =
       verb === "tick"
-        ? keeper.step({ kind: "tick" }, nowMs)
+        ? core.step({ kind: "tick" }, nowMs)
         : verb === "armed"
-          ? keeper.step({ kind: "armed", timeoutMs: Number(first) * 1_000 }, nowMs)
+          ? core.step({ kind: "armed", timeoutMs: Number(first) * 1_000 }, nowMs)
           : verb === "refused"
-            ? keeper.step({ kind: "notArmed", why: "busy" }, nowMs)
-            : keeper.step(
+            ? core.step({ kind: "notArmed", why: "busy" }, nowMs)
+            : core.step(
                 {
                   kind: "answer",
                   ...bounds,
                   askedAtMs: nowMs - Number(second),
-                  standing: verb as NodeStanding,
+                  standing: verb as LeaseStatus,
                   announcedMs: first === "-" ? null : Number(first),
                 },
                 nowMs,
@@ -40,7 +40,7 @@ function trace(script: string): string {
       .flatMap((effect) => {
         if (effect.kind === "arm") return [`arm(${effect.timeoutMs ?? "as it is"})`];
         if (effect.kind === "ask")
-          return [`ask(${effect.word.number}:${effect.word.resetsWithinMs})`];
+          return [`ask(${effect.noticeRequest.number}:${effect.noticeRequest.resetsWithinMs})`];
         return effect.kind === "log" ? [] : [effect.kind];
       })
       .join(" ");

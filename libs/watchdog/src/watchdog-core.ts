@@ -17,10 +17,10 @@ import { type LeaseBounds, resetsWithinMs } from "./lease-times.ts";
  * `member`: in the view. `left`: it closed its gate with nothing active. `out`: anything else.
  * `sentenced`: this life is to end, whatever becomes of the node.
  */
-export type NodeStanding = "member" | "left" | "out" | "sentenced";
+export type LeaseStatus = "member" | "left" | "out" | "sentenced";
 
 /** What the state is to hold of the watchdog. */
-export interface WatchdogWord {
+export interface WatchdogNoticeRequest {
   /** Each is written once, however often it is repeated. */
   readonly number: number;
   /** Null: the node has none, or none any more. */
@@ -29,12 +29,12 @@ export interface WatchdogWord {
   readonly isDisarming?: boolean;
 }
 
-export type KeeperInput =
+export type WatchdogInput =
   | { readonly kind: "tick" }
   | (LeaseBounds & {
       readonly kind: "answer";
       readonly askedAtMs: MonotonicMs;
-      readonly standing: NodeStanding;
+      readonly standing: LeaseStatus;
       /** What the state holds for this life of the node. */
       readonly announcedMs: number | null;
     })
@@ -42,9 +42,13 @@ export type KeeperInput =
   | { readonly kind: "armed"; readonly timeoutMs: number }
   | { readonly kind: "notArmed"; readonly why: string };
 
-export type KeeperEffect =
+export type WatchdogEffect =
   /** Find out how the node stands, and have `word` written where the state does not hold it. */
-  | { readonly kind: "ask"; readonly askedAtMs: MonotonicMs; readonly word: WatchdogWord }
+  | {
+      readonly kind: "ask";
+      readonly askedAtMs: MonotonicMs;
+      readonly noticeRequest: WatchdogNoticeRequest;
+    }
   /** Open the device, which starts it. `timeoutMs` null: it may run, and keeps the time it has. */
   | { readonly kind: "arm"; readonly timeoutMs: number | null }
   | { readonly kind: "pet" }
@@ -55,7 +59,7 @@ export type KeeperEffect =
       readonly message: string;
     };
 
-export interface KeeperConfig {
+export interface WatchdogCoreConfig {
   readonly leaseMs: number;
   readonly timeoutMs: number;
 }
@@ -63,21 +67,21 @@ export interface KeeperConfig {
 /** A device that could not be used is tried again after this time. */
 const REFUSED_PAUSE_MS = 10_000;
 /** Questions per lease: some may be lost, and elections take their time. */
-const QUESTIONS = 10;
+const QUERIES_PER_LEASE = 10;
 const ASK_MS_MAX = 1_000;
 /** A notice of an earlier process that leaves less cannot be kept. */
 const LEASE_MS_MIN = 1_000;
 
-type Answer = Extract<KeeperInput, { kind: "answer" }>;
+type Answer = Extract<WatchdogInput, { kind: "answer" }>;
 type Device = "off" | "arming" | "armed";
 
-export class WatchdogKeeper {
-  readonly #config: KeeperConfig;
+export class WatchdogCore {
+  readonly #config: WatchdogCoreConfig;
   #device: Device = "off";
   #leaseMs: number;
   #untilMs: MonotonicMs = Number.NEGATIVE_INFINITY;
-  #isSentenced = false;
-  #word: WatchdogWord = { number: 0, resetsWithinMs: null };
+  #mustReset = false;
+  #noticeRequest: WatchdogNoticeRequest = { number: 0, resetsWithinMs: null };
   /** The state has held the word. */
   #isWritten = true;
   #askedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
@@ -89,7 +93,7 @@ export class WatchdogKeeper {
   #isPetted = false;
   #refused = "";
 
-  constructor(config: KeeperConfig) {
+  constructor(config: WatchdogCoreConfig) {
     this.#config = config;
     this.#leaseMs = config.leaseMs;
   }
@@ -99,7 +103,7 @@ export class WatchdogKeeper {
     return this.#device !== "off";
   }
 
-  step(input: KeeperInput, nowMs: MonotonicMs): readonly KeeperEffect[] {
+  step(input: WatchdogInput, nowMs: MonotonicMs): readonly WatchdogEffect[] {
     switch (input.kind) {
       case "tick":
         return this.#tick(nowMs);
@@ -112,29 +116,31 @@ export class WatchdogKeeper {
     }
   }
 
-  #tick(nowMs: MonotonicMs): readonly KeeperEffect[] {
+  #tick(nowMs: MonotonicMs): readonly WatchdogEffect[] {
     const effects = this.#pet(nowMs);
-    const everyMs = Math.min(ASK_MS_MAX, this.#leaseMs / QUESTIONS);
-    if (this.#isSentenced || nowMs - this.#askedAtMs < everyMs) return effects;
+    const everyMs = Math.min(ASK_MS_MAX, this.#leaseMs / QUERIES_PER_LEASE);
+    if (this.#mustReset || nowMs - this.#askedAtMs < everyMs) return effects;
     this.#askedAtMs = nowMs;
-    const isDisarming = this.#device === "armed" && this.#word.resetsWithinMs === null;
-    const word = isDisarming ? { ...this.#word, isDisarming } : this.#word;
-    return [...effects, { kind: "ask", askedAtMs: nowMs, word }];
+    const isDisarming = this.#device === "armed" && this.#noticeRequest.resetsWithinMs === null;
+    const noticeRequest = isDisarming
+      ? { ...this.#noticeRequest, isDisarming }
+      : this.#noticeRequest;
+    return [...effects, { kind: "ask", askedAtMs: nowMs, noticeRequest }];
   }
 
-  #pet(nowMs: MonotonicMs): readonly KeeperEffect[] {
+  #pet(nowMs: MonotonicMs): readonly WatchdogEffect[] {
     if (this.#device !== "armed") return [];
-    const holds = !this.#isSentenced && nowMs < this.#untilMs;
+    const holds = !this.#mustReset && nowMs < this.#untilMs;
     const changed = holds !== this.#isPetted;
     this.#isPetted = holds;
-    if (holds) return [{ kind: "pet" }, ...(changed ? [said("info", PETTED)] : [])];
-    return changed ? [said("error", LAPSED)] : [];
+    if (holds) return [{ kind: "pet" }, ...(changed ? [logEffect("info", PETTED)] : [])];
+    return changed ? [logEffect("error", LAPSED)] : [];
   }
 
-  #onAnswer(answer: Answer, nowMs: MonotonicMs): readonly KeeperEffect[] {
+  #onAnswer(answer: Answer, nowMs: MonotonicMs): readonly WatchdogEffect[] {
     const { askedAtMs, standing, announcedMs } = answer;
-    if (this.#isSentenced) return [];
-    if (standing === "sentenced") return this.#onSentence();
+    if (this.#mustReset) return [];
+    if (standing === "sentenced") return this.#onFenceIntent();
     if (standing === "out") return [];
     // A process before this one may have left the device running
     const isWanted = standing === "member" || announcedMs !== null;
@@ -146,7 +152,7 @@ export class WatchdogKeeper {
       return [{ kind: "arm", timeoutMs: announcedMs === null ? this.#config.timeoutMs : null }];
     }
     if (this.#device === "arming") return [];
-    this.#noteWord(announcedMs);
+    this.#trackNotice(announcedMs);
     this.#extend(answer);
     if (standing === "left") return this.#withdraw(announcedMs);
     return [...this.#announce(), ...this.#followBounds(answer)];
@@ -162,15 +168,15 @@ export class WatchdogKeeper {
    * Changes the notice, once the state holds the present one. A shorter lease takes effect before
    * its notice is sent, a longer one only after the state holds its notice.
    */
-  #followBounds(answer: Answer): readonly KeeperEffect[] {
+  #followBounds(answer: Answer): readonly WatchdogEffect[] {
     const wantedMs = this.#wantedLeaseMs(answer);
     const isSettled = this.#isWritten && answer.announcedMs === this.#noticeMs;
     if (wantedMs === this.#leaseMs || !isSettled) return [];
     this.#previousLeaseMs = this.#leaseMs;
     this.#leaseMs = wantedMs;
     this.#untilMs = Math.min(this.#untilMs, answer.askedAtMs + wantedMs);
-    this.#say(this.#noticeMs);
-    return [said("info", `the watchdog's lease changes to ${wantedMs} ms`)];
+    this.#setNotice(this.#noticeMs);
+    return [logEffect("info", `the watchdog's lease changes to ${wantedMs} ms`)];
   }
 
   /** What this process says, or said last while it withdraws it. */
@@ -190,33 +196,33 @@ export class WatchdogKeeper {
     this.#untilMs = Math.max(this.#untilMs, askedAtMs + leaseMs);
   }
 
-  #onSentence(): readonly KeeperEffect[] {
-    this.#isSentenced = true;
-    return this.isArmed ? [said("error", SENTENCED)] : [];
+  #onFenceIntent(): readonly WatchdogEffect[] {
+    this.#mustReset = true;
+    return this.isArmed ? [logEffect("error", BEING_FENCED)] : [];
   }
 
   /** A word that was written, and is gone or changed, needs a new number to be written again. */
-  #noteWord(announcedMs: number | null): void {
-    const isThere = announcedMs === this.#word.resetsWithinMs;
+  #trackNotice(announcedMs: number | null): void {
+    const isThere = announcedMs === this.#noticeRequest.resetsWithinMs;
     if (isThere) this.#isWritten = true;
-    else if (this.#isWritten) this.#say(this.#word.resetsWithinMs);
+    else if (this.#isWritten) this.#setNotice(this.#noticeRequest.resetsWithinMs);
   }
 
-  #say(withinMs: number | null): void {
-    this.#word = { number: this.#word.number + 1, resetsWithinMs: withinMs };
+  #setNotice(withinMs: number | null): void {
+    this.#noticeRequest = { number: this.#noticeRequest.number + 1, resetsWithinMs: withinMs };
     this.#isWritten = false;
   }
 
-  #announce(): readonly KeeperEffect[] {
-    if (this.#word.resetsWithinMs === null) this.#say(this.#noticeMs);
+  #announce(): readonly WatchdogEffect[] {
+    if (this.#noticeRequest.resetsWithinMs === null) this.#setNotice(this.#noticeMs);
     return [];
   }
 
   /** Not before the notice was seen: one that is still on its way would outlive the withdrawal. */
-  #withdraw(announcedMs: number | null): readonly KeeperEffect[] {
+  #withdraw(announcedMs: number | null): readonly WatchdogEffect[] {
     if (!this.#isWritten) return [];
-    if (this.#word.resetsWithinMs !== null) {
-      this.#say(null);
+    if (this.#noticeRequest.resetsWithinMs !== null) {
+      this.#setNotice(null);
       return [];
     }
     if (announcedMs !== null) return [];
@@ -225,10 +231,10 @@ export class WatchdogKeeper {
     this.#leaseMs = this.#config.leaseMs;
     this.#previousLeaseMs = null;
     this.#untilMs = Number.NEGATIVE_INFINITY;
-    return [{ kind: "disarm" }, said("info", "the node has left: the watchdog is disarmed")];
+    return [{ kind: "disarm" }, logEffect("info", "the node has left: the watchdog is disarmed")];
   }
 
-  #onArmed(timeoutMs: number, nowMs: MonotonicMs): readonly KeeperEffect[] {
+  #onArmed(timeoutMs: number, nowMs: MonotonicMs): readonly WatchdogEffect[] {
     const first = this.#first;
     if (this.#device !== "arming" || first === null) return [];
     this.#device = "armed";
@@ -237,32 +243,32 @@ export class WatchdogKeeper {
     // What the cluster was told in this life goes on to hold, whatever the configuration says now
     const { announcedMs } = first;
     this.#leaseMs = announcedMs === null ? this.#wantedLeaseMs(first) : announcedMs - this.#restMs;
-    this.#say(this.#noticeMs);
+    this.#setNotice(this.#noticeMs);
     if (this.#leaseMs < LEASE_MS_MIN) {
-      this.#isSentenced = true;
-      return [said("error", `${CHANGED} ${announcedMs} ms`)];
+      this.#mustReset = true;
+      return [logEffect("error", `${CHANGED} ${announcedMs} ms`)];
     }
     this.#extend(first);
     return this.#pet(nowMs);
   }
 
-  #onRefusal(why: string, nowMs: MonotonicMs): readonly KeeperEffect[] {
+  #onRefusal(why: string, nowMs: MonotonicMs): readonly WatchdogEffect[] {
     if (this.#device !== "arming") return [];
     this.#device = "off";
     this.#notBeforeMs = nowMs + REFUSED_PAUSE_MS;
     if (why === this.#refused) return [];
     this.#refused = why;
-    return [said("error", `no watchdog, so this node cannot fence itself: ${why}`)];
+    return [logEffect("error", `no watchdog, so this node cannot fence itself: ${why}`)];
   }
 }
 
 const PETTED = "the watchdog keeps this node alive while the cluster has it for a member";
 const LAPSED =
   "the cluster has not confirmed this node for too long: the watchdog gets no more signs of life";
-const SENTENCED = "the cluster fences this node: its watchdog resets it now";
+const BEING_FENCED = "the cluster fences this node: its watchdog resets it now";
 const CHANGED =
   "the time-out of the watchdog has changed since the cluster was told of a reset within";
 
-function said(level: "info" | "warn" | "error", message: string): KeeperEffect {
+function logEffect(level: "info" | "warn" | "error", message: string): WatchdogEffect {
   return { kind: "log", level, message };
 }

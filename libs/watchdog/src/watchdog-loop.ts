@@ -5,16 +5,16 @@
 import { type Log, type MonotonicMs, type Timers, reasonOf } from "@quorate/core";
 import type { LeaseBounds } from "./lease-times.ts";
 import {
-  type KeeperConfig,
-  type KeeperEffect,
-  type KeeperInput,
-  type NodeStanding,
-  WatchdogKeeper,
-  type WatchdogWord,
+  type WatchdogCoreConfig,
+  type WatchdogEffect,
+  type WatchdogInput,
+  type LeaseStatus,
+  WatchdogCore,
+  type WatchdogNoticeRequest,
 } from "./watchdog-core.ts";
 
 export interface WatchdogVerdict extends LeaseBounds {
-  readonly standing: NodeStanding;
+  readonly standing: LeaseStatus;
   /** What the cluster was told of the watchdog; null: nothing. */
   readonly announcedMs: number | null;
 }
@@ -32,31 +32,34 @@ export interface WatchdogPorts {
     disarm(): void;
   };
   /** Asks the policy-engine of this node. Without an answer in time `onVerdict` is not called. */
-  readonly ask: (word: WatchdogWord, onVerdict: (verdict: WatchdogVerdict) => void) => void;
+  readonly ask: (
+    noticeRequest: WatchdogNoticeRequest,
+    onVerdict: (verdict: WatchdogVerdict) => void,
+  ) => void;
 }
 
 /** Signs of life per time-out: some may come late on a busy machine. */
-const PETS = 10;
+const PETS_PER_TIMEOUT = 10;
 const PET_MS_MAX = 500;
 
 export class WatchdogLoop {
   readonly #ports: WatchdogPorts;
-  readonly #keeper: WatchdogKeeper;
+  readonly #core: WatchdogCore;
   readonly #everyMs: number;
-  #standing: NodeStanding = "out";
+  #standing: LeaseStatus = "out";
   /** When the newest question that has an answer was asked. */
   #confirmedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #stopTicks = (): void => {};
 
-  constructor(config: KeeperConfig, ports: WatchdogPorts) {
+  constructor(config: WatchdogCoreConfig, ports: WatchdogPorts) {
     this.#ports = ports;
-    this.#keeper = new WatchdogKeeper(config);
-    this.#everyMs = Math.min(PET_MS_MAX, config.timeoutMs / PETS);
+    this.#core = new WatchdogCore(config);
+    this.#everyMs = Math.min(PET_MS_MAX, config.timeoutMs / PETS_PER_TIMEOUT);
   }
 
   /** Whether the machine is reset when this process goes. */
   get isArmed(): boolean {
-    return this.#keeper.isArmed;
+    return this.#core.isArmed;
   }
 
   /** Whether a question that was asked after `atMs` has been answered. */
@@ -81,12 +84,11 @@ export class WatchdogLoop {
     this.#stopTicks();
   }
 
-  #feed(input: KeeperInput): void {
-    for (const effect of this.#keeper.step(input, this.#ports.timers.nowMs()))
-      this.#perform(effect);
+  #feed(input: WatchdogInput): void {
+    for (const effect of this.#core.step(input, this.#ports.timers.nowMs())) this.#perform(effect);
   }
 
-  #perform(effect: KeeperEffect): void {
+  #perform(effect: WatchdogEffect): void {
     const { device, log } = this.#ports;
     switch (effect.kind) {
       case "pet":
@@ -99,14 +101,14 @@ export class WatchdogLoop {
           else this.#feed({ kind: "notArmed", why: reasonOf(failure) });
         });
       case "ask":
-        return this.#ask(effect.askedAtMs, effect.word);
+        return this.#ask(effect.askedAtMs, effect.noticeRequest);
       case "log":
         return log[effect.level]({}, effect.message);
     }
   }
 
-  #ask(askedAtMs: MonotonicMs, word: WatchdogWord): void {
-    this.#ports.ask(word, (verdict) => {
+  #ask(askedAtMs: MonotonicMs, noticeRequest: WatchdogNoticeRequest): void {
+    this.#ports.ask(noticeRequest, (verdict) => {
       if (askedAtMs >= this.#confirmedAtMs) {
         this.#confirmedAtMs = askedAtMs;
         this.#standing = verdict.standing;

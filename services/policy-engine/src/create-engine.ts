@@ -11,8 +11,8 @@ const FIXED = {
   campaignStaggerMs: 60,
   helloIntervalMs: 200,
   requestTimeoutMs: 10_000,
-  aloneGraceMs: 10_000,
-  foundingListenMs: 3_000,
+  noQuorumGraceMs: 10_000,
+  bootstrapListenMs: 3_000,
   admitProgressMs: 2_000,
 } as const;
 

@@ -1,4 +1,4 @@
-import type { LifeEnds } from "@quorate/policy-engine";
+import type { InstanceHooks } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { expect, test } from "vitest";
@@ -17,8 +17,8 @@ function rehearse(failures: readonly (Error | null)[] = []): {
   const story: string[] = [];
   const renewals: (() => void)[] = [];
   const tell: ((error: unknown) => void)[] = [];
-  const begin = ({ onFailure, onRenewal }: LifeEnds): Life => {
-    renewals.push(onRenewal);
+  const begin = ({ onFailure, onRestartRequest }: InstanceHooks): Life => {
+    renewals.push(onRestartRequest);
     const number = tell.push(onFailure);
     const say = (what: string): Promise<void> =>
       Promise.resolve(void story.push(`${what} ${number}`));

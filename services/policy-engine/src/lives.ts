@@ -2,7 +2,7 @@
  * The lives of the policy-engine (@quorate/policy-engine), each with its store, connections and
  * calls.
  */
-import { type EngineLife, type LifeEnds, Lives } from "@quorate/policy-engine";
+import { type EngineInstance, type InstanceHooks, EngineSupervisor } from "@quorate/policy-engine";
 import { type Clock, type Logger, systemTimers } from "@quorate/runtime";
 
 export interface Life {
@@ -11,20 +11,20 @@ export interface Life {
   close(): Promise<void>;
 }
 
-export interface LivesOptions {
+export interface EngineSupervisorOptions {
   readonly log: Logger;
   readonly clock: Clock;
-  readonly begin: (ends: LifeEnds) => Life;
+  readonly begin: (ends: InstanceHooks) => Life;
   /** Ends the process. */
   readonly crash: (error: unknown) => void;
   readonly pauseMs?: { readonly first: number; readonly max: number };
 }
 
-interface HostedLife extends EngineLife {
+interface HostedLife extends EngineInstance {
   readonly life: Life;
 }
 
-export function createLives({ begin, clock, ...options }: LivesOptions): Life {
+export function createLives({ begin, clock, ...options }: EngineSupervisorOptions): Life {
   const { log } = options;
   const bury = async (life: Life): Promise<void> => {
     for (const step of [() => life.stopIntake(), () => life.close()]) {
@@ -33,7 +33,7 @@ export function createLives({ begin, clock, ...options }: LivesOptions): Life {
       );
     }
   };
-  const lives = new Lives<HostedLife>({
+  const lives = new EngineSupervisor<HostedLife>({
     ...options,
     timers: systemTimers(clock),
     begin(ends) {

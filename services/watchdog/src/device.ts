@@ -100,12 +100,12 @@ function attributesOf(device: string): string {
   return number === MISC_WATCHDOG ? "/sys/class/watchdog/watchdog0" : join("/sys/dev/char", number);
 }
 
-function attribute(folder: string, name: string): string {
+function attribute(directory: string, name: string): string {
   try {
-    return readFileSync(join(folder, name), "utf8").trim();
+    return readFileSync(join(directory, name), "utf8").trim();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw new Error(`the kernel tells nothing of a watchdog in ${folder} (${name}: ${code})`, {
+    throw new Error(`the kernel tells nothing of a watchdog in ${directory} (${name}: ${code})`, {
       cause: error,
     });
   }

@@ -39,8 +39,8 @@ await runUntilSignal({
       device: openWatchdog({ device }),
       log,
       ask: async (session, { number, resetsWithinMs, isDisarming = false }) => {
-        const word = resetsWithinMs === null ? {} : { resetsWithinMs };
-        const request = { bootId, session, number, disarming: isDisarming, ...word };
+        const noticeRequest = resetsWithinMs === null ? {} : { resetsWithinMs };
+        const request = { bootId, session, number, disarming: isDisarming, ...noticeRequest };
         const answer = await strictUnaryCall(client, "mayLive", request, ANSWER_MS);
         const standing = standingFromProto(answer.standing);
         return {

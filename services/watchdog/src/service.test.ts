@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { WatchdogVerdict as Verdict, WatchdogWord } from "@quorate/watchdog";
+import type { WatchdogVerdict as Verdict, WatchdogNoticeRequest } from "@quorate/watchdog";
 import { silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { type WatchdogDevice, openWatchdog } from "./device.ts";
@@ -15,7 +15,7 @@ let dir: string;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "quorate-watchdog-"));
   for (const [name, value] of Object.entries({ timeout: "60", nowayout: "0", state: "active" }))
-    tell(name, value);
+    setAttribute(name, value);
   writeFileSync(device(), "");
 });
 afterEach(() => {
@@ -25,10 +25,11 @@ afterEach(() => {
 
 const device = (): string => join(dir, "watchdog");
 const written = (): string => readFileSync(device(), "utf8");
-const tell = (name: string, value: string): void => writeFileSync(join(dir, name), `${value}\n`);
+const setAttribute = (name: string, value: string): void =>
+  writeFileSync(join(dir, name), `${value}\n`);
 
 function open(
-  setTimeout = async (_: string, seconds: number) => tell("timeout", String(seconds)),
+  setTimeout = async (_: string, seconds: number) => setAttribute("timeout", String(seconds)),
   readFlags = async () => ["KEEPALIVEPING", "MAGICCLOSE", "SETTIMEOUT"],
 ): WatchdogDevice {
   return openWatchdog({ device: device(), attributes: dir, setTimeout, readFlags });
@@ -51,7 +52,7 @@ describe("a device", () => {
   });
 
   test("counts with the time-out that it really has", async () => {
-    expect(await open(async () => tell("timeout", "8")).arm(5_000)).toBe(8_000);
+    expect(await open(async () => setAttribute("timeout", "8")).arm(5_000)).toBe(8_000);
   });
 
   test.each([
@@ -65,7 +66,7 @@ describe("a device", () => {
     },
     { name: "tells no time-out", attribute: "timeout", value: "", want: /no time-out/, left: "V" },
   ])("that $name is refused, and not left running", async ({ attribute, value, want, left }) => {
-    tell(attribute, value);
+    setAttribute(attribute, value);
     await expect(open(async () => {}).arm(5_000)).rejects.toThrow(want);
     expect(written()).toBe(left);
   });
@@ -76,7 +77,7 @@ describe("a device", () => {
     { flags: [], options: "0x0", want: /lacks MAGICCLOSE/ },
   ])("with the flags $flags is refused before it is opened", async ({ flags, options, want }) => {
     await expect(open(undefined, async () => flags).arm(5_000)).rejects.toThrow(want);
-    tell("options", options);
+    setAttribute("options", options);
     await expect(open().arm(5_000)).rejects.toThrow(want);
     await expect(open().arm(null)).rejects.toThrow(want);
     expect(written()).toBe("");
@@ -85,7 +86,7 @@ describe("a device", () => {
   test("that may be running is not passed to wdctl, which would stop it", async () => {
     const readFlags = vi.fn(async () => []);
     await open(undefined, readFlags).arm(null);
-    tell("options", "0x8180");
+    setAttribute("options", "0x8180");
     await open(undefined, readFlags).arm(5_000);
     expect(readFlags).not.toHaveBeenCalled();
   });
@@ -98,12 +99,12 @@ describe("a device", () => {
 describe("the service", () => {
   /** `verdict`: what the cluster answers; null: nothing. */
   function run(): {
-    readonly words: WatchdogWord[];
+    readonly notices: WatchdogNoticeRequest[];
     readonly cluster: { verdict: Verdict | null };
     readonly close: () => Promise<void>;
   } {
     vi.useFakeTimers();
-    const words: WatchdogWord[] = [];
+    const notices: WatchdogNoticeRequest[] = [];
     const cluster: { verdict: Verdict | null } = {
       verdict: { standing: "member", announcedMs: null },
     };
@@ -113,22 +114,22 @@ describe("the service", () => {
       device: open(),
       log: silentLogger,
       nowMs: () => Date.now(),
-      ask: async (_session, word) => {
-        words.push(word);
+      ask: async (_session, noticeRequest) => {
+        notices.push(noticeRequest);
         if (cluster.verdict === null) throw new Error("no quorum");
         const answer = { ...cluster.verdict };
-        cluster.verdict = { ...answer, announcedMs: word.resetsWithinMs };
+        cluster.verdict = { ...answer, announcedMs: noticeRequest.resetsWithinMs };
         return answer;
       },
     });
     service.start();
-    return { words, cluster, close: () => service.close() };
+    return { notices, cluster, close: () => service.close() };
   }
 
   test("feeds the device while the cluster answers, and 10 s longer", async () => {
-    const { words, cluster } = run();
+    const { notices, cluster } = run();
     await vi.advanceTimersByTimeAsync(20_000);
-    expect(words.at(-1)).toEqual({ number: 1, resetsWithinMs: 20_000 });
+    expect(notices.at(-1)).toEqual({ number: 1, resetsWithinMs: 20_000 });
     const before = written().length;
     expect(before).toBeGreaterThan(35);
     cluster.verdict = null;
@@ -181,12 +182,12 @@ describe("the service", () => {
   });
 
   test("reports that it is disarming until the device is closed", async () => {
-    const { cluster, words } = run();
+    const { cluster, notices } = run();
     await vi.advanceTimersByTimeAsync(5_000);
     cluster.verdict = { standing: "left", announcedMs: 20_000 };
-    words.length = 0;
+    notices.length = 0;
     await vi.advanceTimersByTimeAsync(4_000);
-    expect(words).toEqual([
+    expect(notices).toEqual([
       { number: 1, resetsWithinMs: 20_000 },
       { number: 2, resetsWithinMs: null, isDisarming: true },
       { number: 2, resetsWithinMs: null, isDisarming: true },

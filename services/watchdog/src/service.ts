@@ -7,7 +7,7 @@
 import { randomUUID } from "node:crypto";
 import { uptime } from "node:os";
 import { reasonOf } from "@quorate/core";
-import { WatchdogLoop, type WatchdogVerdict, type WatchdogWord } from "@quorate/watchdog";
+import { WatchdogLoop, type WatchdogVerdict, type WatchdogNoticeRequest } from "@quorate/watchdog";
 import { type Logger, systemTimers } from "@quorate/runtime";
 import type { WatchdogDevice } from "./device.ts";
 
@@ -16,7 +16,7 @@ export interface WatchdogServiceOptions {
   readonly timeoutMs: number;
   readonly device: WatchdogDevice;
   /** Asks the policy-engine of this node. Rejects when there is no answer in time. */
-  readonly ask: (session: string, word: WatchdogWord) => Promise<WatchdogVerdict>;
+  readonly ask: (session: string, noticeRequest: WatchdogNoticeRequest) => Promise<WatchdogVerdict>;
   readonly log: Logger;
   /** Default: time since the boot, in which the time that a machine was suspended counts. */
   readonly nowMs?: () => number;
@@ -33,7 +33,7 @@ export interface WatchdogService {
 
 /** A node that has left disarms its watchdog after three answers, and reports it with a fourth. */
 const DISARM_MS = 8_000;
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 export function createWatchdogService(options: WatchdogServiceOptions): WatchdogService {
   const { leaseMs, timeoutMs, device, ask, log } = options;
@@ -53,8 +53,8 @@ export function createWatchdogService(options: WatchdogServiceOptions): Watchdog
             (error: unknown) => onArmed(error, 0),
           ),
       },
-      ask: (word, onVerdict) =>
-        void ask(session, word).then(onVerdict, (error: unknown) =>
+      ask: (noticeRequest, onVerdict) =>
+        void ask(session, noticeRequest).then(onVerdict, (error: unknown) =>
           log.debug({ why: reasonOf(error) }, "no answer whether this node may live on"),
         ),
     },
@@ -65,7 +65,7 @@ export function createWatchdogService(options: WatchdogServiceOptions): Watchdog
       const startMs = nowMs();
       const waitWhile = async (holds: () => boolean): Promise<void> => {
         while (holds() && nowMs() < startMs + DISARM_MS) {
-          await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+          await new Promise((resolve) => setTimeout(resolve, POLL_MS));
         }
       };
       const wasArmed = loop.isArmed;

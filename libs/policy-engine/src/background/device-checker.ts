@@ -4,7 +4,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
-import { ProofWatch } from "../device-checks/check-schedule.ts";
+import { DeviceCheckSchedule } from "../device-checks/check-schedule.ts";
 import { judgeStatusReply, statusRequest } from "../device-checks/status-request.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 
@@ -23,13 +23,13 @@ export interface DeviceCheckPorts {
 export class DeviceChecker {
   readonly #context: TaskContext;
   readonly #ports: DeviceCheckPorts;
-  readonly #schedule: ProofWatch;
+  readonly #schedule: DeviceCheckSchedule;
   #isChecking = false;
 
   constructor(context: TaskContext, ports: DeviceCheckPorts) {
     this.#context = context;
     this.#ports = ports;
-    this.#schedule = new ProofWatch({ intervalMs: ports.intervalMs });
+    this.#schedule = new DeviceCheckSchedule({ intervalMs: ports.intervalMs });
   }
 
   tick(): void {
@@ -37,14 +37,14 @@ export class DeviceChecker {
     const { engine, log } = context;
     const { intervalMs, newId, askGateway } = this.#ports;
     if (this.#isChecking || intervalMs === 0) return;
-    if (!isDc(context)) return this.#schedule.rest();
+    if (!isDc(context)) return this.#schedule.reset();
     const step = this.#schedule.next(engine.replica, timeOf(context));
     if (step === null) return;
     this.#isChecking = true;
     askGateway(step.gateway, statusRequest(step, newId()), (reply) => {
-      if (!isDc(context)) this.#schedule.rest();
+      if (!isDc(context)) this.#schedule.reset();
       const result = judgeStatusReply(step, reply, engine.report);
-      const changes = this.#schedule.onProof(engine.replica, result, timeOf(context));
+      const changes = this.#schedule.onResult(engine.replica, result, timeOf(context));
       submitInOrder(context, changes, (error) => {
         this.#isChecking = false;
         // The next check records the result, if it still holds

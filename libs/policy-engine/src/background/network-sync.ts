@@ -10,7 +10,7 @@ import {
   parseNetwork,
   reasonOf,
 } from "@quorate/core";
-import type { KeptDocument } from "@quorate/replica";
+import type { StoredDocument } from "@quorate/replica";
 import type { TaskContext } from "./task-context.ts";
 
 export interface NetworkFilePorts {
@@ -46,7 +46,7 @@ export class NetworkSync {
     } else if (lastChange.atMs > 0 && engine.raftStatus.leader === node) this.#createDocument();
   }
 
-  #writeFile({ version, text }: KeptDocument): void {
+  #writeFile({ version, text }: StoredDocument): void {
     const { node } = this.#context;
     const network = parseNetwork(text);
     if (!network.ok) return this.#ignore(version, network.error.join("; "));

@@ -8,15 +8,15 @@ import { clusterFindings } from "../problems/cluster-findings.ts";
 import { maskedProblems } from "../problems/masked-problems.ts";
 import {
   OWN_PROBLEMS,
-  TOLD_PROBLEMS,
+  ANNOUNCED_PROBLEMS,
   knownProblems,
   mergeProblems,
   ownProblems,
   problemsNote,
-  toldProblems,
+  announcedProblems,
 } from "../problems/problem-attributes.ts";
-import { ProblemHold, isMomentary } from "../problems/problem-debounce.ts";
-import { problemNews } from "../problems/problem-events.ts";
+import { ProblemDebounce, isMomentary } from "../problems/problem-debounce.ts";
+import { problemEvents } from "../problems/problem-events.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 
@@ -28,7 +28,7 @@ const HANDOVER_MS = 30_000;
 
 /** Exists while this node is the DC. */
 interface DcState {
-  readonly debounce: ProblemHold;
+  readonly debounce: ProblemDebounce;
   announced: readonly Problem[];
 }
 
@@ -36,7 +36,7 @@ export class ProblemReporter {
   readonly #context: TaskContext;
   readonly #attributes: AttributeWriter;
   readonly #findOwn: () => readonly Finding[];
-  readonly #ownDebounce: ProblemHold;
+  readonly #ownDebounce: ProblemDebounce;
   #own: readonly Problem[] = [];
   /** From this DC's last decision. Null before the first: the resources' state is unknown. */
   #schedulerFindings: readonly Finding[] | null = null;
@@ -55,7 +55,7 @@ export class ProblemReporter {
     this.#attributes = attributes;
     this.#findOwn = findOwn;
     this.#wasDcAtMs = context.timers.nowMs();
-    this.#ownDebounce = new ProblemHold(OWN_TIMES, [], this.#wasDcAtMs);
+    this.#ownDebounce = new ProblemDebounce(OWN_TIMES, [], this.#wasDcAtMs);
   }
 
   /** All problems that this node knows of, worst first. */
@@ -83,8 +83,8 @@ export class ProblemReporter {
     this.#momentary.clear();
     this.#dc = null;
     if (time.nowMs - this.#wasDcAtMs <= HANDOVER_MS || engine.raftStatus.leader === null) return;
-    if (transientAttribute(engine.replica.cib, node, TOLD_PROBLEMS) !== null)
-      this.#record(TOLD_PROBLEMS, []);
+    if (transientAttribute(engine.replica.cib, node, ANNOUNCED_PROBLEMS) !== null)
+      this.#record(ANNOUNCED_PROBLEMS, []);
   }
 
   #announce(schedulerFindings: readonly Finding[]): void {
@@ -102,18 +102,18 @@ export class ProblemReporter {
     this.#momentary.clear();
     const problems = dc.debounce.update(found, time, maskedProblems(replica, found, time.wallMs));
     this.#isSubmitting = true;
-    submitInOrder(this.#context, problemNews(dc.announced, problems, time.wallMs), (error) => {
+    submitInOrder(this.#context, problemEvents(dc.announced, problems, time.wallMs), (error) => {
       this.#isSubmitting = false;
       if (error !== null)
         return log.warn({ why: error.message }, "cannot announce a problem; retrying");
       dc.announced = problems;
-      this.#record(TOLD_PROBLEMS, problems);
+      this.#record(ANNOUNCED_PROBLEMS, problems);
     });
   }
 
   #takeOver(nowMs: MonotonicMs): DcState {
-    const announced = toldProblems(this.#context.engine.replica);
-    return { debounce: new ProblemHold(CLUSTER_TIMES, announced, nowMs), announced };
+    const announced = announcedProblems(this.#context.engine.replica);
+    return { debounce: new ProblemDebounce(CLUSTER_TIMES, announced, nowMs), announced };
   }
 
   /** Only members have transient attributes. */

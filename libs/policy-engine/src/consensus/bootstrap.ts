@@ -17,14 +17,14 @@ export type BootstrapStep =
   | { readonly kind: "refused"; readonly why: string; readonly roster: StoredIdentity["roster"] };
 
 /** Who else is there while there is no cluster here. */
-export interface Surroundings {
+export interface DiscoveredPeers {
   /** Nodes of this cluster's name that the list does not have. */
   readonly strangers: readonly NodeName[];
   /** It has listened for long enough to hear whoever is there. */
   readonly listened: boolean;
 }
 
-const NOBODY_ELSE: Surroundings = { strangers: [], listened: true };
+const NO_OTHER_PEERS: DiscoveredPeers = { strangers: [], listened: true };
 
 export class Bootstrap {
   readonly #node: NodeName;
@@ -32,7 +32,7 @@ export class Bootstrap {
   readonly #configHash: string;
   readonly #hash: (text: string) => string;
   #identity: StoredIdentity;
-  readonly #heard = new Map<NodeName, Hello>();
+  readonly #hellos = new Map<NodeName, Hello>();
 
   /** `hash`: any stable digest; names the cluster after its roster. */
   constructor(options: {
@@ -90,19 +90,19 @@ export class Bootstrap {
    */
   receive(hello: Hello): BootstrapStep {
     const counts = hello.initialised || this.#voters.includes(hello.node);
-    if (counts && hello.node !== this.#node) this.#heard.set(hello.node, hello);
+    if (counts && hello.node !== this.#node) this.#hellos.set(hello.node, hello);
     return this.step();
   }
 
-  step({ strangers, listened }: Surroundings = NOBODY_ELSE): BootstrapStep {
+  step({ strangers, listened }: DiscoveredPeers = NO_OTHER_PEERS): BootstrapStep {
     if (this.#identity.clusterUuid !== null) return { kind: "waiting", why: "the cluster runs" };
-    const running = [...this.#heard.values()].filter(({ initialised }) => initialised);
+    const running = [...this.#hellos.values()].filter(({ initialised }) => initialised);
     const [found] = running;
     if (found !== undefined) return this.#join(running.find((hello) => this.#isIn(hello)) ?? found);
-    const missing = this.#voters.filter((node) => node !== this.#node && !this.#heard.has(node));
+    const missing = this.#voters.filter((node) => node !== this.#node && !this.#hellos.has(node));
     if (missing.length > 0)
       return { kind: "waiting", why: `first start: not heard yet: ${missing.join(", ")}` };
-    const other = [...this.#heard.values()]
+    const other = [...this.#hellos.values()]
       .filter(({ configHash }) => configHash !== this.#configHash)
       .map(({ node }) => node);
     if (other.length > 0)
@@ -115,8 +115,8 @@ export class Bootstrap {
     if (!listened) return { kind: "waiting", why: "first start: listening for other nodes" };
     const roster: Record<NodeName, string> = {};
     for (const node of this.#voters)
-      roster[node] = node === this.#node ? this.#identity.storeId : this.#heard.get(node)!.storeId;
-    const levels = [...this.#heard.values()].map((hello) => hello.featureLevel ?? FIRST_LEVEL);
+      roster[node] = node === this.#node ? this.#identity.storeId : this.#hellos.get(node)!.storeId;
+    const levels = [...this.#hellos.values()].map((hello) => hello.featureLevel ?? FIRST_LEVEL);
     const foundingLevel = Math.min(FEATURE_LEVEL, ...levels);
     return {
       kind: "initialise",

@@ -1,28 +1,28 @@
 /** What a store does that belongs to no cluster: it looks for one, or founds it with the others. */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { EngineConfig } from "../io/engine-config.ts";
-import type { Situation } from "../io/local-observations.ts";
+import type { LocalObservations } from "../io/local-observations.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import type { StoredIdentity } from "../io/store-identity.ts";
-import type { Surroundings } from "./bootstrap.ts";
-import type { OwnStore } from "./local-store.ts";
+import type { DiscoveredPeers } from "./bootstrap.ts";
+import type { LocalStore } from "./local-store.ts";
 import { unlistedNodes } from "./voters.ts";
 
-export interface FoundingOptions {
+export interface ClusterDiscoveryOptions {
   /** Its `voters` change when the configuration lists other nodes. */
-  readonly config: Pick<EngineConfig, "node" | "voters" | "foundingListenMs" | "helloIntervalMs">;
-  readonly store: OwnStore;
-  readonly situation: Readonly<Situation>;
+  readonly config: Pick<EngineConfig, "node" | "voters" | "bootstrapListenMs" | "helloIntervalMs">;
+  readonly store: LocalStore;
+  readonly observations: Readonly<LocalObservations>;
   readonly out: StepOutput;
 }
 
-export class Founding {
-  readonly #options: FoundingOptions;
+export class ClusterDiscovery {
+  readonly #options: ClusterDiscoveryOptions;
   #helloAtMs = Number.NEGATIVE_INFINITY;
   #why = "";
   #isRefused = false;
 
-  constructor(options: FoundingOptions) {
+  constructor(options: ClusterDiscoveryOptions) {
     this.#options = options;
   }
 
@@ -38,15 +38,15 @@ export class Founding {
 
   /** Membership has listened for long enough to know who is there. */
   hasListened(nowMs: MonotonicMs): boolean {
-    const { foundingListenMs = 0 } = this.#options.config;
-    return foundingListenMs === 0 || (this.#listenedMs(nowMs) ?? -1) >= foundingListenMs;
+    const { bootstrapListenMs = 0 } = this.#options.config;
+    return bootstrapListenMs === 0 || (this.#listenedMs(nowMs) ?? -1) >= bootstrapListenMs;
   }
 
   /** Gives what is stored when it belongs to a cluster from now on. */
   tick(nowMs: MonotonicMs): StoredIdentity | null {
     const { store, out } = this.#options;
     this.#sayHello(nowMs);
-    const step = store.bootstrap.step(this.#surroundings(nowMs));
+    const step = store.bootstrap.step(this.#discoveredPeers(nowMs));
     if (step.kind === "initialise") {
       store.persist({ identity: step.identity });
       return step.identity;
@@ -65,20 +65,20 @@ export class Founding {
     const { config, store } = this.#options;
     if (nowMs - this.#helloAtMs < config.helloIntervalMs) return;
     this.#helloAtMs = nowMs;
-    const others = new Set<NodeName>([...config.voters, ...this.#surroundings(nowMs).strangers]);
+    const others = new Set<NodeName>([...config.voters, ...this.#discoveredPeers(nowMs).strangers]);
     others.delete(config.node);
     for (const to of others) store.sendHello(to);
   }
 
-  #surroundings(nowMs: MonotonicMs): Surroundings {
-    const { situation, config } = this.#options;
+  #discoveredPeers(nowMs: MonotonicMs): DiscoveredPeers {
+    const { observations, config } = this.#options;
     return {
-      strangers: unlistedNodes(situation.report, config.voters),
+      strangers: unlistedNodes(observations.report, config.voters),
       listened: this.hasListened(nowMs),
     };
   }
 
   #listenedMs(nowMs: MonotonicMs): number | null {
-    return this.#options.situation.listenedMs(nowMs);
+    return this.#options.observations.listenedMs(nowMs);
   }
 }

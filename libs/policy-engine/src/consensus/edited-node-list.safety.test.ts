@@ -39,13 +39,13 @@ function engineOf(listed: readonly string[], identity: StoredIdentity): Engine {
       session: "s",
       voters: listed,
       configHash: "h",
-      foundingListenMs: 3_000,
+      bootstrapListenMs: 3_000,
       electionTicks: 20,
       heartbeatTicks: 2,
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,
-      aloneGraceMs: 10_000,
+      noQuorumGraceMs: 10_000,
       initialCib: null,
       commandDeadTimeMs: 5_000,
       admitProgressMs: 2_000,
@@ -131,8 +131,8 @@ test("a refused store has no vote, and membership learns who has one", () => {
     nowMs: 1,
     wallMs: 1,
   });
-  const told = run(engine, { ms: 500, report: REPORT }).filter(({ kind }) => kind === "roster");
-  expect(told).toEqual([{ kind: "roster", names: ["a", "b", "c"], learners: [] }]);
+  const eventLog = run(engine, { ms: 500, report: REPORT }).filter(({ kind }) => kind === "roster");
+  expect(eventLog).toEqual([{ kind: "roster", names: ["a", "b", "c"], learners: [] }]);
   expect(engine.clusterUuid).toBeNull();
   expect(engine.bootstrapWhy).toContain("another store of c");
 });

@@ -8,11 +8,11 @@ import { WATCHDOG_ATTRIBUTE } from "@quorate/cib";
 import { type BootId, LEASE_QUORUM_LEVEL, type NodeName } from "@quorate/core";
 import type { Command, Replica } from "@quorate/replica";
 import type { CommandCodec } from "../io/engine-io.ts";
-import type { Situation } from "../io/local-observations.ts";
+import type { LocalObservations } from "../io/local-observations.ts";
 import type { LeasePacket, LeaseRequest } from "../io/packet.ts";
 import { watchdogView } from "../state-queries/watchdog-notice.ts";
-import type { OwnStore } from "./local-store.ts";
-import type { Consensus } from "./raft-driver.ts";
+import type { LocalStore } from "./local-store.ts";
+import type { RaftDriver } from "./raft-driver.ts";
 
 /** A voter with more unapplied entries than this does not search them, and grants nothing. */
 const UNAPPLIED_MAX = 1_000;
@@ -21,9 +21,9 @@ export interface LeaseQuorumOptions {
   readonly config: { readonly node: NodeName };
   readonly codec: CommandCodec;
   readonly replica: Replica;
-  readonly store: OwnStore;
-  readonly consensus: Pick<Consensus, "entry">;
-  readonly situation: Readonly<Situation>;
+  readonly store: LocalStore;
+  readonly consensus: Pick<RaftDriver, "entry">;
+  readonly observations: Readonly<LocalObservations>;
 }
 
 export type SendLeasePacket = (to: NodeName, packet: LeasePacket) => void;
@@ -79,9 +79,10 @@ export class LeaseQuorum {
 
   /** True if neither this replica nor its unapplied entries contradict the request. */
   mayGrant({ from: node, bootId, announcedMs }: LeaseRequest): boolean {
-    const { codec, consensus, replica, situation, store } = this.#options;
+    const { codec, consensus, replica, observations, store } = this.#options;
     // A restored store is marked as stale in the first step
-    if (situation.tickedAtMs === 0 || situation.raft.hasStaleStore || !store.hasPart) return false;
+    if (observations.tickedAtMs === 0 || observations.raft.hasStaleStore || !store.isMember)
+      return false;
     const view = watchdogView(replica, { node, bootId });
     if (view.standing !== "member" || view.announcedMs !== announcedMs) return false;
     for (let ahead = 1; ahead <= UNAPPLIED_MAX; ahead += 1) {

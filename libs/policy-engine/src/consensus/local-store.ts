@@ -9,16 +9,16 @@ import type { EngineStored, PersistEffect } from "../io/engine-io.ts";
 import type { LeasePacket, Packet } from "../io/packet.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import { Bootstrap } from "./bootstrap.ts";
-import type { Hello, Promised, StoredIdentity } from "../io/store-identity.ts";
+import type { Hello, StoreCount, StoredIdentity } from "../io/store-identity.ts";
 import type { Roster } from "@quorate/replica";
 import { hasNewStore, isFromMember, membersOf, withRoster } from "./member-identity.ts";
-import { oldStoreText } from "./stale-store.ts";
-import { Promises } from "./write-counter.ts";
-import type { Speaker } from "./peer-stores.ts";
+import { staleStoreText } from "./stale-store.ts";
+import { WriteCounter } from "./write-counter.ts";
+import type { SenderStore } from "./peer-stores.ts";
 import { Electorate, type KnownMembers, checkOwnName } from "./voters.ts";
 import { joinAdvice } from "./join-advice.ts";
 
-export interface OwnStoreOptions {
+export interface LocalStoreOptions {
   readonly config: Pick<EngineConfig, "node" | "cluster" | "voters" | "configHash">;
   readonly stored: EngineStored;
   readonly hash: (text: string) => string;
@@ -39,18 +39,18 @@ const NOTHING_TO_STORE = {
   identity: null,
 } as const;
 
-export class OwnStore {
+export class LocalStore {
   readonly electorate: Electorate;
   readonly bootstrap: Bootstrap;
   readonly #node: NodeName;
   readonly #cluster: string;
   readonly #out: StepOutput;
-  readonly #promises: Promises;
+  readonly #writeCounter: WriteCounter;
   #saved: HardState;
   /** Newer than `#saved` by its commit index only. */
   #unsaved: HardState | null = null;
 
-  constructor({ config, stored, hash, out }: OwnStoreOptions) {
+  constructor({ config, stored, hash, out }: LocalStoreOptions) {
     const { node, cluster, voters, configHash } = config;
     const { identity, hardState, promises } = stored;
     checkOwnName(node, identity);
@@ -59,7 +59,7 @@ export class OwnStore {
     this.#out = out;
     this.electorate = new Electorate({ node, listed: voters, known: identity });
     this.bootstrap = new Bootstrap({ node, voters, configHash, identity, hash });
-    this.#promises = new Promises(promises);
+    this.#writeCounter = new WriteCounter(promises);
     this.#saved = hardState;
   }
 
@@ -73,27 +73,27 @@ export class OwnStore {
   }
 
   /** This store is a member, as far as is known here. */
-  get hasPart(): boolean {
+  get isMember(): boolean {
     const { identity } = this;
     return membersOf(identity)?.[this.#node]?.storeId === identity.storeId;
   }
 
   /** Why a store that belonged to the cluster has no part in it any more; "" when it has. */
   get removedWhy(): string {
-    return this.hasPart ? "" : removedText(this.#node);
+    return this.isMember ? "" : removedText(this.#node);
   }
 
   // What is on its disk.
 
   persist(change: Change): void {
-    const promises = this.#promises.withOneMore();
+    const promises = this.#writeCounter.withOneMore();
     this.#out.effect({ kind: "persist", ...NOTHING_TO_STORE, ...change, promises });
   }
 
   /** What it has heard of the promises of others, from time to time. */
-  persistPromises(nowMs: MonotonicMs): void {
-    if (!this.#promises.isDue(nowMs)) return;
-    const promises = this.#promises.toStore();
+  persistPeerCounts(nowMs: MonotonicMs): void {
+    if (!this.#writeCounter.isDue(nowMs)) return;
+    const promises = this.#writeCounter.toStore();
     this.#out.effect({ kind: "persist", ...NOTHING_TO_STORE, promises });
   }
 
@@ -106,7 +106,7 @@ export class OwnStore {
       install !== null ||
       append.length > 0 ||
       forget !== null ||
-      (hardState !== null && hasPromised(this.#saved, hardState));
+      (hardState !== null && mustBeDurable(this.#saved, hardState));
     if (isVital) {
       this.#saved = hardState ?? this.#unsaved ?? this.#saved;
       this.#unsaved = null;
@@ -130,7 +130,7 @@ export class OwnStore {
    * An entry or a snapshot has changed the members: they hold from here on. Stored at once, with
    * the commit index: after a restart this node must not go back to members that are gone.
    */
-  takeRoster(roster: Roster | null): void {
+  applyMemberList(roster: Roster | null): void {
     const { identity } = this;
     if (roster === null || roster.changedAt <= (identity.changedAt ?? 0)) return;
     const next = this.#identityWith(roster);
@@ -156,12 +156,12 @@ export class OwnStore {
     const { identity } = this;
     const { changedAt = 0, clusterUuid } = hello;
     const members = membersOf(hello);
-    const isNews =
-      this.hasPart &&
+    const isNewer =
+      this.isMember &&
       members !== null &&
       clusterUuid === identity.clusterUuid &&
       changedAt > (identity.changedAt ?? 0);
-    if (!isNews || members[this.#node]?.storeId === identity.storeId) return false;
+    if (!isNewer || members[this.#node]?.storeId === identity.storeId) return false;
     const next = this.#identityWith({ changedAt, members });
     this.bootstrap.initialised(next);
     this.persist({ identity: next });
@@ -184,13 +184,13 @@ export class OwnStore {
   head(clusterId: string, to: NodeName): Head {
     const { storeId, changedAt } = this.identity;
     const known = membersOf(this.identity)?.[to];
-    const remembered = known === undefined ? null : this.#promises.of(known.storeId);
+    const remembered = known === undefined ? null : this.#writeCounter.of(known.storeId);
     return {
       clusterId,
       featureLevel: FEATURE_LEVEL,
       storeId,
       ...(changedAt === undefined ? {} : { changedAt }),
-      promises: this.#promises.made,
+      promises: this.#writeCounter.made,
       ...(remembered === null ? {} : { remembered }),
     };
   }
@@ -201,13 +201,13 @@ export class OwnStore {
   }
 
   /** Version 0.1.0 does not tell its store: then the name has to do. */
-  speakerOf(packet: Packet): Speaker {
+  senderStoreOf(packet: Packet): SenderStore {
     const known = membersOf(this.identity)?.[senderOf(packet)]?.storeId;
     const { storeId = known } = packet.kind === "hello" ? packet.hello : packet;
     if (storeId !== known) return "other";
-    const isInDoubt =
+    const isStale =
       packet.kind === "raft" && "doubt" in packet.message && packet.message.doubt !== undefined;
-    return isInDoubt || (packet.kind === "hello" && packet.hello.isOld === true) ? "copy" : "known";
+    return isStale || (packet.kind === "hello" && packet.hello.isOld === true) ? "copy" : "known";
   }
 
   isFromMember(packet: Exclude<Packet, { readonly kind: "hello" }>): boolean {
@@ -231,30 +231,30 @@ export class OwnStore {
     if (clusterId !== this.clusterUuid || changedAt !== (this.identity.changedAt ?? 0))
       return false;
     if (member === undefined || member.storeId !== storeId) return false;
-    if (promises < (this.#promises.of(storeId)?.count ?? 0)) return false;
-    return (remembered?.count ?? 0) <= this.#promises.made;
+    if (promises < (this.#writeCounter.of(storeId)?.count ?? 0)) return false;
+    return (remembered?.count ?? 0) <= this.#writeCounter.made;
   }
 
   /**
    * False: the sender has promised more than this packet knows. It is late, or its store is old,
    * which the answer tells.
    */
-  hearPromises({ storeId, promises }: Packet, nowMs: MonotonicMs): boolean {
+  observeWriteCount({ storeId, promises }: Packet, nowMs: MonotonicMs): boolean {
     if (storeId === undefined || promises === undefined) return true;
-    return this.#promises.hear({ storeId, count: promises }, nowMs);
+    return this.#writeCounter.observe({ storeId, count: promises }, nowMs);
   }
 
   /** Another node knows more of this store's promises than the store does. */
-  recall(remembered: Promised | undefined): void {
+  checkRememberedCount(remembered: StoreCount | undefined): void {
     const isOwn = remembered?.storeId === this.identity.storeId;
-    if (isOwn && remembered.count > this.#promises.made) this.doubt(remembered.count);
+    if (isOwn && remembered.count > this.#writeCounter.made) this.doubt(remembered.count);
   }
 
   /** Before anything else is answered. `count`: promises that others know of. */
   doubt(count: number): void {
-    this.#promises.leapOver(count);
+    this.#writeCounter.leapOver(count);
     this.#out.raftFirst({ kind: "doubt" });
-    this.#out.log("warn", oldStoreText(this.#node));
+    this.#out.log("warn", staleStoreText(this.#node));
   }
 }
 
@@ -273,7 +273,7 @@ export function senderOf(packet: Packet): NodeName {
 }
 
 /** Something in it was or will be told to others, and must be durable first. */
-function hasPromised(before: HardState, now: HardState): boolean {
+function mustBeDurable(before: HardState, now: HardState): boolean {
   return now.term !== before.term || now.votedFor !== before.votedFor || now.doubt !== before.doubt;
 }
 

@@ -10,15 +10,15 @@ import type { MemberList, Roster } from "@quorate/replica";
 type Listed = Pick<StoredIdentity, "roster" | "learners">;
 
 /** Lists that were made already: each packet of another node is checked against one. */
-const MADE = new WeakMap<Listed, MemberList>();
+const MEMBER_LISTS = new WeakMap<Listed, MemberList>();
 
 /** Null: this store belongs to no cluster yet. */
 export function membersOf(identity: Listed): MemberList | null {
   if (identity.roster === null) return null;
-  const known = MADE.get(identity);
+  const known = MEMBER_LISTS.get(identity);
   if (known !== undefined) return known;
   const made = listMembers(identity.roster, identity.learners);
-  MADE.set(identity, made);
+  MEMBER_LISTS.set(identity, made);
   return made;
 }
 

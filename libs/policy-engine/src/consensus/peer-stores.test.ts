@@ -1,40 +1,41 @@
 import { emptyCib, parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { type NodeCondition, createReplica, newNodeRecord } from "@quorate/replica";
-import { type Speaker, SpokenStores, mayStillRun } from "./peer-stores.ts";
+import { type SenderStore, PeerStores, mayStillRun } from "./peer-stores.ts";
 
-const LIFE_MS = 100_000;
+const BOOT_MS = 100_000;
 const NOW_MS = 120_000;
 
 /** What is known of the store behind a life that was first heard at 100 s, 20 s later. */
-test.each<{ name: string; spoke: Partial<Record<Speaker, number>>; want: string | null }>([
-  { name: "nobody has spoken", spoke: {}, want: null },
-  { name: "only in the last life", spoke: { known: LIFE_MS - 1 }, want: null },
-  { name: "in this life", spoke: { known: LIFE_MS }, want: "known" },
+test.each<{ name: string; seen: Partial<Record<SenderStore, number>>; want: string | null }>([
+  { name: "nobody has spoken", seen: {}, want: null },
+  { name: "only in the last life", seen: { known: BOOT_MS - 1 }, want: null },
+  { name: "in this life", seen: { known: BOOT_MS }, want: "known" },
   {
     name: "another store speaks too",
-    spoke: { known: NOW_MS, other: NOW_MS - 2_999 },
+    seen: { known: NOW_MS, other: NOW_MS - 2_999 },
     want: "other",
   },
-  { name: "another one did once", spoke: { known: NOW_MS, other: NOW_MS - 3_000 }, want: "known" },
-  { name: "it said that it is a copy", spoke: { known: NOW_MS, copy: LIFE_MS + 1 }, want: "other" },
+  { name: "another one did once", seen: { known: NOW_MS, other: NOW_MS - 3_000 }, want: "known" },
+  { name: "it said that it is a copy", seen: { known: NOW_MS, copy: BOOT_MS + 1 }, want: "other" },
   {
     name: "and that before its first beat",
-    spoke: { known: NOW_MS, copy: LIFE_MS - 5_000 },
+    seen: { known: NOW_MS, copy: BOOT_MS - 5_000 },
     want: "other",
   },
   {
     name: "the last life was one of a copy",
-    spoke: { known: NOW_MS, copy: LIFE_MS - 5_001 },
+    seen: { known: NOW_MS, copy: BOOT_MS - 5_001 },
     want: "known",
   },
-])("$name: $want", ({ spoke, want }) => {
-  const stores = new SpokenStores();
-  const life = { node: "b", bootId: "b2" };
-  const report = (atMs: number): void => stores.onReport({ peers: [life] as never }, atMs);
-  report(LIFE_MS);
-  report(LIFE_MS + 10_000); // the same life, heard again
-  for (const [speaker, atMs] of Object.entries(spoke)) stores.note("b", speaker as Speaker, atMs);
+])("$name: $want", ({ seen, want }) => {
+  const stores = new PeerStores();
+  const boot = { node: "b", bootId: "b2" };
+  const report = (atMs: number): void => stores.onReport({ peers: [boot] as never }, atMs);
+  report(BOOT_MS);
+  report(BOOT_MS + 10_000); // the same life, heard again
+  for (const [senderStore, atMs] of Object.entries(seen))
+    stores.note("b", senderStore as SenderStore, atMs);
   expect(stores.of("b", NOW_MS)).toBe(want);
 });
 

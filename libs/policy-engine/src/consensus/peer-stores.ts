@@ -10,16 +10,16 @@ import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 
 /** `copy`: of the known one, or the known one as it was once. */
-export type Speaker = "copy" | "known" | "other";
+export type SenderStore = "copy" | "known" | "other";
 
 /** Whoever waits to be taken in says so five times a second. */
 const PRESENT_MS = 3_000;
 /** The policy-engine of a node may be heard before its first beat. */
 const EARLY_MS = 5_000;
 
-export class SpokenStores {
-  readonly #lives = new Map<NodeName, { readonly bootId: BootId; readonly sinceMs: MonotonicMs }>();
-  readonly #spokeAtMs: Readonly<Record<Speaker, Map<NodeName, MonotonicMs>>> = {
+export class PeerStores {
+  readonly #boots = new Map<NodeName, { readonly bootId: BootId; readonly sinceMs: MonotonicMs }>();
+  readonly #seenAtMs: Readonly<Record<SenderStore, Map<NodeName, MonotonicMs>>> = {
     copy: new Map(),
     known: new Map(),
     other: new Map(),
@@ -27,13 +27,13 @@ export class SpokenStores {
 
   onReport({ peers }: Pick<MembershipReport, "peers">, nowMs: MonotonicMs): void {
     for (const { node, bootId } of peers) {
-      const isNew = bootId !== null && this.#lives.get(node)?.bootId !== bootId;
-      if (isNew) this.#lives.set(node, { bootId, sinceMs: nowMs });
+      const isNew = bootId !== null && this.#boots.get(node)?.bootId !== bootId;
+      if (isNew) this.#boots.set(node, { bootId, sinceMs: nowMs });
     }
   }
 
-  note(node: NodeName, speaker: Speaker, nowMs: MonotonicMs): void {
-    this.#spokeAtMs[speaker].set(node, nowMs);
+  note(node: NodeName, senderStore: SenderStore, nowMs: MonotonicMs): void {
+    this.#seenAtMs[senderStore].set(node, nowMs);
   }
 
   /**
@@ -41,9 +41,9 @@ export class SpokenStores {
    * original.
    */
   of(node: NodeName, nowMs: MonotonicMs): "known" | "other" | null {
-    const sinceMs = this.#lives.get(node)?.sinceMs ?? nowMs;
-    const last = (speaker: Speaker): MonotonicMs =>
-      this.#spokeAtMs[speaker].get(node) ?? Number.NEGATIVE_INFINITY;
+    const sinceMs = this.#boots.get(node)?.sinceMs ?? nowMs;
+    const last = (senderStore: SenderStore): MonotonicMs =>
+      this.#seenAtMs[senderStore].get(node) ?? Number.NEGATIVE_INFINITY;
     if (nowMs - last("other") < PRESENT_MS || last("copy") >= sinceMs - EARLY_MS) return "other";
     return last("known") >= sinceMs ? "known" : null;
   }

@@ -6,18 +6,18 @@ import type { LogIndex, MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { type Entry, type Raft, type Ready, type StoredState, createRaft } from "@quorate/raft";
 import type { EngineConfig } from "../io/engine-config.ts";
-import type { OwnStore } from "./local-store.ts";
-import type { Situation } from "../io/local-observations.ts";
+import type { LocalStore } from "./local-store.ts";
+import type { LocalObservations } from "../io/local-observations.ts";
 import type { Replica } from "@quorate/replica";
 import type { StepOutput } from "../io/step-output.ts";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
 
-export interface ConsensusOptions {
+export interface RaftDriverOptions {
   readonly config: Pick<
     EngineConfig,
     "node" | "witnesses" | "electionTicks" | "heartbeatTicks" | "campaignStaggerMs"
   >;
-  readonly store: OwnStore;
+  readonly store: LocalStore;
   readonly stored: StoredState;
   readonly seed: number;
   readonly out: StepOutput;
@@ -28,14 +28,14 @@ const APPEND_BYTES_MAX = 192 * 1024;
 const IN_FLIGHT_MAX = 64;
 const EMPTY_STORE: StoredState = { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [] };
 
-export class Consensus {
-  readonly #options: ConsensusOptions;
+export class RaftDriver {
+  readonly #options: RaftDriverOptions;
   #raft: Raft;
   /** Proposals that Raft did not take because leadership was about to move. */
   #rejected: Uint8Array[] = [];
   #campaignAtMs: MonotonicMs | null = null;
 
-  constructor(options: ConsensusOptions) {
+  constructor(options: RaftDriverOptions) {
     this.#options = options;
     this.#raft = this.#start(options.stored);
   }
@@ -76,7 +76,7 @@ export class Consensus {
   /** `mayCampaign` false: its word does not count now. */
   tick(mayCampaign: boolean): void {
     const { store, out } = this.#options;
-    if (store.hasPart) out.raft({ kind: "tick", ...(mayCampaign ? {} : { isPassive: true }) });
+    if (store.isMember) out.raft({ kind: "tick", ...(mayCampaign ? {} : { isPassive: true }) });
   }
 
   /**
@@ -106,7 +106,7 @@ export class Consensus {
    */
   leaderMayBeDead(
     report: MembershipReport,
-    { raft }: Pick<Situation, "raft">,
+    { raft }: Pick<LocalObservations, "raft">,
     { replica, nowMs }: { readonly replica: Replica; readonly nowMs: MonotonicMs },
   ): boolean {
     const { config, store, out } = this.#options;
@@ -123,7 +123,7 @@ export class Consensus {
   }
 
   /** Leadership goes to the first of them that has everything. */
-  handOver(nodes: readonly NodeName[]): void {
+  transferLeadership(nodes: readonly NodeName[]): void {
     const next = nodes.find((node) => this.isUpToDate(node));
     if (next !== undefined) this.#options.out.raft({ kind: "transfer", to: next });
   }

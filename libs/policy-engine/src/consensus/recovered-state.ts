@@ -32,7 +32,7 @@ import { membersOf, withRoster } from "./member-identity.ts";
  */
 export const LEAP = 1_000_000_000;
 /** Clusters that this one stems from. Their nodes are told so when they come back. */
-const FORMER_MAX = 16;
+const PREVIOUS_CLUSTERS_MAX = 16;
 
 export interface Recovery {
   readonly node: NodeName;
@@ -75,12 +75,14 @@ export function recoverState(
   replica.unreached.clear();
   // The new log begins with a snapshot, which older programs cannot read
   replica.featureLevel = Math.max(replica.featureLevel, SNAPSHOTS_LEVEL);
-  replica.outbox.push({ index, ordinal: 0, ...toldOf(others, recovery) });
-  const former = [...(identity.former ?? []), identity.clusterUuid ?? ""].slice(-FORMER_MAX);
+  replica.outbox.push({ index, ordinal: 0, ...recoveryEvent(others, recovery) });
+  const former = [...(identity.former ?? []), identity.clusterUuid ?? ""].slice(
+    -PREVIOUS_CLUSTERS_MAX,
+  );
   return { ...withRoster(identity, roster), clusterUuid, former };
 }
 
-function toldOf(
+function recoveryEvent(
   others: readonly NodeName[],
   { node, by, atMs }: Recovery,
 ): ReturnType<typeof draft> {
@@ -115,17 +117,17 @@ export function newestOf({ lastChange, view, outbox, nodes }: Replica): WallMs {
 }
 
 /** A hello that shows the store of a former cluster that its cluster goes on without it. */
-export interface Tidings {
+export interface RemovalNotice {
   readonly clusterUuid: string;
   readonly learners: Readonly<Record<NodeName, string>>;
   readonly changedAt: LogIndex;
 }
 
 /** What a packet of this cluster id is answered with; null: nothing is known of that cluster. */
-export function tidingsFor(
+export function removalNoticeFor(
   clusterId: string,
   { clusterUuid, former = [], changedAt = 0 }: StoredIdentity,
-): Partial<Tidings> | null {
+): Partial<RemovalNotice> | null {
   if (clusterId === clusterUuid) return {};
   return former.includes(clusterId) ? { clusterUuid: clusterId, learners: {}, changedAt } : null;
 }

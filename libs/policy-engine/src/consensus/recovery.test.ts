@@ -24,7 +24,7 @@ const RULES = {
   campaignStaggerMs: 60,
   helloIntervalMs: 200,
   requestTimeoutMs: 10_000,
-  aloneGraceMs: 10_000,
+  noQuorumGraceMs: 10_000,
   initialCib: null,
   commandDeadTimeMs: 5_000,
   admitProgressMs: 2_000,
@@ -34,7 +34,7 @@ const RULES = {
 };
 
 /** Nodes that reach each other, or not; executors that answer with nothing running. */
-class Room {
+class TestCluster {
   nowMs = 0;
   readonly engines = new Map<string, Engine>();
   readonly disks = new Map<string, EngineStored>();
@@ -44,7 +44,7 @@ class Room {
   /** Those that start from now on know it. */
   readonly witnesses: string[] = [];
   readonly claims: { readonly from: string; readonly term: number }[] = [];
-  readonly #lives = new Map<string, number>();
+  readonly #boots = new Map<string, number>();
   readonly #names: readonly string[];
   readonly #queue: (() => void)[] = [];
   #sequence = 0;
@@ -65,7 +65,7 @@ class Room {
 
   /** The machine starts: a new boot id. */
   boot(node: string): void {
-    this.#lives.set(node, (this.#lives.get(node) ?? 0) + 1);
+    this.#boots.set(node, (this.#boots.get(node) ?? 0) + 1);
     this.start(node);
   }
 
@@ -83,12 +83,12 @@ class Room {
   }
 
   /** Machine and disks. */
-  burn(...nodes: readonly string[]): void {
+  destroy(...nodes: readonly string[]): void {
     for (const node of nodes) this.engines.delete(node);
   }
 
   bootIdOf(node: string): string {
-    return `boot-${node}-${this.#lives.get(node)}`;
+    return `boot-${node}-${this.#boots.get(node)}`;
   }
 
   get leaders(): string[] {
@@ -217,27 +217,27 @@ class Room {
 }
 
 const note = { kind: "alarm", type: "a.b", severity: "info", node: null, resource: null, data: {} };
-const conditions = (room: Room, node: string): string[] =>
+const conditions = (room: TestCluster, node: string): string[] =>
   [...room.engines.get(node)!.replica.nodes].map(([name, { condition }]) => `${name} ${condition}`);
-const viewOf = (room: Room, node: string): string[] =>
+const viewOf = (room: TestCluster, node: string): string[] =>
   room.engines.get(node)!.replica.view.members.map((member) => member.node);
-const votersOf = (room: Room, node: string): string => {
+const votersOf = (room: TestCluster, node: string): string => {
   const { voters, learners } = room.engines.get(node)!.electorate;
   return [...voters, ...learners.map((name) => `(${name})`)].join(" ");
 };
 
 /** n1 and n2 are burnt; n3 has listened for long enough. */
-function burnt(): Room {
-  const room = new Room("n1", "n2", "n3");
+function afterLoss(): TestCluster {
+  const room = new TestCluster("n1", "n2", "n3");
   expect(room.ask("n3", { ...note, message: "before" })).toBe("ok");
-  room.burn("n1", "n2");
+  room.destroy("n1", "n2");
   room.run(60);
   return room;
 }
 
 describe("a new cluster of one node's store", () => {
   test("keeps what was known, and one vote is enough", () => {
-    const room = burnt();
+    const room = afterLoss();
     const before = room.engines.get("n3")!;
     const { term } = before.raftStatus;
     const { applied } = before.replica;
@@ -257,7 +257,7 @@ describe("a new cluster of one node's store", () => {
   });
 
   test("takes nobody for off, whatever was known, until somebody vouches for it", () => {
-    const room = burnt();
+    const room = afterLoss();
     const { replica: old } = room.engines.get("n3")!;
     old.nodes.set("n1", { ...old.nodes.get("n1")!, condition: "fenced" });
     room.recover("n3");
@@ -274,14 +274,14 @@ describe("a new cluster of one node's store", () => {
   });
 
   test("another machine under a lost name proves nothing, and is taken in after that", () => {
-    const room = burnt();
+    const room = afterLoss();
     room.recover("n3");
     room.run(100);
     room.startEmpty("n1");
     room.run(100);
     expect(room.engines.get("n1")!.bootstrapWhy).toContain("quorate node replace n1");
     expect([viewOf(room, "n3"), conditions(room, "n3")[0]]).toEqual([["n3"], "n1 lost"]);
-    room.burn("n1");
+    room.destroy("n1");
     room.run(100);
     expect(room.ask("n3", { kind: "fenceConfirmed", target: "n1" })).toBe("ok");
     room.boot("n1");
@@ -293,9 +293,9 @@ describe("a new cluster of one node's store", () => {
   });
 
   test("has what the store holds beyond the last word that it was committed", () => {
-    const room = new Room("n1", "n2", "n3");
+    const room = new TestCluster("n1", "n2", "n3");
     const [leader = ""] = room.leaders;
-    for (const name of ["n1", "n2", "n3"]) if (name !== leader) room.burn(name);
+    for (const name of ["n1", "n2", "n3"]) if (name !== leader) room.destroy(name);
     expect(room.ask(leader, { ...note, message: "the last" })).toBeUndefined();
     const { replica } = room.engines.get(leader)!;
     expect(replica.outbox.map(({ message }) => message)).not.toContain("the last");
@@ -307,18 +307,18 @@ describe("a new cluster of one node's store", () => {
 });
 
 describe("is refused, and nothing changes,", () => {
-  const refusals: readonly (readonly [string, () => readonly [Room, string?], RegExp])[] = [
+  const refusals: readonly (readonly [string, () => readonly [TestCluster, string?], RegExp])[] = [
     [
       "while a majority is there",
-      () => [new Room("n1", "n2", "n3")],
+      () => [new TestCluster("n1", "n2", "n3")],
       /^the cluster works: n\d lea/,
     ],
-    ["for another cluster's name", () => [burnt(), "d"], /^the cluster of n3 is c, not d$/],
+    ["for another cluster's name", () => [afterLoss(), "d"], /^the cluster of n3 is c, not d$/],
     [
       "while another store is heard",
       () => {
-        const room = new Room("n1", "n2", "n3", "n4", "n5");
-        room.burn("n1", "n2", "n4");
+        const room = new TestCluster("n1", "n2", "n3", "n4", "n5");
+        room.destroy("n1", "n2", "n4");
         room.run(60);
         return [room];
       },
@@ -327,7 +327,7 @@ describe("is refused, and nothing changes,", () => {
     [
       "by a node that has just started",
       () => {
-        const room = burnt();
+        const room = afterLoss();
         room.start("n3");
         room.run(60);
         return [room];
@@ -337,7 +337,7 @@ describe("is refused, and nothing changes,", () => {
     [
       "by a witness",
       () => {
-        const room = burnt();
+        const room = afterLoss();
         room.witnesses.push("n3");
         room.start("n3");
         room.run(60);
@@ -348,7 +348,7 @@ describe("is refused, and nothing changes,", () => {
     [
       "by a node that was to be fenced",
       () => {
-        const room = burnt();
+        const room = afterLoss();
         room.engines.get("n3")!.replica.fencedBootIds.add(`${room.bootIdOf("n3")} n3`);
         return [room];
       },
@@ -363,7 +363,7 @@ describe("is refused, and nothing changes,", () => {
   });
 
   test("by a store that belongs to no cluster", () => {
-    const room = new Room("n1", "n2", "n3");
+    const room = new TestCluster("n1", "n2", "n3");
     room.startEmpty("n3");
     room.run(20);
     expect(room.recover("n3")).toMatch(/^there is no cluster to recover here: n3 takes no part/);
@@ -371,8 +371,8 @@ describe("is refused, and nothing changes,", () => {
 });
 
 test("another survivor whose store was emptied does not stand in the way", () => {
-  const room = new Room("n1", "n2", "n3", "n4", "n5");
-  room.burn("n1", "n2", "n4");
+  const room = new TestCluster("n1", "n2", "n3", "n4", "n5");
+  room.destroy("n1", "n2", "n4");
   room.run(60);
   const before = room.disks.get("n5")!;
   const identity = { storeId: "empty", clusterUuid: null, roster: null };
@@ -390,23 +390,24 @@ test("another survivor whose store was emptied does not stand in the way", () =>
 });
 
 test("two survivors that were recovered apart say so when they hear each other", () => {
-  const room = new Room("n1", "n2", "n3");
-  room.burn("n2");
+  const room = new TestCluster("n1", "n2", "n3");
+  room.destroy("n2");
   room.away.add("n3");
   room.run(400);
-  const elsewhere = (): unknown => ["n1", "n3"].map((node) => room.engines.get(node)!.elsewhere);
+  const inOtherCluster = (): unknown =>
+    ["n1", "n3"].map((node) => room.engines.get(node)!.inOtherCluster);
   for (const node of ["n1", "n3"]) expect(room.recover(node)).toBe("ok");
   room.run(100);
-  expect(elsewhere()).toEqual([[], []]);
+  expect(inOtherCluster()).toEqual([[], []]);
   room.away.clear();
   room.run(20);
-  expect(elsewhere()).toEqual([["n3"], ["n1"]]);
+  expect(inOtherCluster()).toEqual([["n3"], ["n1"]]);
 });
 
 describe("the old majority comes back", () => {
   /** Nobody was burnt: n1 and n2 worked on, where n3 did not see them. */
-  function parted(): Room {
-    const room = new Room("n1", "n2", "n3");
+  function parted(): TestCluster {
+    const room = new TestCluster("n1", "n2", "n3");
     room.away.add("n3");
     room.run(400);
     expect(room.recover("n3")).toBe("ok");
@@ -421,8 +422,8 @@ describe("the old majority comes back", () => {
     room.run(100);
     expect(room.leaders).toEqual(["n3"]);
     for (const node of ["n1", "n2"]) {
-      const { bootstrapWhy, elsewhere } = room.engines.get(node)!;
-      expect([bootstrapWhy.includes("takes no part"), elsewhere]).toEqual([true, []]);
+      const { bootstrapWhy, inOtherCluster } = room.engines.get(node)!;
+      expect([bootstrapWhy.includes("takes no part"), inOtherCluster]).toEqual([true, []]);
     }
     expect(viewOf(room, "n3")).toEqual(["n1", "n2", "n3"]);
   });
@@ -442,7 +443,7 @@ describe("the old majority comes back", () => {
     const room = parted();
     room.away.clear();
     room.run(100);
-    room.burn("n3");
+    room.destroy("n3");
     for (const node of ["n1", "n2"]) room.boot(node);
     room.run(400);
     expect(room.leaders).toEqual([]);

@@ -4,7 +4,7 @@
  */
 import type { MonotonicMs, NodeName, WallMs } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
-import { type Replica, isSentenced } from "@quorate/replica";
+import { type Replica, hasFenceIntent } from "@quorate/replica";
 import { newestOf, nodesCutOff } from "./recovered-state.ts";
 
 export interface RecoveryPlan {
@@ -18,7 +18,7 @@ export interface RecoveryPlan {
   readonly newestMs: WallMs;
 }
 
-export interface RecoveryKnown {
+export interface RecoveryContext {
   readonly cluster: string;
   readonly node: NodeName;
   readonly isWitness: boolean;
@@ -30,7 +30,7 @@ export interface RecoveryKnown {
   /** For so long membership has told what it hears. */
   readonly listenedMs: MonotonicMs;
   /** Nodes whose policy-engine or executor was heard a moment ago. */
-  readonly speaking: readonly NodeName[];
+  readonly recentSenders: readonly NodeName[];
   /** Nodes that are heard with an empty store. */
   readonly storeless: readonly NodeName[];
 }
@@ -40,14 +40,14 @@ export interface RecoveryKnown {
  */
 const LISTEN_MS = 10_000;
 
-export function planRecovery(known: RecoveryKnown): RecoveryPlan {
+export function planRecovery(known: RecoveryContext): RecoveryPlan {
   const { cluster, node, replica } = known;
   const cutOff = nodesCutOff(replica, node);
   const refused = whyNot(known, cutOff);
   return { cluster, node, refused, cutOff, newestMs: newestOf(replica) };
 }
 
-function whyNot(known: RecoveryKnown, others: readonly NodeName[]): string | null {
+function whyNot(known: RecoveryContext, others: readonly NodeName[]): string | null {
   const { node, replica, report, leader, listenedMs, bootstrapWhy } = known;
   if (bootstrapWhy !== "") return `there is no cluster to recover here: ${bootstrapWhy}`;
   if (known.isWitness) return witnessText(node);
@@ -64,20 +64,20 @@ function whyNot(known: RecoveryKnown, others: readonly NodeName[]): string | nul
     const seconds = Math.ceil((LISTEN_MS - listenedMs) / 1000);
     return `${node} has not listened for long enough to know that nobody else is there: try again in ${seconds} s`;
   }
-  if (isSentenced(replica, report)) {
+  if (hasFenceIntent(replica, report)) {
     return `${node} was to be fenced, and may run nothing before it was restarted: reboot the machine, then try again`;
   }
   return null;
 }
 
 /** Heard, and not known to have an empty store. */
-function hasStore(name: NodeName, { report, speaking, storeless }: RecoveryKnown): boolean {
+function hasStore(name: NodeName, { report, recentSenders, storeless }: RecoveryContext): boolean {
   if (storeless.includes(name)) return false;
   const peer = report?.peers.find((one) => one.node === name);
-  return speaking.includes(name) || (peer !== undefined && isHeard(peer));
+  return recentSenders.includes(name) || (peer !== undefined && isReachable(peer));
 }
 
-function isHeard({ state, heardBy = [] }: PeerReport): boolean {
+function isReachable({ state, heardBy = [] }: PeerReport): boolean {
   return state === "alive" || state === "leaving" || heardBy.length > 0;
 }
 

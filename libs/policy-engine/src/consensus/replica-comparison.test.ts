@@ -1,13 +1,13 @@
 /** A replica that is not what the log makes of it is found, and gets the state again. */
 import { expect, test } from "vitest";
 import { Cluster, NAMES } from "../testbed/small-cluster.ts";
-import { Comparison } from "./replica-comparison.ts";
+import { ReplicaComparison } from "./replica-comparison.ts";
 import { replicaDigest } from "@quorate/replica";
 
 const digests = (cluster: Cluster): ReadonlySet<string> =>
   new Set(NAMES.map((name) => replicaDigest(cluster.engines.get(name)!.replica)));
 const differences = (cluster: Cluster): string[] =>
-  cluster.told.filter((line) => line.includes("differs"));
+  cluster.eventLog.filter((line) => line.includes("differs"));
 
 /** As a damaged memory would. */
 function damage(cluster: Cluster, node: string): void {
@@ -43,7 +43,7 @@ test.each(["follower", "leader"])(
     expect(digests(cluster).size).toBe(1);
     expect(cluster.engines.get(node)!.replica.fencedBootIds.has("never fenced")).toBe(false);
     expect(differences(cluster)).toHaveLength(NAMES.length);
-    const own = cluster.told.filter((line) => line.startsWith(`${node}: `));
+    const own = cluster.eventLog.filter((line) => line.startsWith(`${node}: `));
     expect(own, "no event twice").toHaveLength(new Set(own).size);
     cluster.write(cluster.leader, 100);
     expect([cluster.installed, digests(cluster).size]).toEqual([[node], 1]);
@@ -55,30 +55,30 @@ test.each([
   {
     name: "one of three differs",
     known: { a: 1, b: 2, c: 1 },
-    found: { nodes: ["b"], models: ["a", "c"] },
+    found: { nodes: ["b"], healthy: ["a", "c"] },
   },
   {
     name: "this one differs",
     known: { a: 1, b: 2, c: 2 },
-    found: { nodes: ["a"], models: ["b", "c"] },
+    found: { nodes: ["a"], healthy: ["b", "c"] },
   },
   { name: "nobody can say yet who is right", known: { a: 1, b: 2 }, found: null },
   {
     name: "each has its own: the leader's holds",
     known: { a: 1, b: 2, c: 3 },
-    found: { nodes: ["b", "c"], models: ["a"] },
+    found: { nodes: ["b", "c"], healthy: ["a"] },
   },
   {
     name: "a learner differs",
     known: { a: 1, b: 1, learner: 2 },
-    found: { nodes: ["learner"], models: ["a", "b"] },
+    found: { nodes: ["learner"], healthy: ["a", "b"] },
   },
 ])("$name", ({ known, found }) => {
-  const comparison = new Comparison("a", 10);
+  const comparison = new ReplicaComparison("a", 10);
   for (const [node, digest] of Object.entries(known)) {
     if (node === "a") comparison.made({ index: 10, digest });
     else comparison.note(node, { index: 10, digest });
   }
   const difference = comparison.find(["a", "b", "c"]);
-  expect(difference && { nodes: difference.nodes, models: difference.models }).toEqual(found);
+  expect(difference && { nodes: difference.nodes, healthy: difference.healthy }).toEqual(found);
 });

@@ -12,7 +12,7 @@ export interface Difference {
   /** They have another state than most. */
   readonly nodes: readonly NodeName[];
   /** Voters that have it right. */
-  readonly models: readonly NodeName[];
+  readonly healthy: readonly NodeName[];
   readonly index: LogIndex;
   /** Nobody was told of a difference at this entry before. */
   readonly isNew: boolean;
@@ -21,7 +21,7 @@ export interface Difference {
 /** Writing the state down costs some milliseconds for each MiB. */
 export const COMPARED_EVERY = 5_000;
 
-export class Comparison {
+export class ReplicaComparison {
   readonly #node: NodeName;
   readonly #every: number;
   #own: StateDigest | null = null;
@@ -71,20 +71,21 @@ export class Comparison {
     const digests = new Map([[this.#node, own.digest]]);
     for (const [node, { digest }] of others) digests.set(node, digest);
     const right =
-      rightOne(digests, voters) ?? (voters.every((node) => digests.has(node)) ? own.digest : null);
+      majorityDigest(digests, voters) ??
+      (voters.every((node) => digests.has(node)) ? own.digest : null);
     if (right === null) return null;
     const nodes = [...digests].filter(([, digest]) => digest !== right).map(([node]) => node);
     if (nodes.length === 0) return null;
-    const models = voters.filter((node) => digests.get(node) === right);
+    const healthy = voters.filter((node) => digests.get(node) === right);
     for (const node of nodes) this.#others.delete(node);
     const isNew = own.index > this.#foundAt;
     this.#foundAt = own.index;
-    return { nodes, models, index: own.index, isNew };
+    return { nodes, healthy, index: own.index, isNew };
   }
 }
 
 /** What more than half of the voters have. */
-function rightOne(
+function majorityDigest(
   digests: ReadonlyMap<NodeName, number>,
   voters: readonly NodeName[],
 ): number | null {

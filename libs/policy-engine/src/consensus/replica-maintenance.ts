@@ -11,12 +11,12 @@ import {
   assert,
 } from "@quorate/core";
 import { type Snapshot, crc32 } from "@quorate/raft";
-import type { Consensus } from "./raft-driver.ts";
+import type { RaftDriver } from "./raft-driver.ts";
 import type { CommandCodec } from "../io/engine-io.ts";
 import type { EngineConfig } from "../io/engine-config.ts";
-import type { OwnStore } from "./local-store.ts";
+import type { LocalStore } from "./local-store.ts";
 import type { Packet } from "../io/packet.ts";
-import type { Situation } from "../io/local-observations.ts";
+import type { LocalObservations } from "../io/local-observations.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import {
   type Command,
@@ -26,29 +26,29 @@ import {
   restoreReplica,
   stateOf,
 } from "@quorate/replica";
-import { COMPARED_EVERY, Comparison } from "./replica-comparison.ts";
-import { SNAPSHOT_LIMITS, SnapshotPlan } from "./snapshot-schedule.ts";
+import { COMPARED_EVERY, ReplicaComparison } from "./replica-comparison.ts";
+import { SNAPSHOT_LIMITS, SnapshotSchedule } from "./snapshot-schedule.ts";
 
-export interface ReplicaKeeperOptions {
+export interface ReplicaMaintenanceOptions {
   readonly config: Pick<EngineConfig, "node" | "snapshots" | "comparedEvery">;
   readonly codec: CommandCodec;
   readonly replica: Replica;
-  readonly store: OwnStore;
-  readonly consensus: Consensus;
-  readonly situation: Readonly<Situation>;
+  readonly store: LocalStore;
+  readonly consensus: RaftDriver;
+  readonly observations: Readonly<LocalObservations>;
   readonly out: StepOutput;
 }
 
-export class ReplicaKeeper {
-  readonly #options: ReplicaKeeperOptions;
-  readonly #snapshots: SnapshotPlan;
-  readonly #comparison: Comparison;
+export class ReplicaMaintenance {
+  readonly #options: ReplicaMaintenanceOptions;
+  readonly #snapshots: SnapshotSchedule;
+  readonly #comparison: ReplicaComparison;
 
-  constructor(options: ReplicaKeeperOptions) {
+  constructor(options: ReplicaMaintenanceOptions) {
     const { config, replica } = options;
     this.#options = options;
-    this.#snapshots = new SnapshotPlan(config.snapshots ?? SNAPSHOT_LIMITS, replica.applied);
-    this.#comparison = new Comparison(config.node, config.comparedEvery ?? COMPARED_EVERY);
+    this.#snapshots = new SnapshotSchedule(config.snapshots ?? SNAPSHOT_LIMITS, replica.applied);
+    this.#comparison = new ReplicaComparison(config.node, config.comparedEvery ?? COMPARED_EVERY);
   }
 
   /** `byteLength`: of the entry. */
@@ -58,20 +58,20 @@ export class ReplicaKeeper {
 
   // Snapshots.
 
-  make(): { readonly index: LogIndex; readonly data: Uint8Array } {
+  createSnapshot(): { readonly index: LogIndex; readonly data: Uint8Array } {
     const { replica, codec } = this.#options;
     return { index: replica.applied, data: codec.encodeState(stateOf(replica)) };
   }
 
   /** From time to time, once all nodes know what to do without the entries that it replaces. */
-  keepSnapshot(): void {
+  snapshotIfDue(): void {
     const { replica, consensus, out } = this.#options;
     const { applied, featureLevel } = replica;
     if (featureLevel < SNAPSHOTS_LEVEL || !this.#snapshots.isDue(applied)) return;
     const term = consensus.termAt(applied);
     assert(term !== null, `entry ${applied} was applied, and is not in the log`);
     this.#snapshots.begin();
-    out.effect({ kind: "snapshot", snapshot: { term, ...this.make() } });
+    out.effect({ kind: "snapshot", snapshot: { term, ...this.createSnapshot() } });
   }
 
   /** Entries that a stored snapshot replaces may go. */
@@ -79,15 +79,15 @@ export class ReplicaKeeper {
     this.#options.out.raft({ kind: "compact", index: this.#snapshots.end(index, isStored) });
   }
 
-  /** A leader's takes the place of what is here. Gives the events after entry `toldUpTo`. */
-  install({ index, data }: Snapshot, toldUpTo: LogIndex): readonly ClusterEvent[] {
+  /** A leader's takes the place of what is here. Gives the events after entry `publishedUpTo`. */
+  install({ index, data }: Snapshot, publishedUpTo: LogIndex): readonly ClusterEvent[] {
     const { replica, codec } = this.#options;
     this.#comparison.replaced();
     restoreReplica(replica, codec.decodeState(data));
     const { applied, outbox } = replica;
     assert(applied === index, `the snapshot of entry ${index} is one of ${applied}`);
     this.#snapshots.installed(index);
-    return outbox.filter((event) => event.index > toldUpTo);
+    return outbox.filter((event) => event.index > publishedUpTo);
   }
 
   // Replicas that applied the same entries are equal: see replica-comparison.ts.
@@ -98,21 +98,21 @@ export class ReplicaKeeper {
     if (featureLevel < SNAPSHOTS_LEVEL || !this.#comparison.isDue(index)) return;
     const digest = crc32(codec.encodeState(comparableState(stateOf(replica))));
     this.#comparison.made({ index, digest });
-    this.#tellDigest();
+    this.#sendDigest();
   }
 
   onLeader(): void {
     this.#comparison.leaderChanged();
-    this.#tellDigest();
+    this.#sendDigest();
   }
 
-  hear(packet: Extract<Packet, { readonly kind: "digest" }>): void {
+  onDigest(packet: Extract<Packet, { readonly kind: "digest" }>): void {
     this.#comparison.note(packet.from, packet);
   }
 
-  #tellDigest(): void {
-    const { config, store, situation, out } = this.#options;
-    const { leader } = situation.raft;
+  #sendDigest(): void {
+    const { config, store, observations, out } = this.#options;
+    const { leader } = observations.raft;
     const { own } = this.#comparison;
     if (own === null || leader === null || leader === config.node) return;
     const head = store.head(store.clusterUuid!, leader);
@@ -123,14 +123,14 @@ export class ReplicaKeeper {
    * What the leader does about nodes that differ from the majority. Gives the alarm to be written;
    * null: none.
    */
-  mend({ wallMs }: Time): Command | null {
+  repairDivergence({ wallMs }: Time): Command | null {
     const { config, store, consensus, out } = this.#options;
     const difference = this.#comparison.find(store.electorate.voters);
     if (difference === null) return null;
-    const { nodes, models, index, isNew } = difference;
+    const { nodes, healthy, index, isNew } = difference;
     const isWrong = nodes.includes(config.node);
     // Nothing is taken on while leadership moves: only to one that can have it
-    if (isWrong) consensus.handOver(models);
+    if (isWrong) consensus.transferLeadership(healthy);
     else for (const node of nodes) out.raft({ kind: "differs", node });
     if (!isNew) return null;
     const message = differenceText(difference);
@@ -151,15 +151,15 @@ export class ReplicaKeeper {
 
 function differenceText({
   nodes,
-  models,
+  healthy,
   index,
 }: {
   readonly nodes: readonly NodeName[];
-  readonly models: readonly NodeName[];
+  readonly healthy: readonly NodeName[];
   readonly index: LogIndex;
 }): string {
   return (
-    `${nodes.join(", ")}: the replicated state differs from that of ${models.join(", ")} at entry ${index}, ` +
+    `${nodes.join(", ")}: the replicated state differs from that of ${healthy.join(", ")} at entry ${index}, ` +
     "and is fetched again. Check the memory of the machine"
   );
 }

@@ -9,11 +9,11 @@ export const SNAPSHOT_LIMITS: SnapshotLimits = { entries: 10_000, bytes: 8 * 1_0
  * The log keeps what lies between the last two snapshots: a node that was away for a while then
  * needs entries only.
  */
-export class SnapshotPlan {
+export class SnapshotSchedule {
   readonly #limits: SnapshotLimits;
   #last: LogIndex;
   #bytes = 0;
-  #isUnderWay = false;
+  #isInProgress = false;
 
   constructor(limits: SnapshotLimits, last: LogIndex) {
     this.#limits = limits;
@@ -25,13 +25,13 @@ export class SnapshotPlan {
   }
 
   isDue(applied: LogIndex): boolean {
-    if (this.#isUnderWay) return false;
+    if (this.#isInProgress) return false;
     const { entries, bytes } = this.#limits;
     return applied - this.#last >= entries || this.#bytes >= bytes;
   }
 
   begin(): void {
-    this.#isUnderWay = true;
+    this.#isInProgress = true;
     this.#bytes = 0;
   }
 
@@ -40,7 +40,7 @@ export class SnapshotPlan {
    * the log may forget.
    */
   end(index: LogIndex, isStored: boolean): LogIndex {
-    this.#isUnderWay = false;
+    this.#isInProgress = false;
     const before = this.#last;
     this.#last = Math.max(before, index);
     return isStored ? before : 0;

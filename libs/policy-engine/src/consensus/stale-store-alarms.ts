@@ -5,26 +5,26 @@
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { HardState } from "@quorate/raft";
 import type { EngineConfig } from "../io/engine-config.ts";
-import type { Situation } from "../io/local-observations.ts";
-import type { Founding } from "./cluster-discovery.ts";
-import { OldStores, oldStoreText, whyNotCampaign } from "./stale-store.ts";
-import type { OwnStore } from "./local-store.ts";
+import type { LocalObservations } from "../io/local-observations.ts";
+import type { ClusterDiscovery } from "./cluster-discovery.ts";
+import { StaleStores, staleStoreText, whyNotCampaign } from "./stale-store.ts";
+import type { LocalStore } from "./local-store.ts";
 
-export interface DoubtsOptions {
+export interface StaleStoreAlarmsOptions {
   readonly config: Pick<EngineConfig, "node" | "voters">;
-  readonly store: OwnStore;
-  readonly founding: Founding;
-  readonly situation: Readonly<Situation>;
+  readonly store: LocalStore;
+  readonly discovery: ClusterDiscovery;
+  readonly observations: Readonly<LocalObservations>;
   readonly saved: HardState;
 }
 
-export class Doubts {
-  readonly #options: DoubtsOptions;
-  readonly #stores: OldStores;
+export class StaleStoreAlarms {
+  readonly #options: StaleStoreAlarmsOptions;
+  readonly #stores: StaleStores;
 
-  constructor(options: DoubtsOptions) {
+  constructor(options: StaleStoreAlarmsOptions) {
     this.#options = options;
-    this.#stores = new OldStores(options.config.node);
+    this.#stores = new StaleStores(options.config.node);
     this.onHardState(options.saved);
   }
 
@@ -39,39 +39,39 @@ export class Doubts {
 
   /** Why this node's word does not count in the cluster now; "" when it does. */
   get why(): string {
-    const { config, situation } = this.#options;
-    if (!situation.raft.hasStaleStore) return "";
-    const why = this.whyNotCampaign(situation.tickedAtMs);
-    return `${oldStoreText(config.node)}${why === null ? "" : `; ${why}`}`;
+    const { config, observations } = this.#options;
+    if (!observations.raft.hasStaleStore) return "";
+    const why = this.whyNotCampaign(observations.tickedAtMs);
+    return `${staleStoreText(config.node)}${why === null ? "" : `; ${why}`}`;
   }
 
   /** Nodes that say the same of theirs. */
   get others(): readonly NodeName[] {
-    const { store, situation } = this.#options;
-    return this.#stores.among(store.electorate.voters, situation.tickedAtMs);
+    const { store, observations } = this.#options;
+    return this.#stores.among(store.electorate.voters, observations.tickedAtMs);
   }
 
   /** Null: it may be elected. */
   whyNotCampaign(nowMs: MonotonicMs): string | null {
-    const { config, store, founding, situation } = this.#options;
-    if (!situation.raft.hasStaleStore) return null;
+    const { config, store, discovery, observations } = this.#options;
+    if (!observations.raft.hasStaleStore) return null;
     const { voters, learners } = store.electorate;
     return whyNotCampaign({
       members: [...voters, ...learners],
       listed: config.voters,
-      report: situation.report,
-      hasListened: founding.hasListened(nowMs),
+      report: observations.report,
+      hasListened: discovery.hasListened(nowMs),
     });
   }
 
   /** Tells the others, and gives the alarms that are due. */
-  tell(time: Time): ReturnType<OldStores["takeAlarms"]> {
-    const { config, store, situation } = this.#options;
-    const isOld = this.#stores.isToTell(time.nowMs);
-    if (isOld || (store.hasPart && this.#stores.isToRemind(time.nowMs))) {
+  announce(time: Time): ReturnType<StaleStores["takeAlarms"]> {
+    const { config, store, observations } = this.#options;
+    const isOld = this.#stores.isAnnouncementDue(time.nowMs);
+    if (isOld || (store.isMember && this.#stores.isReminderDue(time.nowMs))) {
       for (const to of store.electorate.voters)
         if (to !== config.node) store.sendHello(to, isOld ? { isOld } : {});
     }
-    return situation.raft.leader === null ? [] : this.#stores.takeAlarms(time);
+    return observations.raft.leader === null ? [] : this.#stores.takeAlarms(time);
   }
 }

@@ -7,8 +7,10 @@ import { replicaDigest } from "@quorate/replica";
 import { Cluster, NAMES } from "../testbed/small-cluster.ts";
 
 /** What every node was told of it: each says it once. */
-const told = (cluster: Cluster): string[] =>
-  cluster.told.filter((text) => /store|votes again/.test(text)).map((text) => text.slice(0, 60));
+const eventLog = (cluster: Cluster): string[] =>
+  cluster.eventLog
+    .filter((text) => /store|votes again/.test(text))
+    .map((text) => text.slice(0, 60));
 
 function expectEqualReplicas(cluster: Cluster): void {
   const digests = NAMES.map((name) => replicaDigest(cluster.engines.get(name)!.replica));
@@ -24,20 +26,20 @@ test.each([
   const [old = "", other = ""] = cluster.followers;
   const backup = cluster.disks.get(old)!;
   cluster.write(leader, 10);
-  cluster.told.length = 0;
+  cluster.eventLog.length = 0;
   cluster.disks.set(old, { ...backup, isCopy });
   cluster.away.add(other);
   cluster.start(old);
   cluster.run(5);
-  expect(new Set(cluster.doubted)).toEqual(new Set([old]));
-  expect(cluster.engines.get(old)!.doubtWhy).toContain("has no vote until it has caught up");
-  expect(cluster.engines.get(leader)!.inDoubt).toEqual([old]);
+  expect(new Set(cluster.markedStale)).toEqual(new Set([old]));
+  expect(cluster.engines.get(old)!.staleStoreWhy).toContain("has no vote until it has caught up");
+  expect(cluster.engines.get(leader)!.peersWithStaleStore).toEqual([old]);
   cluster.away.clear();
   cluster.run(100);
-  expect(cluster.engines.get(old)!.doubtWhy).toBe("");
-  expect(cluster.engines.get(cluster.leader)!.inDoubt).toEqual([]);
+  expect(cluster.engines.get(old)!.staleStoreWhy).toBe("");
+  expect(cluster.engines.get(cluster.leader)!.peersWithStaleStore).toEqual([]);
   expectEqualReplicas(cluster);
-  expect(told(cluster).filter((text) => text.startsWith(other))).toEqual([
+  expect(eventLog(cluster).filter((text) => text.startsWith(other))).toEqual([
     `${other}: The store of ${old} is older than what ${old} promised, or a copy: it came`.slice(
       0,
       60,
@@ -55,7 +57,7 @@ test("what others heard outlives a restart of all of them", () => {
   cluster.disks.set(old, backup);
   for (const name of NAMES) cluster.start(name);
   cluster.run(200);
-  expect(new Set(cluster.doubted)).toEqual(new Set([old]));
+  expect(new Set(cluster.markedStale)).toEqual(new Set([old]));
   expectEqualReplicas(cluster);
 });
 
@@ -69,11 +71,11 @@ test("a follower that remembers more tells it, too: nobody else may know", () =>
   cluster.disks.set(old, backup);
   cluster.start(old);
   cluster.run(100);
-  expect([cluster.leader === leader, cluster.doubted]).toEqual([false, []]);
+  expect([cluster.leader === leader, cluster.markedStale]).toEqual([false, []]);
   cluster.away.clear();
   cluster.run(250);
-  expect(new Set(cluster.doubted)).toEqual(new Set([old]));
-  expect(cluster.engines.get(old)!.doubtWhy).toBe("");
+  expect(new Set(cluster.markedStale)).toEqual(new Set([old]));
+  expect(cluster.engines.get(old)!.staleStoreWhy).toBe("");
   expectEqualReplicas(cluster);
 });
 
@@ -84,7 +86,7 @@ test("an ordinary restart raises no doubt, whoever comes first", () => {
     cluster.start(NAMES[round % 3]!);
     cluster.run(60);
   }
-  expect([cluster.doubted, told(cluster)]).toEqual([[], []]);
+  expect([cluster.markedStale, eventLog(cluster)]).toEqual([[], []]);
 });
 
 test("a program that does not know of doubts gets no answer that it would count", () => {
@@ -98,10 +100,10 @@ test("a program that does not know of doubts gets no answer that it would count"
   cluster.start(old);
   cluster.run(100);
   expect(cluster.leader).toBe(leader);
-  expect(cluster.engines.get(old)!.doubtWhy).not.toBe("");
+  expect(cluster.engines.get(old)!.staleStoreWhy).not.toBe("");
   cluster.old.clear();
   cluster.run(20);
-  expect(cluster.engines.get(old)!.doubtWhy).toBe("");
+  expect(cluster.engines.get(old)!.staleStoreWhy).toBe("");
 });
 
 test("a store of the time when its node was alone does not lead beside the others", () => {

@@ -6,27 +6,27 @@
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { type Command, ownAlarm } from "@quorate/replica";
-import { LifeSigns } from "../liveness/fence-confirmation-guard.ts";
+import { RecentContacts } from "../liveness/fence-confirmation-guard.ts";
 import { unlistedNodes } from "./voters.ts";
 
 type Alarm = Extract<Command, { kind: "alarm" }>;
 
 /** How often the other nodes are told. */
-const TELL_MS = 1_000;
+const ANNOUNCE_MS = 1_000;
 /** How often followers say what they remember of each other: otherwise only a leader does. */
 const REMIND_MS = 10_000;
 /** A beginning and its end: of older ones the log tells. */
-const NEWS_MAX = 2;
+const CHANGES_MAX = 2;
 
-export class OldStores {
+export class StaleStores {
   readonly #node: NodeName;
-  readonly #others: LifeSigns = new LifeSigns();
-  #toldAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
+  readonly #others: RecentContacts = new RecentContacts();
+  #announcedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #remindedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   /** Of this node's store. Null: it is in none. */
   #doubt: number | null = null;
   /** What the cluster is to be told. */
-  readonly #news: { readonly doubt: number; readonly hasEnded: boolean }[] = [];
+  readonly #changes: { readonly doubt: number; readonly hasEnded: boolean }[] = [];
 
   constructor(node: NodeName) {
     this.#node = node;
@@ -39,27 +39,27 @@ export class OldStores {
 
   /** Those of these nodes that said so a moment ago. */
   among(nodes: readonly NodeName[], nowMs: MonotonicMs): readonly NodeName[] {
-    return nodes.filter((node) => this.#others.isSpeaking(node, nowMs));
+    return nodes.filter((node) => this.#others.isRecent(node, nowMs));
   }
 
   /** The doubt in which this node's store is now. */
   set own(doubt: number | null) {
     if (doubt === this.#doubt) return;
-    if (this.#doubt !== null) this.#news.push({ doubt: this.#doubt, hasEnded: true });
-    if (doubt !== null) this.#news.push({ doubt, hasEnded: false });
+    if (this.#doubt !== null) this.#changes.push({ doubt: this.#doubt, hasEnded: true });
+    if (doubt !== null) this.#changes.push({ doubt, hasEnded: false });
     this.#doubt = doubt;
-    this.#news.splice(0, this.#news.length - NEWS_MAX);
+    this.#changes.splice(0, this.#changes.length - CHANGES_MAX);
   }
 
   /** Whether the others are to be told now. */
-  isToTell(nowMs: MonotonicMs): boolean {
-    if (this.#doubt === null || nowMs - this.#toldAtMs < TELL_MS) return false;
-    this.#toldAtMs = nowMs;
+  isAnnouncementDue(nowMs: MonotonicMs): boolean {
+    if (this.#doubt === null || nowMs - this.#announcedAtMs < ANNOUNCE_MS) return false;
+    this.#announcedAtMs = nowMs;
     return true;
   }
 
   /** Whether each other node is to be told now what is remembered of its store. */
-  isToRemind(nowMs: MonotonicMs): boolean {
+  isReminderDue(nowMs: MonotonicMs): boolean {
     if (nowMs - this.#remindedAtMs < REMIND_MS) return false;
     this.#remindedAtMs = nowMs;
     return true;
@@ -67,11 +67,11 @@ export class OldStores {
 
   /** The events that are due. To be asked while there is somebody to write them. */
   takeAlarms({ wallMs }: Time): readonly Alarm[] {
-    return this.#news.splice(0).map((news) => alarmOf(this.#node, news, wallMs));
+    return this.#changes.splice(0).map((change) => alarmOf(this.#node, change, wallMs));
   }
 }
 
-export function oldStoreText(node: NodeName): string {
+export function staleStoreText(node: NodeName): string {
   return (
     `The store of ${node} is older than what ${node} promised, or a copy: it came from a backup, or ` +
     `from a snapshot of the machine. ${node} has no vote until it has caught up`
@@ -91,11 +91,11 @@ function alarmOf(
     severity: hasEnded ? "info" : "warning",
     node,
     resource: null,
-    message: hasEnded ? `${node} has caught up, and votes again` : oldStoreText(node),
+    message: hasEnded ? `${node} has caught up, and votes again` : staleStoreText(node),
   };
 }
 
-export interface Company {
+export interface CampaignContext {
   readonly members: readonly NodeName[];
   /** `nodes` of the configuration. */
   readonly listed: readonly NodeName[];
@@ -109,7 +109,12 @@ export interface Company {
  * the same backup, this node would lead beside the cluster that goes on. So it does not campaign
  * while it knows of any node that the list lacks. Null: it may.
  */
-export function whyNotCampaign({ members, listed, report, hasListened }: Company): string | null {
+export function whyNotCampaign({
+  members,
+  listed,
+  report,
+  hasListened,
+}: CampaignContext): string | null {
   const known = [...unlistedNodes(report, members), ...listed];
   const others = [...new Set(known.filter((name) => !members.includes(name)))].sort();
   if (others.length > 0) {

@@ -7,7 +7,7 @@ import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 
 /** A transfer is over by then, whatever became of it. */
-const PATIENCE_MS = 1_500;
+const TRANSFER_TIMEOUT_MS = 1_500;
 
 export class Witness {
   readonly isWitness: boolean;
@@ -28,7 +28,8 @@ export class Witness {
    * just now.
    */
   successor(report: MembershipReport | null, nowMs: MonotonicMs): NodeName | null {
-    if (!this.isWitness || report === null || nowMs - this.#asked.atMs < PATIENCE_MS) return null;
+    if (!this.isWitness || report === null || nowMs - this.#asked.atMs < TRANSFER_TIMEOUT_MS)
+      return null;
     const able = report.peers.filter(
       ({ node, state, mutual }) => state === "alive" && mutual && !this.#witnesses.includes(node),
     );

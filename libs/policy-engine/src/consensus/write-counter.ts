@@ -5,7 +5,7 @@
  * packet with a lower count than was heard is late, or from such a store: its word is not taken.
  */
 import type { MonotonicMs } from "@quorate/core";
-import type { Promised, StoredPromises } from "../io/store-identity.ts";
+import type { StoreCount, StoredPromises } from "../io/store-identity.ts";
 
 /**
  * A store that was found to be older goes on with a number that it cannot have reached. A thousand
@@ -13,34 +13,34 @@ import type { Promised, StoredPromises } from "../io/store-identity.ts";
  */
 const LEAP = 1_000_000_000;
 /** More than the members of a cluster and the stores that they had lately. */
-const HEARD_MAX = 256;
+const PEER_STORES_MAX = 256;
 /** What was heard is written with the next promise, or after so long. */
 const UNSAVED_MS = 1_000;
 
-export class Promises {
-  #made: number;
+export class WriteCounter {
+  #count: number;
   /** Who was heard last is the last one. */
-  readonly #heard: Map<string, number>;
+  readonly #peerCounts: Map<string, number>;
   #unsavedSinceMs: MonotonicMs | null = null;
 
   constructor({ made, heard }: StoredPromises = { made: 0, heard: {} }) {
-    this.#made = made;
-    this.#heard = new Map(Object.entries(heard));
+    this.#count = made;
+    this.#peerCounts = new Map(Object.entries(heard));
   }
 
   get made(): number {
-    return this.#made;
+    return this.#count;
   }
 
   /** For a write that holds a promise. */
   withOneMore(): StoredPromises {
-    this.#made += 1;
+    this.#count += 1;
     return this.toStore();
   }
 
   toStore(): StoredPromises {
     this.#unsavedSinceMs = null;
-    return { made: this.#made, heard: Object.fromEntries(this.#heard) };
+    return { made: this.#count, heard: Object.fromEntries(this.#peerCounts) };
   }
 
   /** Whether something that was heard must be written by itself. */
@@ -49,25 +49,26 @@ export class Promises {
   }
 
   /** False: that store has said more before. */
-  hear({ storeId, count }: Promised, nowMs: MonotonicMs): boolean {
-    const known = this.#heard.get(storeId) ?? 0;
+  observe({ storeId, count }: StoreCount, nowMs: MonotonicMs): boolean {
+    const known = this.#peerCounts.get(storeId) ?? 0;
     if (count <= known) return count === known;
-    this.#heard.delete(storeId);
-    this.#heard.set(storeId, count);
-    const [oldest] = this.#heard.keys();
-    if (this.#heard.size > HEARD_MAX && oldest !== undefined) this.#heard.delete(oldest);
+    this.#peerCounts.delete(storeId);
+    this.#peerCounts.set(storeId, count);
+    const [oldest] = this.#peerCounts.keys();
+    if (this.#peerCounts.size > PEER_STORES_MAX && oldest !== undefined)
+      this.#peerCounts.delete(oldest);
     this.#unsavedSinceMs ??= nowMs;
     return true;
   }
 
   /** To be told back. Null: nothing is known of that store. */
-  of(storeId: string): Promised | null {
-    const count = this.#heard.get(storeId);
+  of(storeId: string): StoreCount | null {
+    const count = this.#peerCounts.get(storeId);
     return count === undefined ? null : { storeId, count };
   }
 
   /** This store is older than `count`, or may be. */
   leapOver(count: number): void {
-    this.#made = Math.max(this.#made, count) + LEAP;
+    this.#count = Math.max(this.#count, count) + LEAP;
   }
 }

@@ -1,14 +1,14 @@
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { type Replica, applyCommand, createReplica, transientAttribute } from "@quorate/replica";
-import { Dampening } from "./attribute-dampening.ts";
+import { AttributeDampening } from "./attribute-dampening.ts";
 
 const DAMPEN_MS = 5_000;
 
 /** Three members that reach their router: `pingd` is 100 on each. */
 class Log {
   readonly replica: Replica;
-  readonly dampening = new Dampening();
+  readonly dampening = new AttributeDampening();
   #index = 1;
 
   constructor() {

@@ -17,7 +17,7 @@ import {
   withTransientAttributes,
 } from "@quorate/replica";
 
-export interface AttributeTold {
+export interface AttributeChange {
   readonly node: NodeName;
   readonly name: string;
   readonly value: string | null;
@@ -35,12 +35,12 @@ interface Unsettled {
   readonly values: Map<NodeName, { readonly before: string | null; readonly now: string | null }>;
 }
 
-export class Dampening {
+export class AttributeDampening {
   /** By the name of the attribute. */
   readonly #unsettled = new Map<string, Unsettled>();
 
   /** `cib` is that of before the change. True: the scheduler need not be asked yet. */
-  note(told: AttributeTold, cib: Cib, nowMs: MonotonicMs): boolean {
+  note(told: AttributeChange, cib: Cib, nowMs: MonotonicMs): boolean {
     const { node, name, value, dampenMs } = told;
     const known = this.#unsettled.get(name);
     if (dampenMs <= 0) {

@@ -19,29 +19,29 @@ import {
   type CommandOutcome,
   type LostNode,
   type Replica,
-  isSentenced,
+  hasFenceIntent,
 } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
-import type { Allowances } from "../liveness/pause-allowances.ts";
+import type { PauseAllowances } from "../liveness/pause-allowances.ts";
 import { DeviceRetries } from "./fencing/device-retries.ts";
 import { GatewayProbes } from "./fencing/gateway-probes.ts";
 import type { RecentChecks } from "./fencing/power-checks.ts";
-import { WaitedMembers } from "./view/suspect-members.ts";
-import { Dampening } from "./attribute-dampening.ts";
+import { SuspectMembers } from "./view/suspect-members.ts";
+import { AttributeDampening } from "./attribute-dampening.ts";
 import { Executors } from "./transition/executors.ts";
-import { FencedWatch } from "./fencing/fenced-node-monitor.ts";
-import { HandOver } from "./view/leadership-transfer.ts";
-import { HeardSince } from "./view/peer-contact-times.ts";
-import { OldNews } from "./view/stale-reports.ts";
+import { FencedNodeMonitor } from "./fencing/fenced-node-monitor.ts";
+import { LeadershipTransfer } from "./view/leadership-transfer.ts";
+import { PeerContactTimes } from "./view/peer-contact-times.ts";
+import { StaleReports } from "./view/stale-reports.ts";
 import { Planner } from "./transition/planner.ts";
 import { isProblemNote } from "../problems/problem-attributes.ts";
 import { isPrivateNote, withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
-import { isProofNote } from "../device-checks/check-schedule.ts";
+import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";
 import { excuseUnreached } from "./transition/executor-reachability.ts";
-import { type RunContext, Runs } from "./transition/transition-controller.ts";
-import type { SpokenStores } from "../consensus/peer-stores.ts";
+import { type RunContext, TransitionController } from "./transition/transition-controller.ts";
+import type { PeerStores } from "../consensus/peer-stores.ts";
 import { type ViewProposal, proposeView, viewDiffers } from "./view/view-policy.ts";
-import { LastHeard } from "./fencing/watchdog-countdown.ts";
+import { LastHeartbeats } from "./fencing/watchdog-countdown.ts";
 import type { DcConfig } from "../io/engine-config.ts";
 
 /**
@@ -52,18 +52,18 @@ const TICK_GAP_MS_MAX = 500;
 /**
  * What every new DC needs to hear of the executors, and nodes that are lost together of each other.
  */
-const HASTE_MS = 500;
+const CLAIM_GRACE_MS = 500;
 /** A view that was not applied within this time was lost with a leader: it is proposed again. */
-const PROPOSAL_PATIENCE_MS = 3_000;
+const PROPOSAL_TIMEOUT_MS = 3_000;
 
 interface Leading {
   readonly term: number;
   readonly sinceMs: MonotonicMs;
   readonly executors: Executors;
   readonly planner: Planner;
-  readonly handOver: HandOver;
-  readonly dampening: Dampening;
-  readonly waited: WaitedMembers;
+  readonly transfer: LeadershipTransfer;
+  readonly dampening: AttributeDampening;
+  readonly suspectMembers: SuspectMembers;
   readonly probes: GatewayProbes;
   readonly deviceRetries: DeviceRetries;
   viewProposedAtMs: number | null;
@@ -74,15 +74,15 @@ type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K 
 export class Dc {
   readonly #config: DcConfig;
   readonly #replica: Replica;
-  readonly #stores: SpokenStores;
-  readonly #allowances: Allowances;
+  readonly #stores: PeerStores;
+  readonly #allowances: PauseAllowances;
   /** Since when this node's present membership process listens. */
   #listeningSinceMs: number;
-  readonly #runs: Runs;
-  readonly #watch: FencedWatch = new FencedWatch();
-  readonly #heard: HeardSince = new HeardSince();
-  readonly #lastHeard: LastHeard = new LastHeard();
-  readonly #oldNews: OldNews = new OldNews();
+  readonly #transitions: TransitionController;
+  readonly #fencedNodes: FencedNodeMonitor = new FencedNodeMonitor();
+  readonly #contactTimes: PeerContactTimes = new PeerContactTimes();
+  readonly #lastHeartbeats: LastHeartbeats = new LastHeartbeats();
+  readonly #staleReports: StaleReports = new StaleReports();
   readonly #recentChecks: RecentChecks = new Map();
   #report: MembershipReport | null = null;
   #tickedAtMs: MonotonicMs | null = null;
@@ -97,8 +97,8 @@ export class Dc {
   constructor(options: {
     config: DcConfig;
     replica: Replica;
-    stores: SpokenStores;
-    allowances: Allowances;
+    stores: PeerStores;
+    allowances: PauseAllowances;
     startedAtMs: number;
   }) {
     this.#config = options.config;
@@ -108,7 +108,7 @@ export class Dc {
     this.#cibBefore = options.replica.cib;
     this.#listeningSinceMs = options.startedAtMs;
     const { node, session, nodeActionLimit } = options.config;
-    this.#runs = new Runs({
+    this.#transitions = new TransitionController({
       node,
       session,
       nodeActionLimit,
@@ -150,7 +150,7 @@ export class Dc {
     this.#cibBefore = replica.cib;
     const allowances = this.#allowances;
     const recentChecks = this.#recentChecks;
-    const name = this.#runs.nameOf(term);
+    const name = this.#transitions.nameOf(term);
     const executors = new Executors({
       node,
       term,
@@ -159,7 +159,7 @@ export class Dc {
       ports: {
         emit,
         want: this.#want,
-        runs: this.#runs,
+        transitions: this.#transitions,
         nextToken: () => ++this.#requestToken,
         allowsPauses: () => allowances.allowsPauses,
       },
@@ -168,21 +168,29 @@ export class Dc {
       term,
       sinceMs: time.nowMs,
       executors,
-      waited: new WaitedMembers({ node, name, replica, allowances, recentChecks, executors, emit }),
+      suspectMembers: new SuspectMembers({
+        node,
+        name,
+        replica,
+        allowances,
+        recentChecks,
+        executors,
+        emit,
+      }),
       probes: new GatewayProbes(),
       deviceRetries: new DeviceRetries({ name, replica }),
       planner: new Planner({ session, emit, nextToken: () => ++this.#token }),
-      handOver: new HandOver({ session, replica, rules: this.#config, emit }),
-      dampening: new Dampening(),
+      transfer: new LeadershipTransfer({ session, replica, rules: this.#config, emit }),
+      dampening: new AttributeDampening(),
       viewProposedAtMs: null,
     };
-    this.#runs.closeOpenFences(time);
+    this.#transitions.closeOpenFences(time);
     this.#advance(time);
   }
 
   stepDown(): void {
     this.#leading = null;
-    this.#runs.abandon();
+    this.#transitions.abandon();
   }
 
   onMembership(report: MembershipReport, time: Time): void {
@@ -190,16 +198,16 @@ export class Dc {
       this.#listeningSinceMs = time.nowMs;
     }
     this.#report = report;
-    this.#oldNews.step(time.nowMs);
-    this.#oldNews.onReport(time.nowMs);
-    this.#watch.onReport(report, this.#replica, time.nowMs);
-    this.#heard.onReport(report, this.#replica.nodes, time.nowMs);
-    this.#lastHeard.onReport(report, time.nowMs);
+    this.#staleReports.step(time.nowMs);
+    this.#staleReports.onReport(time.nowMs);
+    this.#fencedNodes.onReport(report, this.#replica, time.nowMs);
+    this.#contactTimes.onReport(report, this.#replica.nodes, time.nowMs);
+    this.#lastHeartbeats.onReport(report, time.nowMs);
     this.#advance(time);
   }
 
   tick(time: Time): void {
-    this.#oldNews.step(time.nowMs);
+    this.#staleReports.step(time.nowMs);
     const gapMs = time.nowMs - (this.#tickedAtMs ?? time.nowMs);
     this.#tickedAtMs = time.nowMs;
     const leading = this.#leading;
@@ -215,7 +223,7 @@ export class Dc {
     const [settled] = leading.dampening.settled(time.nowMs);
     if (settled !== undefined) this.#want(`attribute ${settled} changed`);
     const proposedAtMs = leading.viewProposedAtMs ?? time.nowMs;
-    if (time.nowMs - proposedAtMs > PROPOSAL_PATIENCE_MS) leading.viewProposedAtMs = null;
+    if (time.nowMs - proposedAtMs > PROPOSAL_TIMEOUT_MS) leading.viewProposedAtMs = null;
     this.#advance(time);
   }
 
@@ -237,11 +245,11 @@ export class Dc {
     if (leading === null) return;
     const probe = leading.probes.onReply(reply);
     if (probe?.kind === "answered") {
-      if (this.#runs.awaitsFenceReply(probe.order.request.fenceId)) this.#emit(probe.order);
+      if (this.#transitions.awaitsFenceReply(probe.order.request.fenceId)) this.#emit(probe.order);
       return;
     }
-    this.#runs.onFenceReply(probe?.reply ?? reply, this.#context(leading), time);
-    if (leading.waited.onFenceReply(reply, time)) this.#advance(time);
+    this.#transitions.onFenceReply(probe?.reply ?? reply, this.#context(leading), time);
+    if (leading.suspectMembers.onFenceReply(reply, time)) this.#advance(time);
   }
 
   /** Replaces an order to cut power by a probe, if its gateway might be paused. */
@@ -257,12 +265,12 @@ export class Dc {
     const leading = this.#leading;
     const trigger = leading?.planner.onDecision(token, decision) ?? null;
     if (leading === null || trigger === null) return;
-    this.#runs.renewDelays();
+    this.#transitions.renewDelays();
     // Something changed while the scheduler thought: its answer is about a world that is gone.
     if (leading.planner.wanted === null) {
-      const { term, waited } = leading;
-      const restrict = (graph: Graph): HeldPlan => waited.unresponsive.restrict(graph);
-      this.#runs.start({ decision, trigger, term, restrict }, time);
+      const { term, suspectMembers } = leading;
+      const restrict = (graph: Graph): HeldPlan => suspectMembers.unresponsive.restrict(graph);
+      this.#transitions.start({ decision, trigger, term, restrict }, time);
     }
     this.#advance(time);
   }
@@ -288,10 +296,10 @@ export class Dc {
         this.#onResults(leading, command, time);
         break;
       case "fenceStarted":
-        this.#runs.onFenceStarted(command.fenceId, this.#context(leading), time);
+        this.#transitions.onFenceStarted(command.fenceId, this.#context(leading), time);
         break;
       case "fenceEnded":
-        this.#runs.onFenceEnded(command, time);
+        this.#transitions.onFenceEnded(command, time);
         break;
       case "fenceConfirmed":
       case "cib":
@@ -299,11 +307,11 @@ export class Dc {
         this.#onChange(leading, command, outcome, time);
         break;
       case "attribute": {
-        if (outcome.error === null) leading.waited.onAttribute(command, time);
+        if (outcome.error === null) leading.suspectMembers.onAttribute(command, time);
         if (isPrivateNote(command)) break;
-        const told = { ...command, dampenMs: command.dampenMs ?? 0 };
+        const change = { ...command, dampenMs: command.dampenMs ?? 0 };
         const isStored = outcome.error === null;
-        if (isStored && leading.dampening.note(told, cibBefore, time.nowMs)) break;
+        if (isStored && leading.dampening.note(change, cibBefore, time.nowMs)) break;
         this.#onChange(leading, command, outcome, time);
         break;
       }
@@ -330,7 +338,7 @@ export class Dc {
   #onResults({ executors }: Leading, command: CommandOf<"results">, time: Time): void {
     const { node, session, reportSequence: sequence, results } = command;
     executors.acknowledge({ node, session, sequence });
-    for (const result of results) this.#runs.onResult(node, result, time);
+    for (const result of results) this.#transitions.onResult(node, result, time);
   }
 
   #onChange(
@@ -339,76 +347,78 @@ export class Dc {
     outcome: CommandOutcome,
     time: Time,
   ): void {
-    if (isProofNote(command) || isProblemNote(command)) return;
-    const mine = command.requestId.startsWith(`${this.#runs.nameOf(leading.term)}/`);
-    if (mine && this.#runs.onProposalApplied(command.requestId, time)) return;
+    if (isDeviceCheckRecord(command) || isProblemNote(command)) return;
+    const mine = command.requestId.startsWith(`${this.#transitions.nameOf(leading.term)}/`);
+    if (mine && this.#transitions.onProposalApplied(command.requestId, time)) return;
     if (outcome.error !== null) return;
     if (mine) this.#want(`${command.kind} of an earlier transition`);
     else if (command.kind === "cib")
-      leading.planner.onChange(`${command.by} changed the CIB`, this.#runs.running, time);
+      leading.planner.onChange(`${command.by} changed the CIB`, this.#transitions.running, time);
     else this.#want(`${command.kind} by request`);
   }
 
   /** What follows from the state as it is now; called after everything that happens. */
   #advance(time: Time): void {
-    this.#oldNews.step(time.nowMs);
+    this.#staleReports.step(time.nowMs);
     const leading = this.#leading;
     const report = this.#report;
     if (leading === null) return;
-    const { planner, executors, waited } = leading;
-    waited.unresponsive.noteUnclaimed(executors.unclaimed);
-    if (report === null || !report.connectedQuorum || this.#oldNews.isAll) return;
-    const givenUp = this.#considerHandOver(leading, report, time);
-    const uncommandable = waited.lostExecutors(givenUp, report, time);
+    const { planner, executors, suspectMembers } = leading;
+    suspectMembers.unresponsive.noteUnclaimed(executors.unclaimed);
+    if (report === null || !report.connectedQuorum || this.#staleReports.isLatestStale) return;
+    const givenUp = this.#considerTransfer(leading, report, time);
+    const uncommandable = suspectMembers.lostExecutors(givenUp, report, time);
     const proposal = proposeView({
       replica: this.#replica,
       report,
       nowMs: time.nowMs,
       startedAtMs: this.#listeningSinceMs,
       leadingSinceMs: leading.sinceMs,
-      heardSinceMs: (node) => this.#heard.of(node),
-      addedAtMs: (node) => this.#heard.addedAt(node),
+      reachableSinceMs: (node) => this.#contactTimes.of(node),
+      addedAtMs: (node) => this.#contactTimes.addedAt(node),
       storeOf: (node) => this.#stores.of(node, time.nowMs),
       ownView: leading.executors.authority !== null,
       uncommandable,
-      contradicted: this.#watch.contradicted,
+      contradicted: this.#fencedNodes.contradicted,
       closed: leading.executors.closed,
       allowances: this.#allowances,
       rules: this.#config,
     });
     this.#awaited = proposal.awaited;
-    const change = waited.update(report, proposal.gone, time);
+    const change = suspectMembers.update(report, proposal.gone, time);
     if (change !== null) planner.want(change);
     const isViewChanging = this.#changeView(leading, proposal, time);
     if (!isViewChanging) {
-      if (planner.wanted !== null) this.#runs.abort(planner.wanted, time);
-      this.#runs.advance(this.#context(leading), time);
+      if (planner.wanted !== null) this.#transitions.abort(planner.wanted, time);
+      this.#transitions.advance(this.#context(leading), time);
     }
     const authority = executors.authority ?? { term: leading.term, view: 0 };
-    waited.checkPower(authority, this.#runs.devicesInUse, time);
+    suspectMembers.checkPower(authority, this.#transitions.devicesInUse, time);
     if (isViewChanging) return;
-    if (this.#runs.running || !planner.isDue(time) || !this.#mayDecide(leading)) return;
-    const transition = this.#runs.nextTransition;
-    const cib = withoutPrivateAttributes(leading.dampening.asBefore(this.#runs.outline(time)));
-    planner.ask({ cib: waited.unresponsive.withBans(cib), transition }, time);
+    if (this.#transitions.running || !planner.isDue(time) || !this.#mayDecide(leading)) return;
+    const transition = this.#transitions.nextTransition;
+    const cib = withoutPrivateAttributes(
+      leading.dampening.asBefore(this.#transitions.schedulerInput(time)),
+    );
+    planner.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
   }
 
   /** Returns the nodes that cannot be commanded, and for which no other DC is to be tried. */
-  #considerHandOver(
-    { executors, handOver, sinceMs, waited }: Leading,
+  #considerTransfer(
+    { executors, transfer, sinceMs, suspectMembers }: Leading,
     report: MembershipReport,
     time: Time,
   ): ReadonlyMap<NodeName, string> {
     const reach = { replica: this.#replica, report, leading: executors, rules: this.#config };
     const unreached = excuseUnreached(reach, time.nowMs);
-    const uncommandable = waited.unreachable;
-    const isOver = isSentenced(this.#replica, report);
-    const sentenced = isOver && this.#runs.fencingIdle;
-    const leaves = this.#runs.isLeaving(report.node);
-    const isDue = executors.isUrgent && time.nowMs - sinceMs > HASTE_MS;
+    const uncommandable = suspectMembers.unreachable;
+    const isOver = hasFenceIntent(this.#replica, report);
+    const mustBeFenced = isOver && this.#transitions.fencingIdle;
+    const leaves = this.#transitions.isLeaving(report.node);
+    const isDue = executors.isUrgent && time.nowMs - sinceMs > CLAIM_GRACE_MS;
     const missing = isDue ? executors.missing : [];
-    return handOver.consider(
-      { report, sentenced, leaves, uncommandable, unreached, missing },
+    return transfer.consider(
+      { report, mustBeFenced, leaves, uncommandable, unreached, missing },
       time,
     );
   }
@@ -427,14 +437,19 @@ export class Dc {
   }
 
   /** Nothing is decided while a cold start waits for nodes. */
-  #mayDecide({ executors, waited }: Leading): boolean {
+  #mayDecide({ executors, suspectMembers }: Leading): boolean {
     if (executors.authority === null || this.#awaited.length > 0) return false;
-    return executors.missing.every((node) => waited.unresponsive.has(node));
+    return executors.missing.every((node) => suspectMembers.unresponsive.has(node));
   }
 
-  #context({ term, executors, waited }: Leading): RunContext {
+  #context({ term, executors, suspectMembers }: Leading): RunContext {
     const { authority } = executors;
-    return { term, authority, heard: this.#lastHeard, gateways: waited.responsive };
+    return {
+      term,
+      authority,
+      heartbeats: this.#lastHeartbeats,
+      gateways: suspectMembers.responsive,
+    };
   }
 
   readonly #emit = (effect: DcEffect): void => {

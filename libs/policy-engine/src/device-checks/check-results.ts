@@ -9,36 +9,36 @@ import {
   formatDeviceCheck,
 } from "@quorate/fencing-gateway";
 import { type Command, ownAlarm } from "@quorate/replica";
-import type { FencingProof } from "./fence-test.ts";
+import type { DeviceCheckResult } from "./fence-test.ts";
 
 type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
 type WithoutId<C> = Omit<C, "requestId">;
 /** To be put into the log in this order, each with an id of its own. */
-export type ProofChange = WithoutId<CommandOf<"alarm">> | WithoutId<CommandOf<"attribute">>;
+export type DeviceCheckCommand = WithoutId<CommandOf<"alarm">> | WithoutId<CommandOf<"attribute">>;
 
 export interface CheckedNode {
   readonly node: NodeName;
   readonly before: DeviceCheckRecord | null;
-  readonly proofs: readonly FencingProof[];
+  readonly results: readonly DeviceCheckResult[];
 }
 
 /** A device that cannot report the power status counts as working, as it does when it fences. */
 export function isPlanProven(
   plan: readonly FenceLevel[],
-  proofs: readonly FencingProof[],
+  results: readonly DeviceCheckResult[],
 ): boolean {
   const isProven = (device: FenceDevice): boolean =>
-    !canConfirm(device) || proofs.some((one) => one.device === device.id && one.isProven);
+    !canConfirm(device) || results.some((one) => one.device === device.id && one.isProven);
   return plan.some((level) => level.every((part) => part.some(isProven)));
 }
 
 export function provenChanges(
-  { node, before, proofs }: CheckedNode,
+  { node, before, results }: CheckedNode,
   atMs: number,
-): readonly ProofChange[] {
+): readonly DeviceCheckCommand[] {
   const attribute = attributeOf(node, { provenAtMs: atMs, failedSinceMs: null, detail: "" }, atMs);
   if ((before?.failedSinceMs ?? null) === null) return [attribute];
-  const message = `${node} can be fenced again: ${wordsOf(proofs, true)}`;
+  const message = `${node} can be fenced again: ${resultsText(results, true)}`;
   const head = {
     kind: "alarm",
     atMs,
@@ -49,32 +49,32 @@ export function provenChanges(
 }
 
 export function failedChanges(
-  { node, before, proofs }: CheckedNode,
+  { node, before, results }: CheckedNode,
   atMs: number,
-): readonly ProofChange[] {
-  const detail = wordsOf(proofs, false);
+): readonly DeviceCheckCommand[] {
+  const detail = resultsText(results, false);
   const message =
     `${node} cannot be fenced at present: ${detail}. ` +
     "If it is lost, nothing of it is started elsewhere until a device confirms that it is off";
   const event = ownAlarm("fencing.unproven", {});
   const head = { kind: "alarm", atMs, severity: "error", ...event } as const;
-  const proof = { provenAtMs: before?.provenAtMs ?? null, failedSinceMs: atMs, detail };
-  return [{ ...head, node, resource: null, message }, attributeOf(node, proof, atMs)];
+  const result = { provenAtMs: before?.provenAtMs ?? null, failedSinceMs: atMs, detail };
+  return [{ ...head, node, resource: null, message }, attributeOf(node, result, atMs)];
 }
 
-function attributeOf(node: NodeName, proof: DeviceCheckRecord, atMs: number): ProofChange {
+function attributeOf(node: NodeName, result: DeviceCheckRecord, atMs: number): DeviceCheckCommand {
   return {
     kind: "attribute",
     atMs,
     node,
     name: DEVICE_CHECK_ATTRIBUTE,
-    value: formatDeviceCheck(proof),
+    value: formatDeviceCheck(result),
   };
 }
 
-function wordsOf(proofs: readonly FencingProof[], isProven: boolean): string {
-  return proofs
-    .filter((proof) => proof.isProven === isProven)
+function resultsText(results: readonly DeviceCheckResult[], isProven: boolean): string {
+  return results
+    .filter((result) => result.isProven === isProven)
     .map(({ device, gateway, detail }) => `${device} by ${gateway}: ${detail}`)
     .join("; ");
 }

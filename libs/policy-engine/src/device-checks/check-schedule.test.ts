@@ -1,8 +1,8 @@
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
-import { ProofWatch, proofOf } from "./check-schedule.ts";
-import { proofWarnings } from "./check-warnings.ts";
+import { DeviceCheckSchedule, lastDeviceCheck } from "./check-schedule.ts";
+import { deviceCheckWarnings } from "./check-warnings.ts";
 
 const MINUTE = 60_000;
 const INTERVAL = 60 * MINUTE;
@@ -26,14 +26,14 @@ function cibOf(resources: string): Replica["cib"] {
 }
 
 /** A DC that is asked every second what is due; every question is answered at once. */
-class Scene {
+class Harness {
   readonly replica: Replica;
   readonly asked: string[] = [];
   readonly written: Command[] = [];
   /** Devices that do not answer. */
   readonly broken = new Set<string>();
   nowMs = 0;
-  #watch = new ProofWatch({ intervalMs: INTERVAL });
+  #watch = new DeviceCheckSchedule({ intervalMs: INTERVAL });
 
   constructor(resources = device("pdu", "a b c")) {
     const names = ["a", "b", "c"];
@@ -48,7 +48,7 @@ class Scene {
 
   /** Another node leads from now on. */
   elect(): void {
-    this.#watch = new ProofWatch({ intervalMs: INTERVAL });
+    this.#watch = new DeviceCheckSchedule({ intervalMs: INTERVAL });
   }
 
   run(forMs: number): void {
@@ -60,8 +60,8 @@ class Scene {
       const isProven = !this.broken.has(step.device.id);
       this.asked.push(`${node} ${step.device.id} at ${this.nowMs / 1_000}`);
       const detail = isProven ? "power on" : "no answer";
-      const proof = { node, device: step.device.id, gateway, isProven, detail };
-      for (const change of this.#watch.onProof(this.replica, proof, time)) {
+      const result = { node, device: step.device.id, gateway, isProven, detail };
+      for (const change of this.#watch.onResult(this.replica, result, time)) {
         const command = { ...change, requestId: `r${this.written.length}` };
         this.written.push(command);
         const { error } = applyCommand(this.replica, this.replica.applied + 1, command);
@@ -71,47 +71,53 @@ class Scene {
   }
 
   warnings(atMs = this.nowMs): readonly string[] {
-    return proofWarnings(this.replica, { intervalMs: INTERVAL, wallMs: WALL + atMs });
+    return deviceCheckWarnings(this.replica, { intervalMs: INTERVAL, wallMs: WALL + atMs });
   }
 }
 
 test("every node is proven soon after the election, then once in an interval, spread out", () => {
-  const scene = new Scene();
-  scene.run(MINUTE);
-  expect(scene.asked).toEqual(["a pdu at 10", "b pdu at 12", "c pdu at 14"]);
-  expect(proofOf(scene.replica, "b")).toEqual({
+  const harness = new Harness();
+  harness.run(MINUTE);
+  expect(harness.asked).toEqual(["a pdu at 10", "b pdu at 12", "c pdu at 14"]);
+  expect(lastDeviceCheck(harness.replica, "b")).toEqual({
     provenAtMs: WALL + 12_000,
     failedSinceMs: null,
     detail: "",
   });
-  scene.run(2 * INTERVAL - MINUTE);
-  expect(scene.asked.slice(3).map((line) => line.split(" ")[0])).toEqual(["a", "b", "c", "a", "b"]);
-  expect(scene.events).toEqual([]);
-  expect(scene.warnings()).toEqual([]);
+  harness.run(2 * INTERVAL - MINUTE);
+  expect(harness.asked.slice(3).map((line) => line.split(" ")[0])).toEqual([
+    "a",
+    "b",
+    "c",
+    "a",
+    "b",
+  ]);
+  expect(harness.events).toEqual([]);
+  expect(harness.warnings()).toEqual([]);
 });
 
 test("a new DC proves everything again, and writes nothing that is known", () => {
-  const scene = new Scene();
-  scene.run(MINUTE);
-  expect(scene.written).toHaveLength(3);
-  scene.elect();
-  scene.run(MINUTE);
-  expect(scene.asked).toHaveLength(6);
-  expect(scene.written).toHaveLength(3);
+  const harness = new Harness();
+  harness.run(MINUTE);
+  expect(harness.written).toHaveLength(3);
+  harness.elect();
+  harness.run(MINUTE);
+  expect(harness.asked).toHaveLength(6);
+  expect(harness.written).toHaveLength(3);
 });
 
 test("changed devices are proven soon; another change of the configuration asks nobody", () => {
-  const scene = new Scene();
-  scene.run(MINUTE);
-  scene.replica.cib = {
-    ...scene.replica.cib,
+  const harness = new Harness();
+  harness.run(MINUTE);
+  harness.replica.cib = {
+    ...harness.replica.cib,
     root: cibOf(`<!-- moved -->\n${device("pdu", "a b c")}`).root,
   };
-  scene.run(MINUTE);
-  expect(scene.asked).toHaveLength(3);
-  scene.replica.cib = { ...scene.replica.cib, root: cibOf(device("new", "a b c")).root };
-  scene.run(MINUTE);
-  expect(scene.asked.slice(3).map((line) => line.split(" at ")[0])).toEqual([
+  harness.run(MINUTE);
+  expect(harness.asked).toHaveLength(3);
+  harness.replica.cib = { ...harness.replica.cib, root: cibOf(device("new", "a b c")).root };
+  harness.run(MINUTE);
+  expect(harness.asked.slice(3).map((line) => line.split(" at ")[0])).toEqual([
     "a new",
     "b new",
     "c new",
@@ -119,46 +125,46 @@ test("changed devices are proven soon; another change of the configuration asks 
 });
 
 test("one event when the way fails twice in a row, one when it works again", () => {
-  const scene = new Scene(device("one", "a") + device("two", "b") + device("three", "c"));
-  scene.run(MINUTE / 2);
-  scene.broken.add("two");
-  scene.run(INTERVAL);
-  expect(scene.events).toEqual(["fencing.unproven b"]);
-  scene.run(INTERVAL);
-  expect(scene.events, "however often it was tried").toEqual(["fencing.unproven b"]);
-  expect(scene.warnings()).toEqual([
+  const harness = new Harness(device("one", "a") + device("two", "b") + device("three", "c"));
+  harness.run(MINUTE / 2);
+  harness.broken.add("two");
+  harness.run(INTERVAL);
+  expect(harness.events).toEqual(["fencing.unproven b"]);
+  harness.run(INTERVAL);
+  expect(harness.events, "however often it was tried").toEqual(["fencing.unproven b"]);
+  expect(harness.warnings()).toEqual([
     expect.stringMatching(
       /^b CANNOT BE FENCED for \d+ min now: two by a: no answer\. If it is lost/,
     ),
   ]);
-  scene.broken.clear();
-  scene.run(10 * MINUTE);
-  expect(scene.events).toEqual(["fencing.unproven b", "fencing.proven b"]);
-  expect(scene.warnings()).toEqual([]);
+  harness.broken.clear();
+  harness.run(10 * MINUTE);
+  expect(harness.events).toEqual(["fencing.unproven b", "fencing.proven b"]);
+  expect(harness.warnings()).toEqual([]);
 });
 
 test("one answer that did not come is no news", () => {
-  const scene = new Scene();
-  scene.broken.add("pdu");
-  scene.run(15_000);
-  expect(scene.asked).toHaveLength(3);
-  scene.broken.clear();
-  scene.run(MINUTE);
-  expect(scene.events).toEqual([]);
-  expect(proofOf(scene.replica, "a")).toMatchObject({ failedSinceMs: null });
+  const harness = new Harness();
+  harness.broken.add("pdu");
+  harness.run(15_000);
+  expect(harness.asked).toHaveLength(3);
+  harness.broken.clear();
+  harness.run(MINUTE);
+  expect(harness.events).toEqual([]);
+  expect(lastDeviceCheck(harness.replica, "a")).toMatchObject({ failedSinceMs: null });
 });
 
 test("one of two devices is enough, as it is for the fencing", () => {
-  const scene = new Scene(device("one", "a b c") + device("two", "a b c"));
-  scene.broken.add("one");
-  scene.run(INTERVAL);
-  expect(scene.events).toEqual([]);
-  expect(scene.warnings()).toEqual([]);
+  const harness = new Harness(device("one", "a b c") + device("two", "a b c"));
+  harness.broken.add("one");
+  harness.run(INTERVAL);
+  expect(harness.events).toEqual([]);
+  expect(harness.warnings()).toEqual([]);
 });
 
 test("nobody asks a device while a node is being fenced", () => {
-  const scene = new Scene();
-  const { replica } = scene;
+  const harness = new Harness();
+  const { replica } = harness;
   const head = { atMs: WALL, fenceId: "f", action: "off", gateway: "a", reason: "lost" } as const;
   const started = {
     ...head,
@@ -168,39 +174,39 @@ test("nobody asks a device while a node is being fenced", () => {
     devices: ["pdu"],
   } as const;
   applyCommand(replica, 1, started);
-  scene.run(MINUTE);
-  expect(scene.asked).toEqual([]);
+  harness.run(MINUTE);
+  expect(harness.asked).toEqual([]);
   const ended = { kind: "fenceEnded", atMs: WALL, fenceId: "f", outcome: "failed" } as const;
   applyCommand(replica, 2, { ...ended, device: null, detail: "" });
-  scene.run(MINUTE);
-  expect(scene.asked).not.toEqual([]);
+  harness.run(MINUTE);
+  expect(harness.asked).not.toEqual([]);
 });
 
 test("plug-ins that cannot say whether a machine has power are left alone", () => {
-  const scene = new Scene(device("ipmi", "a b c", "external/ssh"));
-  scene.run(INTERVAL);
-  expect(scene.asked).toEqual([]);
-  expect(scene.warnings(10 * INTERVAL)).toEqual([]);
+  const harness = new Harness(device("ipmi", "a b c", "external/ssh"));
+  harness.run(INTERVAL);
+  expect(harness.asked).toEqual([]);
+  expect(harness.warnings(10 * INTERVAL)).toEqual([]);
 });
 
 test("a proof that is not renewed counts no more", () => {
-  const scene = new Scene();
-  scene.run(MINUTE);
-  expect(scene.warnings(2 * INTERVAL)).toEqual([]);
-  expect(scene.warnings(4 * INTERVAL)).toEqual([
+  const harness = new Harness();
+  harness.run(MINUTE);
+  expect(harness.warnings(2 * INTERVAL)).toEqual([]);
+  expect(harness.warnings(4 * INTERVAL)).toEqual([
     "The way to fence a was last proven 4 h ago: `quorate fence rehearse` proves it now",
     expect.stringMatching(/^The way to fence b /),
     expect.stringMatching(/^The way to fence c /),
   ]);
-  expect(new Scene().warnings(4 * INTERVAL)[0]).toMatch(/^The way to fence a was never proven/);
+  expect(new Harness().warnings(4 * INTERVAL)[0]).toMatch(/^The way to fence a was never proven/);
 });
 
 test("a failure that a manual rehearsal recorded is checked again within a minute", () => {
-  const scene = new Scene();
-  scene.run(MINUTE);
+  const harness = new Harness();
+  harness.run(MINUTE);
   const failed = { node: "c", name: "fencing-proof", value: "failed=5 no answer" };
   const command = { kind: "attribute", atMs: 1, requestId: "manual", ...failed } as const;
-  applyCommand(scene.replica, scene.replica.applied + 1, command);
-  scene.run(MINUTE);
-  expect(scene.events).toEqual(["fencing.proven c"]);
+  applyCommand(harness.replica, harness.replica.applied + 1, command);
+  harness.run(MINUTE);
+  expect(harness.events).toEqual(["fencing.proven c"]);
 });

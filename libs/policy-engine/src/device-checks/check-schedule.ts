@@ -19,12 +19,12 @@ import {
 import { type Command, type Replica, nodeState, transientAttributes } from "@quorate/replica";
 import {
   type CheckedNode,
-  type ProofChange,
+  type DeviceCheckCommand,
   failedChanges,
   isPlanProven,
   provenChanges,
 } from "./check-results.ts";
-import { type FencingProof, type RehearsalStep, planRehearsal } from "./fence-test.ts";
+import { type DeviceCheckResult, type FenceTestStep, planFenceTest } from "./fence-test.ts";
 
 /** After an election, or a change of the devices: both seldom come alone. */
 const SETTLE_MS = 10_000;
@@ -35,20 +35,20 @@ const RETRY_MS_MAX = 300_000;
 /** One answer that does not come may be chance. */
 const FAILURES_MIN = 2;
 
-interface Trial {
+interface NodeCheck {
   readonly node: NodeName;
   readonly plan: readonly FenceLevel[];
-  readonly left: RehearsalStep[];
-  readonly proofs: FencingProof[];
+  readonly left: FenceTestStep[];
+  readonly results: DeviceCheckResult[];
 }
 
-export class ProofWatch {
+export class DeviceCheckSchedule {
   readonly #intervalMs: number;
   /** When each member is due; who is not in it is due at once. */
   #dueMs = new Map<NodeName, MonotonicMs>();
   #failures = new Map<NodeName, number>();
   #notBeforeMs: MonotonicMs | null = null;
-  #trial: Trial | null = null;
+  #check: NodeCheck | null = null;
   /** The configuration that was looked at last, and what it says of devices. */
   #seen: XmlElement | null = null;
   #devices = "";
@@ -58,40 +58,40 @@ export class ProofWatch {
   }
 
   /** This node is not the DC, or not any more. */
-  rest(): void {
+  reset(): void {
     this.#dueMs = new Map();
     this.#failures = new Map();
     this.#notBeforeMs = null;
-    this.#trial = null;
+    this.#check = null;
   }
 
-  /** The question that is due; null: none is. Each is answered by `onProof` before the next. */
-  next(replica: Replica, { nowMs }: Time): RehearsalStep | null {
+  /** The question that is due; null: none is. Each is answered by `onResult` before the next. */
+  next(replica: Replica, { nowMs }: Time): FenceTestStep | null {
     this.#notBeforeMs ??= nowMs + SETTLE_MS;
     if (this.#haveDevicesChanged(replica)) {
       this.#dueMs = new Map();
-      this.#trial = null;
+      this.#check = null;
       this.#notBeforeMs = nowMs + SETTLE_MS;
     }
     if (nowMs < this.#notBeforeMs || !isFencingEnabled(replica.cib.root)) return null;
     if (replica.fences.some(({ outcome }) => outcome === "pending")) return null;
-    this.#trial ??= this.#begin(replica, nowMs);
-    return this.#trial?.left[0] ?? null;
+    this.#check ??= this.#begin(replica, nowMs);
+    return this.#check?.left[0] ?? null;
   }
 
   /** What the answer changes; most change nothing. */
-  onProof(replica: Replica, proof: FencingProof, time: Time): readonly ProofChange[] {
-    const trial = this.#trial;
-    if (trial === null || trial.left[0]?.target !== proof.node) return [];
-    trial.left.shift();
-    trial.proofs.push(proof);
-    if (trial.left.length > 0) return [];
-    this.#trial = null;
+  onResult(replica: Replica, result: DeviceCheckResult, time: Time): readonly DeviceCheckCommand[] {
+    const check = this.#check;
+    if (check === null || check.left[0]?.target !== result.node) return [];
+    check.left.shift();
+    check.results.push(result);
+    if (check.left.length > 0) return [];
+    this.#check = null;
     this.#notBeforeMs = time.nowMs + PAUSE_MS;
-    return this.#judge(replica, trial, time);
+    return this.#judge(replica, check, time);
   }
 
-  #begin(replica: Replica, nowMs: MonotonicMs): Trial | null {
+  #begin(replica: Replica, nowMs: MonotonicMs): NodeCheck | null {
     const members = replica.view.members.map(({ node }) => node);
     for (const member of members) this.#adoptFailure(replica, member, nowMs);
     const dueOf = (node: NodeName): number => this.#dueMs.get(node) ?? Number.NEGATIVE_INFINITY;
@@ -101,10 +101,10 @@ export class ProofWatch {
     if (node === undefined) return null;
     const { cib } = replica;
     const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });
-    const left = planRehearsal(replica, null).steps.filter(
+    const left = planFenceTest(replica, null).steps.filter(
       ({ target, device }) => target === node && canConfirm(device),
     );
-    if (left.length > 0) return { node, plan, left, proofs: [] };
+    if (left.length > 0) return { node, plan, left, results: [] };
     // Nothing can switch it or say so, or nobody is there to ask: warnings tell that
     this.#dueMs.set(node, nowMs + RETRY_MS_MAX);
     return null;
@@ -114,17 +114,21 @@ export class ProofWatch {
   #adoptFailure(replica: Replica, node: NodeName, nowMs: MonotonicMs): void {
     const dueMs = this.#dueMs.get(node);
     if (dueMs === undefined || dueMs <= nowMs + RETRY_MS || this.#failures.has(node)) return;
-    if ((proofOf(replica, node)?.failedSinceMs ?? null) === null) return;
+    if ((lastDeviceCheck(replica, node)?.failedSinceMs ?? null) === null) return;
     this.#failures.set(node, 1);
     this.#dueMs.set(node, nowMs + RETRY_MS);
   }
 
-  #judge(replica: Replica, { node, plan, proofs }: Trial, time: Time): readonly ProofChange[] {
-    const before = proofOf(replica, node);
-    if (isPlanProven(plan, proofs)) {
+  #judge(
+    replica: Replica,
+    { node, plan, results }: NodeCheck,
+    time: Time,
+  ): readonly DeviceCheckCommand[] {
+    const before = lastDeviceCheck(replica, node);
+    if (isPlanProven(plan, results)) {
       this.#failures.delete(node);
       this.#dueMs.set(node, time.nowMs + this.#turnMs(replica, node));
-      return this.#tellProven({ node, before, proofs }, time);
+      return this.#recordSuccess({ node, before, results }, time);
     }
     const count = (this.#failures.get(node) ?? 0) + 1;
     this.#failures.set(node, count);
@@ -133,7 +137,7 @@ export class ProofWatch {
     const isKnown = before !== null && before.failedSinceMs !== null;
     return count < FAILURES_MIN || isKnown
       ? []
-      : failedChanges({ node, before, proofs }, time.wallMs);
+      : failedChanges({ node, before, results }, time.wallMs);
   }
 
   /** The first time each gets its place in the interval, and keeps it from then on. */
@@ -143,15 +147,15 @@ export class ProofWatch {
     return (this.#intervalMs * (place + 1)) / view.members.length;
   }
 
-  #tellProven(
-    { node, before, proofs }: CheckedNode,
+  #recordSuccess(
+    { node, before, results }: CheckedNode,
     { wallMs: atMs }: Time,
-  ): readonly ProofChange[] {
+  ): readonly DeviceCheckCommand[] {
     const hasFailed = before !== null && before.failedSinceMs !== null;
     const ageMs = atMs - (before?.provenAtMs ?? Number.NEGATIVE_INFINITY);
     // What is written costs every node a place in its log
     if (!hasFailed && ageMs >= 0 && ageMs < this.#intervalMs / 2) return [];
-    return provenChanges({ node, before, proofs }, atMs);
+    return provenChanges({ node, before, results }, atMs);
   }
 
   #haveDevicesChanged({ cib }: Replica): boolean {
@@ -168,7 +172,10 @@ export class ProofWatch {
   }
 }
 
-export function proofOf({ cib }: Pick<Replica, "cib">, node: NodeName): DeviceCheckRecord | null {
+export function lastDeviceCheck(
+  { cib }: Pick<Replica, "cib">,
+  node: NodeName,
+): DeviceCheckRecord | null {
   const state = nodeState(cib, node);
   return state === null
     ? null
@@ -176,6 +183,6 @@ export function proofOf({ cib }: Pick<Replica, "cib">, node: NodeName): DeviceCh
 }
 
 /** It is news for people: nothing has to be decided again, and nothing that is under way ends. */
-export function isProofNote(command: Command): boolean {
+export function isDeviceCheckRecord(command: Command): boolean {
   return command.kind === "attribute" && command.name === DEVICE_CHECK_ATTRIBUTE;
 }

@@ -39,7 +39,7 @@ function engineWith(initialCib: string): Engine {
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,
-      aloneGraceMs: 10_000,
+      noQuorumGraceMs: 10_000,
       initialCib,
       commandDeadTimeMs: 5_000,
       admitProgressMs: 2_000,

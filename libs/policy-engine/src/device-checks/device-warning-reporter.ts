@@ -4,23 +4,23 @@ import type { MonotonicMs } from "@quorate/core";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 
 /** Many changes in a row are looked at together. */
-const LOOK_MS = 1_000;
+const CHECK_INTERVAL_MS = 1_000;
 
-export class DeviceWatch {
+export class DeviceWarningReporter {
   /** The configuration that was looked at last. */
   #seen: XmlElement | null = null;
-  #lookedAtMs = Number.NEGATIVE_INFINITY;
-  #told: ReadonlySet<string> = new Set();
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
+  #logged: ReadonlySet<string> = new Set();
 
   /** Warnings that were not there before. Cheap while the configuration stays the same. */
-  news(cib: Cib, nowMs: MonotonicMs): readonly string[] {
+  newWarnings(cib: Cib, nowMs: MonotonicMs): readonly string[] {
     const configuration = child(cib.root, "configuration");
-    if (configuration === this.#seen || nowMs - this.#lookedAtMs < LOOK_MS) return [];
-    this.#lookedAtMs = nowMs;
+    if (configuration === this.#seen || nowMs - this.#checkedAtMs < CHECK_INTERVAL_MS) return [];
+    this.#checkedAtMs = nowMs;
     this.#seen = configuration;
     const warnings = fencingWarnings(cib.root).map(({ message }) => message);
-    const fresh = warnings.filter((message) => !this.#told.has(message));
-    this.#told = new Set(warnings);
+    const fresh = warnings.filter((message) => !this.#logged.has(message));
+    this.#logged = new Set(warnings);
     return fresh;
   }
 }

@@ -8,45 +8,50 @@ import {
   isFencingEnabled,
 } from "@quorate/fencing-gateway";
 import type { Replica } from "@quorate/replica";
-import { type ProofChange, failedChanges, isPlanProven, provenChanges } from "./check-results.ts";
-import { proofOf } from "./check-schedule.ts";
-import type { FencingProof } from "./fence-test.ts";
+import {
+  type DeviceCheckCommand,
+  failedChanges,
+  isPlanProven,
+  provenChanges,
+} from "./check-results.ts";
+import { lastDeviceCheck } from "./check-schedule.ts";
+import type { DeviceCheckResult } from "./fence-test.ts";
 
 /** `proofs` may cover only some devices: a node has failed only if the others could not fence it. */
-export function rehearsalChanges(
+export function fenceTestChanges(
   replica: Replica,
-  proofs: readonly FencingProof[],
+  results: readonly DeviceCheckResult[],
   atMs: number,
-): readonly ProofChange[] {
+): readonly DeviceCheckCommand[] {
   if (!isFencingEnabled(replica.cib.root)) return [];
   return replica.view.members.flatMap(({ node }) => {
-    const own = proofs.filter((proof) => proof.node === node);
-    return own.length === 0 ? [] : nodeChanges(replica, { node, proofs: own }, atMs);
+    const own = results.filter((result) => result.node === node);
+    return own.length === 0 ? [] : nodeChanges(replica, { node, results: own }, atMs);
   });
 }
 
 function nodeChanges(
   replica: Replica,
-  { node, proofs }: { readonly node: NodeName; readonly proofs: readonly FencingProof[] },
+  { node, results }: { readonly node: NodeName; readonly results: readonly DeviceCheckResult[] },
   atMs: number,
-): readonly ProofChange[] {
-  const before = proofOf(replica, node);
-  if (proofs.every(({ gateway }) => gateway === null)) {
+): readonly DeviceCheckCommand[] {
+  const before = lastDeviceCheck(replica, node);
+  if (results.every(({ gateway }) => gateway === null)) {
     // There is no device, or no node to ask it: the old result describes another cluster
     if (before === null) return [];
     return [{ kind: "attribute", atMs, node, name: DEVICE_CHECK_ATTRIBUTE, value: null }];
   }
   const { cib } = replica;
   const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });
-  const checked = { node, before, proofs };
-  if (isPlanProven(plan, proofs)) {
-    return proofs.some(({ isProven }) => isProven) ? provenChanges(checked, atMs) : [];
+  const checked = { node, before, results };
+  if (isPlanProven(plan, results)) {
+    return results.some(({ isProven }) => isProven) ? provenChanges(checked, atMs) : [];
   }
   const unasked = plan
     .flat(2)
-    .filter((device) => canConfirm(device) && !proofs.some((one) => one.device === device.id))
+    .filter((device) => canConfirm(device) && !results.some((one) => one.device === device.id))
     .map(({ id }) => ({ node, device: id, gateway: null, isProven: true, detail: "" }));
   const isRecorded = (before?.failedSinceMs ?? null) !== null;
-  if (isRecorded || isPlanProven(plan, [...proofs, ...unasked])) return [];
+  if (isRecorded || isPlanProven(plan, [...results, ...unasked])) return [];
   return failedChanges(checked, atMs);
 }

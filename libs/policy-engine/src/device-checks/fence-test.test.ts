@@ -1,7 +1,7 @@
 import { parseCib } from "@quorate/cib";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
-import { judgeRehearsal, planRehearsal } from "./fence-test.ts";
+import { judgeFenceTest, planFenceTest } from "./fence-test.ts";
 import { type Replica, createReplica } from "@quorate/replica";
 
 const device = (id: string, hosts: string): string =>
@@ -20,7 +20,7 @@ function cluster(resources: string, members = ["a", "b"]): Replica {
 }
 
 const words = (replica: Replica, only: string | null = null): string[] => {
-  const { steps, gaps } = planRehearsal(replica, only);
+  const { steps, gaps } = planFenceTest(replica, only);
   return [
     ...steps.map(({ target, device: { id }, gateway }) => `${target} ${id} by ${gateway}`),
     ...gaps.map(({ node, detail }) => `${node}: ${detail}`),
@@ -45,20 +45,20 @@ test("a node without a device, and one that nobody is there to fence, are named"
 });
 
 test.each([
-  { outcome: "succeeded", powered: true, isHeard: true, want: "proven: power on" },
-  { outcome: "succeeded", powered: false, isHeard: false, want: "proven: power off" },
+  { outcome: "succeeded", powered: true, isAlive: true, want: "proven: power on" },
+  { outcome: "succeeded", powered: false, isAlive: false, want: "proven: power off" },
   {
     outcome: "succeeded",
     powered: false,
-    isHeard: true,
+    isAlive: true,
     want: "open: power off, and b runs: the device switches something else",
   },
-  { outcome: "succeeded", powered: null, isHeard: true, want: "open: said" },
-  { outcome: "unknown", powered: null, isHeard: true, want: "open: said" },
+  { outcome: "succeeded", powered: null, isAlive: true, want: "open: said" },
+  { outcome: "unknown", powered: null, isAlive: true, want: "open: said" },
 ] as const)(
   "$outcome, power $powered, heard $isHeard: $want",
-  ({ outcome, powered, isHeard, want }) => {
-    const [step] = planRehearsal(cluster(device("one", "b")), null).steps;
+  ({ outcome, powered, isAlive, want }) => {
+    const [step] = planFenceTest(cluster(device("one", "b")), null).steps;
     const reply: FenceReply = {
       fenceId: "f",
       outcome,
@@ -68,7 +68,7 @@ test.each([
       targets: [],
       elapsedMs: 1,
     };
-    const { isProven, detail } = judgeRehearsal(step!, reply, isHeard);
+    const { isProven, detail } = judgeFenceTest(step!, reply, isAlive);
     expect(`${isProven ? "proven" : "open"}: ${detail}`).toBe(want);
   },
 );

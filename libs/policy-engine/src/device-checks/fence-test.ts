@@ -12,13 +12,13 @@ import {
 } from "@quorate/fencing-gateway";
 import { type Replica, isStartedOn } from "@quorate/replica";
 
-export interface RehearsalStep {
+export interface FenceTestStep {
   readonly target: NodeName;
   readonly device: FenceDevice;
   readonly gateway: NodeName;
 }
 
-export interface FencingProof {
+export interface DeviceCheckResult {
   readonly node: NodeName;
   /** Null: none can switch it. */
   readonly device: string | null;
@@ -29,18 +29,18 @@ export interface FencingProof {
   readonly detail: string;
 }
 
-export interface Rehearsal {
-  readonly steps: readonly RehearsalStep[];
+export interface FenceTestPlan {
+  readonly steps: readonly FenceTestStep[];
   /** Nodes that nobody could fence now. */
-  readonly gaps: readonly FencingProof[];
+  readonly gaps: readonly DeviceCheckResult[];
 }
 
 /** `only`: id of a device; null: all. */
-export function planRehearsal(replica: Replica, only: string | null): Rehearsal {
+export function planFenceTest(replica: Replica, only: string | null): FenceTestPlan {
   const { cib, view, nodes } = replica;
   const devices = fenceDevices(cib.root);
-  const steps: RehearsalStep[] = [];
-  const gaps: FencingProof[] = [];
+  const steps: FenceTestStep[] = [];
+  const gaps: DeviceCheckResult[] = [];
   for (const target of [...nodes.keys()].toSorted()) {
     const own = [...new Set(fencePlan({ cib, target, devices }).flat(2))];
     const gap = (device: string | null, detail: string): void =>
@@ -58,16 +58,16 @@ export function planRehearsal(replica: Replica, only: string | null): Rehearsal 
   return { steps, gaps };
 }
 
-/** `isHeard`: the node is known to run. */
-export function judgeRehearsal(
-  { target: node, device: { id: device }, gateway }: RehearsalStep,
+/** `isAlive`: the node is known to run. */
+export function judgeFenceTest(
+  { target: node, device: { id: device }, gateway }: FenceTestStep,
   { outcome, powered, detail }: FenceReply,
-  isHeard: boolean,
-): FencingProof {
-  const said = { node, device, gateway };
-  if (outcome !== "succeeded" || powered === null) return { ...said, isProven: false, detail };
+  isAlive: boolean,
+): DeviceCheckResult {
+  const about = { node, device, gateway };
+  if (outcome !== "succeeded" || powered === null) return { ...about, isProven: false, detail };
   const power = `power ${powered ? "on" : "off"}`;
-  if (powered || !isHeard) return { ...said, isProven: true, detail: power };
+  if (powered || !isAlive) return { ...about, isProven: true, detail: power };
   const wrong = `${power}, and ${node} runs: the device switches something else`;
-  return { ...said, isProven: false, detail: wrong };
+  return { ...about, isProven: false, detail: wrong };
 }

@@ -1,14 +1,14 @@
 /** The request with which a fence test or a device check reads one node's power status. */
 import { type FenceReply, type FenceRequest, requestTimes } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
-import { type FencingProof, type RehearsalStep, judgeRehearsal } from "./fence-test.ts";
+import { type DeviceCheckResult, type FenceTestStep, judgeFenceTest } from "./fence-test.ts";
 
 /** A slower device would delay a failover too. `pcmk_status_timeout` overrides this. */
 const TIMEOUT_MS = 30_000;
 /** Gateways answer status requests under any authority. */
 const ANY_AUTHORITY = { term: 1, view: 0 };
 
-export function statusRequest({ target, device }: RehearsalStep, fenceId: string): FenceRequest {
+export function statusRequest({ target, device }: FenceTestStep, fenceId: string): FenceRequest {
   return {
     authority: ANY_AUTHORITY,
     fenceId,
@@ -22,10 +22,10 @@ export function statusRequest({ target, device }: RehearsalStep, fenceId: string
 
 /** Compares the reported power status with whether the target sends heartbeats. */
 export function judgeStatusReply(
-  step: RehearsalStep,
+  step: FenceTestStep,
   reply: FenceReply,
   report: MembershipReport | null,
-): FencingProof {
+): DeviceCheckResult {
   const peer = report?.peers.find(({ node }) => node === step.target);
-  return judgeRehearsal(step, reply, report?.node === step.target || peer?.state === "alive");
+  return judgeFenceTest(step, reply, report?.node === step.target || peer?.state === "alive");
 }

@@ -9,7 +9,7 @@ import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { withResults } from "./known-results.ts";
 import { withoutFailedLeaving } from "../state-queries/leave-request.ts";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
-import { type Replica, changeNodeState, setStanding } from "@quorate/replica";
+import { type Replica, changeNodeState, setNodeStatus } from "@quorate/replica";
 
 export interface Outlook {
   /** The replica's document with what is known beyond it: never written anywhere. */
@@ -41,7 +41,7 @@ export function outlookOf(input: OutlookInput): Outlook {
     if (why !== null) missing.set(other, why);
   }
   const lost = [...missing.keys()].reduce(
-    (cib, other) => changeNodeState(cib, other, (state) => setStanding(state, "lost")),
+    (cib, other) => changeNodeState(cib, other, (state) => setNodeStatus(state, "lost")),
     withoutFailedLeaving(withoutPrivateAttributes(replica.cib), replica, missing),
   );
   const cib = report?.connectedQuorum === true ? lost : withResults(lost, node, own);

@@ -48,14 +48,14 @@ function budget(given: Given): FailoverBudget {
 const PDU = device("pdu", "");
 const GROUP = `<group id="g">${primitive("ip", "20s")}${primitive("fs", "60s")}</group>`;
 
-const told = ({ groups }: FailoverBudget): string[] =>
+const linesOf = ({ groups }: FailoverBudget): string[] =>
   groups.map(({ id, starts, maxMs }) => {
     const steps = starts.map((step) => `${step.resource} ${step.maxMs}`).join(", ");
     return `${id} ${maxMs}: ${steps}`;
   });
 
 test("a group takes noticing, fencing, and its starts one after the other", () => {
-  expect(told(budget({ resources: PDU + GROUP + primitive("single", "7s") }))).toEqual([
+  expect(linesOf(budget({ resources: PDU + GROUP + primitive("single", "7s") }))).toEqual([
     `g ${2_700 + 80_000 + 80_000}: ip 20000, fs 60000`,
     `single ${2_700 + 80_000 + 7_000}: single 7000`,
   ]);
@@ -64,23 +64,23 @@ test("a group takes noticing, fencing, and its starts one after the other", () =
 test("what starts side by side takes as long as the longest of it", () => {
   const meta = `<meta_attributes id="m"><nvpair id="m1" name="ordered" value="false"/></meta_attributes>`;
   const resources = PDU + GROUP.replace(`<group id="g">`, `<group id="g">${meta}`);
-  expect(told(budget({ resources }))).toEqual(["g 142700: fs 60000"]);
+  expect(linesOf(budget({ resources }))).toEqual(["g 142700: fs 60000"]);
 });
 
 test("what a group waits for counts, unless it runs everywhere already", () => {
   const constraints = `<rsc_order id="q" first="first" then="g"/><rsc_order id="p" first="c" then="g"/>`;
   const clone = `<clone id="c">${primitive("everywhere", "500s")}</clone>`;
   const resources = PDU + clone + primitive("first", "5s") + GROUP;
-  expect(told(budget({ resources, constraints }))[1]).toBe(
+  expect(linesOf(budget({ resources, constraints }))[1]).toBe(
     "g 167700: first 5000, ip 20000, fs 60000",
   );
 });
 
 test("without fencing nothing is waited for; without a device nothing ever starts", () => {
-  expect(told(budget({ resources: GROUP, options: "stonith-enabled=false" }))).toEqual([
+  expect(linesOf(budget({ resources: GROUP, options: "stonith-enabled=false" }))).toEqual([
     "g 82700: ip 20000, fs 60000",
   ]);
-  expect(told(budget({ resources: GROUP }))).toEqual(["g null: "]);
+  expect(linesOf(budget({ resources: GROUP }))).toEqual(["g null: "]);
 });
 
 test("each device has its own time, and the total follows from them", () => {

@@ -110,7 +110,10 @@ const FENCED: Command = {
   detail: "outlet 3 is off",
 };
 
-function told(replica: Replica, question: Partial<WhyQuestion> & { resource: string }): string[] {
+function linesOf(
+  replica: Replica,
+  question: Partial<WhyQuestion> & { resource: string },
+): string[] {
   const answer = explain(replica, { node: null, nowMs: 20_000, ...question });
   return answer.ok ? [...answer.value.lines] : [`refused: ${answer.error}`];
 }
@@ -160,10 +163,10 @@ const STORY = [
 
 describe("a group that failed over", () => {
   test("tells loss, fencing, causes and candidates, of the last decision only", () =>
-    expect(told(failedOver(), { resource: "g" })).toEqual(STORY));
+    expect(linesOf(failedOver(), { resource: "g" })).toEqual(STORY));
 
   test("asked about one member, only that one's decision", () => {
-    const lines = told(failedOver(), { resource: "db" });
+    const lines = linesOf(failedOver(), { resource: "db" });
     expect(lines).toEqual([
       "db: runs on c",
       STORY[1],
@@ -175,7 +178,7 @@ describe("a group that failed over", () => {
   });
 
   test("asked about one node, only that node's candidacy", () => {
-    const lines = told(failedOver(), { resource: "g", node: "a" });
+    const lines = linesOf(failedOver(), { resource: "g", node: "a" });
     expect(lines).toEqual(
       STORY.filter((line) => !line.startsWith("    c:") && !line.startsWith("    b:")),
     );
@@ -200,7 +203,7 @@ describe("a group that failed over", () => {
   });
 
   test("another resource's answer does not tell of it", () => {
-    expect(told(failedOver(), { resource: "r" })).toEqual([
+    expect(linesOf(failedOver(), { resource: "r" })).toEqual([
       "r: runs nowhere",
       STORY[1],
       "  r: Start a",
@@ -213,7 +216,7 @@ describe("while fencing is awaited", () => {
   const lost = (): Replica => after(fresh(), joined("b", "fs"), view("a c", "b"));
 
   test("a lost node is named, also to those who never ran there", () => {
-    expect(told(lost(), { resource: "r" })).toEqual([
+    expect(linesOf(lost(), { resource: "r" })).toEqual([
       "r: runs nowhere",
       "  Nothing was decided about it that is still remembered.",
       WAITS,
@@ -221,23 +224,23 @@ describe("while fencing is awaited", () => {
   });
 
   test("what ran there says so: half of the group, from the loss on, before anything was decided", () => {
-    expect(told(lost(), { resource: "fs" })).toEqual([
+    expect(linesOf(lost(), { resource: "fs" })).toEqual([
       "fs: runs on b",
       "  Nothing was decided about it that is still remembered.",
       "  b was lost: silent on udp for 612 ms",
       WAITS,
     ]);
-    expect(told(lost(), { resource: "g" })[0]).toBe("g: 1 of 2 run on b");
+    expect(linesOf(lost(), { resource: "g" })[0]).toBe("g: 1 of 2 run on b");
   });
 
   test("an attempt under way is told, and it ends with the waiting", () => {
     const replica = after(lost(), FENCE);
-    expect(told(replica, { resource: "g" }).slice(-2)).toEqual([
+    expect(linesOf(replica, { resource: "g" }).slice(-2)).toEqual([
       "  b is being fenced (off) through c: under way",
       WAITS,
     ]);
     expect(
-      told(after(replica, FENCED), { resource: "g" }).filter((line) => line === WAITS),
+      linesOf(after(replica, FENCED), { resource: "g" }).filter((line) => line === WAITS),
     ).toEqual([]);
   });
 
@@ -247,7 +250,7 @@ describe("while fencing is awaited", () => {
       { ...FENCED, fenceId: `f${at}`, outcome: "unknown", detail: `try ${at}` } as Command,
     ]).flat();
     expect(
-      told(after(lost(), ...attempts), { resource: "g" }).flatMap(
+      linesOf(after(lost(), ...attempts), { resource: "g" }).flatMap(
         (line) => /unknown after 2500 ms \((.*)\)$/.exec(line)?.[1] ?? [],
       ),
     ).toEqual(["try 2", "try 3", "try 4"]);
@@ -271,7 +274,7 @@ test.each([
     question: { resource: "ping:1" },
     want: "ping:1: runs nowhere",
   },
-])("$name", ({ question, want }) => expect(told(fresh(), question)[0]).toBe(want));
+])("$name", ({ question, want }) => expect(linesOf(fresh(), question)[0]).toBe(want));
 
 test("a decision that stopped it names where it was, and a clock that went back makes no negative age", () => {
   const replica = after(
@@ -283,7 +286,7 @@ test("a decision that stopped it names where it was, and a clock that went back 
       { resource: "ping:1", task: "Stop" },
     ),
   );
-  expect(told(replica, { resource: "k", nowMs: 0 }).slice(1)).toEqual([
+  expect(linesOf(replica, { resource: "k", nowMs: 0 }).slice(1)).toEqual([
     "  Last decision: transition 3, 0 s ago, because root changed the CIB.",
     "  ping:0: Stop b",
     "  ping:1: Stop nowhere",

@@ -89,7 +89,7 @@ function decisionLines(
   const lines = [
     `  Last decision: transition ${first.transition}, ${age} s ago, because ${first.trigger}.`,
   ];
-  const told = new Set<string>();
+  const printed = new Set<string>();
   for (const { reason } of decisions) {
     const move =
       reason.from !== null && reason.to !== null && reason.from !== reason.to
@@ -98,8 +98,8 @@ function decisionLines(
     lines.push(`  ${reason.resource}: ${reason.task} ${move}`);
     // Members of a group move for the same reasons: each reason is told once
     for (const cause of reason.causes) {
-      if (!told.has(cause)) lines.push(`    because ${cause}`);
-      told.add(cause);
+      if (!printed.has(cause)) lines.push(`    because ${cause}`);
+      printed.add(cause);
     }
   }
   const candidates = (

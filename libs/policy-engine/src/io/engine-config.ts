@@ -45,7 +45,7 @@ export interface EngineConfig extends DcConfig {
    * Membership must have listened for so long before a cluster is founded. Default 0: nobody is
    * waited for.
    */
-  readonly foundingListenMs?: number;
+  readonly bootstrapListenMs?: number;
   readonly configHash: string;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
@@ -55,7 +55,7 @@ export interface EngineConfig extends DcConfig {
   /** Time a client's request may wait for a leader and a majority. */
   readonly requestTimeoutMs: number;
   /** A node that never had quorum waits this long before it acts alone. */
-  readonly aloneGraceMs: number;
+  readonly noQuorumGraceMs: number;
   /** Document a new cluster starts with (XML text, any supported schema); null: an empty one. */
   readonly initialCib: string | null;
   /** Default: SNAPSHOT_LIMITS. */

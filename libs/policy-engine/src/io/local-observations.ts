@@ -3,7 +3,7 @@ import type { MonotonicMs } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 
-export class Situation {
+export class LocalObservations {
   raft: RaftStatus;
   /** The last one of membership; null: there was none yet. */
   report: MembershipReport | null = null;

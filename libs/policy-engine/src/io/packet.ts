@@ -1,7 +1,7 @@
 /** What policy-engines say to each other on `raft.<node>`. */
 import type { BootId, LogIndex, NodeName } from "@quorate/core";
 import type { Message } from "@quorate/raft";
-import type { Hello, Promised } from "./store-identity.ts";
+import type { Hello, StoreCount } from "./store-identity.ts";
 
 /**
  * `clusterId`: the cluster's UUID once it is made; its name before. Packets of another cluster are
@@ -16,7 +16,7 @@ export type Packet = {
   readonly storeId?: string;
   readonly changedAt?: LogIndex;
   readonly promises?: number;
-  readonly remembered?: Promised;
+  readonly remembered?: StoreCount;
 } & (
   | { readonly kind: "raft"; readonly message: Message }
   | { readonly kind: "hello"; readonly hello: Hello }

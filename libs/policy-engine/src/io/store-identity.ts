@@ -49,7 +49,7 @@ export interface StoredIdentity {
 }
 
 /** A store, and how much it has promised. */
-export interface Promised {
+export interface StoreCount {
   readonly storeId: string;
   readonly count: number;
 }

@@ -1,6 +1,6 @@
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { expect, test } from "vitest";
-import { LifeSigns } from "./fence-confirmation-guard.ts";
+import { RecentContacts } from "./fence-confirmation-guard.ts";
 
 function report(peer: Partial<PeerReport>, connectedQuorum = true): MembershipReport {
   const c: PeerReport = {
@@ -47,7 +47,7 @@ test.each<{ name: string; report: MembershipReport | null; leads: boolean; want:
   { name: "a follower leaves it to the DC", report: null, leads: false, want: null },
 ])("what speaks against c being off: $name", ({ report: known, leads, want }) => {
   const claim = { target: "c", askedOn: "a" };
-  const why = new LifeSigns().against(claim, { report: known, leads }, 10_000);
+  const why = new RecentContacts().objection(claim, { report: known, leads }, 10_000);
   if (want === null) expect(why).toBeNull();
   else expect(why).toMatch(want);
 });

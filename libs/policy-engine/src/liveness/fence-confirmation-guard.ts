@@ -9,14 +9,14 @@ import type { Command } from "@quorate/replica";
 
 type Confirmation = Extract<Command, { kind: "fenceConfirmed" }>;
 
-export interface Claim {
+export interface OffClaim {
   readonly target: NodeName;
   /** Node whose client vouches. */
   readonly askedOn: NodeName;
 }
 
 /** The node that is asked. The leader must know; others may leave it to the leader. */
-export interface Listener {
+export interface Observer {
   readonly report: MembershipReport | null;
   readonly leads: boolean;
 }
@@ -24,23 +24,23 @@ export interface Listener {
 /** A policy-engine or an executor that runs sends more often than this. */
 const QUIET_MS = 3_000;
 
-export class LifeSigns {
-  readonly #heardAtMs = new Map<NodeName, MonotonicMs>();
+export class RecentContacts {
+  readonly #receivedAtMs = new Map<NodeName, MonotonicMs>();
 
   /** Something came from a service of the node other than membership. */
   note(node: NodeName, nowMs: MonotonicMs): void {
-    this.#heardAtMs.set(node, nowMs);
+    this.#receivedAtMs.set(node, nowMs);
   }
 
   /** Something came from it a moment ago. */
-  isSpeaking(node: NodeName, nowMs: MonotonicMs): boolean {
-    return nowMs - (this.#heardAtMs.get(node) ?? Number.NEGATIVE_INFINITY) < QUIET_MS;
+  isRecent(node: NodeName, nowMs: MonotonicMs): boolean {
+    return nowMs - (this.#receivedAtMs.get(node) ?? Number.NEGATIVE_INFINITY) < QUIET_MS;
   }
 
   /** Why the target cannot count as off; null: nothing speaks against it. */
-  against(
-    { target, askedOn }: Claim,
-    { report, leads }: Listener,
+  objection(
+    { target, askedOn }: OffClaim,
+    { report, leads }: Observer,
     nowMs: MonotonicMs,
   ): string | null {
     if (target === askedOn) {
@@ -50,11 +50,11 @@ export class LifeSigns {
       return `the DC does not hear enough of the cluster to know whether ${target} is off: try again later`;
     }
     const peer = report?.peers.find(({ node }) => node === target);
-    const hearing = new Set(peer?.heardBy ?? []);
+    const reachedBy = new Set(peer?.heardBy ?? []);
     const alive = peer?.state === "alive" || peer?.state === "leaving";
-    if (report !== null && (alive || this.isSpeaking(target, nowMs))) hearing.add(report.node);
-    if (hearing.size === 0) return null;
-    const by = [...hearing].toSorted().join(", ");
+    if (report !== null && (alive || this.isRecent(target, nowMs))) reachedBy.add(report.node);
+    if (reachedBy.size === 0) return null;
+    const by = [...reachedBy].toSorted().join(", ");
     return `${target} is heard by ${by}, so it is not off. If it was switched off just now, try again in a few seconds`;
   }
 }

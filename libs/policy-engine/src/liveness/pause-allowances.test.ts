@@ -2,7 +2,7 @@ import { parseCib } from "@quorate/cib";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { describe, expect, test } from "vitest";
 import { applyCommand, createReplica } from "@quorate/replica";
-import { Allowances } from "./pause-allowances.ts";
+import { PauseAllowances } from "./pause-allowances.ts";
 import { EXPECTED_PAUSE_ATTRIBUTE, expectedPauseText } from "../state-queries/expected-pause.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -21,7 +21,7 @@ function bench(tolerance: string | null, { isFencing = true, featureLevel = 5 } 
   const members = NODES.map((node) => ({ node, bootId: `boot-${node}` }));
   applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "n1", members, gone: [] });
   const rules = { commandDeadTimeMs: 5_000, initialDeadTimeMs: 60_000 };
-  const allowances = new Allowances({ node: "n1", replica, rules });
+  const allowances = new PauseAllowances({ node: "n1", replica, rules });
   let nowMs = 0;
   const report = (connectedQuorum: boolean, n3: Partial<PeerReport> = {}): void => {
     const healthy = { state: "alive", mutual: true, majoritySuspects: false, progress: null };

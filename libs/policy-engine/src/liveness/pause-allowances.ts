@@ -37,7 +37,7 @@ interface Silence {
   endedBy: string | null;
 }
 
-export class Allowances {
+export class PauseAllowances {
   readonly expectedPauses: ExpectedPauses;
   readonly #node: NodeName;
   readonly #replica: Replica;

@@ -11,7 +11,7 @@ import {
 } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import { expect, test } from "vitest";
-import { Alone } from "./no-quorum-controller.ts";
+import { NoQuorumController } from "./no-quorum-controller.ts";
 
 const START: Operation = {
   transitionKey: "1:7:0:dc",
@@ -55,7 +55,7 @@ function committed({
   return parsed.value.cib;
 }
 
-class LonelyNode {
+class IsolatedNode {
   nowMs = 0;
   /** Of the requests of the policy-engine, and of results on the way back, so many are lost. */
   lostRequests = 0;
@@ -65,7 +65,10 @@ class LonelyNode {
   readonly active = new Set<string>();
   wasActive = false;
   readonly #cib: Cib;
-  readonly #alone = new Alone({ node: "a", session: "S", graceMs: 1_000, retryMs: 5_000 }, 0);
+  readonly #noQuorum = new NoQuorumController(
+    { node: "a", session: "S", graceMs: 1_000, retryMs: 5_000 },
+    0,
+  );
   readonly #executor: ExecutorCore = createExecutorCore({
     node: "a",
     bootId: "a1",
@@ -79,7 +82,7 @@ class LonelyNode {
     this.#cib = cib;
     this.#feed({ kind: "restored" });
     this.#executor.noteQuorum(true, this.nowMs);
-    this.#alone.onQuorum(true);
+    this.#noQuorum.onQuorum(true);
   }
 
   /** The DC's start was taken in time and its agent works for so long. */
@@ -116,8 +119,8 @@ class LonelyNode {
       told ||= this.nowMs >= this.executorKnowsAtMs;
       for (const due of this.#due.filter(({ atMs }) => atMs <= this.nowMs)) due.act();
       this.#due = this.#due.filter(({ atMs }) => atMs > this.nowMs);
-      if (this.#alone.tick(this.#cib, this.#token, this.#time())) this.#token -= 1;
-      this.#performAlone();
+      if (this.#noQuorum.tick(this.#cib, this.#token, this.#time())) this.#token -= 1;
+      this.#performEffects();
       this.#feed({ kind: "tick" });
     }
   }
@@ -129,10 +132,10 @@ class LonelyNode {
     return { nowMs: this.nowMs, wallMs: 1_700_000_000_000 + this.nowMs };
   }
 
-  #performAlone(): void {
-    for (const effect of this.#alone.drain()) {
+  #performEffects(): void {
+    for (const effect of this.#noQuorum.drain()) {
       if (effect.kind === "schedule")
-        this.#alone.onScheduled(effect.token, schedule(effect.cib, effect.wallMs), this.#time());
+        this.#noQuorum.onScheduled(effect.token, schedule(effect.cib, effect.wallMs), this.#time());
       if (effect.kind === "executeLocal" && this.lostRequests-- <= 0)
         this.#feed({
           kind: "request",
@@ -140,7 +143,7 @@ class LonelyNode {
           from: "local",
           request: { kind: "executeLocal", operation: effect.operation },
         });
-      if (effect.kind === "schedule") this.#performAlone();
+      if (effect.kind === "schedule") this.#performEffects();
     }
   }
 
@@ -168,12 +171,12 @@ class LonelyNode {
 
   #told(result: OperationResult): void {
     if (this.lostResults-- > 0) return;
-    this.#alone.onResult(result, this.#time());
-    this.#performAlone();
+    this.#noQuorum.onResult(result, this.#time());
+    this.#performEffects();
   }
 }
 
-test.each<{ name: string; prepare: (node: LonelyNode) => void }>([
+test.each<{ name: string; prepare: (node: IsolatedNode) => void }>([
   { name: "when all goes well", prepare: () => {} },
   {
     name: "when its executor hears of the loss later than its policy-engine, and refuses at first",
@@ -188,7 +191,7 @@ test.each<{ name: string; prepare: (node: LonelyNode) => void }>([
     prepare: (node) => void (node.lostResults = 1),
   },
 ])("what ran is stopped $name", ({ prepare }) => {
-  const node = new LonelyNode(committed({}));
+  const node = new IsolatedNode(committed({}));
   node.active.add("ip").add("fs");
   prepare(node);
   node.run(10_000);
@@ -196,7 +199,7 @@ test.each<{ name: string; prepare: (node: LonelyNode) => void }>([
 });
 
 test("a start that was under way when quorum was lost is stopped when it has ended, although no log ever tells of it", () => {
-  const node = new LonelyNode(committed({ runs: false }));
+  const node = new IsolatedNode(committed({ runs: false }));
   node.startUnderWay(3_000);
   node.run(2_000);
   expect([...node.active]).toEqual([]); // not up yet
@@ -212,7 +215,7 @@ test.each([
 ])(
   "with no-quorum-policy=$policy and maintenance-mode=$maintenance, $left run on",
   ({ left, ...options }) => {
-    const node = new LonelyNode(committed(options));
+    const node = new IsolatedNode(committed(options));
     node.active.add("ip").add("fs");
     node.run(10_000);
     expect([...node.active]).toEqual(left);
@@ -222,7 +225,7 @@ test.each([
 test.each(["freeze", "ignore", "Freeze", "IGNORE"])(
   "%s leaves what runs where it is, also when it was about to move",
   (policy) => {
-    const node = new LonelyNode(committed({ policy, home: "b" }));
+    const node = new IsolatedNode(committed({ policy, home: "b" }));
     node.active.add("ip").add("fs");
     node.run(10_000);
     expect([...node.active]).toEqual(["ip", "fs"]);

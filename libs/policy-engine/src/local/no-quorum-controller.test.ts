@@ -3,7 +3,7 @@ import type { OperationResult } from "@quorate/executor";
 import type { Decision } from "@quorate/scheduler";
 import type { Action } from "@quorate/transition";
 import { describe, expect, test } from "vitest";
-import { Alone } from "./no-quorum-controller.ts";
+import { NoQuorumController } from "./no-quorum-controller.ts";
 import type { DcEffect } from "../io/effects.ts";
 
 const GRACE_MS = 1_000;
@@ -60,7 +60,10 @@ function decisionOf(graph: string): Decision {
  * keys as `<action>:<round>`.
  */
 function trace(script: string): string {
-  const alone = new Alone({ node: "a", session: "S", graceMs: GRACE_MS, retryMs: RETRY_MS }, 0);
+  const controller = new NoQuorumController(
+    { node: "a", session: "S", graceMs: GRACE_MS, retryMs: RETRY_MS },
+    0,
+  );
   let nowMs = 0;
   let token = 0;
   const effectText = (effect: DcEffect): string[] => {
@@ -77,10 +80,10 @@ function trace(script: string): string {
     const result = /^(\d+:\d+(?::\d:[\w-]+)?)=(\w+)$/.exec(text);
     const [verb = "", first = "", second = ""] = text.split(":");
     const time = { nowMs: (nowMs += verb.startsWith("+") ? Number(verb) : 0), wallMs: 9 };
-    if (verb === "tick" && alone.tick(emptyCib(), token - 1, time)) token -= 1;
-    if (verb === "quorum") alone.onQuorum(true);
-    if (verb === "silence") alone.onQuorum(false);
-    if (verb === "plan") alone.onScheduled(Number(first), decisionOf(second), time);
+    if (verb === "tick" && controller.tick(emptyCib(), token - 1, time)) token -= 1;
+    if (verb === "quorum") controller.onQuorum(true);
+    if (verb === "silence") controller.onQuorum(false);
+    if (verb === "plan") controller.onScheduled(Number(first), decisionOf(second), time);
     if (result !== null) {
       const [, key = "", outcome = ""] = result;
       const done = /^\d+$/.test(outcome);
@@ -96,7 +99,7 @@ function trace(script: string): string {
         parameters: {},
         meta: {},
       };
-      alone.onResult(
+      controller.onResult(
         {
           operation,
           callId: 1,
@@ -111,7 +114,7 @@ function trace(script: string): string {
         time,
       );
     }
-    return alone.drain().flatMap(effectText).join(" ");
+    return controller.drain().flatMap(effectText).join(" ");
   };
   return script.split(" ").map(step).join(" | ");
 }

@@ -11,12 +11,12 @@ import { type OperationResult, isFailure } from "@quorate/executor";
 import { type Action, Walk, type WalkEffect, restrictToNode } from "@quorate/transition";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import { withResults } from "../explain/known-results.ts";
-import { ALONE_SESSION_PREFIX } from "@quorate/replica";
+import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import { SelfFencing } from "./self-fencing.ts";
 
-export interface AloneConfig {
+export interface NoQuorumConfig {
   readonly node: NodeName;
   readonly session: SessionId;
   readonly graceMs: number;
@@ -37,8 +37,8 @@ const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to
  */
 const FREEZING: ReadonlySet<string> = new Set(["freeze", "ignore"]);
 
-export class Alone {
-  readonly #config: AloneConfig;
+export class NoQuorumController {
+  readonly #config: NoQuorumConfig;
   readonly #startedAtMs: MonotonicMs;
   #hadQuorum = false;
   #round = 0;
@@ -48,13 +48,13 @@ export class Alone {
   #notBeforeMs = 0;
   #askedAtMs = 0;
   /** Something became active since the scheduler was asked. */
-  #lookAgain = false;
+  #needsReplan = false;
   /** Last result per resource that made it active, committed or not. */
   readonly #activated = new Map<ResourceId, OperationResult>();
   readonly #selfFencing = new SelfFencing();
   #effects: DcEffect[] = [];
 
-  constructor(config: AloneConfig, startedAtMs: MonotonicMs) {
+  constructor(config: NoQuorumConfig, startedAtMs: MonotonicMs) {
     this.#config = config;
     this.#startedAtMs = startedAtMs;
   }
@@ -76,13 +76,13 @@ export class Alone {
   }
 
   /**
-   * Call at every tick while there is no connected quorum. `isThisLife`: the document tells of this
+   * Call at every tick while there is no connected quorum. `isThisBoot`: the document tells of this
    * life of the machine.
    */
-  tick(cib: Cib, token: number, time: Time, isThisLife = false): boolean {
+  tick(cib: Cib, token: number, time: Time, isThisBoot = false): boolean {
     const due = this.#hadQuorum || time.nowMs - this.#startedAtMs > this.#config.graceMs;
     this.#repeat(time);
-    if (due) this.#endItself(cib, isThisLife, time);
+    if (due) this.#selfFenceIfDue(cib, isThisBoot, time);
     if (
       !due ||
       this.#settled ||
@@ -102,7 +102,7 @@ export class Alone {
       return false;
     }
     this.#token = token;
-    this.#lookAgain = false;
+    this.#needsReplan = false;
     const known = withResults(
       withoutPrivateAttributes(cib),
       this.#config.node,
@@ -119,9 +119,9 @@ export class Alone {
     return true;
   }
 
-  #endItself(cib: Cib, isThisLife: boolean, { nowMs }: Time): void {
+  #selfFenceIfDue(cib: Cib, isThisBoot: boolean, { nowMs }: Time): void {
     const isDone = this.#settled;
-    const why = this.#selfFencing.reason({ cib, isThisLife, isDone, nowMs });
+    const why = this.#selfFencing.reason({ cib, isThisBoot, isDone, nowMs });
     if (why !== null) this.#effects.push({ kind: "rebootMachine", why });
   }
 
@@ -151,7 +151,7 @@ export class Alone {
     if (ACTIVATING.has(result.operation.task) && result.status !== "cancelled") {
       this.#activated.set(result.operation.resource, result);
       this.#settled = false;
-      this.#lookAgain = true;
+      this.#needsReplan = true;
     }
     const walk = this.#walk;
     if (walk === null) return;
@@ -194,12 +194,15 @@ export class Alone {
 
   #finish(outcome: "complete" | "failed", time: Time): void {
     this.#walk = null;
-    this.#settled = outcome === "complete" && !this.#lookAgain;
+    this.#settled = outcome === "complete" && !this.#needsReplan;
     this.#notBeforeMs = time.nowMs + this.#config.retryMs;
   }
 
   /** Own numbers: results of these walks are never taken for those of a DC's transition. */
   #key(): { transition: number; session: string } {
-    return { transition: this.#round, session: `${ALONE_SESSION_PREFIX}${this.#config.session}` };
+    return {
+      transition: this.#round,
+      session: `${NO_QUORUM_SESSION_PREFIX}${this.#config.session}`,
+    };
   }
 }

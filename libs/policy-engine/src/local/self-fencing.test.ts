@@ -1,9 +1,9 @@
-/** A node alone that must end itself, as `Alone` decides it. */
+/** A node alone that must end itself, as `NoQuorumController` decides it. */
 import { type Cib, parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import type { Action } from "@quorate/transition";
 import { describe, expect, test } from "vitest";
-import { Alone } from "./no-quorum-controller.ts";
+import { NoQuorumController } from "./no-quorum-controller.ts";
 import type { DecisionInBrief } from "../io/effects.ts";
 
 const STOP_MS = 20_000;
@@ -41,21 +41,24 @@ function planOf(resources: readonly string[]): DecisionInBrief {
   return { graph, assignments: [], actions: [], warnings: [] };
 }
 
-class LoneNode {
-  readonly #alone = new Alone({ node: "a", session: "S", graceMs: 0, retryMs: 500 }, 0);
+class IsolatedNode {
+  readonly #noQuorum = new NoQuorumController(
+    { node: "a", session: "S", graceMs: 0, retryMs: 500 },
+    0,
+  );
   readonly #cib: Cib;
-  readonly #isThisLife: boolean;
+  readonly #isThisBoot: boolean;
   readonly #runs: readonly string[];
   #round = 0;
   /** Why the machine was to be rebooted, and when. */
   readonly reboots: string[] = [];
   nowMs = 0;
 
-  constructor(cib: Cib, { runs = ["r"], isThisLife = true } = {}) {
+  constructor(cib: Cib, { runs = ["r"], isThisBoot = true } = {}) {
     this.#cib = cib;
-    this.#isThisLife = isThisLife;
+    this.#isThisBoot = isThisBoot;
     this.#runs = runs;
-    this.#alone.onQuorum(true);
+    this.#noQuorum.onQuorum(true);
     this.pass(0);
   }
 
@@ -63,12 +66,12 @@ class LoneNode {
   pass(ms: number): void {
     this.nowMs += ms;
     const time = { nowMs: this.nowMs, wallMs: 9 };
-    this.#alone.tick(this.#cib, -1 - this.#round, time, this.#isThisLife);
-    for (const effect of this.#alone.drain()) {
+    this.#noQuorum.tick(this.#cib, -1 - this.#round, time, this.#isThisBoot);
+    for (const effect of this.#noQuorum.drain()) {
       if (effect.kind === "rebootMachine") this.reboots.push(`${this.nowMs}: ${effect.why}`);
       if (effect.kind !== "schedule") continue;
       this.#round += 1;
-      this.#alone.onScheduled(effect.token, planOf(this.#runs), time);
+      this.#noQuorum.onScheduled(effect.token, planOf(this.#runs), time);
     }
   }
 
@@ -78,17 +81,17 @@ class LoneNode {
     const operation = { transitionKey, ...about, intervalMs: 0, timeoutMs: 1, targetRc: 0 };
     const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 0, queueMs: 0 };
     const result = { operation, callId: 1, status, rc, exitReason: "", ...times };
-    this.#alone.onResult(result, { nowMs: this.nowMs, wallMs: 9 });
+    this.#noQuorum.onResult(result, { nowMs: this.nowMs, wallMs: 9 });
   }
 
   quorum(): void {
-    this.#alone.onQuorum(true);
+    this.#noQuorum.onQuorum(true);
   }
 }
 
 describe.each(["suicide", "fence", "Suicide"])("no-quorum-policy=%s", (policy) => {
   test("a stop that fails: rebooted at once, and again until it is", () => {
-    const node = new LoneNode(document(policy));
+    const node = new IsolatedNode(document(policy));
     node.stopped("done", 1);
     for (const ms of [1, 9_999, 1]) node.pass(ms);
     expect(node.reboots).toEqual([
@@ -98,7 +101,7 @@ describe.each(["suicide", "fence", "Suicide"])("no-quorum-policy=%s", (policy) =
   });
 
   test("a stop that takes too long", () => {
-    const node = new LoneNode(document(policy));
+    const node = new IsolatedNode(document(policy));
     node.pass(STOP_MS - 1);
     expect(node.reboots).toEqual([]);
     node.pass(1);
@@ -106,16 +109,16 @@ describe.each(["suicide", "fence", "Suicide"])("no-quorum-policy=%s", (policy) =
   });
 });
 
-test.each<{ name: string; node: () => LoneNode; act?: (node: LoneNode) => void }>([
+test.each<{ name: string; node: () => IsolatedNode; act?: (node: IsolatedNode) => void }>([
   {
     name: "all has stopped",
-    node: () => new LoneNode(document("suicide")),
+    node: () => new IsolatedNode(document("suicide")),
     act: (node) => node.stopped("done", 0),
   },
-  { name: "nothing runs", node: () => new LoneNode(document("suicide"), { runs: [] }) },
+  { name: "nothing runs", node: () => new IsolatedNode(document("suicide"), { runs: [] }) },
   {
     name: "quorum is back",
-    node: () => new LoneNode(document("suicide")),
+    node: () => new IsolatedNode(document("suicide")),
     act: (node) => {
       node.stopped("timeout", 1);
       node.quorum();
@@ -126,17 +129,17 @@ test.each<{ name: string; node: () => LoneNode; act?: (node: LoneNode) => void }
   },
   {
     name: "what the document says is of another life: it was rebooted before",
-    node: () => new LoneNode(document("suicide"), { isThisLife: false }),
+    node: () => new IsolatedNode(document("suicide"), { isThisBoot: false }),
     act: (node) => node.stopped("done", 1),
   },
   {
     name: "another policy",
-    node: () => new LoneNode(document("stop")),
+    node: () => new IsolatedNode(document("stop")),
     act: (node) => node.stopped("done", 1),
   },
   {
     name: "fencing is disabled",
-    node: () => new LoneNode(document("suicide", "false")),
+    node: () => new IsolatedNode(document("suicide", "false")),
     act: (node) => node.stopped("done", 1),
   },
 ])("it is not rebooted: $name", ({ node: begin, act }) => {

@@ -16,10 +16,10 @@ const STOP_MS = 20_000;
 /** A reboot that did not come to pass is asked for again. */
 const REPEAT_MS = 10_000;
 
-export interface LoneNode {
+export interface IsolatedNode {
   readonly cib: Cib;
   /** The document tells of this life of the machine. */
-  readonly isThisLife: boolean;
+  readonly isThisBoot: boolean;
   /** All that is to stop has stopped. */
   readonly isDone: boolean;
   readonly nowMs: MonotonicMs;
@@ -46,9 +46,9 @@ export class SelfFencing {
    * Why the machine must be rebooted now; null: it need not be. Called at every tick without
    * quorum.
    */
-  reason({ cib, isThisLife, isDone, nowMs }: LoneNode): string | null {
+  reason({ cib, isThisBoot, isDone, nowMs }: IsolatedNode): string | null {
     const policy = clusterValue(cib, "no-quorum-policy");
-    if (isDone || !isThisLife || !POLICIES.has(policy) || !isFencingEnabled(cib.root)) {
+    if (isDone || !isThisBoot || !POLICIES.has(policy) || !isFencingEnabled(cib.root)) {
       this.#sinceMs = null;
       this.#failure = null;
       return null;

@@ -1,7 +1,7 @@
 /** What is wrong with the cluster's power to fence, as the DC finds it in the log. */
 import type { Finding, NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
-import { proofOf } from "../device-checks/check-schedule.ts";
+import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
 import type { Replica } from "@quorate/replica";
 
 export function clusterFindings(replica: Replica): readonly Finding[] {
@@ -26,7 +26,7 @@ function unfencedText({ nodes, fences }: Replica, node: NodeName): Judgement {
 
 function unprovenText(replica: Replica, node: NodeName): Judgement {
   if (!replica.view.members.some((member) => member.node === node)) return null;
-  if ((proofOf(replica, node)?.failedSinceMs ?? null) === null) return null;
+  if ((lastDeviceCheck(replica, node)?.failedSinceMs ?? null) === null) return null;
   const text = `${node} could not be fenced now: its fence device does not answer as it should`;
   return { severity: "warning", text };
 }

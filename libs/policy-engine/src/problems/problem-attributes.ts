@@ -15,7 +15,7 @@ import type { HeldProblem } from "./problem-debounce.ts";
 /** What is wrong with the node itself. */
 export const OWN_PROBLEMS = "#problems";
 /** At the DC: everything for which it has raised an event that it began. */
-export const TOLD_PROBLEMS = "#problems-told";
+export const ANNOUNCED_PROBLEMS = "#problems-told";
 
 const PROBLEMS_MAX = 50;
 const TEXT_MAX = 400;
@@ -54,8 +54,8 @@ function isProblem(value: unknown): value is Problem {
   const { kind, severity, node, resource, text, sinceMs } = value as Record<string, unknown>;
   const isName = (name: unknown): boolean => name === null || typeof name === "string";
   const isKnown = PROBLEM_SEVERITIES.some((one) => one === severity);
-  const isTold = typeof kind === "string" && typeof text === "string";
-  return isKnown && isTold && isName(node) && isName(resource) && typeof sinceMs === "number";
+  const hasText = typeof kind === "string" && typeof text === "string";
+  return isKnown && hasText && isName(node) && isName(resource) && typeof sinceMs === "number";
 }
 
 type Source = Pick<Replica, "cib" | "nodes" | "view">;
@@ -68,19 +68,22 @@ export function ownProblems({ cib, nodes }: Source): readonly Problem[] {
 }
 
 /** By any DC whose word is still there: a new one goes on with it. */
-export function toldProblems({ cib, nodes }: Source): readonly Problem[] {
-  return mergeProblems([...nodes.keys()].map((node) => toldBy(cib, node)));
+export function announcedProblems({ cib, nodes }: Source): readonly Problem[] {
+  return mergeProblems([...nodes.keys()].map((node) => announcedBy(cib, node)));
 }
 
 /** All that is known in the cluster, worst first. */
 export function knownProblems(replica: Source): readonly Problem[] {
   const { dc } = replica.view;
-  const told = dc === null ? [] : toldBy(replica.cib, dc);
-  return mergeProblems([told.filter(({ isMasked }) => isMasked !== true), ownProblems(replica)]);
+  const announced = dc === null ? [] : announcedBy(replica.cib, dc);
+  return mergeProblems([
+    announced.filter(({ isMasked }) => isMasked !== true),
+    ownProblems(replica),
+  ]);
 }
 
-function toldBy(cib: Replica["cib"], node: NodeName): readonly HeldProblem[] {
-  return readProblems(transientAttribute(cib, node, TOLD_PROBLEMS));
+function announcedBy(cib: Replica["cib"], node: NodeName): readonly HeldProblem[] {
+  return readProblems(transientAttribute(cib, node, ANNOUNCED_PROBLEMS));
 }
 
 /** Of two that say the same the first counts. */
@@ -96,5 +99,5 @@ export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly 
 /** It is news for people: nothing has to be decided again, and nothing that is under way ends. */
 export function isProblemNote(command: Command): boolean {
   if (command.kind !== "attribute") return false;
-  return command.name === OWN_PROBLEMS || command.name === TOLD_PROBLEMS;
+  return command.name === OWN_PROBLEMS || command.name === ANNOUNCED_PROBLEMS;
 }

@@ -1,7 +1,7 @@
 import type { Finding } from "@quorate/core";
 import { expect, test } from "vitest";
-import { ProblemHold } from "./problem-debounce.ts";
-import { problemNews } from "./problem-events.ts";
+import { ProblemDebounce } from "./problem-debounce.ts";
+import { problemEvents } from "./problem-events.ts";
 
 const DISK: Finding = {
   kind: "disk",
@@ -15,15 +15,15 @@ const FINDINGS: Readonly<Record<string, readonly Finding[]>> = { ".": [], w: [DI
 
 /** Each character is what is found in one second; the events stand with their second. */
 function eventsOf(seconds: string): string {
-  const hold = new ProblemHold({ beginMs: 2_000, endMs: 5_000 }, [], 0);
-  let told = hold.update([], { nowMs: 0, wallMs: 0 });
+  const hold = new ProblemDebounce({ beginMs: 2_000, endMs: 5_000 }, [], 0);
+  let reported = hold.update([], { nowMs: 0, wallMs: 0 });
   return seconds
     .split("")
     .flatMap((found, second) => {
       const time = { nowMs: second * 1_000, wallMs: second * 1_000 };
       const now = hold.update(FINDINGS[found] ?? [], time);
-      const news = problemNews(told, now, time.wallMs);
-      told = now;
+      const news = problemEvents(reported, now, time.wallMs);
+      reported = now;
       return news.map(({ type, severity }) => {
         return `${second}: ${type === "cluster.problem" ? severity : "over"}`;
       });
@@ -54,16 +54,16 @@ test.each([
 });
 
 test("a new DC goes on with what was told, and tells the end of what is gone meanwhile", () => {
-  const told = [
+  const reported = [
     { ...DISK, sinceMs: 7 },
     { ...FULL, node: "n2", sinceMs: 8 },
   ];
-  const hold = new ProblemHold({ beginMs: 2_000, endMs: 5_000 }, told, 100_000);
+  const hold = new ProblemDebounce({ beginMs: 2_000, endMs: 5_000 }, reported, 100_000);
   const first = hold.update([DISK], { nowMs: 100_000, wallMs: 1_000_000 });
   const later = hold.update([DISK], { nowMs: 106_000, wallMs: 1_006_000 });
-  expect(problemNews(told, first, 0)).toEqual([]);
-  expect(later).toEqual([told[0]]);
-  const [event] = problemNews(first, later, 1_006_000);
+  expect(problemEvents(reported, first, 0)).toEqual([]);
+  expect(later).toEqual([reported[0]]);
+  const [event] = problemEvents(first, later, 1_006_000);
   expect(event).toMatchObject({
     type: "cluster.problem-ended",
     node: "n2",

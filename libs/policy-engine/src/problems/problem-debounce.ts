@@ -8,7 +8,7 @@ import { type Finding, type MonotonicMs, type Problem, type Time, problemKey } f
 /** `sinceMs`: somebody else found it then. */
 type Found = Finding & Partial<Problem>;
 
-export interface HoldTimes {
+export interface DebounceTimes {
   /** How long it must last before it counts. */
   readonly beginMs: number;
   /** How long it must be gone before it is over. */
@@ -42,16 +42,16 @@ interface Entry {
 
 const END_MS_MAX = 300_000;
 /** Who has come back so often is said to come and go. */
-const RETURNS_TOLD = 2;
+const FLAPPING_RETURNS = 2;
 /** After this time without it a problem that comes is a new one. */
 const FORGET_MS = 600_000;
 
-export class ProblemHold {
-  readonly #times: HoldTimes;
+export class ProblemDebounce {
+  readonly #times: DebounceTimes;
   readonly #entries = new Map<string, Entry>();
 
   /** `known`: what counted before, in the word of whoever looked after it. */
-  constructor(times: HoldTimes, known: readonly HeldProblem[], nowMs: MonotonicMs) {
+  constructor(times: DebounceTimes, known: readonly HeldProblem[], nowMs: MonotonicMs) {
     this.#times = times;
     for (const problem of known) {
       const seen = { foundSinceMs: null, foundAtMs: nowMs, worstAtMs: nowMs };
@@ -78,7 +78,7 @@ export class ProblemHold {
     }
     const counting = [...this.#entries.values()].filter(({ counts }) => counts);
     return counting.map(({ problem, returns }) =>
-      returns < RETURNS_TOLD ? problem : { ...problem, text: problem.text + FLAPPING_SUFFIX },
+      returns < FLAPPING_RETURNS ? problem : { ...problem, text: problem.text + FLAPPING_SUFFIX },
     );
   }
 

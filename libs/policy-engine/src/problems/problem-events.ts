@@ -5,10 +5,10 @@ import { type Command, ownAlarm } from "@quorate/replica";
 type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
 
 /** Events of their own tell of these. */
-const TOLD_OTHERWISE: ReadonlySet<Finding["kind"]> = new Set(["fencing", "old-store"]);
+const HAVE_OWN_EVENTS: ReadonlySet<Finding["kind"]> = new Set(["fencing", "old-store"]);
 
 /** What is to be told between `before` and `now`. */
-export function problemNews(
+export function problemEvents(
   before: readonly Problem[],
   now: readonly Problem[],
   atMs: number,
@@ -20,10 +20,10 @@ export function problemNews(
     return old === undefined || (old.severity === "warning" && problem.severity === "critical");
   });
   const ended = before.filter((problem) => !present.has(problemKey(problem)));
-  const isNews = ({ kind }: Problem): boolean => !TOLD_OTHERWISE.has(kind);
+  const needsEvent = ({ kind }: Problem): boolean => !HAVE_OWN_EVENTS.has(kind);
   return [
-    ...begun.filter(isNews).map((problem) => beginning(problem, atMs)),
-    ...ended.filter(isNews).map((problem) => end(problem, atMs)),
+    ...begun.filter(needsEvent).map((problem) => beginning(problem, atMs)),
+    ...ended.filter(needsEvent).map((problem) => end(problem, atMs)),
   ];
 }
 

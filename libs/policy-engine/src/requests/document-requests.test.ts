@@ -49,9 +49,9 @@ test("beside an older program no document is written: it would end it", () => {
 
 test("what notifiers write is not told, and of silences only that somebody has changed them", () => {
   const cluster = new Cluster();
-  const before = cluster.told.length;
+  const before = cluster.eventLog.length;
   for (const name of ["recipients", "silences"])
     expect(ask(cluster, put(0, "[]", name))).toBe("ok");
-  const told = new Set(cluster.told.slice(before).map((text) => text.slice("n1: ".length)));
-  expect([...told]).toEqual(["root changed who is silenced"]);
+  const eventLog = new Set(cluster.eventLog.slice(before).map((text) => text.slice("n1: ".length)));
+  expect([...eventLog]).toEqual(["root changed who is silenced"]);
 });

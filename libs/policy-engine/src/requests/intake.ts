@@ -12,15 +12,15 @@ import {
   isQuorateError,
 } from "@quorate/core";
 import type { Ready } from "@quorate/raft";
-import type { Consensus } from "../consensus/raft-driver.ts";
+import type { RaftDriver } from "../consensus/raft-driver.ts";
 import type { CommandCodec } from "../io/engine-io.ts";
 import type { EngineConfig } from "../io/engine-config.ts";
-import type { MemberDesk } from "./member-changes.ts";
+import type { MemberChanges } from "./member-changes.ts";
 import { membersOf } from "../consensus/member-identity.ts";
-import type { OwnStore } from "../consensus/local-store.ts";
+import type { LocalStore } from "../consensus/local-store.ts";
 import { mayStillRun } from "../consensus/peer-stores.ts";
 import type { Packet } from "../io/packet.ts";
-import type { Situation } from "../io/local-observations.ts";
+import type { LocalObservations } from "../io/local-observations.ts";
 import {
   type Command,
   type CommandOutcome,
@@ -29,24 +29,24 @@ import {
   documentsRefusal,
 } from "@quorate/replica";
 import type { StepOutput } from "../io/step-output.ts";
-import type { Allowances } from "../liveness/pause-allowances.ts";
-import { type LifeSigns, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
-import { ReadDesk } from "./pending-reads.ts";
+import type { PauseAllowances } from "../liveness/pause-allowances.ts";
+import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
+import { PendingReads } from "./pending-reads.ts";
 import { refusalOf } from "./refusal.ts";
 import type { RequestCommand } from "../io/request-command.ts";
-import { RequestDesk } from "./pending-requests.ts";
+import { PendingRequests } from "./pending-requests.ts";
 
 export interface IntakeOptions {
   readonly config: Pick<EngineConfig, "node" | "requestTimeoutMs">;
   readonly codec: CommandCodec;
   readonly replica: Replica;
-  readonly store: OwnStore;
-  readonly consensus: Consensus;
-  readonly situation: Readonly<Situation>;
+  readonly store: LocalStore;
+  readonly consensus: RaftDriver;
+  readonly observations: Readonly<LocalObservations>;
   readonly levels: KnownLevels;
-  readonly signs: LifeSigns;
-  readonly allowances: Pick<Allowances, "suspects" | "endWait">;
-  readonly members: MemberDesk;
+  readonly contacts: RecentContacts;
+  readonly allowances: Pick<PauseAllowances, "suspects" | "endWait">;
+  readonly members: MemberChanges;
   readonly seed: number;
   readonly out: StepOutput;
   /** This node is the DC: an entry of its own term is committed. */
@@ -60,20 +60,20 @@ export const INITIAL_CIB_BYTES_MAX: number = REQUEST_BYTES_MAX - 4 * 1024;
 
 export class Intake {
   readonly #options: IntakeOptions;
-  readonly #requests: RequestDesk;
-  readonly #readers: ReadDesk;
+  readonly #requests: PendingRequests;
+  readonly #readers: PendingReads;
 
   constructor(options: IntakeOptions) {
     const { config, seed } = options;
     this.#options = options;
-    this.#requests = new RequestDesk(config.requestTimeoutMs);
-    this.#readers = new ReadDesk(config.requestTimeoutMs, seed);
+    this.#requests = new PendingRequests(config.requestTimeoutMs);
+    this.#readers = new PendingReads(config.requestTimeoutMs, seed);
   }
 
   /** A client asks for it. `outsideWhy`: why nobody takes a change from here; "": somebody does. */
   take(requestId: string, command: RequestCommand, outsideWhy: string, time: Time): void {
     const { out } = this.#options;
-    const error = this.#flawOf(command) ?? this.#dangerousIf(this.#whyNot(command, time));
+    const error = this.#encodingError(command) ?? this.#dangerousIf(this.#whyNot(command, time));
     if (error !== null) return out.refuse(requestId, error);
     if (command.kind === "cursor") return this.#forwardCursor(requestId, command, time);
     if (outsideWhy !== "")
@@ -88,7 +88,7 @@ export class Intake {
   }
 
   forwardDue(time: Time): void {
-    this.forward(this.#requests.due(time.nowMs, this.#options.situation.raft.leader), time);
+    this.forward(this.#requests.due(time.nowMs, this.#options.observations.raft.leader), time);
   }
 
   /** Nobody has taken them in time. */
@@ -123,10 +123,10 @@ export class Intake {
 
   /** `outsideWhy`: as for `take`. */
   read(requestId: string, outsideWhy: string, nowMs: MonotonicMs): void {
-    const { config, situation, levels, out } = this.#options;
-    const { leader } = situation.raft;
+    const { config, observations, levels, out } = this.#options;
+    const { leader } = observations.raft;
     const isElsewhere = leader !== null && leader !== config.node;
-    const why = outsideWhy || (isElsewhere && levels.against(SNAPSHOTS_LEVEL, [leader]));
+    const why = outsideWhy || (isElsewhere && levels.objection(SNAPSHOTS_LEVEL, [leader]));
     if (why) return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: why });
     this.#readers.add(requestId, nowMs);
     this.askToRead(nowMs);
@@ -147,10 +147,10 @@ export class Intake {
   // To the leader, and on it.
 
   forward(commands: readonly Command[], time: Time): void {
-    const { config, codec, store, situation, out } = this.#options;
+    const { config, codec, store, observations, out } = this.#options;
     if (commands.length === 0 || store.clusterUuid === null) return;
     const { node } = config;
-    const { role, leader } = situation.raft;
+    const { role, leader } = observations.raft;
     if (role === "leader") {
       const checked = commands.map((command) => this.#checked(command, node, time));
       const data = checked.flatMap((command) => (command === null ? [] : [codec.encode(command)]));
@@ -167,7 +167,7 @@ export class Intake {
   /**
    * What a follower hands over for its clients. What is not refused stays as it is, byte for byte.
    */
-  takeOn({ from, data }: Extract<Packet, { readonly kind: "propose" }>, time: Time): void {
+  acceptForwarded({ from, data }: Extract<Packet, { readonly kind: "propose" }>, time: Time): void {
     const { codec, out } = this.#options;
     const checked = data.flatMap((bytes) => {
       const command = codec.peek?.(bytes) ?? codec.decode(bytes);
@@ -183,8 +183,8 @@ export class Intake {
    * event.
    */
   #forwardCursor(requestId: string, command: Command, time: Time): void {
-    const { situation, out } = this.#options;
-    const hasLeader = situation.raft.leader !== null;
+    const { observations, out } = this.#options;
+    const hasLeader = observations.raft.leader !== null;
     this.forward(hasLeader ? [command] : [], time);
     if (hasLeader) return out.done(requestId, 0);
     const message = "there is no leader to take the cursor";
@@ -200,7 +200,7 @@ export class Intake {
     if (command.kind === "members") return this.#decideMembers(command, time);
     if (command.kind === "featureLevel") {
       const others = store.electorate.voters.filter((name) => name !== config.node);
-      const refused = levels.against(command.level, others);
+      const refused = levels.objection(command.level, others);
       return refused === null ? command : refusalOf(command, refused);
     }
     if (command.kind === "document" || command.kind === "letters") {
@@ -222,10 +222,10 @@ export class Intake {
    * change, and two changes at once could make two majorities (member-identity.ts of @quorate/raft).
    */
   #decideMembers(command: Extract<Command, { kind: "members" }>, { nowMs }: Time): Command | null {
-    const { config, store, consensus, situation, replica, isDc } = this.#options;
+    const { config, store, consensus, observations, replica, isDc } = this.#options;
     if (!isDc()) return null;
     const { node } = command;
-    const bootId = situation.report?.peers.find((peer) => peer.node === node)?.bootId ?? null;
+    const bootId = observations.report?.peers.find((peer) => peer.node === node)?.bootId ?? null;
     const known = {
       replica,
       members: membersOf(store.identity) ?? {},
@@ -241,7 +241,7 @@ export class Intake {
    * What clients write is checked here: an entry that cannot be written, or sent, would end this
    * process and then every leader that has it.
    */
-  #flawOf(command: RequestCommand): CommandOutcome["error"] {
+  #encodingError(command: RequestCommand): CommandOutcome["error"] {
     const least = command.kind === "cib" ? command.operation.xml.length : 0; // the codec has a limit of its own
     if (least > REQUEST_BYTES_MAX) return tooLarge(command, least);
     try {
@@ -267,20 +267,20 @@ export class Intake {
   /** Why a node that somebody vouches for cannot count as off, as far as this node can tell. */
   #dangerOf(command: Command, askedOn: NodeName, { nowMs }: Time): string | null {
     if (command.kind !== "fenceConfirmed" || command.refused !== undefined) return null;
-    const { situation, signs } = this.#options;
-    const listener = { report: situation.report, leads: situation.leads };
-    return signs.against({ target: command.target, askedOn }, listener, nowMs);
+    const { observations, contacts } = this.#options;
+    const observer = { report: observations.report, leads: observations.leads };
+    return contacts.objection({ target: command.target, askedOn }, observer, nowMs);
   }
 
   /** An older leader does not know what is asked. */
   #unknownToLeader(command: Command): string | null {
-    const { situation, levels } = this.#options;
-    const { leader, role } = situation.raft;
+    const { observations, levels } = this.#options;
+    const { leader, role } = observations.raft;
     if (role === "leader" || leader === null) return null;
-    if (command.kind === "members") return levels.against(SNAPSHOTS_LEVEL, [leader]);
+    if (command.kind === "members") return levels.objection(SNAPSHOTS_LEVEL, [leader]);
     if (command.kind === "document" || command.kind === "letters")
-      return levels.against(DOCUMENTS_LEVEL, [leader]);
-    return command.kind === "featureLevel" ? levels.against(command.level, [leader]) : null;
+      return levels.objection(DOCUMENTS_LEVEL, [leader]);
+    return command.kind === "featureLevel" ? levels.objection(command.level, [leader]) : null;
   }
 }
 

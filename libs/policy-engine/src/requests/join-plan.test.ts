@@ -1,6 +1,6 @@
 import { DEFAULT_PORTS } from "@quorate/core";
 import { expect, test } from "vitest";
-import { type Entrant, planEntry } from "./join-plan.ts";
+import { type JoinRequest, planJoin } from "./join-plan.ts";
 
 const NETWORK = {
   nodes: [
@@ -13,14 +13,14 @@ const NETWORK = {
   ],
   ports: DEFAULT_PORTS,
 };
-const ENTRANT = { links: {}, hasStore: false, replaces: false, witness: false };
+const REQUEST = { links: {}, hasStore: false, replaces: false, witness: false };
 
 /**
  * The addresses that the machine has then, or why it is refused. `heard`, `members`: default both
  * nodes.
  */
 function entered(
-  entrant: Partial<Entrant>,
+  request: Partial<JoinRequest>,
   known: {
     readonly members?: readonly string[];
     readonly heard?: readonly string[];
@@ -28,8 +28,8 @@ function entered(
   } = {},
 ): string {
   const { members = ["node1", "node2"], heard = ["node1", "node2"], off = [] } = known;
-  const asked = { ...ENTRANT, node: "node3", address: "10.0.0.3", ...entrant };
-  const plan = planEntry(asked, { network: NETWORK, members, heard, off });
+  const asked = { ...REQUEST, node: "node3", address: "10.0.0.3", ...request };
+  const plan = planJoin(asked, { network: NETWORK, members, heard, off });
   if (!plan.ok) return plan.error;
   const { nodes, links } = plan.value;
   const name = nodes.find((node) => node.name.toLowerCase() === asked.node.toLowerCase())!.name;

@@ -12,7 +12,7 @@ import {
 import { GONE } from "./member-change-plan.ts";
 import type { Replica } from "@quorate/replica";
 
-export interface Entrant {
+export interface JoinRequest {
   readonly node: NodeName;
   readonly address: string;
   /** By the names of links. */
@@ -25,7 +25,7 @@ export interface Entrant {
   readonly witness: boolean;
 }
 
-export interface EntryKnown {
+export interface JoinContext {
   readonly network: ClusterNetwork;
   /** All nodes that belong to the cluster, with a vote or still without. */
   readonly members: readonly NodeName[];
@@ -35,18 +35,19 @@ export interface EntryKnown {
   readonly off: readonly NodeName[];
 }
 
-/** For `EntryKnown`. */
+/** For `JoinContext`. */
 export function nodesOff({ nodes }: Pick<Replica, "nodes">): readonly NodeName[] {
   return [...nodes].filter(([, { condition }]) => GONE.has(condition)).map(([node]) => node);
 }
 
-export function planEntry(entrant: Entrant, known: EntryKnown): Result<ClusterNetwork, string> {
+export function planJoin(request: JoinRequest, known: JoinContext): Result<ClusterNetwork, string> {
   const { network, members, heard, off } = known;
-  const listed = network.nodes.find(({ name }) => isSameNode(name, entrant.node)) ?? null;
-  if (listed !== null && !isSameMachine(entrant, listed.address, known)) {
-    const isHeard = heard.includes(listed.name);
-    if (isHeard) return err(`${taken(listed)} Each machine needs a name of its own: ${OTHER_NAME}`);
-    if (members.includes(listed.name) && !entrant.replaces) {
+  const listed = network.nodes.find(({ name }) => isSameNode(name, request.node)) ?? null;
+  if (listed !== null && !isSameMachine(request, listed.address, known)) {
+    const isReachable = heard.includes(listed.name);
+    if (isReachable)
+      return err(`${taken(listed)} Each machine needs a name of its own: ${OTHER_NAME}`);
+    if (members.includes(listed.name) && !request.replaces) {
       return err(
         `${taken(listed)} It is not heard now. If this machine takes its place: quorate join ... ` +
           `--replace. Otherwise choose another name: ${OTHER_NAME}`,
@@ -61,12 +62,12 @@ export function planEntry(entrant: Entrant, known: EntryKnown): Result<ClusterNe
       );
     }
   }
-  const { address, witness } = entrant;
-  const node = { name: listed?.name ?? entrant.node, address, witness };
-  if (listed === null) return withNode(network, node, entrant.links);
+  const { address, witness } = request;
+  const node = { name: listed?.name ?? request.node, address, witness };
+  if (listed === null) return withNode(network, node, request.links);
   if (network.nodes.length === 1) return ok(network);
   const rest = withoutNode(network, listed.name);
-  return rest.ok ? withNode(rest.value, node, entrant.links) : rest;
+  return rest.ok ? withNode(rest.value, node, request.links) : rest;
 }
 
 const OTHER_NAME = "quorate join ... --node NAME";
@@ -76,7 +77,7 @@ function taken({ name, address }: { readonly name: NodeName; readonly address: s
 }
 
 /** An earlier join got so far, and is repeated. */
-function isSameMachine(entrant: Entrant, address: string, { members }: EntryKnown): boolean {
-  if (entrant.address !== address) return false;
-  return entrant.hasStore || !members.some((name) => isSameNode(name, entrant.node));
+function isSameMachine(request: JoinRequest, address: string, { members }: JoinContext): boolean {
+  if (request.address !== address) return false;
+  return request.hasStore || !members.some((name) => isSameNode(name, request.node));
 }

@@ -14,12 +14,12 @@ import {
 import { anotherMachineText } from "../consensus/peer-stores.ts";
 import { joinAdvice } from "../consensus/join-advice.ts";
 
-export interface MembersAsked {
+export interface MemberChangeRequest {
   readonly change: MemberChange;
   readonly node: NodeName;
 }
 
-export interface MembersKnown {
+export interface MemberChangeContext {
   readonly members: MemberList;
   readonly replica: Pick<Replica, "nodes" | "featureLevel">;
   /** Stores that belong to no cluster, by the node that spoke for them a moment ago. */
@@ -40,7 +40,7 @@ const MEMBERS_MAX = 64;
 /** Nothing of it can run. Of one that was never seen this is not known. */
 export const GONE: ReadonlySet<NodeCondition> = new Set(["left", "fenced"]);
 
-export function planMembers(asked: MembersAsked, known: MembersKnown): MembersPlan {
+export function planMembers(asked: MemberChangeRequest, known: MemberChangeContext): MembersPlan {
   if (known.replica.featureLevel < SNAPSHOTS_LEVEL) {
     return no(
       "the cluster still has the feature level of an older version: run `quorate upgrade finish` first",
@@ -60,7 +60,7 @@ export function planMembers(asked: MembersAsked, known: MembersKnown): MembersPl
   }
 }
 
-function add(node: NodeName, { members, applicants, replica }: MembersKnown): MembersPlan {
+function add(node: NodeName, { members, applicants, replica }: MemberChangeContext): MembersPlan {
   if (members[node] !== undefined) {
     return no(
       `${node} belongs to the cluster. If it has a new store: quorate node replace ${node}`,
@@ -71,7 +71,7 @@ function add(node: NodeName, { members, applicants, replica }: MembersKnown): Me
   return withNewStore(node, { members, applicants, replica });
 }
 
-function replace(node: NodeName, known: MembersKnown): MembersPlan {
+function replace(node: NodeName, known: MemberChangeContext): MembersPlan {
   const { members, applicants, replica, isAnswering, mayStillRun } = known;
   const member = members[node];
   if (member === undefined)
@@ -89,7 +89,7 @@ function replace(node: NodeName, known: MembersKnown): MembersPlan {
 
 function withNewStore(
   node: NodeName,
-  { members, applicants, replica }: Pick<MembersKnown, "members" | "applicants" | "replica">,
+  { members, applicants, replica }: Pick<MemberChangeContext, "members" | "applicants" | "replica">,
 ): MembersPlan {
   const hello = applicants.get(node);
   if (hello === undefined) {
@@ -105,7 +105,7 @@ function withNewStore(
   return yes({ ...members, [node]: { storeId: hello.storeId, votes: false } });
 }
 
-function remove(node: NodeName, { members, replica }: MembersKnown): MembersPlan {
+function remove(node: NodeName, { members, replica }: MemberChangeContext): MembersPlan {
   const member = members[node];
   if (member === undefined) return no(`${node} does not belong to the cluster`);
   if (member.votes && votersOf(members).length === 1)
@@ -121,7 +121,7 @@ function remove(node: NodeName, { members, replica }: MembersKnown): MembersPlan
   return yes(rest);
 }
 
-function promote(node: NodeName, { members }: MembersKnown): MembersPlan {
+function promote(node: NodeName, { members }: MemberChangeContext): MembersPlan {
   const member = members[node];
   if (member === undefined || member.votes) return no(`${node} does not wait for its vote`);
   return yes({ ...members, [node]: { ...member, votes: true } });

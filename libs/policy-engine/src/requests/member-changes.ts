@@ -2,7 +2,7 @@
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Hello } from "../io/store-identity.ts";
 import type { Command } from "@quorate/replica";
-import { type MembersKnown, planMembers } from "./member-change-plan.ts";
+import { type MemberChangeContext, planMembers } from "./member-change-plan.ts";
 import { refusalOf } from "./refusal.ts";
 
 type ChangeMembers = Extract<Command, { kind: "members" }>;
@@ -11,7 +11,7 @@ type ChangeMembers = Extract<Command, { kind: "members" }>;
 const PRESENT_MS = 3_000;
 const APPLICANTS_MAX = 64;
 
-export class MemberDesk {
+export class MemberChanges {
   readonly #applicants = new Map<NodeName, { readonly hello: Hello; readonly atMs: MonotonicMs }>();
   #isChanging = false;
 
@@ -45,7 +45,7 @@ export class MemberDesk {
    */
   decide(
     { members: _theirs, ...asked }: ChangeMembers,
-    known: Pick<MembersKnown, "members" | "isAnswering" | "mayStillRun" | "replica">,
+    known: Pick<MemberChangeContext, "members" | "isAnswering" | "mayStillRun" | "replica">,
     nowMs: MonotonicMs,
   ): Command {
     const applicants = this.applicants(nowMs);

@@ -1,7 +1,7 @@
 /** `read`: a client is answered when this node has all that was acknowledged before it asked. */
 import { expect, test } from "vitest";
 import { Cluster } from "../testbed/small-cluster.ts";
-import { ReadDesk } from "./pending-reads.ts";
+import { PendingReads } from "./pending-reads.ts";
 
 const appliedBy = (cluster: Cluster, node: string): number =>
   cluster.engines.get(node)!.replica.applied;
@@ -29,18 +29,18 @@ test("a node that is cut off says that it does not know, after a while", () => {
 });
 
 test("one question serves all that wait, and whoever comes later needs another", () => {
-  const desk = new ReadDesk(10_000);
-  desk.add("a", 0);
-  desk.add("b", 0);
-  expect(desk.due(0)).toBe(1);
-  desk.add("c", 1);
-  expect(desk.due(1)).toBeNull();
-  desk.answered({ id: 1, index: 7 });
-  expect([desk.ready(6), desk.ready(7)]).toEqual([[], ["a", "b"]]);
-  expect(desk.due(2)).toBe(2);
-  expect([desk.due(501), desk.due(502)], "no answer came").toEqual([null, 3]);
-  desk.answered({ id: 2, index: 8 });
-  expect(desk.ready(9), "an answer that was only late").toEqual(["c"]);
+  const pending = new PendingReads(10_000);
+  pending.add("a", 0);
+  pending.add("b", 0);
+  expect(pending.due(0)).toBe(1);
+  pending.add("c", 1);
+  expect(pending.due(1)).toBeNull();
+  pending.answered({ id: 1, index: 7 });
+  expect([pending.ready(6), pending.ready(7)]).toEqual([[], ["a", "b"]]);
+  expect(pending.due(2)).toBe(2);
+  expect([pending.due(501), pending.due(502)], "no answer came").toEqual([null, 3]);
+  pending.answered({ id: 2, index: 8 });
+  expect(pending.ready(9), "an answer that was only late").toEqual(["c"]);
 });
 
 test("an answer to a question of the life before does not count", () => {
@@ -48,23 +48,23 @@ test("an answer to a question of the life before does not count", () => {
     [1_000, 5],
     [5, 1_000],
   ] as const) {
-    const old = new ReadDesk(10_000, before);
+    const old = new PendingReads(10_000, before);
     old.add("a", 0);
-    const desk = new ReadDesk(10_000, now);
-    desk.add("b", 0);
-    desk.due(0);
-    desk.answered({ id: old.due(0)!, index: 3 });
-    expect(desk.ready(9)).toEqual([]);
+    const pending = new PendingReads(10_000, now);
+    pending.add("b", 0);
+    pending.due(0);
+    pending.answered({ id: old.due(0)!, index: 3 });
+    expect(pending.ready(9)).toEqual([]);
   }
 });
 
 test("an answer to a question from before does not count", () => {
-  const desk = new ReadDesk(10_000);
-  desk.add("a", 0);
-  expect(desk.due(0)).toBe(1);
-  desk.add("b", 1);
-  expect(desk.due(500)).toBe(2);
-  desk.answered({ id: 1, index: 3 });
-  expect(desk.ready(9)).toEqual(["a"]);
-  expect(desk.expire(10_002)).toEqual(["b"]);
+  const pending = new PendingReads(10_000);
+  pending.add("a", 0);
+  expect(pending.due(0)).toBe(1);
+  pending.add("b", 1);
+  expect(pending.due(500)).toBe(2);
+  pending.answered({ id: 1, index: 3 });
+  expect(pending.ready(9)).toEqual(["a"]);
+  expect(pending.expire(10_002)).toEqual(["b"]);
 });

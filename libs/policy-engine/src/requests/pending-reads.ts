@@ -16,7 +16,7 @@ interface Reader {
   index: LogIndex | null;
 }
 
-export class ReadDesk {
+export class PendingReads {
   readonly #timeoutMs: number;
   #readers: Reader[] = [];
   #question: number;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { RequestDesk } from "./pending-requests.ts";
+import { PendingRequests } from "./pending-requests.ts";
 
 /** Steps: `add:ID`, `due:LEADER` (none: no leader), `done:ID`, `expire`, `+MS`. */
 function trace(script: string): string {
-  const desk = new RequestDesk(10_000);
+  const pending = new PendingRequests(10_000);
   let nowMs = 0;
   return script
     .split(" ")
@@ -11,18 +11,18 @@ function trace(script: string): string {
       const [verb = "", id = ""] = step.split(":");
       if (verb.startsWith("+")) nowMs += Number(verb);
       if (verb === "add")
-        desk.add(
+        pending.add(
           id,
           { kind: "attribute", atMs: 0, requestId: id, node: "n", name: "x", value: "1" },
           nowMs,
         );
       if (verb === "due")
-        return desk
+        return pending
           .due(nowMs, id === "none" ? null : id)
           .map((command) => ("requestId" in command ? command.requestId : "?"))
           .join(",");
-      if (verb === "done") return String(desk.done(id));
-      if (verb === "expire") return desk.expire(nowMs).join(",");
+      if (verb === "done") return String(pending.done(id));
+      if (verb === "expire") return pending.expire(nowMs).join(",");
       return "";
     })
     .join("|");

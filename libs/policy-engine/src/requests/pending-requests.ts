@@ -14,7 +14,7 @@ interface Waiting {
   sentTo: NodeName | null;
 }
 
-export class RequestDesk {
+export class PendingRequests {
   readonly #timeoutMs: number;
   readonly #waiting = new Map<string, Waiting>();
 

@@ -52,7 +52,7 @@ function engine(): Engine {
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,
-      aloneGraceMs: 10_000,
+      noQuorumGraceMs: 10_000,
       initialCib: null,
       commandDeadTimeMs: 5_000,
       admitProgressMs: 2_000,

@@ -18,7 +18,7 @@ test.each([
   { name: "it is newer", epoch: 5, updates: 0, want: "0" },
 ])("a document of before: $name", ({ epoch, updates, want }) => {
   const asked = replace(`admin_epoch="1" epoch="${epoch}" num_updates="${updates}"`);
-  const told = asReadNow(asked, PRESENT);
-  expect(told.kind === "replace" && /num_updates="(\d+)"/.exec(told.xml)?.[1]).toBe(want);
-  expect(told === asked).toBe(want === String(updates));
+  const output = asReadNow(asked, PRESENT);
+  expect(output.kind === "replace" && /num_updates="(\d+)"/.exec(output.xml)?.[1]).toBe(want);
+  expect(output === asked).toBe(want === String(updates));
 });

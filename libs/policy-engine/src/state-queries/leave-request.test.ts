@@ -7,7 +7,7 @@ import { type Command, type LostNode, applyCommand, createReplica } from "@quora
 import { outlookOf } from "../explain/cluster-outlook.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`;
-const life = (node: string) => ({ node, bootId: `${node}1` });
+const boot = (node: string) => ({ node, bootId: `${node}1` });
 
 test.each([
   { name: "left in good order", how: "left", isSilent: true, want: "stopped" },
@@ -21,27 +21,27 @@ test.each([
   const gone: LostNode[] = how === null ? [] : [{ node: "b", reason: "", how }];
   const members = how === null ? ["a", "b"] : ["a"];
   const log: Command[] = [
-    { kind: "view", atMs: 1, dc: "a", members: ["a", "b"].map(life), gone: [] },
+    { kind: "view", atMs: 1, dc: "a", members: ["a", "b"].map(boot), gone: [] },
     ...["a", "b"].map((node): Command => ({
       kind: "joined",
       atMs: 2,
-      ...life(node),
+      ...boot(node),
       session: node,
       history: [],
     })),
     { kind: "attribute", atMs: 3, requestId: "q", node: "b", name: "shutdown", value: "1" },
-    { kind: "view", atMs: 4, dc: "a", members: members.map(life), gone },
+    { kind: "view", atMs: 4, dc: "a", members: members.map(boot), gone },
   ];
   log.forEach((command, at) => expect(applyCommand(replica, at + 1, command).error).toBeNull());
   const state = isSilent ? "suspected" : "alive";
   const peer = {
-    ...life("b"),
+    ...boot("b"),
     state,
     majoritySuspects: isSilent,
     links: [],
   } as unknown as PeerReport;
   const report = {
-    ...life("a"),
+    ...boot("a"),
     connectedQuorum: true,
     peers: [peer],
   } as unknown as MembershipReport;

@@ -93,7 +93,7 @@ function clusterAfter(...commands: readonly Command[]): Replica {
 }
 
 /** What the DC would write into the log for the fencing that the scheduler plans. */
-function sentence(replica: Replica): { action: string; reason: string } {
+function intentOf(replica: Replica): { action: string; reason: string } {
   const planned = schedule(replica.cib, 1_000_000).graph.actions.find(
     ({ kind }) => kind === "fence",
   );
@@ -157,12 +157,12 @@ test.each([
       reason: "b is unclean: stop of db failed on b: device is busy (rc=1, error)",
     },
   },
-])("$name", ({ commands, want }) => expect(sentence(clusterAfter(...commands))).toEqual(want));
+])("$name", ({ commands, want }) => expect(intentOf(clusterAfter(...commands))).toEqual(want));
 
 test("a request that is taken back leaves nothing", () => {
   const replica = clusterAfter(ASK, { ...ASK, requestId: "q2", value: null });
   expect(replica.nodes.get("b")?.order).toBeUndefined();
-  expect(() => sentence(replica)).toThrow("no fencing is planned");
+  expect(() => intentOf(replica)).toThrow("no fencing is planned");
 });
 
 test("a node that comes back in a new life has no old request and no old reason", () => {

@@ -36,14 +36,14 @@ export function restartPause(
   place: ResourceOnNode,
   wallMs: WallMs,
 ): RestartPause | null {
-  const row = currentStreak(replica, place);
-  if (row === null || row.count < 2 || row.startedAtMs !== null) return null;
-  const pauseMs = Math.min(PAUSE_FIRST_MS * 2 ** (row.count - 2), PAUSE_MAX_MS);
-  const untilMs = row.failedAtMs + pauseMs;
+  const streak = currentStreak(replica, place);
+  if (streak === null || streak.count < 2 || streak.startedAtMs !== null) return null;
+  const pauseMs = Math.min(PAUSE_FIRST_MS * 2 ** (streak.count - 2), PAUSE_MAX_MS);
+  const untilMs = streak.failedAtMs + pauseMs;
   const waitMs = Math.min(pauseMs, untilMs - wallMs);
   return waitMs <= 0
     ? null
-    : { ...place, failures: row.count, failedAtMs: row.failedAtMs, untilMs, waitMs };
+    : { ...place, failures: streak.count, failedAtMs: streak.failedAtMs, untilMs, waitMs };
 }
 
 interface PauseContext {
@@ -88,7 +88,7 @@ export class RestartPauses {
 /** Starts that wait, and that the last decision about their resource asked for. */
 export function waitingRestarts(replica: Replica, wallMs: WallMs): readonly RestartPause[] {
   return [...replica.failureRows.values()]
-    .flatMap((row) => restartPause(replica, row, wallMs) ?? [])
+    .flatMap((streak) => restartPause(replica, streak, wallMs) ?? [])
     .filter(({ resource, node }) => {
       const decided = replica.decisions.get(resource)?.at(-1)?.reason.to;
       return decided === node && !activeOn(replica, resource).includes(node);

@@ -1,5 +1,5 @@
 import { parseCib } from "@quorate/cib";
-import type { WatchdogWord } from "@quorate/watchdog";
+import type { WatchdogNoticeRequest } from "@quorate/watchdog";
 import { expect, test } from "vitest";
 import {
   type Replica,
@@ -10,7 +10,7 @@ import {
 } from "@quorate/replica";
 import { watchdogNotice, watchdogView } from "./watchdog-notice.ts";
 
-const LIFE = { node: "a", bootId: "a1" };
+const BOOT = { node: "a", bootId: "a1" };
 
 /** a and b are members in their first lives. */
 function cluster(): Replica {
@@ -25,7 +25,7 @@ function cluster(): Replica {
 }
 
 function view(replica: Replica, bootId: string): void {
-  const members = [LIFE, { node: "b", bootId: "b1" }].map((one) =>
+  const members = [BOOT, { node: "b", bootId: "b1" }].map((one) =>
     one.node === "a" ? { ...one, bootId } : one,
   );
   apply(replica, { kind: "view", atMs: 1, dc: "b", members, gone: [] });
@@ -35,18 +35,18 @@ function apply(replica: Replica, command: Parameters<typeof applyCommand>[2]): v
   expect(applyCommand(replica, replica.applied + 1, command).error).toBeNull();
 }
 
-function say(replica: Replica, word: WatchdogWord, session = "s"): boolean {
-  const command = watchdogNotice(replica, LIFE, { session, word, atMs: 1 });
+function say(replica: Replica, noticeRequest: WatchdogNoticeRequest, session = "s"): boolean {
+  const command = watchdogNotice(replica, BOOT, { session, noticeRequest, atMs: 1 });
   if (command !== null) apply(replica, command);
   return command !== null;
 }
 
 test("a member has its notice written once, and nobody else has", () => {
   const replica = cluster();
-  expect(watchdogView(replica, LIFE)).toEqual({ standing: "member", announcedMs: null });
+  expect(watchdogView(replica, BOOT)).toEqual({ standing: "member", announcedMs: null });
   expect(say(replica, { number: 0, resetsWithinMs: null })).toBe(false);
   expect(say(replica, { number: 1, resetsWithinMs: 20_000 })).toBe(true);
-  expect(watchdogView(replica, LIFE)).toEqual({ standing: "member", announcedMs: 20_000 });
+  expect(watchdogView(replica, BOOT)).toEqual({ standing: "member", announcedMs: 20_000 });
   expect(say(replica, { number: 1, resetsWithinMs: 20_000 })).toBe(false);
   const other = watchdogView(replica, { node: "a", bootId: "a2" });
   expect(other).toEqual({ standing: "out", announcedMs: null });
@@ -54,15 +54,15 @@ test("a member has its notice written once, and nobody else has", () => {
 
 test("a notice that was withdrawn does not come back with a late copy", () => {
   const replica = cluster();
-  const late = watchdogNotice(replica, LIFE, {
+  const late = watchdogNotice(replica, BOOT, {
     session: "s",
-    word: { number: 1, resetsWithinMs: 20_000 },
+    noticeRequest: { number: 1, resetsWithinMs: 20_000 },
     atMs: 1,
   });
   say(replica, { number: 1, resetsWithinMs: 20_000 });
   say(replica, { number: 2, resetsWithinMs: null });
   apply(replica, late!);
-  expect(watchdogView(replica, LIFE).announcedMs).toBeNull();
+  expect(watchdogView(replica, BOOT).announcedMs).toBeNull();
 });
 
 test("a sentence shows while the node is a member still, and for good", () => {
@@ -76,11 +76,11 @@ test("a sentence shows while the node is a member still, and for good", () => {
     gateway: "b",
   } as const;
   apply(replica, { kind: "fenceStarted", atMs: 2, ...about, devices: ["watchdog"], reason: "" });
-  expect(watchdogView(replica, LIFE).standing).toBe("sentenced");
+  expect(watchdogView(replica, BOOT).standing).toBe("sentenced");
   const ended = { fenceId: "f", outcome: "succeeded", device: "watchdog", detail: "" } as const;
   apply(replica, { kind: "fenceEnded", atMs: 3, ...ended });
   view(replica, "a2");
-  expect(watchdogView(replica, LIFE).standing).toBe("sentenced");
+  expect(watchdogView(replica, BOOT).standing).toBe("sentenced");
 });
 
 test("a notice ends with its life", () => {
@@ -97,7 +97,7 @@ test("a withdrawn notice leaves a marker until the device is disarmed", () => {
   say(replica, { number: 1, resetsWithinMs: 20_000 });
   expect(say(replica, { number: 2, resetsWithinMs: null, isDisarming: true })).toBe(true);
   expect(say(replica, { number: 2, resetsWithinMs: null, isDisarming: true })).toBe(false);
-  expect([watchdogView(replica, LIFE).announcedMs, value()]).toEqual([null, "disarming/a1"]);
+  expect([watchdogView(replica, BOOT).announcedMs, value()]).toEqual([null, "disarming/a1"]);
   expect(say(replica, { number: 2, resetsWithinMs: null })).toBe(true);
   expect(value()).toBeUndefined();
 });

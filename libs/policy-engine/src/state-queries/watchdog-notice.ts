@@ -6,42 +6,42 @@ import { WATCHDOG_ATTRIBUTE, disarmingText, noticeOf, noticeText } from "@quorat
 import type { BootId, NodeName, WallMs } from "@quorate/core";
 import {
   type LeaseBounds,
-  type NodeStanding,
-  type WatchdogWord,
+  type LeaseStatus,
+  type WatchdogNoticeRequest,
   leaseBounds,
 } from "@quorate/watchdog";
 import {
   type Command,
   type Replica,
-  isSentenced,
+  hasFenceIntent,
   nodeState,
   transientAttributes,
 } from "@quorate/replica";
 
-export interface Life {
+export interface NodeBoot {
   readonly node: NodeName;
   readonly bootId: BootId;
 }
 
 export interface WatchdogView extends LeaseBounds {
-  readonly standing: NodeStanding;
+  readonly standing: LeaseStatus;
   /** Notice of this life; null: there is none. */
   readonly announcedMs: number | null;
 }
 
 /** Only a replica that has applied what a majority confirmed after the question may be asked. */
-export function watchdogView(replica: Replica, { node, bootId }: Life): WatchdogView {
+export function watchdogView(replica: Replica, { node, bootId }: NodeBoot): WatchdogView {
   const notice = noticeOf(replica.cib.root, node);
   const announcedMs = notice?.bootId === bootId ? notice.resetsWithinMs : null;
   return {
-    standing: standingOf(replica, { node, bootId }),
+    standing: leaseStatusOf(replica, { node, bootId }),
     announcedMs,
     ...leaseBounds(replica.cib.root),
   };
 }
 
-function standingOf(replica: Replica, { node, bootId }: Life): NodeStanding {
-  if (isSentenced(replica, { node, bootId })) return "sentenced";
+function leaseStatusOf(replica: Replica, { node, bootId }: NodeBoot): LeaseStatus {
+  if (hasFenceIntent(replica, { node, bootId })) return "sentenced";
   const record = replica.nodes.get(node);
   if (record?.bootId !== bootId) return "out";
   const { condition } = record;
@@ -51,25 +51,29 @@ function standingOf(replica: Replica, { node, bootId }: Life): NodeStanding {
 /** `session`: of the process that speaks. Null: the state says so already. */
 export function watchdogNotice(
   replica: Replica,
-  life: Life,
-  about: { readonly session: string; readonly word: WatchdogWord; readonly atMs: WallMs },
+  boot: NodeBoot,
+  about: {
+    readonly session: string;
+    readonly noticeRequest: WatchdogNoticeRequest;
+    readonly atMs: WallMs;
+  },
 ): Extract<Command, { kind: "attribute" }> | null {
-  const { node, bootId } = life;
-  const { session, word, atMs } = about;
-  const standing = standingOf(replica, life);
+  const { node, bootId } = boot;
+  const { session, noticeRequest, atMs } = about;
+  const standing = leaseStatusOf(replica, boot);
   if (standing !== "member" && standing !== "left") return null;
   const state = nodeState(replica.cib, node);
   const present = state === null ? null : transientAttributes(state).get(WATCHDOG_ATTRIBUTE);
-  const value = attributeValue(word, bootId);
+  const value = attributeValue(noticeRequest, bootId);
   if ((present ?? null) === value) return null;
   // The marker and its removal share a number, and each is written once
-  const step = word.isDisarming === true ? "/disarming" : "";
-  const requestId = `watchdog/${bootId}/${session}/${word.number}${step}`;
+  const step = noticeRequest.isDisarming === true ? "/disarming" : "";
+  const requestId = `watchdog/${bootId}/${session}/${noticeRequest.number}${step}`;
   return { kind: "attribute", atMs, requestId, node, name: WATCHDOG_ATTRIBUTE, value };
 }
 
 function attributeValue(
-  { resetsWithinMs, isDisarming }: WatchdogWord,
+  { resetsWithinMs, isDisarming }: WatchdogNoticeRequest,
   bootId: BootId,
 ): string | null {
   if (resetsWithinMs !== null) return noticeText({ bootId, resetsWithinMs });

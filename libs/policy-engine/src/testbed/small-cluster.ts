@@ -24,10 +24,10 @@ export class Cluster {
   readonly away: Set<string> = new Set();
   readonly answers: Map<string, string> = new Map();
   /** `node: message` of each event. */
-  readonly told: string[] = [];
+  readonly eventLog: string[] = [];
   readonly installed: string[] = [];
   /** Each time that the store of a node began to be in doubt. */
-  readonly doubted: string[] = [];
+  readonly markedStale: string[] = [];
   /** The moment at which a node was elected, before anybody has answered it. */
   onLeader: (node: string) => void = () => {};
   readonly #queue: (() => void)[] = [];
@@ -63,7 +63,7 @@ export class Cluster {
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 10_000,
-      aloneGraceMs: 10_000,
+      noQuorumGraceMs: 10_000,
       initialCib: null,
       commandDeadTimeMs: 5_000,
       admitProgressMs: 2_000,
@@ -165,13 +165,13 @@ export class Cluster {
     if (effect.kind === "raftStatus" && effect.status.role === "leader") {
       this.#queue.unshift(() => this.onLeader(node));
     }
-    if (effect.kind === "raftStatus" && effect.status.hasStaleStore) this.doubted.push(node);
+    if (effect.kind === "raftStatus" && effect.status.hasStaleStore) this.markedStale.push(node);
     if (effect.kind === "answer") {
       const { requestId, outcome } = effect.answer;
       this.answers.set(requestId, outcome.error?.message ?? "ok");
     }
     if (effect.kind === "events") {
-      this.told.push(...effect.events.map(({ message }) => `${node}: ${message}`));
+      this.eventLog.push(...effect.events.map(({ message }) => `${node}: ${message}`));
     }
   }
 

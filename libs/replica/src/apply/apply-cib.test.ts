@@ -321,14 +321,14 @@ describe("the outbox", () => {
     replica.featureLevel = DOCUMENTS_LEVEL;
     for (const [recipient, index] of Object.entries({ "ops/ada@x": 100, hook: 99_999 }))
       applyCommand(replica, 0, cursor(recipient, index));
-    const told: string[] = [];
+    const output: string[] = [];
     for (let index = 1; index <= 45_000; index++) {
       const severity = index === 200 ? "critical" : "info";
       const { events } = applyCommand(replica, index, {
         ...alarm(`q${index}`),
         severity,
       } as Command);
-      told.push(
+      output.push(
         ...events.flatMap(({ type, data }) =>
           type === "notifier.events-dropped" ? [`${data["recipient"]} ${data["count"]}`] : [],
         ),
@@ -339,14 +339,14 @@ describe("the outbox", () => {
     expect(replica.outbox.map(({ index }) => index)).toEqual(
       replica.outbox.map(({ index }) => index).toSorted((a, b) => a - b),
     );
-    const missed = told
+    const missed = output
       .map((one) => Number(one.split(" ")[1]))
       .reduce((sum, count) => sum + count, 0);
     const waiting = replica.outbox.filter(
       ({ index, type }) => index > 100 && type !== "notifier.events-dropped",
     ).length;
     expect(missed + waiting, "each is kept or told of").toBe(44_900);
-    expect(new Set(told.map((one) => one.split(" ")[0]))).toEqual(new Set(["ops/ada@x"]));
+    expect(new Set(output.map((one) => one.split(" ")[0]))).toEqual(new Set(["ops/ada@x"]));
   });
 
   test.each([

@@ -55,9 +55,11 @@ export function applyCibCommand(
 
 /** The initial document comes first, and once: it must never replace what a client changed. */
 function refusal(replica: Replica, initial: boolean): string | null {
-  const virgin = replica.lastChange.atMs === 0;
-  if (initial) return virgin ? null : "the CIB has its initial document already";
-  return virgin ? "the cluster is being formed: its initial CIB is not there yet; try again" : null;
+  const isUninitialised = replica.lastChange.atMs === 0;
+  if (initial) return isUninitialised ? null : "the CIB has its initial document already";
+  return isUninitialised
+    ? "the cluster is being formed: its initial CIB is not there yet; try again"
+    : null;
 }
 
 /**

@@ -27,10 +27,10 @@ export function applyDocument(replica: Replica, index: LogIndex, command: Change
   if (error !== null) return { events: [], error };
   if (replica.documents.get(name)?.text === text) return { events: [], error: null };
   replica.documents.set(name, { version: index, text });
-  return { events: newsOf(command), error: null };
+  return { events: eventsOf(command), error: null };
 }
 
-function newsOf({ name, by, atMs }: ChangeDocument): readonly EventDraft[] {
+function eventsOf({ name, by, atMs }: ChangeDocument): readonly EventDraft[] {
   if (name === "recipients") return []; // notifiers write it by themselves
   if (name === "silences") {
     const message = `${by} changed who is silenced`;

@@ -24,7 +24,7 @@ export class KnownLevels {
   }
 
   /** Why the cluster cannot have this level now; null: it can. */
-  against(level: number, others: readonly NodeName[]): string | null {
+  objection(level: number, others: readonly NodeName[]): string | null {
     const older = others.filter((node) => (this.of(node) ?? level) < level);
     if (older.length > 0) {
       return `${older.join(", ")}: the version there does not know feature level ${level}. Upgrade first`;

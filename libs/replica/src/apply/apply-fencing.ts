@@ -12,8 +12,8 @@ import {
   type FenceRecord,
   type Replica,
 } from "../state/replica.ts";
-import { sentenceOf } from "../state/fence-intents.ts";
-import { changeNodeState, clearHistory, setStanding } from "../state/status-section.ts";
+import { fenceIntentKey } from "../state/fence-intents.ts";
+import { changeNodeState, clearHistory, setNodeStatus } from "../state/status-section.ts";
 
 export function applyFenceStarted(
   replica: Replica,
@@ -35,7 +35,7 @@ export function applyFenceStarted(
     endedAtMs: null,
   });
   if (replica.fences.length > FENCE_RECORDS_MAX) replica.fences.shift();
-  if (action !== "on") sentence(replica, target, bootId);
+  if (action !== "on") recordFenceIntent(replica, target, bootId);
   const record = replica.nodes.get(target);
   if (record !== undefined && action !== "on")
     replica.nodes.set(target, {
@@ -123,7 +123,7 @@ export function applyFenceConfirmed(
       },
     };
   }
-  sentence(replica, target, record.bootId);
+  recordFenceIntent(replica, target, record.bootId);
   settleFenced(replica, { target, bootId: record.bootId }, atMs);
   return {
     events: [
@@ -140,9 +140,9 @@ export function applyFenceConfirmed(
 }
 
 /** This life is never admitted again. */
-function sentence(replica: Replica, node: NodeName, bootId: BootId | null): void {
+function recordFenceIntent(replica: Replica, node: NodeName, bootId: BootId | null): void {
   if (bootId === null) return;
-  replica.fencedBootIds.add(sentenceOf({ node, bootId }));
+  replica.fencedBootIds.add(fenceIntentKey({ node, bootId }));
   if (replica.fencedBootIds.size > FENCED_BOOT_IDS_MAX)
     replica.fencedBootIds.delete(replica.fencedBootIds.values().next().value!);
 }
@@ -161,6 +161,6 @@ function settleFenced(
   const ended = { condition: "fenced", session: null, reportSequence: 0, sinceMs: atMs } as const;
   replica.nodes.set(target, { ...rest, ...ended });
   replica.cib = changeNodeState(replica.cib, target, (state) =>
-    setStanding(clearHistory(state), "down"),
+    setNodeStatus(clearHistory(state), "down"),
   );
 }

@@ -3,12 +3,12 @@ import type { LogIndex, NodeName } from "@quorate/core";
 import type { Command, MemberChange } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import { type Applied, type Replica, newNodeRecord } from "../state/replica.ts";
-import { changeNodeState, setStanding, withoutNode } from "../state/status-section.ts";
+import { changeNodeState, setNodeStatus, withoutNode } from "../state/status-section.ts";
 
 type MemberEvent = "node.added" | "node.replaced" | "node.votes" | "node.removed";
 type ChangeMembers = Extract<Command, { kind: "members" }>;
 
-const TOLD: Readonly<Record<MemberChange, (node: string) => [MemberEvent, string]>> = {
+const MEMBER_EVENTS: Readonly<Record<MemberChange, (node: string) => [MemberEvent, string]>> = {
   add: (node) => [
     "node.added",
     `${node} belongs to the cluster now; it votes when it has all data`,
@@ -23,14 +23,14 @@ const TOLD: Readonly<Record<MemberChange, (node: string) => [MemberEvent, string
 
 export function applyMembers(replica: Replica, index: LogIndex, command: ChangeMembers): Applied {
   const { node, change, members, by, atMs } = command;
-  const why = flawOf(replica, command);
+  const why = rejectionOf(replica, command);
   if (members === undefined || why !== null) {
     const message = why ?? "no leader has decided on it";
     return { events: [], error: { code: "QUORATE_UNSAFE", message } };
   }
   replica.roster = { changedAt: index, members };
   for (const name of Object.keys(members)) {
-    if (!replica.nodes.has(name)) welcome(replica, name);
+    if (!replica.nodes.has(name)) addNodeRecord(replica, name);
   }
   if (change === "remove") {
     replica.nodes.delete(node);
@@ -40,20 +40,20 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
       node,
     );
   }
-  const [type, message] = TOLD[change](node);
+  const [type, message] = MEMBER_EVENTS[change](node);
   return { events: [draft(type, "info", atMs, message, { node, data: { by } })], error: null };
 }
 
 /**
  * Nothing ever ran there, so nobody need wait for it, or switch it off, before it is first heard.
  */
-function welcome(replica: Replica, node: NodeName): void {
+function addNodeRecord(replica: Replica, node: NodeName): void {
   replica.nodes.set(node, { ...newNodeRecord(), condition: "left" });
-  replica.cib = changeNodeState(replica.cib, node, (state) => setStanding(state, "down"));
+  replica.cib = changeNodeState(replica.cib, node, (state) => setNodeStatus(state, "down"));
 }
 
 /** It joined between the leader's look and this entry. */
-function flawOf({ view }: Replica, { change, node }: ChangeMembers): string | null {
+function rejectionOf({ view }: Replica, { change, node }: ChangeMembers): string | null {
   const isIn = view.members.some((member) => member.node === node);
   return change === "remove" && isIn ? `${node} has just joined` : null;
 }

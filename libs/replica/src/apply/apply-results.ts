@@ -19,7 +19,7 @@ import { applyFenceRequest } from "../state/fence-request.ts";
 import { dropRecurring, isStateless, recordResult } from "../state/operation-history.ts";
 import type { Applied, Displaced, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
-import { isOrderedAlone } from "../state/local-operations.ts";
+import { isOrderedWithoutQuorum } from "../state/local-operations.ts";
 import { forgetFailures, noteResult } from "../state/failure-streaks.ts";
 import {
   changeNodeState,
@@ -99,7 +99,8 @@ function applyResult(
       resource,
       data: { execMs: String(result.execMs) },
     });
-    const isExplained = replica.featureLevel >= OUTAGE_EVENTS_LEVEL && isOrderedAlone(result);
+    const isExplained =
+      replica.featureLevel >= OUTAGE_EVENTS_LEVEL && isOrderedWithoutQuorum(result);
     events.push(isExplained ? asWithoutQuorum(event, result) : event);
   }
   if (task === "start") events.push(...completeFailover(replica, resource, { node, atMs }));
@@ -148,14 +149,14 @@ function failureEvent(
 ): EventDraft {
   const { rc, status, exitReason, execMs } = result;
   const { resource, task, intervalMs, targetRc } = result.operation;
-  const message = `${task} of ${resource} on ${node} ${wordsFor(result)}`;
+  const message = `${task} of ${resource} on ${node} ${failureText(result)}`;
   const data = { task, intervalMs: String(intervalMs), rc: String(rc), status, exitReason };
   const all = { ...data, targetRc: String(targetRc), execMs: String(execMs) };
   const event = draft("resource.failed", severity, atMs, message, { node, resource, data: all });
   return featureLevel < DOCUMENTS_LEVEL ? { ...event, data } : event; // as older programs
 }
 
-function wordsFor({ status, execMs, rc, exitReason }: OperationResult): string {
+function failureText({ status, execMs, rc, exitReason }: OperationResult): string {
   const why = exitReason === "" ? "" : `: ${exitReason}`;
   if (status === "timeout") return `timed out after ${execMs} ms${why}`;
   return status === "lost" ? `was lost with its executor${why}` : `failed (rc ${rc})${why}`;
@@ -223,7 +224,7 @@ export function applyCleanup(
 ): Applied {
   const { resource, node, by, atMs } = command;
   const configured = resourceIndex(replica).primitivesOf.get(resource);
-  const isMeant = (id: ResourceId): boolean =>
+  const matches = (id: ResourceId): boolean =>
     id === resource || (configured?.includes(configuredId(id)) ?? false);
   const nodes = node === null ? [...replica.nodes.keys()] : [node];
   if (nodes.some((name) => !replica.nodes.has(name)))
@@ -233,17 +234,17 @@ export function applyCleanup(
     [...replica.nodes.keys()].some((name) => historyIds(replica, name).includes(resource));
   if (!known)
     return { events: [], error: { code: "QUORATE_NOT_FOUND", message: `no resource ${resource}` } };
-  forgetFailures(replica, isMeant, node);
+  forgetFailures(replica, matches, node);
   for (const name of nodes) {
     if (nodeState(replica.cib, name) === null) continue;
-    if (replica.featureLevel >= CLEANED_HISTORY_LEVEL) markCleaned(replica, name, isMeant);
+    if (replica.featureLevel >= CLEANED_HISTORY_LEVEL) markCleaned(replica, name, matches);
     replica.cib = changeNodeState(replica.cib, name, (state) => {
-      const after = withoutHistory(state, isMeant);
+      const after = withoutHistory(state, matches);
       return withTransientAttributes(
         after,
         new Map(
           [...transientAttributes(after)].filter(
-            ([attributeName]) => !isMeant(failedResource(attributeName) ?? ""),
+            ([attributeName]) => !matches(failedResource(attributeName) ?? ""),
           ),
         ),
       );
@@ -262,10 +263,10 @@ export function applyCleanup(
   };
 }
 
-function markCleaned(replica: Replica, node: NodeName, isMeant: (id: ResourceId) => boolean): void {
+function markCleaned(replica: Replica, node: NodeName, matches: (id: ResourceId) => boolean): void {
   const [record, state] = [replica.nodes.get(node), nodeState(replica.cib, node)];
   if (record === undefined || state === null) return;
-  const removed = historyOf(state).filter((history) => isMeant(attribute(history, "id") ?? ""));
+  const removed = historyOf(state).filter((history) => matches(attribute(history, "id") ?? ""));
   replica.nodes.set(node, withCleanupMarks(record, removed));
 }
 
@@ -274,9 +275,9 @@ function historyIds(replica: Replica, node: NodeName): ResourceId[] {
   return state === null ? [] : historyOf(state).map((history) => attribute(history, "id") ?? "");
 }
 
-function withoutHistory(state: XmlElement, isMeant: (id: ResourceId) => boolean): XmlElement {
+function withoutHistory(state: XmlElement, matches: (id: ResourceId) => boolean): XmlElement {
   const all = historyOf(state);
-  const kept = all.filter((history) => !isMeant(attribute(history, "id") ?? ""));
+  const kept = all.filter((history) => !matches(attribute(history, "id") ?? ""));
   return kept.length === all.length ? state : withHistory(state, kept);
 }
 
@@ -297,7 +298,7 @@ export function setTransientAttribute(
       events: [],
       error: { code: "QUORATE_NOT_FOUND", message: `${command.node} was never seen` },
     };
-  const former = transientAttributes(state).get(command.name) ?? null;
+  const previous = transientAttributes(state).get(command.name) ?? null;
   replica.cib = changeNodeState(replica.cib, command.node, (before) => {
     const values = new Map(transientAttributes(before));
     if (command.value === null) values.delete(command.name);
@@ -305,5 +306,8 @@ export function setTransientAttribute(
     return withTransientAttributes(before, values);
   });
   applyFenceRequest(replica, command);
-  return { events: former === command.value ? [] : attributeEvents(replica, command), error: null };
+  return {
+    events: previous === command.value ? [] : attributeEvents(replica, command),
+    error: null,
+  };
 }

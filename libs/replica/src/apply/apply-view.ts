@@ -22,7 +22,7 @@ import {
   type Replica,
   newNodeRecord,
 } from "../state/replica.ts";
-import { isSentenced } from "../state/fence-intents.ts";
+import { hasFenceIntent } from "../state/fence-intents.ts";
 import { votersOf } from "../state/member-list.ts";
 import { resourceIndex } from "../state/resource-index.ts";
 import {
@@ -31,7 +31,7 @@ import {
   clearHistory,
   historyOf,
   nodeState,
-  setStanding,
+  setNodeStatus,
   withConfiguredNodes,
   withFenceReason,
   withHistory,
@@ -94,15 +94,15 @@ export function applyJoined(
     session,
     reportSequence: rejoined ? record.reportSequence : 0,
   });
-  const standingBefore = attribute(
+  const crmdBefore = attribute(
     nodeState(replica.cib, node) ?? { name: "", attributes: {}, children: [], place: null },
     "crmd",
   );
   replica.cib = changeNodeState(replica.cib, node, (state) =>
-    setStanding(withHistory(state, historyElements(current.history)), "member"),
+    setNodeStatus(withHistory(state, historyElements(current.history)), "member"),
   );
   if (replica.featureLevel >= OUTAGE_EVENTS_LEVEL) forgetUndisplaced(replica, node);
-  if (standingBefore === "online") return { events: [], error: null };
+  if (crmdBefore === "online") return { events: [], error: null };
   return {
     events: [
       draft("node.joined", "info", atMs, `${node} joined and is ready to run resources`, {
@@ -145,7 +145,7 @@ function admitNode(
   if (record.condition === "member" && record.bootId === bootId) return [];
   // The view was proposed before the sentence was known: this life is on its way out, and the next
   // view says so (decision D5).
-  if (isSentenced(replica, { node, bootId })) return [];
+  if (hasFenceIntent(replica, { node, bootId })) return [];
   const newLife = record.bootId !== bootId;
   const { session, reportSequence, order, cleaned } = newLife ? newNodeRecord() : record;
   const kept = {
@@ -157,7 +157,7 @@ function admitNode(
   replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });
   // A new boot id proves that the old life is over: nothing of it runs any more, fenced or not.
   replica.cib = changeNodeState(replica.cib, node, (state) =>
-    setStanding(newLife ? clearHistory(state) : state, "joining"),
+    setNodeStatus(newLife ? clearHistory(state) : state, "joining"),
   );
   return [
     draft("node.up", "info", atMs, `${node} is heard and in the view`, {
@@ -171,20 +171,20 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
   const { node, reason, how, silentMs } = gone;
   const record = replica.nodes.get(node) ?? newNodeRecord();
   const settled: readonly NodeCondition[] = ["fenced", "fencing", "left", "lost"];
-  if (record.condition === "fencing" && how === "lost") condemn(replica, node, atMs);
+  if (record.condition === "fencing" && how === "lost") markLostAfterIntent(replica, node, atMs);
   if (
     record.condition === "fenced" &&
     how === "lost" &&
     !replica.view.members.some((member) => member.node === node)
   )
-    return contradict(replica, { node, record, reason }, atMs);
+    return markContradicted(replica, { node, record, reason }, atMs);
   if (settled.includes(record.condition) && how === "lost") return [];
   const absent = how === "lost" ? { absent: absentFrom(replica, node) } : {};
   replica.nodes.set(node, { ...record, condition: how, reason, sinceMs: atMs, ...absent });
   replica.unreached.delete(node);
   if (how === "lost") markDisplaced(replica, node, atMs, silentMs);
   const stand = (state: XmlElement): XmlElement =>
-    how === "lost" ? asLost(state, reason) : setStanding(state, "down");
+    how === "lost" ? asLost(state, reason) : setNodeStatus(state, "down");
   replica.cib = changeNodeState(replica.cib, node, stand);
   if (how === "left")
     return [
@@ -205,7 +205,7 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
  * Sentenced while it was a member, and out of the view now: whatever becomes of the reason, only
  * its being off settles it.
  */
-function condemn(replica: Replica, node: NodeName, atMs: WallMs): void {
+function markLostAfterIntent(replica: Replica, node: NodeName, atMs: WallMs): void {
   markDisplaced(replica, node, atMs);
   const record = replica.nodes.get(node);
   if (record !== undefined && record.absent === undefined) {
@@ -218,14 +218,14 @@ function condemn(replica: Replica, node: NodeName, atMs: WallMs): void {
 /** What was known before it was lost is nearer to the cause than that it is being fenced. */
 export function asLost(state: XmlElement, reason: string): XmlElement {
   const known = attribute(state, "fence-reason") ?? reason;
-  return withoutFenceRequest(withFenceReason(setStanding(state, "lost"), known));
+  return withoutFenceRequest(withFenceReason(setNodeStatus(state, "lost"), known));
 }
 
 /**
  * It is out of the view and confirmed off, and lives: it must be fenced again, by other devices
  * than those that were wrong about it (decision D5).
  */
-function contradict(
+function markContradicted(
   replica: Replica,
   { node, record, reason }: { node: NodeName; record: NodeRecord; reason: string },
   atMs: WallMs,

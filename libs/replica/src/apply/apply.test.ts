@@ -62,7 +62,7 @@ function resultOf(text: string): OperationResult {
   };
 }
 
-const life = (text: string): { node: string; bootId: string } => ({ node: text[0]!, bootId: text });
+const boot = (text: string): { node: string; bootId: string } => ({ node: text[0]!, bootId: text });
 const results = (text: string | undefined): OperationResult[] =>
   text === undefined ? [] : text.split(",").map(resultOf);
 
@@ -87,12 +87,12 @@ function commandOf(step: string, atMs: number, requestId: string): Command {
         kind: "view",
         atMs,
         dc: first[0]!,
-        members: words.filter((word) => /^\w/.test(word)).map(life),
+        members: words.filter((word) => /^\w/.test(word)).map(boot),
         gone,
       };
     }
     case "join":
-      return { kind: "joined", atMs, ...life(first), session: second, history: results(third) };
+      return { kind: "joined", atMs, ...boot(first), session: second, history: results(third) };
     case "res":
       return {
         kind: "results",
@@ -148,7 +148,7 @@ function commandOf(step: string, atMs: number, requestId: string): Command {
   }
 }
 
-const STANDING: Readonly<Record<string, string>> = {
+const STATUS_ATTRIBUTES: Readonly<Record<string, string>> = {
   "true,online,member,member": "online",
   "true,offline,down,down": "joining",
   "false,offline,down,member": "lost",
@@ -169,7 +169,7 @@ function factsOf(replica: Replica, node: string): string {
   ];
   if (state === null) return words.join(" ");
   const { in_ccm: seen, crmd, join, expected } = state.attributes;
-  words.push(STANDING[[seen, crmd, join, expected].join()] ?? "odd");
+  words.push(STATUS_ATTRIBUTES[[seen, crmd, join, expected].join()] ?? "odd");
   for (const { attributes, children } of historyOf(state)) {
     words.push(
       `${attributes["id"]}{${children.map(({ attributes: op }) => `${op["id"]!.slice(attributes["id"]!.length + 1)}=${op["operation"]}/${op["rc-code"]}`).join()}}`,
@@ -192,7 +192,7 @@ function factsOf(replica: Replica, node: string): string {
  */
 function trace(script: string, replica = fresh()): string {
   let index = 0;
-  const said = script.split(" ").flatMap((step) => {
+  const output = script.split(" ").flatMap((step) => {
     if (step.startsWith("?")) return [factsOf(replica, step.slice(1))];
     index += 1;
     const hidden = step.startsWith(".");
@@ -213,7 +213,7 @@ function trace(script: string, replica = fresh()): string {
         : `!${error.code}`,
     ];
   });
-  return said.join(" | ");
+  return output.join(" | ");
 }
 
 /** b runs with session S. */
@@ -300,7 +300,7 @@ describe("views and joins", () => {
     expect(replica.view).toEqual({
       id: 3,
       dc: "b",
-      members: [life("b1"), life("a1")],
+      members: [boot("b1"), boot("a1")],
       atMs: 3_000,
     });
     expect(replica.cib.root.attributes).toMatchObject({ "dc-uuid": "b", "have-quorum": "1" });
@@ -443,10 +443,10 @@ describe("results", () => {
           `${["r", "g1", "g2"][prng.below(3)]}.${["start", "stop", "monitor10", "monitor20"][prng.below(4)]}=${["0", "1", "timeout", "cancelled"][prng.below(4)]}`,
         ),
       );
-      const told = (windows: readonly (readonly [from: number, to: number])[]): string => {
+      const outputOf = (windows: readonly (readonly [from: number, to: number])[]): string => {
         const replica = fresh();
         trace(UP, replica);
-        const said = windows.flatMap(
+        const output = windows.flatMap(
           ([from, to], at) =>
             applyCommand(replica, 10 + at, {
               kind: "results",
@@ -457,7 +457,7 @@ describe("results", () => {
               results: stream.slice(from, to),
             }).events,
         );
-        return `${said.map(({ message }) => message).join("\n")}\n${factsOf(replica, "b")}`;
+        return `${output.map(({ message }) => message).join("\n")}\n${factsOf(replica, "b")}`;
       };
       const windows: [number, number][] = [];
       for (let done = 0; done < stream.length;) {
@@ -465,7 +465,7 @@ describe("results", () => {
         windows.push([Math.min(to - 1, prng.below(Math.min(done, to) + 1)), to]);
         done = Math.max(done, to);
       }
-      expect(told(windows)).toBe(told(stream.map((_, at) => [at, at + 1])));
+      expect(outputOf(windows)).toBe(outputOf(stream.map((_, at) => [at, at + 1])));
     },
   );
 });

@@ -37,9 +37,9 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
     withIncident(replica, withGroup(replica, { index, ordinal, ...draft }));
   const events = drafts.map(placed);
   replica.outbox.push(...events);
-  const news = trimOutbox(replica).map((draft, at) => placed(draft, events.length + at));
-  replica.outbox.push(...news);
-  return { index, error, events: [...events, ...news] };
+  const trimEvents = trimOutbox(replica).map((draft, at) => placed(draft, events.length + at));
+  replica.outbox.push(...trimEvents);
+  return { index, error, events: [...events, ...trimEvents] };
 }
 
 function dispatch(replica: Replica, index: LogIndex, command: Command): Applied {

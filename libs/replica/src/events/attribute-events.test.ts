@@ -8,7 +8,7 @@ const SOME = `<select><select_attributes><attribute id="p" name="pingd"/></selec
 const ALL = `<select><select_attributes/></select>`;
 
 /** Gives each attribute the values in turn, and tells what was made known of it. */
-function told(select: string, changes: readonly string[], featureLevel = 4): readonly string[] {
+function output(select: string, changes: readonly string[], featureLevel = 4): readonly string[] {
   const text = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
     <nodes><node id="a" uname="a"/></nodes><resources/><constraints/>
     <alerts><alert id="x" path="/x">${select}</alert></alerts></configuration><status>
@@ -41,9 +41,9 @@ test.each([
     want: ["pingd of a is 1", "pingd of a is 0", "load of a is 3", "a has no pingd any more"],
   },
 ])("a change of an attribute is told when $name", ({ select, want }) => {
-  expect(told(select, CHANGES)).toEqual(want);
+  expect(output(select, CHANGES)).toEqual(want);
 });
 
 test("beside older programs nothing is told, which they would not note", () => {
-  expect(told(ALL, CHANGES, 3)).toEqual([]);
+  expect(output(ALL, CHANGES, 3)).toEqual([]);
 });

@@ -59,16 +59,16 @@ function redelivery(
   const id = eventId(founding === null ? event : { ...event, founding });
   const message = `event ${id} (${type}) goes to ${recipient} again (${by})`;
   const data = { sink, recipient, event: id, type, by };
-  const told = draft("notifier.redelivery", "info", atMs, message, { data });
-  return { ...told, original: event };
+  const redelivered = draft("notifier.redelivery", "info", atMs, message, { data });
+  return { ...redelivered, original: event };
 }
 
 /** `id`: as recipients know it. One that was delivered again is known by its first place. */
 function findEvent(outbox: readonly ClusterEvent[], id: string): ClusterEvent | null {
   const [place] = id.split("-");
-  const isMeant = (event: ClusterEvent | undefined): boolean =>
+  const matches = (event: ClusterEvent | undefined): boolean =>
     event !== undefined && eventPosition(event) === place;
-  const found = outbox.findLast((event) => isMeant(event) || isMeant(event.original));
+  const found = outbox.findLast((event) => matches(event) || matches(event.original));
   return found?.original ?? found ?? null;
 }
 

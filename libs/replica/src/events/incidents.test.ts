@@ -20,7 +20,7 @@ function fresh(featureLevel = 4): Replica {
  * Lines `TYPE NODE/RESOURCE`, one entry each, or several with `+` between them; gives their
  * incidents.
  */
-function told(lines: readonly string[], replica = fresh(), minutes = 0): string {
+function output(lines: readonly string[], replica = fresh(), minutes = 0): string {
   const incidents = lines.flatMap((line, at) =>
     line.split(" + ").map((text, ordinal) => {
       const [type = "", about = "/"] = text.split(" ");
@@ -82,12 +82,12 @@ test.each([
     want: "1.0 1.0 1.0",
   },
 ])("$name", ({ lines, want }) => {
-  expect(told(lines)).toBe(want);
+  expect(output(lines)).toBe(want);
 });
 
 test("after an hour it is another matter, and older programs know of none", () => {
-  expect(told(["node.lost a", "fencing.failed a", "fencing.failed a"], fresh(), 40)).toBe(
+  expect(output(["node.lost a", "fencing.failed a", "fencing.failed a"], fresh(), 40)).toBe(
     "1.0 1.0 -",
   );
-  expect(told(FAILOVER, fresh(3))).toBe("- - - - - - - - -");
+  expect(output(FAILOVER, fresh(3))).toBe("- - - - - - - - -");
 });

@@ -19,11 +19,11 @@ export function trimOutbox(replica: Replica): readonly EventDraft[] {
   const { outbox, cursors, applied, featureLevel } = replica;
   if (outbox.length < 2 * OUTBOX_KEPT_MIN || applied % TRIM_EVERY_ENTRIES !== 0) return [];
   if (featureLevel < DOCUMENTS_LEVEL) {
-    trimAsBefore(replica);
+    trimLikeOldReleases(replica);
     return [];
   }
-  const spare = spareEvents(outbox);
-  const last = lastPlace(cursors);
+  const spare = droppableEvents(outbox);
+  const last = slowestCursorIndex(cursors);
   const settled = spare.filter(({ index }) => index < last);
   const waitedFor = spare.slice(settled.length);
   const dropped = tooMany(waitedFor, outbox.length - settled.length);
@@ -32,11 +32,11 @@ export function trimOutbox(replica: Replica): readonly EventDraft[] {
   const kept = outbox.filter((event) => !gone.has(event));
   outbox.splice(0, outbox.length);
   for (const event of kept) outbox.push(event); // too many for one call
-  return dropped.length === 0 ? [] : newsOf(dropped, cursors, kept.at(-1)?.atMs ?? 0);
+  return dropped.length === 0 ? [] : eventsOf(dropped, cursors, kept.at(-1)?.atMs ?? 0);
 }
 
 /** All but the newest, and the newest serious ones; oldest first. */
-function spareEvents(outbox: readonly ClusterEvent[]): readonly ClusterEvent[] {
+function droppableEvents(outbox: readonly ClusterEvent[]): readonly ClusterEvent[] {
   const past = outbox.slice(0, -OUTBOX_KEPT_MIN);
   const serious = new Set(past.filter(isSerious).slice(-OUTBOX_KEPT_MIN));
   return past.filter((event) => !serious.has(event));
@@ -61,7 +61,7 @@ function isSerious({ severity }: ClusterEvent): boolean {
   return severity !== "info";
 }
 
-function lastPlace(cursors: Cursors): number {
+function slowestCursorIndex(cursors: Cursors): number {
   return Math.min(Number.POSITIVE_INFINITY, ...[...cursors.values()].map(({ index }) => index));
 }
 
@@ -71,7 +71,7 @@ function tooMany(spare: readonly ClusterEvent[], length: number): readonly Clust
   return [...others, ...serious].slice(0, length - OUTBOX_KEPT_MAX + DROPPED_MIN);
 }
 
-function newsOf(
+function eventsOf(
   dropped: readonly ClusterEvent[],
   cursors: Cursors,
   atMs: number,
@@ -93,8 +93,8 @@ function newsOf(
 }
 
 /** Trims as releases before 0.3.0 do, because all replicas must stay equal. */
-function trimAsBefore({ outbox, cursors }: Replica): void {
-  const last = lastPlace(cursors);
+function trimLikeOldReleases({ outbox, cursors }: Replica): void {
+  const last = slowestCursorIndex(cursors);
   const newest = outbox.slice(0, -OUTBOX_KEPT_MIN);
   const removable = newest.findLastIndex(({ index }) => index < last) + 1;
   outbox.splice(0, Math.max(removable, outbox.length - OUTBOX_KEPT_MAX));

@@ -5,7 +5,7 @@
 import { attribute, children, digestElement } from "@quorate/cib";
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
-import type { FailureRow, Replica } from "./replica.ts";
+import type { FailureStreak, Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
 
 /** A resource that was seen to run for so long before it failed is started again at once. */
@@ -36,21 +36,22 @@ export function noteResult(
   if (!begins && !(task === "monitor" && intervalMs > 0)) return;
   const place = { resource, node };
   const key = streakKey(place);
-  const row = currentStreak(replica, place);
+  const streak = currentStreak(replica, place);
   if (!failed) {
-    if (begins && row !== null) replica.failureRows.set(key, { ...row, startedAtMs: atMs });
+    if (begins && streak !== null) replica.failureRows.set(key, { ...streak, startedAtMs: atMs });
     return;
   }
-  if (row !== null && !begins && row.startedAtMs === null) return; // more news of the same failure
+  if (streak !== null && !begins && streak.startedAtMs === null) return; // more news of the same failure
   // A monitor can only vouch for the time up to the run before
-  const seenWellMs = atMs - result.execMs - intervalMs - (row?.startedAtMs ?? atMs);
-  const goesOn = row !== null && seenWellMs < RAN_WELL_MS && atMs - row.failedAtMs < FORGOTTEN_MS;
+  const seenWellMs = atMs - result.execMs - intervalMs - (streak?.startedAtMs ?? atMs);
+  const continues =
+    streak !== null && seenWellMs < RAN_WELL_MS && atMs - streak.failedAtMs < FORGOTTEN_MS;
   for (const [other, { failedAtMs }] of replica.failureRows) {
     if (atMs - failedAtMs >= FORGOTTEN_MS) replica.failureRows.delete(other);
   }
   const bootId = replica.nodes.get(node)?.bootId ?? null;
   const definition = definitionOf(replica, resource);
-  const count = goesOn ? row.count + 1 : 1;
+  const count = continues ? streak.count + 1 : 1;
   replica.failureRows.set(key, {
     ...place,
     bootId,
@@ -64,11 +65,11 @@ export function noteResult(
 /** `node` null: on every node. */
 export function forgetFailures(
   replica: Replica,
-  isMeant: (resource: ResourceId) => boolean,
+  matches: (resource: ResourceId) => boolean,
   node: NodeName | null,
 ): void {
-  for (const [key, row] of replica.failureRows) {
-    if (isMeant(row.resource) && (node === null || node === row.node))
+  for (const [key, streak] of replica.failureRows) {
+    if (matches(streak.resource) && (node === null || node === streak.node))
       replica.failureRows.delete(key);
   }
 }
@@ -78,11 +79,11 @@ export function streakKey({ resource, node }: ResourceOnNode): string {
 }
 
 /** Null also when the resource or the life of its node is another one than then. */
-export function currentStreak(replica: Replica, place: ResourceOnNode): FailureRow | null {
-  const row = replica.failureRows.get(streakKey(place));
-  if (row === undefined || row.bootId !== (replica.nodes.get(place.node)?.bootId ?? null))
+export function currentStreak(replica: Replica, place: ResourceOnNode): FailureStreak | null {
+  const streak = replica.failureRows.get(streakKey(place));
+  if (streak === undefined || streak.bootId !== (replica.nodes.get(place.node)?.bootId ?? null))
     return null;
-  return row.definition === definitionOf(replica, place.resource) ? row : null;
+  return streak.definition === definitionOf(replica, place.resource) ? streak : null;
 }
 
 /** All that stands for the resource: with what it is in, and with its template. */

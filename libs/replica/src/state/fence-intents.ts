@@ -6,19 +6,19 @@
 import type { BootId, NodeName } from "@quorate/core";
 import type { Replica } from "./replica.ts";
 
-interface Life {
+interface NodeBoot {
   readonly node: NodeName;
   readonly bootId: BootId;
 }
 
 /** As it is stored. */
-export function sentenceOf({ node, bootId }: Life): string {
+export function fenceIntentKey({ node, bootId }: NodeBoot): string {
   return `${bootId} ${node}`;
 }
 
-export function isSentenced(
+export function hasFenceIntent(
   { fencedBootIds }: Pick<Replica, "fencedBootIds">,
-  life: Life,
+  boot: NodeBoot,
 ): boolean {
-  return fencedBootIds.has(sentenceOf(life));
+  return fencedBootIds.has(fenceIntentKey(boot));
 }

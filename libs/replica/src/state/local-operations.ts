@@ -2,9 +2,9 @@
 import type { Operation } from "@quorate/executor";
 
 /** Starts the session in the transition key of an operation that a node orders without quorum. */
-export const ALONE_SESSION_PREFIX = "alone-";
+export const NO_QUORUM_SESSION_PREFIX = "alone-";
 
 /** Whether the node ordered the operation itself, while it had no quorum. */
-export function isOrderedAlone({ operation }: { readonly operation: Operation }): boolean {
-  return operation.transitionKey.includes(`:${ALONE_SESSION_PREFIX}`);
+export function isOrderedWithoutQuorum({ operation }: { readonly operation: Operation }): boolean {
+  return operation.transitionKey.includes(`:${NO_QUORUM_SESSION_PREFIX}`);
 }

@@ -35,7 +35,7 @@ export function operationStatus(result: OperationResult): number {
  * A probe that found something other than it was sent to confirm: above all a resource that runs
  * where nobody knew of it.
  */
-export function isSurprise({ status, rc, operation }: OperationResult): boolean {
+export function isUnexpectedProbeResult({ status, rc, operation }: OperationResult): boolean {
   return (
     status === "done" &&
     operation.task === "monitor" &&

@@ -99,7 +99,7 @@ export interface Displaced {
   readonly silentMs?: number;
 }
 
-export interface KeptDocument {
+export interface StoredDocument {
   /** Index of the entry that wrote it. */
   readonly version: LogIndex;
   readonly text: string;
@@ -112,7 +112,7 @@ export interface Incident {
 }
 
 /** Failures in a row of one resource on one node, none of them long after a start. */
-export interface FailureRow {
+export interface FailureStreak {
   readonly resource: ResourceId;
   readonly node: NodeName;
   readonly bootId: BootId | null;
@@ -167,9 +167,9 @@ export interface Replica {
   /** Nodes for whose sake a DC that did not reach them let another lead. See unreachable-executors.ts. */
   readonly unreached: Set<NodeName>;
   /** See restart-pause.ts. */
-  readonly failureRows: Map<string, FailureRow>;
+  readonly failureRows: Map<string, FailureStreak>;
   /** See apply-documents.ts. */
-  readonly documents: Map<string, KeptDocument>;
+  readonly documents: Map<string, StoredDocument>;
   /** See incidents.ts. */
   readonly incidents: Map<string, Incident>;
   /** See dead-letters.ts. */

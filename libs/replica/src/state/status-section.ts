@@ -16,9 +16,9 @@ import { withAttribute } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 
 /** What a node is to the cluster, as the scheduler reads it (1-state D5, D6). */
-export type NodeStanding = "member" | "joining" | "lost" | "down";
+export type NodeStatus = "member" | "joining" | "lost" | "down";
 
-const STANDING: Readonly<Record<NodeStanding, Readonly<Record<string, string>>>> = {
+const STATUS_ATTRIBUTES: Readonly<Record<NodeStatus, Readonly<Record<string, string>>>> = {
   member: { in_ccm: "true", crmd: "online", join: "member", expected: "member" },
   joining: { in_ccm: "true", crmd: "offline", join: "down", expected: "down" },
   lost: { in_ccm: "false", crmd: "offline", join: "down", expected: "member" },
@@ -57,9 +57,13 @@ export function changeNodeState(
   });
 }
 
-export function setStanding(state: XmlElement, standing: NodeStanding): XmlElement {
-  const kept = standing === "joining" || standing === "down" ? withFenceReason(state, null) : state;
-  const attributes = { ...kept.attributes, ...STANDING[standing], "crm-debug-origin": "quorate" };
+export function setNodeStatus(state: XmlElement, status: NodeStatus): XmlElement {
+  const kept = status === "joining" || status === "down" ? withFenceReason(state, null) : state;
+  const attributes = {
+    ...kept.attributes,
+    ...STATUS_ATTRIBUTES[status],
+    "crm-debug-origin": "quorate",
+  };
   return { ...kept, attributes };
 }
 

@@ -2,7 +2,7 @@
  * Whoever was switched on, is heard by the DC and has not failed since is not declared lost: not
  * because others still miss its life before, and not because it came late.
  */
-import { type Command, type Replica, isSentenced } from "@quorate/replica";
+import { type Command, type Replica, hasFenceIntent } from "@quorate/replica";
 import type { BootId, NodeName, SessionId } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { CALM, type Network } from "../world/network.ts";
@@ -74,7 +74,7 @@ export class HeardNodes {
       const isResuming = this.#now() - (this.#resumedAtMs.get(node) ?? -Infinity) < RESUMING_MS;
       if (isResuming && reason.startsWith("not heard by")) continue;
       // It was to be switched off, and a device only said that it was
-      if (isSentenced(known, { node, bootId: life.bootId })) continue;
+      if (hasFenceIntent(known, { node, bootId: life.bootId })) continue;
       // It judged by the report before, in which it missed the life before
       if (reason.startsWith("silent on")) continue;
       const { session, bootId } = life;

@@ -14,18 +14,21 @@ export function outOfReach(world: World): readonly SimNode[] {
   const members = newest.view.members.map(({ node }) => node);
   const hasDevices = fenceDevices(newest.cib.root).length > 0;
   /** The status says of these that somebody must look after them. */
-  const doubtful = world.names.flatMap((name) => world.nodes.get(name)!.engine?.doubtful ?? []);
+  const possiblyReplaced = world.names.flatMap(
+    (name) => world.nodes.get(name)!.engine?.possiblyReplaced ?? [],
+  );
   return world.names
     .map((name) => world.nodes.get(name)!)
     .filter(({ name, bootId, powered }) => {
       const known = newest.nodes.get(name);
-      const isSentenced = known?.condition === "fencing" && known.bootId === bootId;
+      const hasFenceIntent = known?.condition === "fencing" && known.bootId === bootId;
       // The cluster no longer uses a device that wrongly reported this boot as off
       const hasFalseReport = newest.fences.some(
         (fence) => fence.contradicted === true && fence.bootId === known?.bootId,
       );
-      if (powered && doubtful.includes(name) && (!hasDevices || hasFalseReport)) return true;
-      return powered && isSentenced && !canSwitchOff(world, name, members);
+      if (powered && possiblyReplaced.includes(name) && (!hasDevices || hasFalseReport))
+        return true;
+      return powered && hasFenceIntent && !canSwitchOff(world, name, members);
     });
 }
 

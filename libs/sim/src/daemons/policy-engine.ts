@@ -7,7 +7,7 @@ import {
   type EngineConfig,
   type EngineInput,
   type EngineStored,
-  type LifeEnds,
+  type InstanceHooks,
   type LogStore,
   type PersistEffect,
   PolicyLoop,
@@ -15,7 +15,7 @@ import {
   type ProxyHeartbeats,
   type RecordChange,
   type RequestCommand,
-  RosterKeeper,
+  RosterPublisher,
 } from "@quorate/policy-engine";
 import type { Command, ReplicaState } from "@quorate/replica";
 import {
@@ -50,7 +50,7 @@ export interface EngineNeighbours {
   readonly isMembershipResponsive: () => boolean;
 }
 
-export interface EngineHost extends LifeEnds, EngineNeighbours {
+export interface EngineHost extends InstanceHooks, EngineNeighbours {
   readonly node: Machine;
   readonly world: Surroundings;
 }
@@ -137,7 +137,7 @@ export class PolicyEngine {
   }
 
   #begin(found: EngineStored): void {
-    const { node, world, seed, executeLocal, onRenewal, onFailure } = this.#host;
+    const { node, world, seed, executeLocal, onRestartRequest, onFailure } = this.#host;
     const { disk } = node;
     const engine = new Engine({
       config: engineConfig(node, world, this.session),
@@ -154,7 +154,7 @@ export class PolicyEngine {
     const { log } = node;
     const { roster: names, learners } = engine.electorate;
     const writeRoster = this.#writeRoster.bind(this);
-    const roster = new RosterKeeper({ timers, log, writeRoster }, { names, learners });
+    const roster = new RosterPublisher({ timers, log, writeRoster }, { names, learners });
     const restoredIndex = found.entries.at(-1)?.index ?? found.snapshot?.index ?? 0;
     const options = { engine, tickMs: TICK_MS, restoredIndex, stepper: this.#observed(engine) };
     const loop = new PolicyLoop(options, {
@@ -169,7 +169,7 @@ export class PolicyEngine {
       schedule: (question) => this.#schedule(question),
       reboot: () => node.reboot(),
       onStatus: () => {},
-      beginAgain: onRenewal,
+      beginAgain: onRestartRequest,
       onCrash: onFailure,
     });
     this.#loop = loop;
@@ -250,7 +250,7 @@ export class PolicyEngine {
     this.#store.save(effect, written);
   }
 
-  #writeRoster(roster: Parameters<RosterKeeper["tell"]>[0], written: Written): void {
+  #writeRoster(roster: Parameters<RosterPublisher["publish"]>[0], written: Written): void {
     const { node, world } = this.#host;
     const { disk } = node;
     afterSync({ process: this.process, disk, prng: world.prng }, () => {
@@ -331,13 +331,13 @@ function engineConfig(
     witnesses: world.witnesses,
     voters: listed,
     configHash: "same",
-    foundingListenMs: listed === world.founders ? 0 : 3_000,
+    bootstrapListenMs: listed === world.founders ? 0 : 3_000,
     electionTicks: 20,
     heartbeatTicks: 2,
     campaignStaggerMs: 60,
     helloIntervalMs: 200,
     requestTimeoutMs: 10_000,
-    aloneGraceMs: 10_000,
+    noQuorumGraceMs: 10_000,
     initialCib: world.cibText,
     snapshots: world.snapshots,
     // Each comparison writes down the state of every node

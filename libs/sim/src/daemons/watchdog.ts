@@ -23,7 +23,7 @@ const LATE_MS_MAX = 500;
 interface Question {
   readonly process: Process;
   readonly session: string;
-  readonly word: Parameters<WatchdogPorts["ask"]>[0];
+  readonly noticeRequest: Parameters<WatchdogPorts["ask"]>[0];
   readonly onVerdict: Parameters<WatchdogPorts["ask"]>[1];
 }
 
@@ -62,7 +62,8 @@ export class Watchdog {
           pet: () => this.#pet(),
           disarm: () => void (this.#resetsAtMs = null),
         },
-        ask: (word, onVerdict) => this.#ask({ process, session, word, onVerdict }),
+        ask: (noticeRequest, onVerdict) =>
+          this.#ask({ process, session, noticeRequest, onVerdict }),
       },
     );
     loop.start();
@@ -99,24 +100,26 @@ export class Watchdog {
     });
   }
 
-  #ask({ process, session, word, onVerdict }: Question): void {
+  #ask({ process, session, noticeRequest, onVerdict }: Question): void {
     const loop = this.#node.reachableEngine?.loop ?? null;
     if (loop === null) return;
     const { name: node, bootId } = this.#node;
     const question = {
       requestId: `lives-${node}-${this.#world.nextNumber()}`,
-      life: { node, bootId },
+      boot: { node, bootId },
       session,
-      word: this.#world.mutated("lease-outlasts-notice")
-        ? { ...word, resetsWithinMs: FIRST_NOTICE_MS }
-        : word,
+      noticeRequest: this.#world.mutated("lease-outlasts-notice")
+        ? { ...noticeRequest, resetsWithinMs: FIRST_NOTICE_MS }
+        : noticeRequest,
       wallMs: () => this.#node.time().wallMs,
     };
     const queries = this.#queries.get(loop) ?? new WatchdogQueries(this.#spoilt(loop));
     this.#queries.set(loop, queries);
     queries.answer(question, (failure, verdict) => {
       if (failure !== null) return;
-      process.after(this.#world.prng.below(5), () => onVerdict(this.#asHeard(verdict, word)));
+      process.after(this.#world.prng.below(5), () =>
+        onVerdict(this.#asHeard(verdict, noticeRequest)),
+      );
     });
   }
 
@@ -136,10 +139,10 @@ export class Watchdog {
     };
   }
 
-  #asHeard(verdict: WatchdogVerdict, word: Question["word"]): WatchdogVerdict {
+  #asHeard(verdict: WatchdogVerdict, noticeRequest: Question["noticeRequest"]): WatchdogVerdict {
     if (this.#world.mutated("lease-ignores-tolerance")) return { ...verdict, leastLeaseMs: 0 };
     const isTrusting = this.#world.mutated("lease-outlasts-notice") && verdict.announcedMs !== null;
-    if (isTrusting) return { ...verdict, announcedMs: word.resetsWithinMs };
+    if (isTrusting) return { ...verdict, announcedMs: noticeRequest.resetsWithinMs };
     return { ...verdict, announcedMs: this.#heardBack(verdict.announcedMs) };
   }
 

@@ -246,7 +246,7 @@ export class Administrator {
   }
 
   #hasCaughtUp({ engine, disk }: SimNode, applied: number): boolean {
-    if (engine === null || disk.log.isCopy || engine.doubtWhy !== "") return false;
+    if (engine === null || disk.log.isCopy || engine.staleStoreWhy !== "") return false;
     return engine.replica.applied >= applied;
   }
 

@@ -1,6 +1,6 @@
 /** Faults of single daemons: one is killed, hangs or is restarted while the others keep running. */
 import type { ClusterEvent, Finding, NodeName, Prng } from "@quorate/core";
-import { proofOf } from "@quorate/policy-engine";
+import { lastDeviceCheck } from "@quorate/policy-engine";
 import { Violation } from "../checks/violation.ts";
 import { DAEMONS, type Daemon } from "../node-services.ts";
 import type { SimNode } from "../sim-node.ts";
@@ -80,7 +80,7 @@ function checkBackgroundTasks(world: World, prng: Prng): void {
   );
   if (length !== 1) throw new Violation(`invariant 11: "${text}" was announced ${length} times`);
   const replica = world.tolerance.silences.newest!;
-  if (world.names.every((name) => proofOf(replica, name) === null))
+  if (world.names.every((name) => lastDeviceCheck(replica, name) === null))
     throw new Violation("invariant 11: no fence device was checked");
 }
 

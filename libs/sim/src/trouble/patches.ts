@@ -5,7 +5,7 @@
 import { CoreLoop } from "@quorate/core";
 import { Isolation, LocalProgress, MembershipLoop } from "@quorate/membership";
 import {
-  Allowances,
+  PauseAllowances,
   AttributeWriter,
   DeviceChecker,
   DeviceRetries,
@@ -23,21 +23,21 @@ import type { Mutation } from "./mutation.ts";
 type Undo = () => void;
 
 const PATCHES: Partial<Record<Mutation, () => Undo>> = {
-  "tolerance-ignored": () => replace(Allowances, "suspect", () => () => null),
-  "tolerance-never-ends": () => replace(Allowances, "advance", () => () => {}),
-  "quorum-not-awaited": () => pin(Allowances, "quorumWaitLeftMs", 0),
+  "tolerance-ignored": () => replace(PauseAllowances, "suspect", () => () => null),
+  "tolerance-never-ends": () => replace(PauseAllowances, "advance", () => () => {}),
+  "quorum-not-awaited": () => pin(PauseAllowances, "quorumWaitLeftMs", 0),
   "outage-suspicion-counts": () =>
     replace(
-      Allowances,
+      PauseAllowances,
       "onReport",
       (original) =>
-        function (this: Allowances, report) {
+        function (this: PauseAllowances, report) {
           // Every peer counts as back as soon as quorum is
           const peers = report.peers.map((peer) => ({ ...peer, mutual: true, suspectedBy: [] }));
           original.call(this, { ...report, peers });
         },
     ),
-  "disk-wait-is-hang": () => replace(Allowances, "isWaitingForDisk", () => () => false),
+  "disk-wait-is-hang": () => replace(PauseAllowances, "isWaitingForDisk", () => () => false),
   "announcement-ignored": () => replace(ExpectedPauses, "refresh", () => () => {}),
   "power-not-checked": () => replace(PowerChecks, "advance", () => () => []),
   "any-status-is-off": () =>
@@ -58,7 +58,7 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
           return original.call(this, context, { ...time, nowMs: 1_000 * time.nowMs });
         },
     ),
-  "command-waits-in-pause": () => pin(Allowances, "allowsPauses", false),
+  "command-waits-in-pause": () => pin(PauseAllowances, "allowsPauses", false),
   "order-waits-in-pause": () => replace(GatewayProbes, "hold", () => (order) => order),
   "unclaimed-node-ignored": () => replace(UnresponsiveNodes, "noteUnclaimed", () => () => {}),
   "device-not-retried": () => replace(DeviceRetries, "tick", () => () => []),

@@ -1,5 +1,5 @@
 /** JoinService: takes new machines in. Whoever calls has a token, and nothing else yet. */
-import { type Engine, type Entrant, nodesOff, planEntry } from "@quorate/policy-engine";
+import { type Engine, type JoinRequest, nodesOff, planJoin } from "@quorate/policy-engine";
 import {
   type ClusterNetwork,
   type NodeName,
@@ -113,19 +113,19 @@ export function createJoinService(parts: JoinParts): {
   }
 
   /** @throws QuorateError QUORATE_EXISTS if the name or address is taken. */
-  function networkWith(entrant: Entrant, present: ClusterNetwork): ClusterNetwork {
+  function networkWith(entrant: JoinRequest, present: ClusterNetwork): ClusterNetwork {
     const peers = engine.report?.peers ?? [];
     // A node that has stopped in good order is waited for, and counts as alive, for some seconds
     const audible = peers.filter(({ links }) => links.some(({ up }) => up));
     const heard = [config.node, ...audible.map((peer) => peer.node)];
     const off = nodesOff(engine.replica);
-    const plan = planEntry(entrant, { network: present, members: members(), heard, off });
+    const plan = planJoin(entrant, { network: present, members: members(), heard, off });
     if (!plan.ok) throw new QuorateError("QUORATE_EXISTS", plan.error);
     return plan.value;
   }
 
   /** Gives the text of the network with the machine in it. Two machines may join at once. */
-  function place(entrant: Entrant): Promise<string> {
+  function place(entrant: JoinRequest): Promise<string> {
     return retryStale(async () => {
       const { version, network: present } = network();
       const text = networkText(networkWith(entrant, present));

@@ -1,7 +1,7 @@
 /** What `quorate fence rehearse` finds is what the status says afterwards. */
 import { parseCib } from "@quorate/cib";
 import { type Command, applyCommand, createReplica } from "@quorate/replica";
-import { proofOf } from "@quorate/policy-engine";
+import { lastDeviceCheck } from "@quorate/policy-engine";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import { silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
@@ -50,7 +50,7 @@ function cluster(devices: readonly string[]) {
   });
   const recorded = (): string[] =>
     NODES.map((node) => {
-      const proof = proofOf(replica, node);
+      const proof = lastDeviceCheck(replica, node);
       if (proof === null) return "unknown";
       return proof.failedSinceMs === null ? `proven at ${proof.provenAtMs}` : "failed";
     });

@@ -1,11 +1,11 @@
 /** `quorate fence rehearse`: asks the gateways of other nodes for the power of each node. */
 import {
   type Engine,
-  type FencingProof,
-  type RehearsalStep,
+  type DeviceCheckResult,
+  type FenceTestStep,
   judgeStatusReply,
-  planRehearsal,
-  rehearsalChanges,
+  planFenceTest,
+  fenceTestChanges,
   statusRequest,
 } from "@quorate/policy-engine";
 import { type NodeName, QuorateError, reasonOf } from "@quorate/core";
@@ -37,8 +37,8 @@ const AT_ONCE = 4;
 /** Asks one device for the power of one node, through the gateway that would fence it. */
 async function prove(
   { engine, askGateway, newId }: RehearseCallParts,
-  step: RehearsalStep,
-): Promise<FencingProof> {
+  step: FenceTestStep,
+): Promise<DeviceCheckResult> {
   const reply = await askGateway(step.gateway, statusRequest(step, newId()));
   return judgeStatusReply(step, reply, engine.report);
 }
@@ -63,10 +63,10 @@ export function rehearseCall(
 /** Never rejects: a node without quorum cannot record results, but its user still needs them. */
 async function record(
   { engine, requests, clock, log }: RecordingParts,
-  proofs: readonly FencingProof[],
+  proofs: readonly DeviceCheckResult[],
 ): Promise<void> {
   try {
-    for (const change of rehearsalChanges(engine.replica, proofs, clock.wallMs())) {
+    for (const change of fenceTestChanges(engine.replica, proofs, clock.wallMs())) {
       await requests.submit((requestId) => ({ ...change, requestId }));
     }
   } catch (error) {
@@ -78,9 +78,9 @@ async function record(
 export async function proveAll(
   parts: RehearseCallParts,
   device: string | null,
-): Promise<FencingProof[]> {
-  const { steps, gaps } = planRehearsal(parts.engine.replica, device);
-  const proofs: FencingProof[] = [...gaps];
+): Promise<DeviceCheckResult[]> {
+  const { steps, gaps } = planFenceTest(parts.engine.replica, device);
+  const proofs: DeviceCheckResult[] = [...gaps];
   const queue = [...steps];
   const worker = async (): Promise<void> => {
     for (let step = queue.shift(); step !== undefined; step = queue.shift()) {
@@ -91,7 +91,7 @@ export async function proveAll(
   return proofs.toSorted(byNodeAndDevice);
 }
 
-function byNodeAndDevice(a: FencingProof, b: FencingProof): number {
+function byNodeAndDevice(a: DeviceCheckResult, b: DeviceCheckResult): number {
   const [one, other] = [a, b].map(({ node, device }) => `${node} ${device ?? ""}`) as [
     string,
     string,

@@ -28,9 +28,9 @@ export function createWatchdogService({ node, loop, clock, log }: WatchdogParts)
     const { bootId, session, number, resetsWithinMs = null, disarming } = request;
     const question = {
       requestId: randomUUID(),
-      life: { node, bootId },
+      boot: { node, bootId },
       session,
-      word: { number, resetsWithinMs, isDisarming: disarming },
+      noticeRequest: { number, resetsWithinMs, isDisarming: disarming },
       wallMs: () => clock.wallMs(),
     };
     return new Promise((resolve, reject) => {

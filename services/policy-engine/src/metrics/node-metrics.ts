@@ -1,6 +1,6 @@
 /** All metrics of a node. They are put together when somebody asks, and cost nothing in between. */
 import { clusterValue } from "@quorate/cib";
-import { type Engine, proofOf } from "@quorate/policy-engine";
+import { type Engine, lastDeviceCheck } from "@quorate/policy-engine";
 import { type Clock, type Logger, type QuorateConfig, programVersion } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
 import { Histogram, Registry } from "prom-client";
@@ -83,7 +83,7 @@ function clusterMetrics(
 ): readonly MetricFamily[] {
   const { replica, report, raftStatus } = engine;
   const proofs = replica.view.members.flatMap(({ node }) => {
-    const proof = proofOf(replica, node);
+    const proof = lastDeviceCheck(replica, node);
     return proof === null ? [] : [[node, proof] as const];
   });
   return [

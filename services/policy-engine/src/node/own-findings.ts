@@ -6,7 +6,7 @@ import {
   type DiskStall,
   type Engine,
   diskStallFinding,
-  oldStoreText,
+  staleStoreText,
 } from "@quorate/policy-engine";
 import type { Finding, NodeName } from "@quorate/core";
 import type { ServiceConfigProblems } from "@quorate/runtime";
@@ -15,7 +15,7 @@ import type { BusState } from "../status/status-warnings.ts";
 
 export interface OwnSource {
   readonly node: NodeName;
-  readonly engine: Pick<Engine, "elsewhere" | "inDoubt" | "report">;
+  readonly engine: Pick<Engine, "inOtherCluster" | "peersWithStaleStore" | "report">;
   readonly bus: () => BusState;
   /** Why its nats-server does not run with the configuration that it should have. */
   readonly busProblems: () => readonly string[];
@@ -40,7 +40,7 @@ export function ownFindings({
   const full = disk.finding();
   const { connected, usesOwn, ownServer } = bus();
   const [busProblem] = busProblems();
-  const { elsewhere } = engine;
+  const { inOtherCluster } = engine;
   return [
     ...(full === null ? [] : [of("disk", full.severity, full.text)]),
     ...stalls().map(diskStallFinding),
@@ -48,15 +48,21 @@ export function ownFindings({
       ? [of("bus", "warning", `its nats-server (${ownServer}) does not answer`)]
       : []),
     ...(busProblem === undefined ? [] : [of("bus-config", "warning", busProblem)]),
-    ...(elsewhere.length === 0
+    ...(inOtherCluster.length === 0
       ? []
-      : [of("two-clusters", "critical", `hears ${elsewhere.join(", ")} work for another cluster`)]),
+      : [
+          of(
+            "two-clusters",
+            "critical",
+            `hears ${inOtherCluster.join(", ")} work for another cluster`,
+          ),
+        ]),
     ...(configTrouble().length === 0
       ? []
       : [of("config", "warning", "its configuration cannot be used; the last good one goes on")]),
-    ...engine.inDoubt.map((old): Finding => {
+    ...engine.peersWithStaleStore.map((old): Finding => {
       const about = { kind: "old-store", severity: "warning", resource: null } as const;
-      return { ...about, node: old, text: oldStoreText(old) };
+      return { ...about, node: old, text: staleStoreText(old) };
     }),
     ...keyFindings(node, engine.report),
   ];

@@ -3,7 +3,7 @@
  * when it is asked, and whoever asks judges those of all (@quorate/preflight). Changes nothing.
  */
 import { clusterOption } from "@quorate/cib";
-import type { Engine, FencingProof } from "@quorate/policy-engine";
+import type { Engine, DeviceCheckResult } from "@quorate/policy-engine";
 import { type BusSubjects, type NodeName, isSameNode, reasonOf } from "@quorate/core";
 import { GATHER_MS, gatherFacts } from "@quorate/machine";
 import {
@@ -54,7 +54,7 @@ export interface PreflightParts {
   readonly engine: Pick<Engine, "electorate" | "replica" | "report">;
   readonly detours: Pick<Detours, "busTo">;
   readonly subjects: Pick<BusSubjects, "preflight">;
-  readonly askFenceDevices: () => Promise<readonly FencingProof[]>;
+  readonly askFenceDevices: () => Promise<readonly DeviceCheckResult[]>;
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
   readonly log: Logger;
 }

@@ -27,7 +27,7 @@ export interface ConnectedLoop {
 }
 
 export async function createLoop(options: StartOptions, parts: LoopParts): Promise<ConnectedLoop> {
-  const { config, clock, log, reboot, signs, onFailure, onRenewal, shutdown } = options;
+  const { config, clock, log, reboot, signs, onFailure, onRestartRequest, shutdown } = options;
   const { engine, logStore, roster, restoredIndex, bus, ring } = parts;
   const { nodePort, scheduler, onReport, onStatus } = parts;
   const post = (input: EngineInput): void => loop.post(input);
@@ -70,7 +70,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
       schedule: ({ token, cib, wallMs, about = null }) => scheduler.ask(token, cib, wallMs, about),
       reboot: (why) => void rebootMachine({ reboot, why, log }),
       onStatus,
-      beginAgain: onRenewal,
+      beginAgain: onRestartRequest,
       onCrash: onFailure,
     },
   );

@@ -1,6 +1,6 @@
 /** Startup, step 1: opens the store and restores the engine from it. */
 import { join } from "node:path";
-import { type EngineStored, type Engine, RosterKeeper } from "@quorate/policy-engine";
+import { type EngineStored, type Engine, RosterPublisher } from "@quorate/policy-engine";
 import { openStore, storeFileIdentity, systemTimers, writeRoster } from "@quorate/runtime";
 import { createEngine } from "../create-engine.ts";
 import { readInitialCib } from "../store/initial-cib.ts";
@@ -13,7 +13,7 @@ const RESERVE_BYTES = 8 * 1_048_576;
 export interface Storage {
   readonly engine: Engine;
   readonly logStore: ReturnType<typeof createLogStore>;
-  readonly roster: RosterKeeper;
+  readonly roster: RosterPublisher;
   /** The last log entry that was on disk at the start. */
   readonly restoredIndex: number;
 }
@@ -36,7 +36,7 @@ export async function openStorage(options: StartOptions): Promise<Storage> {
   const engine = createEngine({ config, initialCib, stored, clock });
   const { electorate } = engine;
   const timers = systemTimers(clock);
-  const roster = new RosterKeeper(
+  const roster = new RosterPublisher(
     {
       timers,
       log,

@@ -1,5 +1,5 @@
 /** What one start of the policy engine is given. */
-import type { LifeEnds } from "@quorate/policy-engine";
+import type { InstanceHooks } from "@quorate/policy-engine";
 import type { Notify, ServiceOptions } from "@quorate/runtime";
 import { LiveConfig } from "../node/live-config.ts";
 import type { Shutdown } from "./shutdown.ts";
@@ -11,7 +11,7 @@ export interface PolicyEngineOptions extends ServiceOptions {
   readonly notify?: Notify;
 }
 
-export interface StartOptions extends PolicyEngineOptions, LifeEnds {
+export interface StartOptions extends PolicyEngineOptions, InstanceHooks {
   readonly live: LiveConfig;
   readonly shutdown: Shutdown;
 }

@@ -122,7 +122,7 @@ function statusWith({
       campaignStaggerMs: 60,
       helloIntervalMs: 200,
       requestTimeoutMs: 1,
-      aloneGraceMs: 1,
+      noQuorumGraceMs: 1,
       initialCib: null,
       commandDeadTimeMs: 5_000,
       admitProgressMs: 2_000,

@@ -7,7 +7,7 @@ import {
   currentProblems,
   diskStallText,
   pauseText,
-  proofWarnings,
+  deviceCheckWarnings,
   waitingRestarts,
 } from "@quorate/policy-engine";
 import {
@@ -171,7 +171,7 @@ export function clusterStatus(
         closedAddress,
       }),
       ...waitingWarnings(engine),
-      ...proofWarnings(replica, { intervalMs: proofIntervalMs, wallMs: time.wallMs }),
+      ...deviceCheckWarnings(replica, { intervalMs: proofIntervalMs, wallMs: time.wallMs }),
       ...waitingRestarts(replica, time.wallMs).map(pauseText),
       ...problemLines(known, node),
     ],
@@ -214,13 +214,13 @@ export function fenceRecord(record: LedgerRecord): FenceRecord {
  * that the cluster knows.
  */
 function presentVoters(engine: Engine, self: NodeName): readonly NodeName[] {
-  const { report, electorate, storeless, clusterUuid, inDoubt, doubtWhy } = engine;
+  const { report, electorate, storeless, clusterUuid, peersWithStaleStore, staleStoreWhy } = engine;
   const heard = (report?.peers ?? []).filter(({ mutual, state }) => mutual && state === "alive");
-  const cannot = clusterUuid === null ? [] : [...storeless, ...inDoubt];
+  const cannot = clusterUuid === null ? [] : [...storeless, ...peersWithStaleStore];
   const peers = heard
     .map(({ node }) => node)
     .filter((node) => electorate.voters.includes(node) && !cannot.includes(node));
-  return doubtWhy === "" ? [self, ...peers] : peers;
+  return staleStoreWhy === "" ? [self, ...peers] : peers;
 }
 
 function statusOptions({ cib }: Replica): ClusterStatus["options"] {

@@ -4,7 +4,7 @@ import {
   type Outlook,
   anotherMachineText,
   isDiskStall,
-  oldStoreText,
+  staleStoreText,
 } from "@quorate/policy-engine";
 import type { NodeName, Problem } from "@quorate/core";
 import { fencingState } from "./fencing-state.ts";
@@ -16,10 +16,10 @@ export interface WarningSource {
     | "report"
     | "bootstrapWhy"
     | "electorate"
-    | "elsewhere"
-    | "doubtWhy"
-    | "inDoubt"
-    | "doubtful"
+    | "inOtherCluster"
+    | "staleStoreWhy"
+    | "peersWithStaleStore"
+    | "possiblyReplaced"
   >;
   readonly outlook: Outlook;
   readonly haveQuorum: boolean;
@@ -47,11 +47,11 @@ export function statusWarnings(source: WarningSource): string[] {
   const { listWarning } = engine.electorate;
   return [
     ...(engine.bootstrapWhy === "" ? [] : [engine.bootstrapWhy]),
-    ...(engine.doubtWhy === "" ? [] : [engine.doubtWhy]),
-    ...engine.inDoubt.map(oldStoreText),
-    ...engine.doubtful.map(anotherMachineText),
+    ...(engine.staleStoreWhy === "" ? [] : [engine.staleStoreWhy]),
+    ...engine.peersWithStaleStore.map(staleStoreText),
+    ...engine.possiblyReplaced.map(anotherMachineText),
     ...(listWarning === "" ? [] : [listWarning]),
-    ...(engine.elsewhere.length === 0 ? [] : [twinText(engine.elsewhere)]),
+    ...(engine.inOtherCluster.length === 0 ? [] : [twinText(engine.inOtherCluster)]),
     ...busWarnings(source),
     ...quorumWarnings(source),
     ...(closedAddress === null ? [] : [closedAddressText(closedAddress)]),

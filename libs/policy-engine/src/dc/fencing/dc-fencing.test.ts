@@ -2,7 +2,7 @@ import { parseCib } from "@quorate/cib";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import { describe, expect, test } from "vitest";
 import type { DcEffect } from "../../io/effects.ts";
-import { DcFencing, type FenceNews } from "./dc-fencing.ts";
+import { DcFencing, type FenceCompletion } from "./dc-fencing.ts";
 import type { DcFencingContext } from "./fence-operation.ts";
 import { type Replica, createReplica } from "@quorate/replica";
 
@@ -71,7 +71,7 @@ function trace(
   };
   const ids: string[] = [];
   let nowMs = 0;
-  let life = "d1";
+  let boot = "d1";
   const time = (): { nowMs: number; wallMs: number } => ({ nowMs, wallMs: 1_000_000 + nowMs });
   const number = (fenceId: string): string => `#${ids.indexOf(fenceId) + 1}`;
   const effectText = (effect: DcEffect): string => {
@@ -85,7 +85,7 @@ function trace(
       return `request(${number(effect.request.fenceId)} ${effect.request.action} ${effect.request.targetBootId} at ${effect.gateway})`;
     return effect.kind;
   };
-  const newsText = ({ actionId, succeeded }: FenceNews): string =>
+  const completionText = ({ actionId, succeeded }: FenceCompletion): string =>
     `${succeeded ? "done" : "failed"}(${actionId})`;
   const step = (text: string): string[] => {
     const [verb = "", first = "", second = ""] = text.split(":");
@@ -94,7 +94,7 @@ function trace(
       case "ask":
         fencing.request({
           target: second === "" ? "d" : second,
-          bootId: second === "" ? life : null,
+          bootId: second === "" ? boot : null,
           action: "off",
           actionId: Number(first === "" ? 7 : first),
           timeoutMs: TIMEOUT_MS,
@@ -102,8 +102,8 @@ function trace(
         });
         return [];
       case "go": {
-        const { effects, news } = fencing.advance(context, time(), 4);
-        return [...effects.map(effectText), ...news.map(newsText)];
+        const { effects, completions } = fencing.advance(context, time(), 4);
+        return [...effects.map(effectText), ...completions.map(completionText)];
       }
       case "begun":
         return fencing.onFenceStarted(ids.at(-1)!, context, time()).map(effectText);
@@ -136,10 +136,10 @@ function trace(
             },
             time(),
           )
-          .map(newsText);
+          .map(completionText);
       case "reborn":
-        life = "d2";
-        context.replica.nodes.set("d", { ...context.replica.nodes.get("d")!, bootId: life });
+        boot = "d2";
+        context.replica.nodes.set("d", { ...context.replica.nodes.get("d")!, bootId: boot });
         return [];
       case "drop":
         fencing.detach();
@@ -313,16 +313,16 @@ describe("after a failure", () => {
   test("the gateways take turns, and after each round the pause doubles, from 500 ms to 30 s", () => {
     const pauses = [500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000].flatMap((ms) => [ms, ms, ms]);
     const script = `ask go ${FAIL}${pauses.map((ms) => ` ask +${ms - 1} go +1 go ${FAIL}`).join("")}`;
-    const said = trace(script).split(" | ");
+    const output = trace(script).split(" | ");
     expect(
-      said
+      output
         .filter((words) => words.startsWith("sentence"))
         .map((words) => words.at(-2))
         .join(""),
     ).toBe("abcabcabcabcabcabcabca");
     const tooEarly = script
       .split(" ")
-      .flatMap((step, at) => (/^\+\d+9$/.test(step) ? [said[at + 1]] : []));
+      .flatMap((step, at) => (/^\+\d+9$/.test(step) ? [output[at + 1]] : []));
     expect(tooEarly).toEqual(pauses.map(() => ""));
   });
 });
@@ -354,8 +354,8 @@ test.each([
   { name: "another one on which the device is started", on: ["a", "b"], want: "a b" },
   { name: "the same where there is no other", on: ["a"], want: "a a" },
 ])("two that are fenced at once go through two gateways: $name", ({ on, want }) => {
-  const said = trace("ask:1 ask:2:c go", { devices: device("pdu", "pcmk_host_list=c,d"), on });
-  expect([...said.matchAll(/via (\w)/g)].map(([, gateway]) => gateway).join(" ")).toBe(want);
+  const output = trace("ask:1 ask:2:c go", { devices: device("pdu", "pcmk_host_list=c,d"), on });
+  expect([...output.matchAll(/via (\w)/g)].map(([, gateway]) => gateway).join(" ")).toBe(want);
 });
 
 test("a device with a time of its own is waited for as long as that", () => {
@@ -382,11 +382,11 @@ test("the request carries what the gateway must obey", () => {
     timeoutMs: 9_000,
     reason: "silent",
   });
-  const [sentence] = fencing.advance(context, { nowMs: 50, wallMs: 77 }, 4).effects;
-  if (sentence?.kind !== "propose" || sentence.command.kind !== "fenceStarted")
+  const [intent] = fencing.advance(context, { nowMs: 50, wallMs: 77 }, 4).effects;
+  if (intent?.kind !== "propose" || intent.command.kind !== "fenceStarted")
     throw new Error("the sentence comes first");
-  const { fenceId } = sentence.command;
-  expect(sentence.command).toEqual({
+  const { fenceId } = intent.command;
+  expect(intent.command).toEqual({
     kind: "fenceStarted",
     atMs: 77,
     fenceId,

@@ -16,8 +16,8 @@ import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { orderedAction } from "../../state-queries/manual-fencing.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
-import { Gateways } from "./gateway-selection.ts";
-import { RetryPauses } from "./retry-backoff.ts";
+import { GatewaySelection } from "./gateway-selection.ts";
+import { RetryBackoff } from "./retry-backoff.ts";
 import { watchdogGap, withWatchdog } from "./watchdog-countdown.ts";
 
 const PAUSE_MAX_MS = 30_000;
@@ -46,7 +46,7 @@ interface Waiting {
  * A fencing or unfencing is over; `actionId`: the action of the walk that waited for it, if one
  * did.
  */
-export interface FenceNews {
+export interface FenceCompletion {
   readonly target: NodeName;
   readonly actionId: number | null;
   readonly succeeded: boolean;
@@ -56,8 +56,8 @@ export interface FenceNews {
 export class DcFencing {
   #fencings: Fencing[] = [];
   #waiting: Waiting[] = [];
-  readonly #pauses = new RetryPauses(PAUSE_MAX_MS);
-  readonly #gateways = new Gateways();
+  readonly #backoff = new RetryBackoff(PAUSE_MAX_MS);
+  readonly #gateways = new GatewaySelection();
   #counter = 0;
 
   /** A former DC began it, and its gateway may go on. */
@@ -119,9 +119,9 @@ export class DcFencing {
     context: DcFencingContext,
     time: Time,
     transition: number,
-  ): { readonly effects: readonly DcEffect[]; readonly news: readonly FenceNews[] } {
+  ): { readonly effects: readonly DcEffect[]; readonly completions: readonly FenceCompletion[] } {
     const effects: DcEffect[] = [];
-    const news: FenceNews[] = [];
+    const completions: FenceCompletion[] = [];
     for (const fencing of this.#fencings) {
       const { target, bootId } = fencing.operation.intent;
       fencing.hasRebooted = (context.replica.nodes.get(target)?.bootId ?? null) !== bootId;
@@ -129,27 +129,27 @@ export class DcFencing {
         effects.push(...fencing.operation.supersede(time));
     }
     for (const waiting of this.#waiting) {
-      if (!this.#pauses.isOver(waiting.target, time.nowMs)) continue;
+      if (!this.#backoff.isOver(waiting.target, time.nowMs)) continue;
       if (this.isFencing(waiting.target)) continue;
       this.#waiting = this.#waiting.filter((other) => other !== waiting);
-      const sentence = this.#sentence(context, waiting, time, transition);
-      if (typeof sentence === "string") {
-        this.#pauses.failed(waiting.target, time.nowMs);
+      const intent = this.#proposeIntent(context, waiting, time, transition);
+      if (typeof intent === "string") {
+        this.#backoff.failed(waiting.target, time.nowMs);
         effects.push({
           kind: "log",
           level: "error",
           message: "cannot fence",
-          fields: { node: waiting.target, why: sentence },
+          fields: { node: waiting.target, why: intent },
         });
         const { target, actionId } = waiting;
-        news.push({ target, actionId, succeeded: false, detail: sentence });
+        completions.push({ target, actionId, succeeded: false, detail: intent });
       } else {
-        effects.push({ kind: "propose", command: sentence });
+        effects.push({ kind: "propose", command: intent });
       }
     }
     for (const fencing of this.#fencings)
       effects.push(...fencing.operation.tick(context, this.#targetStatus(fencing), time));
-    return { effects, news };
+    return { effects, completions };
   }
 
   /** The intent is committed, so the device may be touched. */
@@ -169,7 +169,7 @@ export class DcFencing {
   onFenceEnded(
     command: Extract<Command, { kind: "fenceEnded" }>,
     time: Time,
-  ): readonly FenceNews[] {
+  ): readonly FenceCompletion[] {
     const fencing = this.#find(command.fenceId);
     if (fencing === undefined) return [];
     this.#fencings = this.#fencings.filter((other) => other !== fencing);
@@ -177,9 +177,9 @@ export class DcFencing {
     const { operation, actionId, gatewayCount } = fencing;
     const { target } = operation.intent;
     if (succeeded) {
-      this.#pauses.succeeded(target);
+      this.#backoff.succeeded(target);
       this.#gateways.succeeded(target);
-    } else this.#pauses.failed(target, time.nowMs, gatewayCount);
+    } else this.#backoff.failed(target, time.nowMs, gatewayCount);
     return [{ target, actionId, succeeded, detail: command.detail }];
   }
 
@@ -193,22 +193,22 @@ export class DcFencing {
     return isQueued ? "superseded" : "rebooted";
   }
 
-  #sentence(
+  #proposeIntent(
     context: DcFencingContext,
     waiting: Waiting,
     time: Time,
     transition: number,
   ): Command | string {
     const { replica } = context;
-    const liars = disprovedDevices(replica, waiting.target);
-    const devices = fenceDevices(replica.cib.root).filter(({ id }) => !liars.has(id));
+    const disproved = disprovedDevices(replica, waiting.target);
+    const devices = fenceDevices(replica.cib.root).filter(({ id }) => !disproved.has(id));
     const known = fencePlan({ cib: replica.cib, target: waiting.target, devices });
-    const plan = withWatchdog(known, replica, { ...waiting, distrusted: liars });
+    const plan = withWatchdog(known, replica, { ...waiting, distrusted: disproved });
     const candidates = [...new Set(plan.flat(2))];
     if (candidates.length === 0)
-      return liars.size === 0
+      return disproved.size === 0
         ? noDeviceText(replica, waiting)
-        : `${[...liars].join(", ")} confirmed that ${waiting.target} is off, which it is not; no other fence device can switch it`;
+        : `${[...disproved].join(", ")} confirmed that ${waiting.target} is off, which it is not; no other fence device can switch it`;
     const busy = this.#fencings.map(({ operation }) => operation.gateway);
     const gateways = plan.map((level) =>
       level.flatMap(

@@ -13,9 +13,9 @@ function bench() {
   const replica = createReplica(["n1"], parsed.value.cib);
   const apply = (command: Command): void =>
     expect(applyCommand(replica, replica.applied + 1, command).error).toBeNull();
-  const life = { node: "n1", bootId: "b" };
-  apply({ kind: "view", atMs: 1, dc: "n1", members: [life], gone: [] });
-  apply({ kind: "joined", atMs: 1, ...life, session: "s", history: [] });
+  const boot = { node: "n1", bootId: "b" };
+  apply({ kind: "view", atMs: 1, dc: "n1", members: [boot], gone: [] });
+  apply({ kind: "joined", atMs: 1, ...boot, session: "s", history: [] });
   const retries = new DeviceRetries({ name: "dc", replica });
   let callId = 0;
   const report = (resource: string, task: string, rc: number): void => {

@@ -29,43 +29,47 @@ function fencing(delay: string | null, more: Partial<Action> = {}): Action {
 }
 
 /** One DC, whose monotonic clock shows 500 when the node is lost. */
-class Desk {
+class Harness {
   readonly delays = new FenceDelays();
-  readonly said: DcEffect[] = [];
+  readonly output: DcEffect[] = [];
   record: NodeRecord = { ...newNodeRecord(), condition: "lost", sinceMs: LOST_AT_MS };
 
   /** `wallMs` differs from what has passed where a clock is wrong. */
   wait(passedMs: number, action = fencing("15"), wallMs = LOST_AT_MS + passedMs): number {
     const replica = { nodes: new Map([["b", this.record]]) };
     const time = { nowMs: 500 + passedMs, wallMs };
-    return this.delays.before(action, { replica, time, emit: (effect) => this.said.push(effect) });
+    return this.delays.before(action, {
+      replica,
+      time,
+      emit: (effect) => this.output.push(effect),
+    });
   }
 }
 
 test("a loss is waited for once, however often the decision is made again, and told once", () => {
-  const desk = new Desk();
-  expect([0, 6_000, 14_999, 15_000, 40_000].map((ms) => desk.wait(ms))).toEqual([
+  const harness = new Harness();
+  expect([0, 6_000, 14_999, 15_000, 40_000].map((ms) => harness.wait(ms))).toEqual([
     15_000, 9_000, 1, 0, 0,
   ]);
-  expect(desk.said).toMatchObject([{ kind: "log", fields: { node: "b", waitMs: 15_000 } }]);
+  expect(harness.output).toMatchObject([{ kind: "log", fields: { node: "b", waitMs: 15_000 } }]);
 });
 
 test("the next loss of the same node has a wait of its own", () => {
-  const desk = new Desk();
-  desk.wait(0);
-  desk.record = { ...desk.record, sinceMs: LOST_AT_MS + 20_000 };
-  expect(desk.wait(20_000)).toBe(15_000);
+  const harness = new Harness();
+  harness.wait(0);
+  harness.record = { ...harness.record, sinceMs: LOST_AT_MS + 20_000 };
+  expect(harness.wait(20_000)).toBe(15_000);
 });
 
 describe("a new DC", () => {
-  test("goes on with the wait", () => expect(new Desk().wait(6_000)).toBe(9_000));
+  test("goes on with the wait", () => expect(new Harness().wait(6_000)).toBe(9_000));
 
   test.each([
     { name: "an hour behind", skewMs: -3_600_000, want: [15_000, 0] },
     { name: "an hour ahead", skewMs: 3_600_000, want: [0, 0] },
   ])("whose wall clock is $name waits for the delay at most", ({ skewMs, want }) => {
-    const desk = new Desk();
-    const at = (ms: number): number => desk.wait(ms, fencing("15"), LOST_AT_MS + ms + skewMs);
+    const harness = new Harness();
+    const at = (ms: number): number => harness.wait(ms, fencing("15"), LOST_AT_MS + ms + skewMs);
     expect([at(0), at(15_000)]).toEqual(want);
   });
 });
@@ -78,7 +82,7 @@ test.each<{ name: string; action?: Action; record?: Partial<NodeRecord> }>([
   { name: "a node that was sentenced before", record: { condition: "fencing" } },
   { name: "what somebody asked for", record: { order: { action: "off", by: "ann" } } },
 ])("no wait: $name", ({ action, record = {} }) => {
-  const desk = new Desk();
-  desk.record = { ...desk.record, ...record };
-  expect([desk.wait(0, action), desk.said]).toEqual([0, []]);
+  const harness = new Harness();
+  harness.record = { ...harness.record, ...record };
+  expect([harness.wait(0, action), harness.output]).toEqual([0, []]);
 });

@@ -16,7 +16,7 @@ interface Wait {
   readonly dueAtMs: MonotonicMs;
 }
 
-interface Surroundings {
+interface DelayContext {
   readonly replica: Pick<Replica, "nodes">;
   readonly time: Time;
   readonly emit: (effect: DcEffect) => void;
@@ -26,7 +26,7 @@ export class FenceDelays {
   readonly #waits = new Map<NodeName, Wait>();
 
   /** How long a fencing has still to wait; 0: it may begin. */
-  before({ kind, node, meta }: Action, { replica, time, emit }: Surroundings): number {
+  before({ kind, node, meta }: Action, { replica, time, emit }: DelayContext): number {
     const delayMs = 1_000 * Number(meta["priority_fencing_delay"] ?? "0");
     if (kind !== "fence" || node === null || !(delayMs > 0)) return 0;
     const record = replica.nodes.get(node);

@@ -12,7 +12,7 @@ import {
   activeOn,
   applyCommand,
   createReplica,
-  isSentenced,
+  hasFenceIntent,
   nodeState,
 } from "@quorate/replica";
 
@@ -158,26 +158,26 @@ test.each(Array.from({ length: 100 }, (_, seed) => seed))(
     const prng = new Prng(seed);
     const replica = withMember();
     for (let step = 0; step < 30; step++) {
-      const life = `b${1 + prng.below(3)}`;
-      const wasSentenced = isSentenced(replica, {
+      const boot = `b${1 + prng.below(3)}`;
+      const hadFenceIntent = hasFenceIntent(replica, {
         node: "b",
         bootId: replica.nodes.get("b")!.bootId!,
       });
       const before = replica.nodes.get("b")!.condition;
       const choices = [
-        view(life),
+        view(boot),
         view("-b"),
-        joined(life),
+        joined(boot),
         fence(replica.nodes.get("b")!.bootId!),
-        ended(life, prng.below(2) === 0 ? "succeeded" : "unknown"),
+        ended(boot, prng.below(2) === 0 ? "succeeded" : "unknown"),
         { ...CONFIRMED, requestId: `r${step}` } as Command,
       ];
       apply(replica, choices[prng.below(choices.length)]!);
       const { condition, bootId } = replica.nodes.get("b")!;
       if (
-        wasSentenced &&
+        hadFenceIntent &&
         before !== "member" &&
-        isSentenced(replica, { node: "b", bootId: bootId! })
+        hasFenceIntent(replica, { node: "b", bootId: bootId! })
       )
         expect(condition).not.toBe("member");
     }

@@ -21,8 +21,8 @@ import {
 import type { Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-sequence.ts";
-import type { Gateways } from "./gateway-selection.ts";
-import { LastHeard, WatchdogCount, isWatchdog } from "./watchdog-countdown.ts";
+import type { GatewaySelection } from "./gateway-selection.ts";
+import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countdown.ts";
 
 /** A gateway gets this much more than its own timeout before the outcome counts as unknown. */
 const REPLY_SLACK_MS = 2_000;
@@ -34,7 +34,7 @@ export interface DcFencingContext {
   /** The nodes of the view. Each can act as a gateway. */
   readonly members: readonly NodeName[];
   /** When each node's last heartbeat arrived. Default: none did. */
-  readonly heard?: LastHeard;
+  readonly heartbeats?: LastHeartbeats;
 }
 
 /** Fixed when the intent is proposed. */
@@ -53,7 +53,7 @@ export interface FenceIntent {
 interface Committed {
   readonly targetBootId: BootId | null;
   /** Counts from the commit, even while devices are tried. */
-  readonly watchdog: WatchdogCount;
+  readonly watchdog: WatchdogCountdown;
   /** The DC's latest authority. Gateways refuse an older one. */
   authority: Authority;
 }
@@ -81,7 +81,7 @@ export type TargetStatus = "sameBoot" | "rebooted" | "superseded";
 
 export class FenceOperation {
   readonly intent: FenceIntent;
-  readonly #selection: Gateways;
+  readonly #selection: GatewaySelection;
   /** The gateway for each part of each level. */
   readonly #gateways: readonly NodeName[][];
   #state: State = { kind: "committingIntent" };
@@ -93,7 +93,7 @@ export class FenceOperation {
   /** The outcome if no level succeeds. */
   #failure: Exclude<Outcome, "succeeded"> = "failed";
 
-  constructor(intent: FenceIntent, gateways: readonly NodeName[][], selection: Gateways) {
+  constructor(intent: FenceIntent, gateways: readonly NodeName[][], selection: GatewaySelection) {
     this.intent = intent;
     this.#gateways = gateways;
     this.#selection = selection;
@@ -114,7 +114,7 @@ export class FenceOperation {
   onIntentCommitted({ replica, authority }: DcFencingContext, time: Time): readonly DcEffect[] {
     if (this.#state.kind !== "committingIntent") return [];
     const targetBootId = replica.nodes.get(this.intent.target)?.bootId ?? null;
-    const watchdog = new WatchdogCount(replica, this.intent);
+    const watchdog = new WatchdogCountdown(replica, this.intent);
     return this.#send({ authority, targetBootId, watchdog }, time);
   }
 
@@ -137,7 +137,10 @@ export class FenceOperation {
     committed.authority = context.authority;
     committed.watchdog.tick(time.nowMs);
     if (state.kind === "awaitingWatchdog") {
-      const result = committed.watchdog.outcome(time.nowMs, context.heard ?? new LastHeard());
+      const result = committed.watchdog.outcome(
+        time.nowMs,
+        context.heartbeats ?? new LastHeartbeats(),
+      );
       return result === null ? [] : this.#onResult(committed, result, target, time);
     }
     if (time.nowMs > state.deadlineMs) {

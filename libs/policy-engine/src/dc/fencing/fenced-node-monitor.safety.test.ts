@@ -1,7 +1,7 @@
 import { emptyCib } from "@quorate/cib";
 import type { PeerReport } from "@quorate/membership";
 import { expect, test } from "vitest";
-import { FencedWatch } from "./fenced-node-monitor.ts";
+import { FencedNodeMonitor } from "./fenced-node-monitor.ts";
 import { type NodeRecord, createReplica } from "@quorate/replica";
 
 /**
@@ -20,7 +20,7 @@ function seen(script: string, record: Partial<NodeRecord> = {}): string {
     ...record,
   });
   replica.fencedBootIds.add("d1 d");
-  const watch = new FencedWatch();
+  const watch = new FencedNodeMonitor();
   return script
     .split(" ")
     .map((text, sequence) => {

@@ -6,13 +6,13 @@
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
-import { type Replica, isSentenced } from "@quorate/replica";
+import { type Replica, hasFenceIntent } from "@quorate/replica";
 
-const HEARD_ON_MS = 3_000;
+const STILL_RUNNING_MS = 3_000;
 
-export class FencedWatch {
+export class FencedNodeMonitor {
   /** When the node was first heard since it is fenced. */
-  readonly #firstHeardMs = new Map<NodeName, MonotonicMs>();
+  readonly #firstHeartbeatMs = new Map<NodeName, MonotonicMs>();
   readonly #contradicted = new Set<NodeName>();
 
   /** Nodes that are fenced by the log, and live. */
@@ -23,22 +23,22 @@ export class FencedWatch {
   /** `nowMs`: when the report came. */
   onReport(report: MembershipReport, replica: Replica, nowMs: MonotonicMs): void {
     for (const { node, bootId, state, links } of report.peers) {
-      const heardAtMs =
+      const heartbeatAtMs =
         nowMs - Math.min(...links.map(({ silentMs }) => silentMs ?? Number.POSITIVE_INFINITY));
-      const lives =
+      const isRunning =
         replica.nodes.get(node)?.condition === "fenced" &&
         bootId !== null &&
-        isSentenced(replica, { node, bootId }) &&
+        hasFenceIntent(replica, { node, bootId }) &&
         state === "alive" &&
-        Number.isFinite(heardAtMs);
-      if (!lives) {
-        this.#firstHeardMs.delete(node);
+        Number.isFinite(heartbeatAtMs);
+      if (!isRunning) {
+        this.#firstHeartbeatMs.delete(node);
         this.#contradicted.delete(node);
         continue;
       }
-      const firstMs = this.#firstHeardMs.get(node) ?? heardAtMs;
-      this.#firstHeardMs.set(node, firstMs);
-      if (heardAtMs - firstMs > HEARD_ON_MS) this.#contradicted.add(node);
+      const firstMs = this.#firstHeartbeatMs.get(node) ?? heartbeatAtMs;
+      this.#firstHeartbeatMs.set(node, firstMs);
+      if (heartbeatAtMs - firstMs > STILL_RUNNING_MS) this.#contradicted.add(node);
     }
   }
 }

@@ -72,18 +72,18 @@ function fencing(replica: Replica, answers: string, action: FenceAction = "off")
     members: ["a"],
   };
   const left = answers.split(" ");
-  const told: string[] = [];
+  const steps: string[] = [];
   let nowMs = 0;
   const perform = (effects: readonly DcEffect[]): void => {
     for (const effect of effects) {
       if (effect.kind === "propose" && effect.command.kind === "fenceStarted")
         perform(fencing.onFenceStarted(effect.command.fenceId, context, { nowMs, wallMs: nowMs }));
       if (effect.kind === "propose" && effect.command.kind === "fenceEnded")
-        told.push(`${effect.command.outcome} by ${effect.command.device ?? "none"}`);
-      if (effect.kind === "log") told.push(String(effect.fields["why"]));
+        steps.push(`${effect.command.outcome} by ${effect.command.device ?? "none"}`);
+      if (effect.kind === "log") steps.push(String(effect.fields["why"]));
       if (effect.kind !== "fenceRequest") continue;
       const { fenceId, devices, timeoutMs } = effect.request;
-      told.push(`${effect.request.action} ${devices.map(({ id }) => id).join("/")} ${timeoutMs}`);
+      steps.push(`${effect.request.action} ${devices.map(({ id }) => id).join("/")} ${timeoutMs}`);
       const answer = left.shift() ?? "none";
       const powered = answer.startsWith("=") ? answer === "=on" : null;
       if (answer === "reborn") {
@@ -119,7 +119,7 @@ function fencing(replica: Replica, answers: string, action: FenceAction = "off")
   });
   for (; nowMs <= 200_000; nowMs += 1_000)
     perform(fencing.advance(context, { nowMs, wallMs: nowMs }, 1).effects);
-  return told.join(" | ");
+  return steps.join(" | ");
 }
 
 test.each<{ name: string; topology: string; answers: string; action?: FenceAction; want: string }>([
@@ -335,7 +335,7 @@ test.each([
   for (const [device, node] of Object.entries(on)) startOn(replica, device, node);
   const fencing = new DcFencing();
   const authority = { term: 1, view: 1 };
-  const told: string[] = [];
+  const steps: string[] = [];
   let members = ["a", "b", "c"];
   const context = (): DcFencingContext => ({ replica, authority, node: "a", members });
   const time = { nowMs: 0, wallMs: 0 };
@@ -351,7 +351,7 @@ test.each([
           devices: [device],
         },
       } = effect;
-      told.push(`${device!.id} at ${gateway}`);
+      steps.push(`${device!.id} at ${gateway}`);
       if (gateway === lost) members = members.filter((member) => member !== lost);
       else
         perform(
@@ -380,7 +380,7 @@ test.each([
     reason: "lost",
   });
   for (let round = 0; round < 3; round++) perform(fencing.advance(context(), time, 1).effects);
-  expect(told.join(" | ")).toBe(want);
+  expect(steps.join(" | ")).toBe(want);
 });
 
 /** A former DC began it through c, and that gateway may go on. */

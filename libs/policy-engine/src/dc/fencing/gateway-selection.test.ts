@@ -3,7 +3,7 @@ import { parseCib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { FenceDevice } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
-import { Gateways } from "./gateway-selection.ts";
+import { GatewaySelection } from "./gateway-selection.ts";
 import { createReplica } from "@quorate/replica";
 
 function replicaWith(constraints = "") {
@@ -21,11 +21,11 @@ const devices = [{ id: "pdu" }] as unknown as readonly FenceDevice[];
 const target = "d" as NodeName;
 
 test("nobody is asked again before all others, in whatever order they stand meanwhile", () => {
-  const gateways = new Gateways();
+  const gateways = new GatewaySelection();
   const asked = ["abc", "bac", "cba", "cab"].map((order) => {
     const members = order.split("") as NodeName[];
-    const wish = { replica, target, devices, node: members[0]!, members, busy: [] };
-    const gateway = gateways.choose(wish)!;
+    const query = { replica, target, devices, node: members[0]!, members, busy: [] };
+    const gateway = gateways.choose(query)!;
     gateways.failed(target, devices, gateway);
     return gateway;
   });
@@ -34,10 +34,10 @@ test("nobody is asked again before all others, in whatever order they stand mean
 
 test("if the device runs nowhere, a node that is banned from it is asked last", () => {
   const banned = replicaWith(`<rsc_location id="far" rsc="pdu" node="a" score="-INFINITY"/>`);
-  const gateways = new Gateways();
-  const wish = { replica: banned, target, devices, node: "a", members: ["a", "b", "c"], busy: [] };
+  const gateways = new GatewaySelection();
+  const query = { replica: banned, target, devices, node: "a", members: ["a", "b", "c"], busy: [] };
   const asked = [1, 2, 3].map(() => {
-    const gateway = gateways.choose(wish)!;
+    const gateway = gateways.choose(query)!;
     gateways.failed(target, devices, gateway);
     return gateway;
   });

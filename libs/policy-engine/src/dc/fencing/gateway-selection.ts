@@ -7,7 +7,7 @@ import type { BootId, NodeName } from "@quorate/core";
 import { type FenceDevice, nodesAllowedFor } from "@quorate/fencing-gateway";
 import { type FenceRecord, type Replica, isStartedOn } from "@quorate/replica";
 
-export interface GatewayWish {
+export interface GatewayQuery {
   readonly replica: Replica;
   readonly target: NodeName;
   /** Any one of them will do. */
@@ -22,7 +22,7 @@ export interface GatewayWish {
 /** Enough for several rounds in the largest cluster. */
 const FAILURES_MAX = 256;
 
-export class Gateways {
+export class GatewaySelection {
   /**
    * By target and devices: through which nodes it came to nothing, once for each time. All others
    * have their turn before one of them is asked again; where devices are started may change
@@ -33,7 +33,7 @@ export class Gateways {
   readonly #inherited = new Map<NodeName, { bootId: BootId | null; gateway: NodeName }>();
 
   /** Null: no node is left but the target. */
-  choose({ replica, target, devices, node, members, busy }: GatewayWish): NodeName | null {
+  choose({ replica, target, devices, node, members, busy }: GatewayQuery): NodeName | null {
     const able = members.filter((member) => member !== target);
     const ready = able.filter((one) => devices.some(({ id }) => isStartedOn(replica, id, one)));
     const nearest = [...(ready.includes(node) ? [node] : []), ...ready];

@@ -16,7 +16,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { Replica } from "@quorate/replica";
 import type { Suspect } from "../../liveness/pause-allowances.ts";
 import { probeRequest } from "./gateway-probes.ts";
-import { Gateways } from "./gateway-selection.ts";
+import { GatewaySelection } from "./gateway-selection.ts";
 
 /** Pauses between the checks of one device in one silence; the last one repeats. */
 const PAUSES_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, 10_000];
@@ -63,7 +63,7 @@ export class PowerChecks {
   readonly #node: NodeName;
   readonly #name: string;
   readonly #replica: Replica;
-  readonly #gateways = new Gateways();
+  readonly #gateways = new GatewaySelection();
   readonly #watches = new Map<NodeName, Watch>();
   /** Checks of nodes that are no longer suspects. They may still hold a device's only login. */
   #abandoned: Supply[] = [];

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { RetryPauses } from "./retry-backoff.ts";
+import { RetryBackoff } from "./retry-backoff.ts";
 
 /** Pauses after failures that follow each other at once. */
 function pauses(turns: number, failures: number): readonly number[] {
-  const retry = new RetryPauses(16_000);
+  const retry = new RetryBackoff(16_000);
   let nowMs = 0;
   return Array.from({ length: failures }, () => {
     const failedMs = nowMs;

@@ -6,14 +6,14 @@ import type { MonotonicMs, NodeName } from "@quorate/core";
 
 const FIRST_MS = 500;
 
-interface Row {
+interface FailureStreak {
   readonly count: number;
   readonly notBeforeMs: MonotonicMs;
 }
 
-export class RetryPauses {
+export class RetryBackoff {
   readonly #longestMs: number;
-  readonly #rows = new Map<NodeName, Row>();
+  readonly #streaks = new Map<NodeName, FailureStreak>();
 
   constructor(longestMs: number) {
     this.#longestMs = longestMs;
@@ -21,21 +21,21 @@ export class RetryPauses {
 
   /** Failures in a row. */
   count(node: NodeName): number {
-    return this.#rows.get(node)?.count ?? 0;
+    return this.#streaks.get(node)?.count ?? 0;
   }
 
   isOver(node: NodeName, nowMs: MonotonicMs): boolean {
-    return (this.#rows.get(node)?.notBeforeMs ?? 0) <= nowMs;
+    return (this.#streaks.get(node)?.notBeforeMs ?? 0) <= nowMs;
   }
 
   failed(node: NodeName, nowMs: MonotonicMs, turns: number = 1): void {
     const count = this.count(node) + 1;
     const rounds = Math.floor((count - 1) / Math.max(1, turns));
     const pauseMs = Math.min(FIRST_MS * 2 ** rounds, this.#longestMs);
-    this.#rows.set(node, { count, notBeforeMs: nowMs + pauseMs });
+    this.#streaks.set(node, { count, notBeforeMs: nowMs + pauseMs });
   }
 
   succeeded(node: NodeName): void {
-    this.#rows.delete(node);
+    this.#streaks.delete(node);
   }
 }

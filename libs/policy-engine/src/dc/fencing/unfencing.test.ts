@@ -9,7 +9,7 @@ import {
   nodeState,
   transientAttributes,
 } from "@quorate/replica";
-import type { FenceNews } from "./dc-fencing.ts";
+import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { Unfencing, type UnfencingContext } from "./unfencing.ts";
 
@@ -58,10 +58,10 @@ function letIn(digests: string | null): Action {
 }
 
 /** One DC whose log takes everything at once, and what it asks for and hears. */
-class Desk {
+class Harness {
   readonly replica = known();
   readonly unfencing = new Unfencing();
-  readonly said: string[] = [];
+  readonly output: string[] = [];
   nowMs = 0;
   isFencing = false;
   members: readonly string[] = ["a", "b"];
@@ -98,122 +98,128 @@ class Desk {
     return { nowMs: this.nowMs, wallMs: 5_000_000 + this.nowMs };
   }
 
-  #take({ effects, news }: { effects: readonly DcEffect[]; news: readonly FenceNews[] }): void {
+  #take({
+    effects,
+    completions,
+  }: {
+    effects: readonly DcEffect[];
+    completions: readonly FenceCompletion[];
+  }): void {
     for (const effect of effects) {
       if (effect.kind === "fenceRequest") {
         const { request, gateway } = effect;
         this.#asked = request.fenceId;
         const devices = request.devices.map(({ id }) => id).join("/");
-        this.said.push(`${request.action} ${request.target} by ${devices} at ${gateway}`);
+        this.output.push(`${request.action} ${request.target} by ${devices} at ${gateway}`);
       }
       if (effect.kind !== "propose") continue;
       const { command } = effect;
       applyCommand(this.replica, this.replica.applied + 1, command);
-      if (command.kind === "alarm") this.said.push(command.type);
+      if (command.kind === "alarm") this.output.push(command.type);
       if (command.kind !== "attribute") continue;
       this.#tell(this.unfencing.onApplied(command.requestId) ?? []);
     }
-    this.#tell(news);
+    this.#tell(completions);
   }
 
-  #tell(news: readonly FenceNews[]): void {
-    for (const { actionId, succeeded } of news) {
-      this.said.push(`${succeeded ? "done" : "failed"} ${actionId}`);
+  #tell(completions: readonly FenceCompletion[]): void {
+    for (const { actionId, succeeded } of completions) {
+      this.output.push(`${succeeded ? "done" : "failed"} ${actionId}`);
     }
   }
 }
 
 test("each device lets the node in at the node itself; then it is recorded, and only then done", () => {
-  const desk = new Desk();
-  desk.ask();
-  desk.answer("succeeded");
-  expect(desk.attributes).toEqual({});
-  desk.answer("succeeded");
-  expect(desk.said).toEqual([
+  const harness = new Harness();
+  harness.ask();
+  harness.answer("succeeded");
+  expect(harness.attributes).toEqual({});
+  harness.answer("succeeded");
+  expect(harness.output).toEqual([
     "on b by scsi at b",
     "on b by fabric at b",
     "done 4",
     "fencing.unfenced",
   ]);
   const digests = { "#digests-all": BOTH, "#digests-secure": "s," };
-  expect(desk.attributes).toEqual({ ...digests, "#node-unfenced": "5000" });
+  expect(harness.attributes).toEqual({ ...digests, "#node-unfenced": "5000" });
 });
 
 test("where no device provides it, any that can switch the node will do", () => {
-  const desk = new Desk();
-  desk.ask(null);
-  expect(desk.said).toEqual(["on b by scsi/fabric/pdu at b"]);
+  const harness = new Harness();
+  harness.ask(null);
+  expect(harness.output).toEqual(["on b by scsi/fabric/pdu at b"]);
 });
 
 describe("what is not confirmed is no success", () => {
   test.each(["failed", "unknown", "refused"] as const)("%s by the second device", (outcome) => {
-    const desk = new Desk();
-    desk.ask();
-    desk.answer("succeeded");
-    desk.answer(outcome);
-    expect(desk.said.slice(2)).toEqual(["fencing.unfencing-failed", "failed 4"]);
-    expect(desk.attributes).toEqual({});
+    const harness = new Harness();
+    harness.ask();
+    harness.answer("succeeded");
+    harness.answer(outcome);
+    expect(harness.output.slice(2)).toEqual(["fencing.unfencing-failed", "failed 4"]);
+    expect(harness.attributes).toEqual({});
   });
 
   test("no answer in time, and one that comes afterwards", () => {
-    const desk = new Desk();
-    desk.ask("scsi:fence_scsi:111,");
-    desk.pass(TIMEOUT_MS + CONFIRM_MS + 2_000);
-    expect(desk.said).toHaveLength(1);
-    desk.pass(1);
-    desk.answer("succeeded");
-    expect(desk.said.slice(1)).toEqual(["fencing.unfencing-failed", "failed 4"]);
-    expect(desk.attributes).toEqual({});
+    const harness = new Harness();
+    harness.ask("scsi:fence_scsi:111,");
+    harness.pass(TIMEOUT_MS + CONFIRM_MS + 2_000);
+    expect(harness.output).toHaveLength(1);
+    harness.pass(1);
+    harness.answer("succeeded");
+    expect(harness.output.slice(1)).toEqual(["fencing.unfencing-failed", "failed 4"]);
+    expect(harness.attributes).toEqual({});
   });
 
   test("no device that provides it can switch the node", () => {
-    const desk = new Desk();
-    desk.ask("other:fence_scsi:111,");
-    expect(desk.said).toEqual(["fencing.unfencing-failed", "failed 4"]);
+    const harness = new Harness();
+    harness.ask("other:fence_scsi:111,");
+    expect(harness.output).toEqual(["fencing.unfencing-failed", "failed 4"]);
   });
 });
 
 test("it is tried again after a growing pause, and told once", () => {
-  const desk = new Desk();
+  const harness = new Harness();
   const begun: number[] = [];
   for (let round = 0; round < 8; round += 1) {
-    const sinceMs = desk.nowMs;
-    const before = desk.said.length;
-    desk.ask("scsi:fence_scsi:111,");
-    for (let step = 0; step < 200 && desk.said.length === before; step += 1) desk.pass(100);
-    begun.push(desk.nowMs - sinceMs);
-    desk.answer("failed");
+    const sinceMs = harness.nowMs;
+    const before = harness.output.length;
+    harness.ask("scsi:fence_scsi:111,");
+    for (let step = 0; step < 200 && harness.output.length === before; step += 1) harness.pass(100);
+    begun.push(harness.nowMs - sinceMs);
+    harness.answer("failed");
   }
   expect(begun).toEqual([0, 500, 1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
-  expect(desk.said.filter((word) => word.startsWith("fencing."))).toHaveLength(1);
+  expect(harness.output.filter((word) => word.startsWith("fencing."))).toHaveLength(1);
 });
 
-test.each<{ name: string; change: (desk: Desk) => void }>([
-  { name: "out of the view", change: (desk) => void (desk.members = ["a"]) },
+test.each<{ name: string; change: (harness: Harness) => void }>([
+  { name: "out of the view", change: (harness) => void (harness.members = ["a"]) },
   {
     name: "in a new life",
     change: ({ replica }) =>
       void replica.nodes.set("b", { ...replica.nodes.get("b")!, bootId: "b2" }),
   },
 ])("a node that is $name was not let in, whatever it answers", ({ change }) => {
-  const desk = new Desk();
-  desk.ask("scsi:fence_scsi:111,");
-  change(desk);
-  desk.pass(1);
-  desk.answer("succeeded");
-  expect(desk.said).toEqual(["on b by scsi at b", "failed 4"]);
-  expect(desk.attributes).toEqual({});
+  const harness = new Harness();
+  harness.ask("scsi:fence_scsi:111,");
+  change(harness);
+  harness.pass(1);
+  harness.answer("succeeded");
+  expect(harness.output).toEqual(["on b by scsi at b", "failed 4"]);
+  expect(harness.attributes).toEqual({});
 });
 
 test("a walk that ends leaves what is under way to the next one, if it wants the same", () => {
-  const desk = new Desk();
-  desk.ask("scsi:fence_scsi:111,");
-  desk.unfencing.detach();
-  desk.ask("scsi:fence_scsi:111,");
-  desk.answer("succeeded");
-  desk.unfencing.detach();
-  desk.ask("scsi:fence_scsi:999,");
-  expect(desk.said).toEqual([
+  const harness = new Harness();
+  harness.ask("scsi:fence_scsi:111,");
+  harness.unfencing.detach();
+  harness.ask("scsi:fence_scsi:111,");
+  harness.answer("succeeded");
+  harness.unfencing.detach();
+  harness.ask("scsi:fence_scsi:999,");
+  expect(harness.output).toEqual([
     "on b by scsi at b",
     "done 4",
     "fencing.unfenced",
@@ -222,9 +228,9 @@ test("a walk that ends leaves what is under way to the next one, if it wants the
 });
 
 test("nobody is let in who is being switched off", () => {
-  const desk = new Desk();
-  desk.isFencing = true;
-  desk.ask();
-  desk.pass(60_000);
-  expect(desk.said).toEqual([]);
+  const harness = new Harness();
+  harness.isFencing = true;
+  harness.ask();
+  harness.pass(60_000);
+  expect(harness.output).toEqual([]);
 });

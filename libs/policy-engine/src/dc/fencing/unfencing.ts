@@ -22,9 +22,9 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Action } from "@quorate/transition";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
-import type { FenceNews } from "./dc-fencing.ts";
+import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
-import { RetryPauses } from "./retry-backoff.ts";
+import { RetryBackoff } from "./retry-backoff.ts";
 
 const PAUSE_MAX_MS = 10_000;
 /** The gateway gets this much longer than its own budget before its answer counts as unknown. */
@@ -64,15 +64,15 @@ interface RunningOrder extends Order {
 
 interface Step {
   readonly effects: readonly DcEffect[];
-  readonly news: readonly FenceNews[];
+  readonly completions: readonly FenceCompletion[];
 }
 
-const NOTHING: Step = { effects: [], news: [] };
+const NOTHING: Step = { effects: [], completions: [] };
 
 export class Unfencing {
   #orders: Order[] = [];
   #running: RunningOrder[] = [];
-  readonly #pauses = new RetryPauses(PAUSE_MAX_MS);
+  readonly #backoff = new RetryBackoff(PAUSE_MAX_MS);
   #counter = 0;
 
   /** One under way for the same life and the same devices will do. */
@@ -106,14 +106,14 @@ export class Unfencing {
       const isThere = context.members.includes(target);
       if (!isThere || context.replica.nodes.get(target)?.bootId !== bootId) {
         this.#forget(running);
-        steps.push({ effects: [], news: [newsOf(running, `${target} is gone`)] });
+        steps.push({ effects: [], completions: [failureOf(running, `${target} is gone`)] });
       } else if (notes === null && time.nowMs > deadlineMs) {
         steps.push(this.#fail(running, `no answer from the fencing-gateway on ${target}`, time));
       }
     }
     for (const order of this.#orders) {
       const { target } = order;
-      if (!this.#pauses.isOver(target, time.nowMs) || context.isFencing(target)) continue;
+      if (!this.#backoff.isOver(target, time.nowMs) || context.isFencing(target)) continue;
       if (this.#running.some((running) => running.target === target)) continue;
       this.#orders = this.#orders.filter((other) => other !== order);
       steps.push(this.#begin(order, context, time));
@@ -131,14 +131,14 @@ export class Unfencing {
   }
 
   /** Null when the change is none of these. */
-  onApplied(change: string): readonly FenceNews[] | null {
+  onApplied(change: string): readonly FenceCompletion[] | null {
     const running = this.#running.find(({ notes }) => notes?.has(change) === true);
     if (running === undefined) return null;
     running.notes!.delete(change);
     if (running.notes!.size > 0) return [];
     this.#forget(running);
-    this.#pauses.succeeded(running.target);
-    return [{ ...newsOf(running, ""), succeeded: true }];
+    this.#backoff.succeeded(running.target);
+    return [{ ...failureOf(running, ""), succeeded: true }];
   }
 
   #begin(order: Order, context: UnfencingContext, time: Time): Step {
@@ -167,7 +167,7 @@ export class Unfencing {
       devices,
       ...times,
     };
-    return { effects: [{ kind: "fenceRequest", gateway: target, request }], news: [] };
+    return { effects: [{ kind: "fenceRequest", gateway: target, request }], completions: [] };
   }
 
   /** Whoever reads that the node was let in must find with which devices: that comes last. */
@@ -187,14 +187,14 @@ export class Unfencing {
       message: `${target} is unfenced by ${by}: what requires that may start there`,
     });
     const proposals = [...changes, event].map((command) => ({ kind: "propose", command }) as const);
-    return { effects: proposals, news: [] };
+    return { effects: proposals, completions: [] };
   }
 
   #fail(running: RunningOrder, detail: string, { nowMs, wallMs: atMs }: Time): Step {
     const { id, target } = running;
     this.#forget(running);
-    const isFirst = this.#pauses.count(target) === 0;
-    this.#pauses.failed(target, nowMs);
+    const isFirst = this.#backoff.count(target) === 0;
+    this.#backoff.failed(target, nowMs);
     const fields = { node: target, why: detail };
     const log = { kind: "log", level: "error", message: "cannot unfence", fields } as const;
     const event = alarm({ target, atMs, id: `${id}/event` }, "fencing.unfencing-failed", {
@@ -202,7 +202,7 @@ export class Unfencing {
       message: `${target} is not unfenced: ${detail}. Nothing that requires it starts there`,
     });
     const told = isFirst ? [{ kind: "propose", command: event } as const] : [];
-    return { effects: [log, ...told], news: [newsOf(running, detail)] };
+    return { effects: [log, ...told], completions: [failureOf(running, detail)] };
   }
 
   #forget(running: RunningOrder): void {
@@ -244,7 +244,7 @@ function requestId({ id, at }: RunningOrder): string {
   return `${id}/${at}`;
 }
 
-function newsOf({ target, actionId }: RunningOrder, detail: string): FenceNews {
+function failureOf({ target, actionId }: RunningOrder, detail: string): FenceCompletion {
   return { target, actionId, succeeded: false, detail };
 }
 
@@ -263,6 +263,6 @@ function alarm(
 function joined(steps: readonly Step[]): Step {
   return {
     effects: steps.flatMap(({ effects }) => effects),
-    news: steps.flatMap(({ news }) => news),
+    completions: steps.flatMap(({ completions }) => completions),
   };
 }

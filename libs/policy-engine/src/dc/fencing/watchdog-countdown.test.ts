@@ -5,7 +5,7 @@ import { DcFencing } from "./dc-fencing.ts";
 import type { DcFencingContext } from "./fence-operation.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { type Replica, createReplica } from "@quorate/replica";
-import { LastHeard } from "./watchdog-countdown.ts";
+import { LastHeartbeats } from "./watchdog-countdown.ts";
 
 interface Given {
   readonly option?: string;
@@ -29,8 +29,8 @@ function replicaWith({ option = "-1", notice = NOTICE, devices = "" }: Given): R
     </instance_attributes></transient_attributes></node_state></status></cib>`);
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const replica = createReplica(["a", "d"], parsed.value.cib);
-  const life = { bootId: "d1", session: null, reportSequence: 0, reason: "silent", sinceMs: 0 };
-  replica.nodes.set("d", { condition: "lost", ...life });
+  const boot = { bootId: "d1", session: null, reportSequence: 0, reason: "silent", sinceMs: 0 };
+  replica.nodes.set("d", { condition: "lost", ...boot });
   return replica;
 }
 
@@ -49,14 +49,14 @@ function report(bootId: string, silentMs: number): MembershipReport {
  */
 function trace(script: string, given: Given = {}): string {
   const fencing = new DcFencing();
-  const heard = new LastHeard();
+  const heartbeats = new LastHeartbeats();
   const replica = replicaWith(given);
   const authority = { term: 3, view: 8 };
-  const context: DcFencingContext = { replica, authority, node: "a", members: ["a"], heard };
+  const context: DcFencingContext = { replica, authority, node: "a", members: ["a"], heartbeats };
   let nowMs = 0;
   let fenceId = "";
   const texts: string[] = [];
-  const told = (effects: readonly DcEffect[]): void => {
+  const record = (effects: readonly DcEffect[]): void => {
     for (const effect of effects) {
       const command = effect.kind === "propose" ? effect.command : null;
       if (command?.kind === "fenceStarted") {
@@ -69,18 +69,19 @@ function trace(script: string, given: Given = {}): string {
   };
   const advance = (): void => {
     const { effects } = fencing.advance(context, { nowMs, wallMs: nowMs }, 1);
-    told(effects);
+    record(effects);
   };
   for (const step of script.split(" ")) {
     const [verb = "", first = "", second = "0"] = step.split(":");
     if (verb.startsWith("+")) nowMs += Number(verb);
-    if (verb === "heard") heard.onReport(report(first, Number(second)), nowMs);
+    if (verb === "heard") heartbeats.onReport(report(first, Number(second)), nowMs);
     if (verb === "withdrawn") replica.cib = replicaWith({ ...given, notice: "" }).cib;
-    if (verb === "begun") told(fencing.onFenceStarted(fenceId, context, { nowMs, wallMs: nowMs }));
+    if (verb === "begun")
+      record(fencing.onFenceStarted(fenceId, context, { nowMs, wallMs: nowMs }));
     const outcome = first as "failed" | "unknown";
     const reply = { device: "pdu", detail: "", powered: null, targets: [], elapsedMs: 1 };
     if (verb === "reply")
-      told(fencing.onReply({ fenceId, outcome, ...reply }, authority, { nowMs, wallMs: nowMs }));
+      record(fencing.onReply({ fenceId, outcome, ...reply }, authority, { nowMs, wallMs: nowMs }));
     const what = { bootId: "d1", action: "reboot", actionId: 7, timeoutMs: 60_000 } as const;
     if (verb === "ask") fencing.request({ target: "d", reason: "lost", ...what });
     advance();

@@ -8,7 +8,7 @@ import { type FenceAction, type FenceLevel, WATCHDOG_DEVICE } from "@quorate/fen
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 
-export interface Sentenced {
+export interface FenceTarget {
   readonly target: NodeName;
   /** The life that is to end. */
   readonly bootId: BootId | null;
@@ -21,13 +21,13 @@ export interface WatchdogOutcome {
 }
 
 /** A node that was reset has been silent for longer than this when its time is over. */
-const HEARD_LATELY_MS = 800;
+const RECENT_HEARTBEAT_MS = 800;
 
 /** The plan with the watchdog as the last way, where it is counted on. */
 export function withWatchdog(
   plan: readonly FenceLevel[],
   replica: Replica,
-  about: Sentenced & { readonly action: FenceAction; readonly distrusted: ReadonlySet<string> },
+  about: FenceTarget & { readonly action: FenceAction; readonly distrusted: ReadonlySet<string> },
 ): readonly FenceLevel[] {
   const { target: node, bootId, action, distrusted } = about;
   const isUsable = action !== "on" && !distrusted.has(WATCHDOG_DEVICE.id);
@@ -36,7 +36,7 @@ export function withWatchdog(
 }
 
 /** Why the watchdog does not help where no device does; "" where nobody counts on watchdogs. */
-export function watchdogGap(replica: Replica, { target: node, bootId }: Sentenced): string {
+export function watchdogGap(replica: Replica, { target: node, bootId }: FenceTarget): string {
   const { root } = replica.cib;
   const wait = watchdogWait(root, { node, bootId });
   return configuredWait(root) === 0 || wait.ok ? "" : `; ${wait.why}`;
@@ -50,15 +50,15 @@ export function isWatchdog(level: FenceLevel | undefined): boolean {
  * Made when the sentence is applied, by the state of that moment: the node can withdraw its notice,
  * and disarm its watchdog, only by an entry before the sentence.
  */
-export class WatchdogCount {
-  readonly #sentenced: Sentenced;
+export class WatchdogCountdown {
+  readonly #fenceTarget: FenceTarget;
   readonly #wait: ReturnType<typeof watchdogWait>;
   #appliedAtMs: MonotonicMs | null = null;
   #sinceMs: MonotonicMs | null = null;
 
-  constructor(replica: Replica, sentenced: Sentenced) {
-    const { target: node, bootId } = sentenced;
-    this.#sentenced = sentenced;
+  constructor(replica: Replica, fenceTarget: FenceTarget) {
+    const { target: node, bootId } = fenceTarget;
+    this.#fenceTarget = fenceTarget;
     this.#wait = watchdogWait(replica.cib.root, { node, bootId });
   }
 
@@ -72,13 +72,13 @@ export class WatchdogCount {
   }
 
   /** Null: it is not over yet. */
-  outcome(nowMs: MonotonicMs, heard: LastHeard): WatchdogOutcome | null {
+  outcome(nowMs: MonotonicMs, heartbeats: LastHeartbeats): WatchdogOutcome | null {
     const device = WATCHDOG_DEVICE.id;
     if (!this.#wait.ok) return { outcome: "failed", device, detail: this.#wait.why };
     const { waitMs } = this.#wait;
     if (this.#sinceMs === null || nowMs - this.#sinceMs < waitMs) return null;
-    const { target } = this.#sentenced;
-    if (heard.isHeard(this.#sentenced, nowMs)) {
+    const { target } = this.#fenceTarget;
+    if (heartbeats.isRecent(this.#fenceTarget, nowMs)) {
       const detail = `${target} is still heard: its watchdog did not reset it within ${waitMs} ms`;
       return { outcome: "unknown", device, detail };
     }
@@ -88,22 +88,22 @@ export class WatchdogCount {
 }
 
 /** When each life was heard last, by any link of this node. */
-export class LastHeard {
-  readonly #lives = new Map<NodeName, { readonly bootId: BootId; readonly atMs: MonotonicMs }>();
+export class LastHeartbeats {
+  readonly #boots = new Map<NodeName, { readonly bootId: BootId; readonly atMs: MonotonicMs }>();
 
   onReport({ peers }: MembershipReport, nowMs: MonotonicMs): void {
     for (const { node, bootId, links } of peers) {
       const silentMs = Math.min(...links.map((link) => link.silentMs ?? Number.POSITIVE_INFINITY));
-      const known = this.#lives.get(node);
+      const known = this.#boots.get(node);
       const atMs = nowMs - silentMs;
-      const isNews = known?.bootId !== bootId || known.atMs < atMs;
-      if (bootId !== null && Number.isFinite(atMs) && isNews)
-        this.#lives.set(node, { bootId, atMs });
+      const isNewer = known?.bootId !== bootId || known.atMs < atMs;
+      if (bootId !== null && Number.isFinite(atMs) && isNewer)
+        this.#boots.set(node, { bootId, atMs });
     }
   }
 
-  isHeard({ target, bootId }: Sentenced, nowMs: MonotonicMs): boolean {
-    const life = this.#lives.get(target);
-    return life !== undefined && life.bootId === bootId && nowMs - life.atMs < HEARD_LATELY_MS;
+  isRecent({ target, bootId }: FenceTarget, nowMs: MonotonicMs): boolean {
+    const boot = this.#boots.get(target);
+    return boot !== undefined && boot.bootId === bootId && nowMs - boot.atMs < RECENT_HEARTBEAT_MS;
   }
 }

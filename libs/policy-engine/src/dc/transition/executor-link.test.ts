@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Authority } from "@quorate/core";
 import type { ExecutorReply, ExecutorRequest, RefusalReason } from "@quorate/executor";
-import { type CommandBody, ExecutorLink, type LinkNews } from "./executor-link.ts";
+import { type CommandBody, ExecutorLink, type LinkEvent } from "./executor-link.ts";
 import type { OutgoingRequest } from "../../io/effects.ts";
 
 const FIRST: Authority = { term: 2, view: 5 };
@@ -23,8 +23,8 @@ function trace(script: string, isPausable = false): string {
     const late = text.startsWith("late:");
     const [verb, ...words] = (late ? text.slice(5) : text).split(":");
     const receive = (reply: ExecutorReply): string => {
-      const { news, send } = link.receive(late ? 1 : token, reply, nowMs);
-      return [...news.map(newsText), ...send.map(requestText)].join(" ");
+      const { events, send } = link.receive(late ? 1 : token, reply, nowMs);
+      return [...events.map(eventText), ...send.map(requestText)].join(" ");
     };
     switch (verb) {
       case "send":
@@ -79,10 +79,10 @@ function extra(request: ExecutorRequest): string {
   return "";
 }
 
-function newsText(news: LinkNews): string {
-  if (news.kind === "taken" || news.kind === "refused")
-    return `${news.kind}(${news.tags.join(",")})`;
-  return news.kind === "claimed" && news.restarted ? "claimed-restarted" : news.kind;
+function eventText(events: LinkEvent): string {
+  if (events.kind === "taken" || events.kind === "refused")
+    return `${events.kind}(${events.tags.join(",")})`;
+  return events.kind === "claimed" && events.restarted ? "claimed-restarted" : events.kind;
 }
 
 test.each([

@@ -13,7 +13,7 @@ import {
 import type { ExecutorReply, ExecutorRequest, Operation } from "@quorate/executor";
 import type { OutgoingRequest } from "../../io/effects.ts";
 
-export type LinkNews =
+export type LinkEvent =
   /** `restarted`: it is another session than before, so that what was under way may be lost. */
   | {
       readonly kind: "claimed";
@@ -73,7 +73,7 @@ export class ExecutorLink {
   #pending: Pending[] = [];
   #reportSequence = 0;
   #sentAtMs = Number.NEGATIVE_INFINITY;
-  #heardAtMs: MonotonicMs;
+  #receivedAtMs: MonotonicMs;
   readonly #nextToken: () => number;
   /** Replies to requests before this one are of a session, or of a claim, that is over. */
   #firstToken = 0;
@@ -100,7 +100,7 @@ export class ExecutorLink {
     this.#authority = authority;
     this.#nextToken = nextToken;
     this.#mayBePaused = mayBePaused;
-    this.#heardAtMs = nowMs;
+    this.#receivedAtMs = nowMs;
   }
 
   get claimed(): boolean {
@@ -117,12 +117,12 @@ export class ExecutorLink {
 
   /** Time since the executor last answered anything. */
   silentMs(nowMs: MonotonicMs): number {
-    return nowMs - this.#heardAtMs;
+    return nowMs - this.#receivedAtMs;
   }
 
   /** Nobody listened for that long: what was answered meanwhile is still to be read. */
   excuse(heldUpMs: number, nowMs: MonotonicMs): void {
-    this.#heardAtMs = Math.min(this.#heardAtMs + heldUpMs, nowMs);
+    this.#receivedAtMs = Math.min(this.#receivedAtMs + heldUpMs, nowMs);
   }
 
   /**
@@ -237,9 +237,9 @@ export class ExecutorLink {
     token: number,
     reply: ExecutorReply,
     nowMs: MonotonicMs,
-  ): { readonly news: readonly LinkNews[]; readonly send: readonly OutgoingRequest[] } {
-    this.#heardAtMs = nowMs;
-    if (token < this.#firstToken) return { news: [], send: [] };
+  ): { readonly events: readonly LinkEvent[]; readonly send: readonly OutgoingRequest[] } {
+    this.#receivedAtMs = nowMs;
+    if (token < this.#firstToken) return { events: [], send: [] };
     this.#repliedAtMs = nowMs;
     switch (reply.kind) {
       case "claimed":
@@ -249,9 +249,9 @@ export class ExecutorLink {
           .filter(({ sequence }) => sequence <= reply.sequence)
           .map(({ tag }) => tag);
         this.#pending = this.#pending.filter(({ sequence }) => sequence > reply.sequence);
-        const taken: LinkNews[] = tags.length > 0 ? [{ kind: "taken", tags }] : [];
-        const closed: LinkNews[] = this.#closeTokens.includes(token) ? [{ kind: "closed" }] : [];
-        return { news: [...taken, ...closed], send: this.#release(nowMs) };
+        const taken: LinkEvent[] = tags.length > 0 ? [{ kind: "taken", tags }] : [];
+        const closed: LinkEvent[] = this.#closeTokens.includes(token) ? [{ kind: "closed" }] : [];
+        return { events: [...taken, ...closed], send: this.#release(nowMs) };
       }
       case "refused":
         return this.#onRefused(reply, nowMs);
@@ -269,7 +269,7 @@ export class ExecutorLink {
     nowMs: MonotonicMs,
   ): ReturnType<ExecutorLink["receive"]> {
     if (this.#session !== null || compareAuthority(reply.authority, this.#authority) !== 0)
-      return { news: [], send: [] };
+      return { events: [], send: [] };
     const restarted = this.#lastSession !== null && this.#lastSession !== reply.session;
     if (restarted) this.#pending = [];
     if (this.#lastSession !== reply.session) this.#reportSequence = 0; // reports are numbered again in every session
@@ -282,7 +282,7 @@ export class ExecutorLink {
     this.#heldFrom = null;
     this.#sentAtMs = nowMs;
     return {
-      news: [{ kind: "claimed", reply, restarted }],
+      events: [{ kind: "claimed", reply, restarted }],
       send: [...this.#pending.map((pending) => this.#command(pending)), ...this.#closing()],
     };
   }
@@ -293,19 +293,20 @@ export class ExecutorLink {
   ): ReturnType<ExecutorLink["receive"]> {
     switch (reply.reason) {
       case "stale-authority":
-        if (compareAuthority(reply.authority, this.#authority) <= 0) return { news: [], send: [] };
-        return { news: [{ kind: "deposed", authority: reply.authority }], send: [] };
+        if (compareAuthority(reply.authority, this.#authority) <= 0)
+          return { events: [], send: [] };
+        return { events: [{ kind: "deposed", authority: reply.authority }], send: [] };
       case "wrong-session":
       case "not-claimed":
         if (this.#session === null || this.#session === reply.session)
-          return { news: [], send: [] };
-        return { news: [{ kind: "restarted" }], send: [] };
+          return { events: [], send: [] };
+        return { events: [{ kind: "restarted" }], send: [] };
       case "out-of-order":
-        return { news: [], send: this.#goBack(reply.expected, nowMs) };
+        return { events: [], send: this.#goBack(reply.expected, nowMs) };
       case "no-quorum":
       case "overloaded":
         this.#wentBack = { to: reply.expected, atMs: nowMs };
-        return { news: [], send: [] }; // the tick repeats the command until it is taken or the node is lost
+        return { events: [], send: [] }; // the tick repeats the command until it is taken or the node is lost
       case "closed":
       case "fenced":
       case "invalid": {
@@ -313,7 +314,7 @@ export class ExecutorLink {
           .filter(({ sequence }) => sequence === reply.expected)
           .map(({ tag }) => tag);
         return {
-          news: tags.length > 0 ? [{ kind: "refused", tags, message: reply.message }] : [],
+          events: tags.length > 0 ? [{ kind: "refused", tags, message: reply.message }] : [],
           send: [],
         };
       }

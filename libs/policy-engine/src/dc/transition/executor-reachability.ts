@@ -24,7 +24,7 @@ export interface Reach {
 }
 
 /** How long an executor may be silent. */
-export function patienceWith(
+export function timeoutFor(
   link: ExecutorLink,
   { commandDeadTimeMs, claimTimeoutMs }: ReachRules,
 ): number {
@@ -53,7 +53,7 @@ export function excuseUnreached(
       age !== null &&
       age <= rules.admitProgressMs;
     // Half the time counts, for what has one cause does not begin for all at once
-    return works && link !== undefined && 2 * link.silentMs(nowMs) > patienceWith(link, rules)
+    return works && link !== undefined && 2 * link.silentMs(nowMs) > timeoutFor(link, rules)
       ? [link]
       : [];
   });

@@ -12,16 +12,19 @@ import {
 import type { ExecutorReply, ExecutorReport } from "@quorate/executor";
 import type { NodeCondition, Replica, ViewMember } from "@quorate/replica";
 import type { DcEffect, OutgoingRequest } from "../../io/effects.ts";
-import { type CommandBody, ExecutorLink, type LinkNews } from "./executor-link.ts";
-import { type ReachRules, patienceWith } from "./executor-reachability.ts";
-import type { Runs } from "./transition-controller.ts";
+import { type CommandBody, ExecutorLink, type LinkEvent } from "./executor-link.ts";
+import { type ReachRules, timeoutFor } from "./executor-reachability.ts";
+import type { TransitionController } from "./transition-controller.ts";
 
 export interface ExecutorsPorts {
   readonly emit: (effect: DcEffect) => void;
   /** The scheduler must run. */
   readonly want: (why: string) => void;
   /** Whose commands they are. */
-  readonly runs: Pick<Runs, "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken">;
+  readonly transitions: Pick<
+    TransitionController,
+    "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken"
+  >;
   /** Never the same twice, over all leaderships of this process. */
   readonly nextToken: () => number;
   /** Whether a paused node may resume as a member. */
@@ -82,7 +85,7 @@ export class Executors {
     const { isUrgent } = this;
     const isMissing = (node: NodeName): boolean => {
       const isNew = replica.nodes.get(node)?.session === null;
-      return !this.#joined.has(node) && !(isNew && (isUrgent || ports.runs.isFencing(node)));
+      return !this.#joined.has(node) && !(isNew && (isUrgent || ports.transitions.isFencing(node)));
     };
     return replica.view.members.map(({ node }) => node).filter(isMissing);
   }
@@ -121,7 +124,7 @@ export class Executors {
       this.#request(link.tick(node, time.nowMs));
       const silentMs = link.silentMs(time.nowMs);
       const { uncommandable } = this;
-      if (silentMs <= patienceWith(link, rules)) uncommandable.delete(link.node);
+      if (silentMs <= timeoutFor(link, rules)) uncommandable.delete(link.node);
       else {
         const reason = `its executor did not answer for ${Math.round(silentMs)} ms`;
         uncommandable.set(link.node, reason);
@@ -132,7 +135,7 @@ export class Executors {
   send({ node, tag, body }: { node: NodeName; tag: string; body: CommandBody }, time: Time): void {
     const link = this.links.get(node);
     if (link !== undefined) return this.#request(link.send(tag, body, time.nowMs));
-    this.#options.ports.runs.onRefused(tag, `${node} is not in the view`, time);
+    this.#options.ports.transitions.onRefused(tag, `${node} is not in the view`, time);
   }
 
   /** All that ran there is elsewhere: nothing may start there any more. */
@@ -147,9 +150,9 @@ export class Executors {
   ): void {
     const link = this.links.get(node);
     if (link === undefined) return;
-    const { news, send } = link.receive(token, reply, time.nowMs);
+    const { events, send } = link.receive(token, reply, time.nowMs);
     this.#request(send);
-    for (const item of news) this.#onNews(link, item, time);
+    for (const item of events) this.#onLinkEvent(link, item, time);
   }
 
   /** Results on their way into the log. */
@@ -201,23 +204,23 @@ export class Executors {
     this.uncommandable.delete(node);
     this.closed.delete(node);
     this.#reportsProposed.delete(node);
-    this.#options.ports.runs.onNodeGone(node, time);
+    this.#options.ports.transitions.onNodeGone(node, time);
   }
 
-  #onNews(link: ExecutorLink, news: LinkNews, time: Time): void {
+  #onLinkEvent(link: ExecutorLink, events: LinkEvent, time: Time): void {
     const { ports, node: dc } = this.#options;
-    switch (news.kind) {
+    switch (events.kind) {
       case "claimed":
-        if (news.restarted) this.#onRestarted(link, time);
-        return this.#onClaimed(link, news.reply, time);
+        if (events.restarted) this.#onRestarted(link, time);
+        return this.#onClaimed(link, events.reply, time);
       case "taken":
-        for (const tag of news.tags) ports.runs.onTaken(tag, time);
+        for (const tag of events.tags) ports.transitions.onTaken(tag, time);
         return;
       case "closed":
         this.closed.add(link.node);
         return;
       case "refused":
-        for (const tag of news.tags) ports.runs.onRefused(tag, news.message, time);
+        for (const tag of events.tags) ports.transitions.onRefused(tag, events.message, time);
         return;
       case "restarted":
         this.#onRestarted(link, time);
@@ -227,7 +230,7 @@ export class Executors {
         }
         return;
       case "deposed": {
-        const { term, view } = news.authority;
+        const { term, view } = events.authority;
         const fields = { node: link.node, term, view };
         ports.emit({ kind: "log", level: "warn", message: "an executor obeys a newer DC", fields });
         return;
@@ -245,7 +248,7 @@ export class Executors {
     ports.emit({ kind: "log", level: "warn", message, fields: { node } });
     this.#joined.delete(node);
     this.#joining.delete(node);
-    ports.runs.onNodeGone(node, time);
+    ports.transitions.onNodeGone(node, time);
     ports.want(`the executor of ${node} restarted`);
   }
 
@@ -262,8 +265,8 @@ export class Executors {
     const known = replica.nodes.get(node)?.session === session;
     if (known && this.#joined.has(node)) return;
     // The device switches off whatever life it finds: nothing is begun there before that is over
-    if (ports.runs.isFencing(node)) return link.reclaimLater(time.nowMs);
-    ports.runs.onFound(node, reply.inFlight);
+    if (ports.transitions.isFencing(node)) return link.reclaimLater(time.nowMs);
+    ports.transitions.onFound(node, reply.inFlight);
     this.#joined.delete(node);
     this.#joining.add(node);
     const command = { kind: "joined", atMs: time.wallMs, node, bootId, session, history } as const;

@@ -43,7 +43,7 @@ function carriedOut(actions: readonly Partial<Action>[]): string {
   });
   let token = 0;
   let nowMs = 0;
-  const told: string[] = [];
+  const steps: string[] = [];
   const link = new ExecutorLink({ node: "n", authority: AUTHORITY, nextToken: () => ++token }, 0);
   const ask = (requests: readonly OutgoingRequest[]): void =>
     requests.forEach(({ request, token: asked }) => give(request, asked));
@@ -52,9 +52,9 @@ function carriedOut(actions: readonly Partial<Action>[]): string {
       { kind: "request", token: asked, from: "bus", request },
       { nowMs, wallMs: 1_000 },
     )) {
-      if (effect.kind === "spawn") told.push(`runs ${describe(effect.operation)}`);
+      if (effect.kind === "spawn") steps.push(`runs ${describe(effect.operation)}`);
       if (effect.kind === "result")
-        told.push(
+        steps.push(
           `${effect.result.status} of ${describe(effect.result.operation)}: ${effect.result.exitReason}`,
         );
       if (effect.kind === "reply") ask(link.receive(effect.token, effect.reply, nowMs).send);
@@ -76,7 +76,7 @@ function carriedOut(actions: readonly Partial<Action>[]): string {
     ),
   );
   for (; nowMs < 3_000; nowMs += 300) ask(link.tick("dc", nowMs));
-  return told.join(" | ");
+  return steps.join(" | ");
 }
 
 function describe({ task, resource, timeoutMs }: Operation): string {

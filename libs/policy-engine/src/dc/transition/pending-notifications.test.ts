@@ -4,7 +4,7 @@ import type { Action } from "@quorate/transition";
 import { expect, test } from "vitest";
 import { applyCommand, createReplica } from "@quorate/replica";
 import type { DecisionInBrief } from "../../io/effects.ts";
-import { Runs } from "./transition-controller.ts";
+import { TransitionController } from "./transition-controller.ts";
 
 const TIME = { nowMs: 0, wallMs: 1_000 };
 const AGENT = { class: "ocf", provider: "test", type: "Database" };
@@ -51,7 +51,7 @@ function actionOf(text: string, id: number): Action {
   };
 }
 
-interface Desk {
+interface Harness {
   /** What is ordered, in words. */
   decide(graph: string): string;
   abort(): void;
@@ -59,10 +59,10 @@ interface Desk {
   ended(order: string, rc?: number): string;
 }
 
-function desk(): Desk {
+function harness(): Harness {
   const ordered = new Map<string, OperationResult["operation"]>();
-  let said: string[] = [];
-  const runs = new Runs({
+  let output: string[] = [];
+  const transitions = new TransitionController({
     node: "a",
     session: "s",
     nodeActionLimit: 9,
@@ -76,20 +76,20 @@ function desk(): Desk {
         const { task, resource, meta } = body.operation;
         const text = `${meta["notify_type"] ?? task}.${resource}@${node}`;
         ordered.set(text, body.operation);
-        said.push(text);
+        output.push(text);
       },
     },
   });
-  const news = (): string => said.splice(0).join(" ");
+  const news = (): string => output.splice(0).join(" ");
   return {
     decide(text) {
       const actions = text.split(" ").filter(Boolean).map(actionOf);
       const graph = { actions, batchLimit: 0, recheckAtMs: null };
       const decision = { graph, assignments: [], actions: [], warnings: [] } as unknown;
-      runs.start({ decision: decision as DecisionInBrief, trigger: "", term: 1 }, TIME);
+      transitions.start({ decision: decision as DecisionInBrief, trigger: "", term: 1 }, TIME);
       return news();
     },
-    abort: () => runs.abort("something changed", TIME),
+    abort: () => transitions.abort("something changed", TIME),
     ended(order, rc = 0) {
       const times = { startedAtMs: 0, rcChangedAtMs: 0, execMs: 0, queueMs: 0 };
       const result = {
@@ -100,7 +100,7 @@ function desk(): Desk {
         exitReason: "",
         ...times,
       } as const;
-      runs.onResult(order.split("@")[1]!, result, TIME);
+      transitions.onResult(order.split("@")[1]!, result, TIME);
       return news();
     },
   };
@@ -108,8 +108,8 @@ function desk(): Desk {
 
 const PROMOTION = "pre.db@a pre.db@b promote.db@a<0,1 post.db@a<2 post.db@b<2 start.address@a<3,4";
 
-function untilPromotion(): Desk {
-  const cluster = desk();
+function untilPromotion(): Harness {
+  const cluster = harness();
   expect(cluster.decide(PROMOTION)).toBe("pre.db@a pre.db@b");
   cluster.ended("pre.db@a");
   expect(cluster.ended("pre.db@b")).toBe("promote.db@a");

@@ -11,7 +11,7 @@ import type { Reconciled } from "./reconcile.ts";
 import type { Replica } from "@quorate/replica";
 import { tiedTo, topOf } from "./related-resources.ts";
 
-interface Untold {
+interface PendingChange {
   readonly clone: ResourceId;
   /** start, stop, promote or demote. */
   readonly change: string;
@@ -28,31 +28,33 @@ export interface EndedRun {
   hasBegun(id: ActionId): boolean;
 }
 
-export class UntoldChanges {
+export class PendingNotifications {
   readonly #replica: Replica;
-  #untold: readonly Untold[] = [];
+  #pending: readonly PendingChange[] = [];
   /** Notifications of earlier changes in the present transition. */
-  #sent: ReadonlyMap<ActionId, Untold> = new Map();
+  #sent: ReadonlyMap<ActionId, PendingChange> = new Map();
 
   constructor(replica: Replica) {
     this.#replica = replica;
   }
 
   forget(): void {
-    this.#untold = [];
+    this.#pending = [];
     this.#sent = new Map();
   }
 
   /** Keeps what it did not come to tell. */
   onEnd(run: EndedRun): void {
     const { actions } = run.graph;
-    const late = actions.filter((action) => tells(action, "post") && !run.hasBegun(action.id));
-    const again = [...new Set(this.#sent.values())].map((untold) => ({
-      ...untold,
-      notifications: late.filter(({ id }) => this.#sent.get(id) === untold),
+    const late = actions.filter(
+      (action) => isNotification(action, "post") && !run.hasBegun(action.id),
+    );
+    const again = [...new Set(this.#sent.values())].map((pending) => ({
+      ...pending,
+      notifications: late.filter(({ id }) => this.#sent.get(id) === pending),
     }));
     const begun = actions.filter(({ id, kind }) => kind === "rsc" && run.hasBegun(id));
-    const fresh = new Map<string, Untold>();
+    const fresh = new Map<string, PendingChange>();
     for (const notification of late.filter(({ id }) => !this.#sent.has(id))) {
       const clone = topOf(this.#replica, notification.resource!);
       const change = changeOf(notification);
@@ -66,8 +68,8 @@ export class UntoldChanges {
       fresh.set(key, { ...known, notifications: [...known.notifications, notification] });
     }
     const left = [...again, ...fresh.values()];
-    this.#untold = [
-      ...this.#untold,
+    this.#pending = [
+      ...this.#pending,
       ...left.filter(({ nodes, notifications }) => nodes.length > 0 && notifications.length > 0),
     ];
     this.#sent = new Map();
@@ -75,7 +77,7 @@ export class UntoldChanges {
 
   /** There is nothing to tell of what failed. */
   onFailure(node: NodeName, { operation }: OperationResult): void {
-    this.#untold = this.#untold
+    this.#pending = this.#pending
       .map((one) =>
         this.#isOf(one, operation) ? { ...one, nodes: one.nodes.filter((it) => it !== node) } : one,
       )
@@ -84,19 +86,19 @@ export class UntoldChanges {
 
   /** The new transition begins with what is untold; what is tied to the clone waits for it. */
   addTo({ graph, adopted, left }: Reconciled): Graph {
-    const isAmong = (one: Untold, open: Iterable<OpenOperation>): boolean =>
+    const isAmong = (one: PendingChange, open: Iterable<OpenOperation>): boolean =>
       [...open].some(
         ({ node, operation }) => this.#isOf(one, operation) && one.nodes.includes(node),
       );
     // Who adopted the change tells of it, too
-    const mine = this.#untold.filter((one) => !isAmong(one, adopted.values()));
-    this.#untold = mine.filter((one) => isAmong(one, left));
+    const mine = this.#pending.filter((one) => !isAmong(one, adopted.values()));
+    this.#pending = mine.filter((one) => isAmong(one, left));
     const members = new Set(this.#replica.view.members.map(({ node }) => node));
     const due = mine.filter(
-      (one) => !this.#untold.includes(one) && one.nodes.every((node) => members.has(node)),
+      (one) => !this.#pending.includes(one) && one.nodes.every((node) => members.has(node)),
     );
     const actions = [...graph.actions];
-    const sent = new Map<ActionId, Untold>();
+    const sent = new Map<ActionId, PendingChange>();
     for (const one of due) {
       const tied = tiedTo(this.#replica, [one.clone]);
       const first = actions.length;
@@ -116,7 +118,7 @@ export class UntoldChanges {
   }
 
   #isOf(
-    { clone, change }: Pick<Untold, "clone" | "change">,
+    { clone, change }: Pick<PendingChange, "clone" | "change">,
     { resource, task }: Pick<Action, "resource" | "task">,
   ): boolean {
     return task === change && resource !== null && topOf(this.#replica, resource) === clone;
@@ -133,7 +135,7 @@ export function withoutLateNotices(
 ): Graph {
   if (adopted.size === 0) return graph;
   const isLate = (notice: Action): boolean => {
-    if (!tells(notice, "pre")) return false;
+    if (!isNotification(notice, "pre")) return false;
     const clone = topOf(replica, notice.resource!);
     const changes = graph.actions.filter(
       ({ kind, task, resource }) =>
@@ -147,7 +149,7 @@ export function withoutLateNotices(
   return { ...graph, actions };
 }
 
-function tells({ kind, task, meta }: Action, when: "pre" | "post"): boolean {
+function isNotification({ kind, task, meta }: Action, when: "pre" | "post"): boolean {
   return kind === "rsc" && task === "notify" && meta["notify_type"] === when;
 }
 

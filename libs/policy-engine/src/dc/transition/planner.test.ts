@@ -11,7 +11,7 @@ const NOTHING_TO_DO: DecisionInBrief = {
 };
 
 /** What the scheduler is asked, with the time; each question is answered at once. */
-class Desk {
+class Harness {
   readonly asked: string[] = [];
   readonly #planner: Planner;
   #token = 0;
@@ -43,10 +43,10 @@ function changeAt(nowMs: number, why: string): (planner: Planner) => void {
 }
 
 test("a change of the configuration is looked at once, those that follow soon together", () => {
-  const desk = new Desk();
+  const harness = new Harness();
   const times = [1_000, 1_010, 1_100, 1_200, 2_000];
-  desk.run(3_000, Object.fromEntries(times.map((ms) => [ms, changeAt(ms, `change ${ms}`)])));
-  expect(desk.asked).toEqual([
+  harness.run(3_000, Object.fromEntries(times.map((ms) => [ms, changeAt(ms, `change ${ms}`)])));
+  expect(harness.asked).toEqual([
     "0 a new DC takes over",
     "1000 change 1000",
     "1250 change 1010",
@@ -55,13 +55,13 @@ test("a change of the configuration is looked at once, those that follow soon to
 });
 
 test("what else happens does not wait for that", () => {
-  const desk = new Desk();
-  desk.run(2_000, {
+  const harness = new Harness();
+  harness.run(2_000, {
     1_000: changeAt(1_000, "a change"),
     1_010: changeAt(1_010, "another"),
     1_020: (planner) => planner.want("node2 was lost"),
   });
-  expect(desk.asked).toEqual(["0 a new DC takes over", "1000 a change", "1020 node2 was lost"]);
+  expect(harness.asked).toEqual(["0 a new DC takes over", "1000 a change", "1020 node2 was lost"]);
 });
 
 test("a change while the scheduler thinks makes its answer old at once", () => {

@@ -46,7 +46,7 @@ function someResults(prng: Prng): OperationResult[] {
   return [...results.values()];
 }
 
-function told(results: readonly OperationResult[]): readonly OperationResult[] {
+function reported(results: readonly OperationResult[]): readonly OperationResult[] {
   const stored: StoredRecord[] = [
     { key: "life", value: JSON.stringify({ format: 1, bootId: "boot" }) },
     ...results.map((result) => ({
@@ -87,7 +87,7 @@ test("whatever a node has done, what is left out changes nothing", () => {
   let leftOut = 0;
   for (let seed = 0; seed < 300; seed += 1) {
     const all = someResults(new Prng(seed));
-    const some = told(all);
+    const some = reported(all);
     leftOut += all.length - some.length;
     expect(believed(some), `seed ${seed}`).toEqual(believed(all));
   }

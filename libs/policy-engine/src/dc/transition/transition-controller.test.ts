@@ -2,7 +2,7 @@ import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import type { DecisionInBrief } from "../../io/effects.ts";
 import { createReplica } from "@quorate/replica";
-import { Runs } from "./transition-controller.ts";
+import { TransitionController } from "./transition-controller.ts";
 
 const TIME = { nowMs: 0, wallMs: 1_000 };
 
@@ -12,7 +12,7 @@ test("a monitor that the executor put off is ordered again by the next decision"
   );
   if (!parsed.ok) throw new Error("the document is valid");
   const tags: string[] = [];
-  const runs = new Runs({
+  const transitions = new TransitionController({
     node: "a",
     session: "s",
     nodeActionLimit: 9,
@@ -49,9 +49,9 @@ test("a monitor that the executor put off is ordered again by the next decision"
     actions: [],
     warnings: [],
   } as unknown as DecisionInBrief;
-  runs.start({ decision, trigger: "", term: 1 }, TIME);
-  runs.abort("something changed", TIME);
-  runs.onTaken(tags[0]!, TIME);
-  runs.start({ decision, trigger: "", term: 1 }, TIME);
+  transitions.start({ decision, trigger: "", term: 1 }, TIME);
+  transitions.abort("something changed", TIME);
+  transitions.onTaken(tags[0]!, TIME);
+  transitions.start({ decision, trigger: "", term: 1 }, TIME);
   expect(tags).toEqual(["1/0", "2/0"]);
 });

@@ -13,10 +13,10 @@ import {
 } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { Action, Graph } from "@quorate/transition";
-import { type Command, type Replica, isSurprise } from "@quorate/replica";
+import { type Command, type Replica, isUnexpectedProbeResult } from "@quorate/replica";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import type { CommandBody } from "./executor-link.ts";
-import { DcFencing, type FenceNews } from "../fencing/dc-fencing.ts";
+import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
 import type { DcFencingContext } from "../fencing/fence-operation.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { withoutFailedLeaving } from "../../state-queries/leave-request.ts";
@@ -29,11 +29,11 @@ import { StartDelays } from "./start-delays.ts";
 import { topOf } from "./related-resources.ts";
 import { TransitionRun } from "./transition-run.ts";
 import { Unfencing, type UnfencingContext } from "../fencing/unfencing.ts";
-import { UntoldChanges, withoutLateNotices } from "./pending-notifications.ts";
+import { PendingNotifications, withoutLateNotices } from "./pending-notifications.ts";
 import type { HeldPlan } from "./unresponsive-nodes.ts";
-import type { LastHeard } from "../fencing/watchdog-countdown.ts";
+import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
-export interface RunsPorts {
+export interface TransitionControllerPorts {
   readonly emit: (effect: DcEffect) => void;
   /** The scheduler must run. */
   readonly want: (why: string) => void;
@@ -42,20 +42,20 @@ export interface RunsPorts {
   readonly leave: (node: NodeName, time: Time) => void;
 }
 
-export interface RunsOptions {
+export interface TransitionControllerOptions {
   readonly node: NodeName;
   /** Life of this policy-engine; stands in transition keys, with the term. */
   readonly session: SessionId;
   /** Operations at once on one node when the CIB says nothing of it. */
   readonly nodeActionLimit: number;
   readonly replica: Replica;
-  readonly ports: RunsPorts;
+  readonly ports: TransitionControllerPorts;
 }
 
 export interface RunContext {
   readonly term: number;
   readonly authority: Authority | null;
-  readonly heard: LastHeard;
+  readonly heartbeats: LastHeartbeats;
   /** The members that can act as a fencing-gateway. Default: all. */
   readonly gateways?: readonly NodeName[];
 }
@@ -68,26 +68,26 @@ export interface NewRun {
   readonly restrict?: (graph: Graph) => HeldPlan;
 }
 
-export class Runs {
-  readonly #options: RunsOptions;
+export class TransitionController {
+  readonly #options: TransitionControllerOptions;
   readonly #fencing: DcFencing = new DcFencing();
   readonly #unfencing: Unfencing = new Unfencing();
   readonly #delays = new StartDelays();
   readonly #pauses = new RestartPauses();
   readonly #fenceDelays = new FenceDelays();
-  readonly #untold: UntoldChanges;
+  readonly #pendingNotifications: PendingNotifications;
   #run: TransitionRun | null = null;
   /** Under way, and no part of the present transition. */
-  #left: readonly OpenOperation[] = [];
+  #leftover: readonly OpenOperation[] = [];
   /** Ended well since the scheduler was asked: the decision takes them to be under way. */
   #ended: OpenOperation[] = [];
   /** A decision is awaited. */
   #asked = false;
   #transition = 0;
 
-  constructor(options: RunsOptions) {
+  constructor(options: TransitionControllerOptions) {
     this.#options = options;
-    this.#untold = new UntoldChanges(options.replica);
+    this.#pendingNotifications = new PendingNotifications(options.replica);
   }
 
   get running(): boolean {
@@ -127,23 +127,23 @@ export class Runs {
   /** This node leads no more. */
   abandon(): void {
     this.#run = null;
-    this.#left = [];
+    this.#leftover = [];
     this.#ended = [];
     this.#asked = false;
     this.#transition = 0;
     this.#fencing.abandon();
     this.#unfencing.abandon();
     this.#fenceDelays.forget();
-    this.#untold.forget();
+    this.#pendingNotifications.forget();
   }
 
   /** What the scheduler is to decide about: the replica's document with what is under way. */
-  outline({ wallMs }: Time): Cib {
+  schedulerInput({ wallMs }: Time): Cib {
     this.#asked = true;
     this.#ended = [];
     const { replica } = this.#options;
     const known = withoutFailedLeaving(replica.cib, replica);
-    return withPending(known, this.#left, wallMs);
+    return withPending(known, this.#leftover, wallMs);
   }
 
   /** A new decision came, whether or not it is followed. */
@@ -164,7 +164,7 @@ export class Runs {
     const ended = this.#ended;
     this.#ended = [];
     this.#asked = false;
-    const open = [...this.#left, ...ended];
+    const open = [...this.#leftover, ...ended];
     const planned = withoutNeedlessFencing(decision.graph, replica);
     const possible = restrict?.(planned) ?? { graph: planned, held: [] };
     const fitted = reconcile(possible.graph, open, replica);
@@ -175,9 +175,9 @@ export class Runs {
     // The decision counted on its going on
     if (missed !== undefined) return ports.want(`${textOf(missed.operation)} ended`);
     const noticed = { ...parts, graph: withoutLateNotices(parts, replica) };
-    const graph = this.#untold.addTo(noticed);
+    const graph = this.#pendingNotifications.addTo(noticed);
     if (!graph.actions.some(({ kind }) => kind !== "pseudo")) return;
-    this.#left = parts.left;
+    this.#leftover = parts.left;
     this.#transition = this.nextTransition;
     const transition = this.#transition;
     const reasons = newReasons(decision, parts, replica);
@@ -220,7 +220,7 @@ export class Runs {
   /** The transition begins nothing more. What executors and gateways were told goes on. */
   abort(why: string, time: Time): void {
     if (this.#run === null) return;
-    this.#left = [...this.#left, ...this.#run.open];
+    this.#leftover = [...this.#leftover, ...this.#run.open];
     this.#fencing.detach();
     this.#unfencing.detach();
     this.#close({ outcome: "aborted", detail: why }, time);
@@ -228,10 +228,10 @@ export class Runs {
 
   /** Operations of an earlier DC go on there. */
   onFound(node: NodeName, operations: readonly Operation[]): void {
-    const known = [...this.#left, ...(this.#run?.open ?? [])];
+    const known = [...this.#leftover, ...(this.#run?.open ?? [])];
     const found = operations.map((operation) => ({ node, operation, tag: null }));
-    const news = found.filter((one) => !known.some((other) => isSame(one, other)));
-    this.#left = [...this.#left, ...news];
+    const completions = found.filter((one) => !known.some((other) => isSame(one, other)));
+    this.#leftover = [...this.#leftover, ...completions];
   }
 
   /** A result is in the log: the transition goes on with it, or a new decision is due. */
@@ -239,41 +239,41 @@ export class Runs {
     const { want } = this.#options.ports;
     const what = `${textOf(result.operation)} on ${node}`;
     // The graph was made for a world in which a probe finds what it expects
-    if (isSurprise(result)) {
+    if (isUnexpectedProbeResult(result)) {
       const why = `a probe of ${result.operation.resource} on ${node} found what was not known`;
       want(why);
       this.abort(why, time);
     }
     if (isFailure(result)) {
       want(`${what} failed`);
-      this.#untold.onFailure(node, result);
+      this.#pendingNotifications.onFailure(node, result);
     }
     if (this.#run?.onResult(result, time) === true) return;
-    const one = this.#takeLeft(node, result);
+    const one = this.#takeLeftover(node, result);
     if (one === null) return result.status === "cancelled" ? undefined : want(`${what} came late`);
     if (!changesState(one.operation.task)) return;
     if (this.#asked && result.status !== "cancelled") this.#ended.push(one);
     else want(`${what} ended`);
   }
 
-  #takeLeft(node: NodeName, { operation }: OperationResult): OpenOperation | null {
-    const one = this.#left.find((other) => isSame(other, { node, operation }));
+  #takeLeftover(node: NodeName, { operation }: OperationResult): OpenOperation | null {
+    const one = this.#leftover.find((other) => isSame(other, { node, operation }));
     if (one === undefined) return null;
-    this.#left = this.#left.filter((other) => other !== one);
+    this.#leftover = this.#leftover.filter((other) => other !== one);
     return one;
   }
 
   onTaken(tag: string, time: Time): void {
     this.#run?.onTaken(tag, time);
     // Nobody waits for a monitor that comes only after its start-delay, and it may never come
-    this.#left = this.#left.filter((one) => one.tag !== tag || !isPutOff(one.operation));
+    this.#leftover = this.#leftover.filter((one) => one.tag !== tag || !isPutOff(one.operation));
   }
 
   onRefused(tag: string, detail: string, time: Time): void {
     this.#run?.onRefused(tag, detail, time);
-    const refused = this.#left.find((one) => one.tag === tag);
+    const refused = this.#leftover.find((one) => one.tag === tag);
     if (refused === undefined) return;
-    this.#left = this.#left.filter((one) => one !== refused);
+    this.#leftover = this.#leftover.filter((one) => one !== refused);
     this.#options.ports.want(`${textOf(refused.operation)} was refused`);
   }
 
@@ -281,7 +281,7 @@ export class Runs {
    * The node is out of the view, or its executor began again: nothing will be heard of what it did.
    */
   onNodeGone(node: NodeName, time: Time): void {
-    this.#left = this.#left.filter((one) => one.node !== node);
+    this.#leftover = this.#leftover.filter((one) => one.node !== node);
     this.#run?.onNodeGone(node, time);
   }
 
@@ -291,7 +291,7 @@ export class Runs {
   onProposalApplied(requestId: string, time: Time): boolean {
     const unfenced = this.#unfencing.onApplied(requestId);
     if (unfenced !== null) {
-      for (const item of unfenced) this.#onFenceNews(item, time, "unfenced");
+      for (const item of unfenced) this.#onFenceCompletion(item, time, "unfenced");
       return true;
     }
     return this.#run?.onProposalApplied(requestId, time) ?? false;
@@ -311,7 +311,8 @@ export class Runs {
   }
 
   onFenceEnded(command: Extract<Command, { kind: "fenceEnded" }>, time: Time): void {
-    for (const news of this.#fencing.onFenceEnded(command, time)) this.#onFenceNews(news, time);
+    for (const completions of this.#fencing.onFenceEnded(command, time))
+      this.#onFenceCompletion(completions, time);
   }
 
   /**
@@ -332,7 +333,7 @@ export class Runs {
 
   #close({ outcome, detail }: NonNullable<TransitionRun["end"]>, { wallMs: atMs }: Time): void {
     const transition = this.#run?.transition ?? 0;
-    if (this.#run !== null) this.#untold.onEnd(this.#run);
+    if (this.#run !== null) this.#pendingNotifications.onEnd(this.#run);
     this.#run = null;
     const command = { kind: "transitionEnded", atMs, transition, outcome, detail } as const;
     this.#options.ports.emit({ kind: "propose", command });
@@ -340,9 +341,9 @@ export class Runs {
 
   #waitMs(action: Action, time: Time): number {
     const { replica, ports } = this.#options;
-    const surroundings = { replica, time, emit: ports.emit };
-    if (action.kind === "fence") return this.#fenceDelays.before(action, surroundings);
-    const pauseMs = this.#pauses.before(action, surroundings);
+    const context = { replica, time, emit: ports.emit };
+    if (action.kind === "fence") return this.#fenceDelays.before(action, context);
+    const pauseMs = this.#pauses.before(action, context);
     return Math.max(this.#delays.waitMs(action, time.nowMs), pauseMs);
   }
 
@@ -356,16 +357,16 @@ export class Runs {
   }
 
   #follow(
-    { effects, news }: ReturnType<Unfencing["advance"]>,
+    { effects, completions }: ReturnType<Unfencing["advance"]>,
     time: Time,
     done: "fenced" | "unfenced" = "fenced",
   ): void {
     for (const effect of effects) this.#options.ports.emit(effect);
-    for (const item of news) this.#onFenceNews(item, time, done);
+    for (const item of completions) this.#onFenceCompletion(item, time, done);
   }
 
-  #onFenceNews(
-    { target, actionId, succeeded, detail }: FenceNews,
+  #onFenceCompletion(
+    { target, actionId, succeeded, detail }: FenceCompletion,
     time: Time,
     done: "fenced" | "unfenced" = "fenced",
   ): void {
@@ -377,10 +378,10 @@ export class Runs {
     else this.#run?.actionFailed(actionId, detail, time);
   }
 
-  #context({ term, authority, heard, gateways }: RunContext): DcFencingContext {
+  #context({ term, authority, heartbeats, gateways }: RunContext): DcFencingContext {
     const { replica, node } = this.#options;
     const members = gateways ?? replica.view.members.map((member) => member.node);
-    return { replica, authority: authority ?? { term, view: 0 }, node, members, heard };
+    return { replica, authority: authority ?? { term, view: 0 }, node, members, heartbeats };
   }
 
   #unfencingContext(context: RunContext): UnfencingContext {

@@ -112,7 +112,7 @@ function proposalText(command: Command): string {
  * `fenced:ID`, `unfenced:ID`.
  */
 function trace(graph: string, script = "", replica = known()): string {
-  let said: string[] = [];
+  let output: string[] = [];
   const ports = {
     command: (
       node: string,
@@ -129,12 +129,12 @@ function trace(graph: string, script = "", replica = known()): string {
         task: body.kind,
         resource: `${body.resource}${body.intervalMs === undefined ? "" : ` ${body.task} ${body.intervalMs}`}`,
       };
-      said.push(`${what.task}(${what.resource} on ${node} as ${tag})`);
+      output.push(`${what.task}(${what.resource} on ${node} as ${tag})`);
     },
-    fence: (action: Action): void => void said.push(`fence(${action.node})`),
+    fence: (action: Action): void => void output.push(`fence(${action.node})`),
     emit: (effect: { kind: string; command?: Command }): void =>
-      void said.push(effect.command === undefined ? effect.kind : proposalText(effect.command)),
-    leave: (node: string): void => void said.push(`leave(${node})`),
+      void output.push(effect.command === undefined ? effect.kind : proposalText(effect.command)),
+    leave: (node: string): void => void output.push(`leave(${node})`),
   };
   const actions = graph
     .split(" ")
@@ -151,18 +151,18 @@ function trace(graph: string, script = "", replica = known()): string {
   });
   let ended = false;
   const step = (act: () => void): string => {
-    said = [];
+    output = [];
     act();
-    if (run.end !== null && !ended) said.push(`${run.end.outcome}: ${run.end.detail}`);
+    if (run.end !== null && !ended) output.push(`${run.end.outcome}: ${run.end.detail}`);
     ended = run.end !== null;
-    return said.join(" ");
+    return output.join(" ");
   };
   const perform = (text: string): void => {
     const result = /^(?:(\d)(\w):)?(\d+)=(\w+)$/.exec(text);
     if (result !== null) {
       const [, transition = "7", session = "S", id = "", outcome = ""] = result;
       if (!run.onResult(resultOf(`${id}:${transition}:0:${session}`, outcome), TIME))
-        said.push("not ours");
+        output.push("not ours");
       return;
     }
     const [verb, id = ""] = text.split(":");
@@ -294,8 +294,8 @@ describe("start-delay", () => {
    * The monitor recurs and is put off by the executor; the start waits here. Each step says what
    * was ordered.
    */
-  function begin(graph: string): { run: TransitionRun; said: string[] } {
-    const said: string[] = [];
+  function begin(graph: string): { run: TransitionRun; output: string[] } {
+    const output: string[] = [];
     const delayed = (action: Action): Action =>
       action.resource === "slow" ? { ...action, meta: { start_delay: "5000" } } : action;
     const ports = {
@@ -303,7 +303,7 @@ describe("start-delay", () => {
         _node: string,
         _tag: string,
         body: { kind: string; operation?: { task: string; resource: string } },
-      ): void => void said.push(`${body.operation?.task} ${body.operation?.resource}`),
+      ): void => void output.push(`${body.operation?.task} ${body.operation?.resource}`),
       fence: (): void => {},
       emit: (): void => {},
       leave: (): void => {},
@@ -321,23 +321,23 @@ describe("start-delay", () => {
       ports,
     });
     run.begin(TIME);
-    return { run, said };
+    return { run, output };
   }
 
   test("of a monitor that recurs: the transition is over when the executor has taken it", () => {
-    const { run, said } = begin("monitor.slow@a");
-    expect([said, run.end]).toEqual([["monitor slow"], null]);
+    const { run, output } = begin("monitor.slow@a");
+    expect([output, run.end]).toEqual([["monitor slow"], null]);
     run.onTaken("7/0", TIME);
     expect(run.end).toMatchObject({ outcome: "complete" });
   });
 
   test("of a start: what comes after it waits, all else goes on", () => {
-    const { run, said } = begin("start.slow@a start.r@a<0 start.q@a");
-    expect(said).toEqual(["start q"]);
+    const { run, output } = begin("start.slow@a start.r@a<0 start.q@a");
+    expect(output).toEqual(["start q"]);
     run.tick({ nowMs: 4_999, wallMs: 0 });
-    expect(said).toEqual(["start q"]);
+    expect(output).toEqual(["start q"]);
     run.tick({ nowMs: 5_000, wallMs: 0 });
-    expect(said).toEqual(["start q", "start slow"]);
+    expect(output).toEqual(["start q", "start slow"]);
   });
 });
 
@@ -381,10 +381,10 @@ describe("fencing", () => {
   ])("$name", ({ graph, script, want }) => expect(trace(graph, script)).toBe(want));
 
   test("that is to wait keeps only what comes after it, and is ordered once", () => {
-    const said: string[] = [];
+    const output: string[] = [];
     const ports = {
-      command: (): void => void said.push("start"),
-      fence: ({ node }: Action): void => void said.push(`fence ${node}`),
+      command: (): void => void output.push("start"),
+      fence: ({ node }: Action): void => void output.push(`fence ${node}`),
       emit: (): void => {},
       leave: (): void => {},
       waitMs: ({ kind }: Action, { nowMs }: { nowMs: number }): number =>
@@ -397,9 +397,9 @@ describe("fencing", () => {
     run.begin(TIME);
     run.onResult(resultOf("2:7:0:S", "0"), TIME);
     for (const nowMs of [7_999, 8_000, 9_000]) run.tick({ nowMs, wallMs: 0 });
-    expect(said).toEqual(["start", "fence b"]);
+    expect(output).toEqual(["start", "fence b"]);
     run.actionSucceeded(0, TIME);
-    expect(said).toEqual(["start", "fence b", "start"]);
+    expect(output).toEqual(["start", "fence b", "start"]);
   });
 });
 

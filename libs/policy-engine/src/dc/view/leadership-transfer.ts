@@ -13,7 +13,7 @@
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { DcEffect } from "../../io/effects.ts";
-import { type Replica, isSentenced } from "@quorate/replica";
+import { type Replica, hasFenceIntent } from "@quorate/replica";
 import { isAskedToLeave } from "../../state-queries/leave-request.ts";
 import {
   isStarting,
@@ -24,13 +24,13 @@ import {
 } from "./unreachable-executors.ts";
 
 /** Time for the next leader to take over, and for a record to be applied. */
-const PATIENCE_MS = 3_000;
+const TRANSFER_TIMEOUT_MS = 3_000;
 /** As long as that one node is spared. */
-const SPARED_MS = 3 * PATIENCE_MS;
+const SPARED_MS = 3 * TRANSFER_TIMEOUT_MS;
 /** Longer than membership may be away for a restart that it announced. */
 const STARTING_MS = 20_000;
 
-export interface HandOverOptions {
+export interface LeadershipTransferOptions {
   /** Life of this policy-engine. */
   readonly session: SessionId;
   readonly replica: Replica;
@@ -41,10 +41,10 @@ export interface HandOverOptions {
   readonly emit: (effect: DcEffect) => void;
 }
 
-export interface HandOverInput {
+export interface LeadershipTransferInput {
   readonly report: MembershipReport;
   /** This node was condemned: it must be fenced by somebody else. */
-  readonly sentenced: boolean;
+  readonly mustBeFenced: boolean;
   /** This node is to leave, and nothing runs there any more. */
   readonly leaves: boolean;
   /** Nodes that this DC cannot command. */
@@ -62,8 +62,8 @@ interface Silence {
   startingAtMs: number;
 }
 
-export class HandOver {
-  readonly #options: HandOverOptions;
+export class LeadershipTransfer {
+  readonly #options: LeadershipTransferOptions;
   /** When somebody else was last asked to lead, and how often. */
   #asked: { readonly atMs: number; readonly times: number } | null = null;
   /** Nodes that are spared while somebody else is to take over. */
@@ -72,22 +72,23 @@ export class HandOver {
   #unableSinceMs: number | null = null;
   #notes = 0;
 
-  constructor(options: HandOverOptions) {
+  constructor(options: LeadershipTransferOptions) {
     this.#options = options;
   }
 
   /** Returns the nodes that cannot be commanded and are to be taken for lost. */
-  consider(input: HandOverInput, time: Time): ReadonlyMap<NodeName, string> {
-    const { report, sentenced, leaves, uncommandable, unreached } = input;
-    const isUnable = sentenced || leaves || uncommandable.has(report.node) || unreached.length > 0;
-    if (isUnable) this.#leaveToAnother(input, time);
-    else this.#leaveToWhoHears(input, time);
+  consider(input: LeadershipTransferInput, time: Time): ReadonlyMap<NodeName, string> {
+    const { report, mustBeFenced, leaves, uncommandable, unreached } = input;
+    const isUnable =
+      mustBeFenced || leaves || uncommandable.has(report.node) || unreached.length > 0;
+    if (isUnable) this.#transferToAnyPeer(input, time);
+    else this.#transferToConnectedPeer(input, time);
     this.#noteReached(input, time);
     const lost = [...uncommandable].filter(([node]) => !this.#isSpared(node, input, time));
     return new Map(lost);
   }
 
-  #leaveToAnother(input: HandOverInput, time: Time): void {
+  #transferToAnyPeer(input: LeadershipTransferInput, time: Time): void {
     const { report, leaves, uncommandable, unreached } = input;
     const { witnesses = [] } = this.#options.rules;
     const able = report.peers
@@ -97,7 +98,7 @@ export class HandOver {
     const staying = able.filter(({ node }) => this.#stays(node));
     // Two nodes that are both to be fenced would otherwise pass the leadership back and forth
     this.#unableSinceMs ??= time.nowMs;
-    const isEarly = input.sentenced && time.nowMs - this.#unableSinceMs < PATIENCE_MS;
+    const isEarly = input.mustBeFenced && time.nowMs - this.#unableSinceMs < TRANSFER_TIMEOUT_MS;
     const others = able.filter(({ node, bootId }) => !isEarly || !this.#isToBeFenced(node, bootId));
     const chosen = leaves || staying.length > 0 ? staying : others;
     const asked = this.#ask(
@@ -113,7 +114,10 @@ export class HandOver {
   }
 
   /** Its executor may still answer in time: what must not wait is the fencing. */
-  #leaveToWhoHears({ report, uncommandable, missing }: HandOverInput, time: Time): void {
+  #transferToConnectedPeer(
+    { report, uncommandable, missing }: LeadershipTransferInput,
+    time: Time,
+  ): void {
     const { rules } = this.#options;
     for (const peer of report.peers) {
       if (!missing.includes(peer.node) || peer.mutual || !mayBeReached(peer, rules)) continue;
@@ -131,20 +135,24 @@ export class HandOver {
   }
 
   #isToBeFenced(node: NodeName, bootId: BootId | null): boolean {
-    return bootId !== null && isSentenced(this.#options.replica, { node, bootId });
+    return bootId !== null && hasFenceIntent(this.#options.replica, { node, bootId });
   }
 
   /** False when there is nobody to ask, or somebody was asked just now. */
   #ask(able: readonly NodeName[], { nowMs }: Time): boolean {
     if (able.length === 0) return false;
-    if (this.#asked !== null && nowMs - this.#asked.atMs < PATIENCE_MS) return false;
+    if (this.#asked !== null && nowMs - this.#asked.atMs < TRANSFER_TIMEOUT_MS) return false;
     const times = this.#asked === null ? 0 : this.#asked.times + 1;
     this.#asked = { atMs: nowMs, times };
     this.#options.emit({ kind: "transferLeadership", to: able[times % able.length]! });
     return true;
   }
 
-  #isSpared(node: NodeName, { report, uncommandable }: HandOverInput, time: Time): boolean {
+  #isSpared(
+    node: NodeName,
+    { report, uncommandable }: LeadershipTransferInput,
+    time: Time,
+  ): boolean {
     const { replica, rules } = this.#options;
     const peer = report.peers.find((one) => one.node === node);
     if (peer === undefined) return false;
@@ -156,7 +164,7 @@ export class HandOver {
     };
     const silentMs = time.nowMs - silence.sinceMs;
     if (isStarting(peer)) silence.startingAtMs = time.nowMs;
-    if (time.nowMs - silence.startingAtMs < PATIENCE_MS && silentMs <= STARTING_MS) {
+    if (time.nowMs - silence.startingAtMs < TRANSFER_TIMEOUT_MS && silentMs <= STARTING_MS) {
       this.#silences.set(node, silence);
       return true;
     }
@@ -173,7 +181,7 @@ export class HandOver {
   }
 
   /** The log says that a node is not reached, and it is: the next silence is another one. */
-  #noteReached({ report, uncommandable }: HandOverInput, time: Time): void {
+  #noteReached({ report, uncommandable }: LeadershipTransferInput, time: Time): void {
     for (const [node, silence] of this.#silences) {
       if (uncommandable.has(node)) continue;
       if (!this.#options.replica.unreached.has(node)) this.#silences.delete(node);
@@ -187,7 +195,7 @@ export class HandOver {
     silence: Silence,
     { report, time }: { readonly report: MembershipReport; readonly time: Time },
   ): void {
-    if (time.nowMs - silence.notedAtMs < PATIENCE_MS) return;
+    if (time.nowMs - silence.notedAtMs < TRANSFER_TIMEOUT_MS) return;
     silence.notedAtMs = time.nowMs;
     this.#notes += 1;
     const requestId = `${this.#options.session}/reach/${this.#notes}/${node}/${time.wallMs}`;

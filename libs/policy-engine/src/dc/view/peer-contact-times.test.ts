@@ -1,9 +1,9 @@
 import type { MembershipReport } from "@quorate/membership";
 import { expect, test } from "vitest";
-import { HeardSince } from "./peer-contact-times.ts";
+import { PeerContactTimes } from "./peer-contact-times.ts";
 
 test("a node is new when it is added, also for the second time, and not at the start", () => {
-  const heard = new HeardSince();
+  const heard = new PeerContactTimes();
   const report = { peers: [] } as unknown as MembershipReport;
   const see = (nodes: string, nowMs: number): void =>
     heard.onReport(report, new Map(nodes.split(" ").map((node) => [node, null])), nowMs);

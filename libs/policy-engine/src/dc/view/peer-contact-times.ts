@@ -2,8 +2,8 @@
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 
-export class HeardSince {
-  readonly #lives = new Map<NodeName, { readonly bootId: BootId; readonly sinceMs: MonotonicMs }>();
+export class PeerContactTimes {
+  readonly #boots = new Map<NodeName, { readonly bootId: BootId; readonly sinceMs: MonotonicMs }>();
 
   /** Null: the first report is still to come. */
   #known: Map<NodeName, MonotonicMs> | null = null;
@@ -19,9 +19,9 @@ export class HeardSince {
     for (const node of this.#known.keys()) if (!nodes.has(node)) this.#known.delete(node);
     for (const node of nodes.keys()) if (!this.#known.has(node)) this.#known.set(node, sinceMs);
     for (const { node, bootId, state } of peers) {
-      if (bootId === null || state === "suspected") this.#lives.delete(node);
-      else if (this.#lives.get(node)?.bootId !== bootId) {
-        this.#lives.set(node, { bootId, sinceMs: nowMs });
+      if (bootId === null || state === "suspected") this.#boots.delete(node);
+      else if (this.#boots.get(node)?.bootId !== bootId) {
+        this.#boots.set(node, { bootId, sinceMs: nowMs });
       }
     }
   }
@@ -35,6 +35,6 @@ export class HeardSince {
   }
 
   of(node: NodeName): MonotonicMs {
-    return this.#lives.get(node)?.sinceMs ?? Number.NEGATIVE_INFINITY;
+    return this.#boots.get(node)?.sinceMs ?? Number.NEGATIVE_INFINITY;
   }
 }

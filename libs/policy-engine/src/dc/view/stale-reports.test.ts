@@ -1,16 +1,16 @@
 import { expect, test } from "vitest";
-import { OldNews } from "./stale-reports.ts";
+import { StaleReports } from "./stale-reports.ts";
 
 /** Steps at these times, `r` with a report; gives the times at which there is nothing to go by. */
-function withoutNews(steps: string): string {
-  const news = new OldNews();
+function staleTimes(steps: string): string {
+  const reports = new StaleReports();
   return steps
     .split(" ")
     .filter((step) => {
       const nowMs = Number.parseInt(step, 10);
-      news.step(nowMs);
-      if (step.endsWith("r")) news.onReport(nowMs);
-      return news.isAll;
+      reports.step(nowMs);
+      if (step.endsWith("r")) reports.onReport(nowMs);
+      return reports.isLatestStale;
     })
     .join(" ");
 }
@@ -24,10 +24,10 @@ test.each([
   },
   { name: "a second pause", steps: "0r 9000 9150r 20000r 20100r", want: "9000 20000r" },
 ])("$name", ({ steps, want }) => {
-  expect(withoutNews(steps)).toBe(want);
+  expect(staleTimes(steps)).toBe(want);
 });
 
 test("a process that is late for ever decides in the end", () => {
   const steps = Array.from({ length: 12 }, (_, at) => `${at * 2_500}r`);
-  expect(withoutNews(steps.join(" ")).split(" ")).toEqual(steps.slice(1, 9));
+  expect(staleTimes(steps.join(" ")).split(" ")).toEqual(steps.slice(1, 9));
 });

@@ -13,7 +13,7 @@ const SETTLE_MS = 100;
  */
 const GAPS_MAX = 8;
 
-export class OldNews {
+export class StaleReports {
   #steppedAtMs: MonotonicMs | null = null;
   #countsFromMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #reportedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
@@ -34,7 +34,7 @@ export class OldNews {
   }
 
   /** The newest report may be from before. */
-  get isAll(): boolean {
+  get isLatestStale(): boolean {
     return this.#reportedAtMs < this.#countsFromMs;
   }
 }

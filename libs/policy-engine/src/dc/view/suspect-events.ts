@@ -2,7 +2,7 @@
 import type { MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
-import type { Allowances, Suspect } from "../../liveness/pause-allowances.ts";
+import type { PauseAllowances, Suspect } from "../../liveness/pause-allowances.ts";
 import {
   EXPECTED_PAUSE_ATTRIBUTE,
   parseExpectedPause,
@@ -18,7 +18,7 @@ export interface SuspectEventsOptions {
   /** Identifies this leadership. */
   readonly name: SessionId;
   readonly replica: Replica;
-  readonly allowances: Allowances;
+  readonly allowances: PauseAllowances;
 }
 
 export class SuspectEvents {

@@ -11,16 +11,16 @@ import { PowerChecks, type RecentChecks } from "../fencing/power-checks.ts";
 import type { Command, LostNode, Replica } from "@quorate/replica";
 import type { Executors } from "../transition/executors.ts";
 import { UnresponsiveNodes } from "../transition/unresponsive-nodes.ts";
-import type { Allowances } from "../../liveness/pause-allowances.ts";
+import type { PauseAllowances } from "../../liveness/pause-allowances.ts";
 import { secondsText } from "../../liveness/format-seconds.ts";
 import { SuspectEvents } from "./suspect-events.ts";
 
-export interface WaitedMembersOptions {
+export interface SuspectMembersOptions {
   readonly node: NodeName;
   /** Identifies this leadership. */
   readonly name: string;
   readonly replica: Replica;
-  readonly allowances: Allowances;
+  readonly allowances: PauseAllowances;
   readonly recentChecks: RecentChecks;
   readonly executors: Pick<Executors, "links" | "uncommandable" | "unclaimed">;
   readonly emit: (effect: DcEffect) => void;
@@ -28,13 +28,13 @@ export interface WaitedMembersOptions {
 
 type Reasons = ReadonlyMap<NodeName, string>;
 
-export class WaitedMembers {
+export class SuspectMembers {
   readonly unresponsive: UnresponsiveNodes;
-  readonly #options: WaitedMembersOptions;
+  readonly #options: SuspectMembersOptions;
   readonly #checks: PowerChecks;
   readonly #events: SuspectEvents;
 
-  constructor(options: WaitedMembersOptions) {
+  constructor(options: SuspectMembersOptions) {
     this.#options = options;
     this.unresponsive = new UnresponsiveNodes(options.replica);
     this.#checks = new PowerChecks(options);

@@ -56,7 +56,7 @@ interface Given {
   /** The committed view is this DC's own (default: it is of another). */
   readonly ownView?: boolean;
   readonly leadingSinceMs?: number;
-  readonly heardSinceMs?: (node: string) => number;
+  readonly reachableSinceMs?: (node: string) => number;
   readonly addedAtMs?: (node: string) => number;
   readonly storeOf?: () => "known" | "other" | null;
 }
@@ -409,19 +409,19 @@ test.each([
 });
 
 test.each([
-  { name: "in the life that the view knows", life: "c1", want: "member b1" },
+  { name: "in the life that the view knows", boot: "c1", want: "member b1" },
   {
     name: "in a new life, as at a cold start",
-    life: "c2",
+    boot: "c2",
     want: "lost: not seen within 60000 ms of the start (initial-dead-time)",
   },
-])("a member that does not reach a new DC, and that another one hears $name", ({ life, want }) => {
+])("a member that does not reach a new DC, and that another one hears $name", ({ boot, want }) => {
   const replica = known();
   replica.nodes.set("c", { ...replica.nodes.get("b")!, bootId: "c1" });
   const members = [...replica.view.members, { node: "c", bootId: "c1" }];
   replica.view = { ...replica.view, members };
   const unheard = peer({ state: "suspected", bootId: null, suspectedBy: ["a"], heardBy: ["c"] });
-  const peers = [unheard, peer({ node: "c", bootId: life })];
+  const peers = [unheard, peer({ node: "c", bootId: boot })];
   expect(verdict({ replica, peers, nowMs: 60_000 })).toBe(want);
 });
 
@@ -438,9 +438,9 @@ test.each([
   },
 ])("a node that $name", ({ leadingSinceMs, want }) => {
   const peers = [peer({ bootId: "b2", progress: null })];
-  const heardSinceMs = (): number => 99_400;
+  const reachableSinceMs = (): number => 99_400;
   const replica = known({}, false);
-  expect(verdict({ replica, peers, nowMs: 100_000, leadingSinceMs, heardSinceMs })).toBe(want);
+  expect(verdict({ replica, peers, nowMs: 100_000, leadingSinceMs, reachableSinceMs })).toBe(want);
 });
 
 describe("a node that was lost, and is heard in a new life", () => {

@@ -10,9 +10,9 @@ import {
   type NodeRecord,
   type Replica,
   type ViewMember,
-  isSentenced,
+  hasFenceIntent,
 } from "@quorate/replica";
-import type { Allowances } from "../../liveness/pause-allowances.ts";
+import type { PauseAllowances } from "../../liveness/pause-allowances.ts";
 import { isAskedToLeave } from "../../state-queries/leave-request.ts";
 import { mayBeAnother } from "../../consensus/recovered-state.ts";
 import { mayStillRun } from "../../consensus/peer-stores.ts";
@@ -30,7 +30,7 @@ export interface ViewInput {
   readonly startedAtMs: MonotonicMs;
   /** Since when this node leads, and hears another one. Default: always. */
   readonly leadingSinceMs?: MonotonicMs;
-  readonly heardSinceMs?: (node: NodeName) => MonotonicMs;
+  readonly reachableSinceMs?: (node: NodeName) => MonotonicMs;
   /** When a node was added while this policy-engine ran. Default: none was. */
   readonly addedAtMs?: (node: NodeName) => MonotonicMs;
   /**
@@ -47,7 +47,7 @@ export interface ViewInput {
   /** Nodes that were asked to leave, and whose executors start nothing any more. */
   readonly closed?: ReadonlySet<NodeName>;
   /** Which unresponsive nodes are still waited for. Default: none is. */
-  readonly allowances?: Pick<Allowances, "suspect" | "endedBy" | "toleratesExecutor">;
+  readonly allowances?: Pick<PauseAllowances, "suspect" | "endedBy" | "toleratesExecutor">;
   readonly rules: ViewRules;
 }
 
@@ -168,7 +168,7 @@ function bootOf(input: ViewInput, { node, record, peer, inView }: Subject): Node
   }
   const { bootId } = peer;
   if (mayBeAnother(record, bootId)) return "unverified";
-  if (isSentenced(replica, { node, bootId })) {
+  if (hasFenceIntent(replica, { node, bootId })) {
     const isContradicted = record.condition === "fenced" && contradicted?.has(node) === true;
     return isContradicted ? "contradicted" : "fenceIntent";
   }
@@ -222,8 +222,8 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
   if (old !== undefined && (ownView || !isStarting)) return { kind: "member", member: old };
   const condition = replica.nodes.get(peer.node)!.condition;
   if (condition !== "pending" && condition !== "member") return { kind: "out" };
-  const heardSinceMs = input.heardSinceMs?.(peer.node) ?? Number.NEGATIVE_INFINITY;
-  const isLate = nowMs - Math.min(heardSinceMs, leadingSinceMs) < limitMs;
+  const reachableSinceMs = input.reachableSinceMs?.(peer.node) ?? Number.NEGATIVE_INFINITY;
+  const isLate = nowMs - Math.min(reachableSinceMs, leadingSinceMs) < limitMs;
   return isStarting || isLate
     ? { kind: "awaited" }
     : lost(
@@ -237,10 +237,10 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
  * cold start, and the node is there, though no way leads from it to here.
  */
 function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefined): boolean {
-  const lives = new Map(report.peers.map(({ node, bootId }) => [node, bootId]));
+  const boots = new Map(report.peers.map(({ node, bootId }) => [node, bootId]));
   const hearers = peer?.heardBy ?? [];
   return replica.view.members.some(
-    ({ node, bootId }) => hearers.includes(node) && lives.get(node) === bootId,
+    ({ node, bootId }) => hearers.includes(node) && boots.get(node) === bootId,
   );
 }
 
