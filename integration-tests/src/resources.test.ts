@@ -99,7 +99,7 @@ test("a CIB fragment in Heartbeat 2.0 syntax can be created and deleted", async 
     await cluster.cli("node1", "cib", "create", "--section", "crm_config", "--xml-text", xml),
   ).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining("startup_fencing is startup-fencing today"),
+    stderr: expect.stringContaining("startup_fencing was renamed to startup-fencing"),
   });
   expect((await cluster.client("node1").cibQuery("crm_config")).xml).toContain(
     `name="startup-fencing"`,

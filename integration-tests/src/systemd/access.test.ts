@@ -17,7 +17,7 @@ const WEB_TEAM = `<acl_role id="web-team"><acl_permission id="w1" kind="read" xp
   <acl_permission id="w2" kind="write" reference="web"/></acl_role>`;
 const ERIN = `<acl_target id="erin"><role id="web-team"/></acl_target>`;
 
-const ONLY_ADMINISTRATORS = /only administrators may do this, and \w+ is none/;
+const ONLY_ADMINISTRATORS = /only administrators may do this, and \w+ is not one/;
 const NOT_THIS = /\w+ may not change \/cib\//;
 
 let cluster: ObservedCluster;

@@ -571,7 +571,7 @@ describe("cib changes", () => {
       /^part\.xml:1:1: warning: .*upgraded from Heartbeat 2\.0 syntax to the current schema$/m,
     );
     expect(errors).toMatch(
-      /^part\.xml:2:13: warning: .*startup_fencing is startup-fencing today$/m,
+      /^part\.xml:2:13: warning: .*startup_fencing was renamed to startup-fencing$/m,
     );
     expect(serializeCib(cib)).toContain(`<nvpair id="old-1" name="startup-fencing" value="true"/>`);
     write(

@@ -104,7 +104,7 @@ test.skipIf(process.getuid?.() !== 0)(
     });
     await expect(other!.status()).rejects.toThrow(/has no role in this cluster/);
     await expect(operator!.fenceNode({ node: "n1", action: "off", by: "" })).rejects.toThrow(
-      "only administrators may do this, and nobody is none",
+      "only administrators may do this, and nobody is not one",
     );
     await operator!.cibApply(stop, "somebody else");
     expect((await root.cibQuery("resources")).xml).toContain(`value="Stopped"`);

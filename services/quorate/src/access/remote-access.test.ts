@@ -99,7 +99,7 @@ test("a user logs in, controls the cluster, and loses access as soon as removed"
   expect(await atHome("node", "standby", "n1")).toMatchObject({ exit: 0, errors: "" });
   expect(await atHome("fence", "n1")).toMatchObject({
     exit: 4,
-    errors: expect.stringContaining("only administrators may do this, and alice is none"),
+    errors: expect.stringContaining("only administrators may do this, and alice is not one"),
   });
   expect((await atHome("keys", "rotate")).errors).toContain("run this on one of the nodes");
   expect((await atHome("context", "list")).out).toMatch(/^\* shop +shop +alice +localhost:1$/m);

@@ -209,8 +209,8 @@ test("check prints findings with line numbers, skipped checks and a summary", as
     fs.conf:10: error: writes are acknowledged before they are on the disk, and are lost if the node fails
         write: TroveSyncData yes
     Not checked:
-      * the storage of virtualnode1: give the server.conf of each server, too
-      * whether the addresses of the servers are virtual ones
+      * the storage of virtualnode1: also pass each server's server.conf
+      * whether the servers use virtual addresses
       * whether their storage moves with them
       * whether clients outlast a failover
     fs.conf: NOT ready for failover (1 error, 0 warnings, 3 advice)
