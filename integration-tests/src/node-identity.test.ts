@@ -93,7 +93,9 @@ test("a node that lists only itself does not become a second DC, warns, and keep
     STEP_TIMEOUT_MS,
   );
   expect(status.votes).toEqual({ present: 3, expected: 3, needed: 2 });
-  expect(status.warnings.join("\n")).toContain("of node3 lacks node1, node2. This changes no vote");
+  expect(status.warnings.join("\n")).toContain(
+    "of node3 lacks node1, node2. Voting is not affected",
+  );
   expect([...dcs]).toEqual([(await cluster.status("node1")).dc]);
 
   // With node1 down, a change commits only if node3 votes
@@ -119,7 +121,7 @@ test("even with an empty store, that node bootstraps no cluster, and prints the 
       "the refusal",
       async () => {
         const found = (await cluster.status("node3")).warnings.join("\n");
-        return found.includes("knows another store of node3") && found;
+        return found.includes("knows a different store for node3") && found;
       },
       STEP_TIMEOUT_MS,
     );

@@ -46,7 +46,7 @@ test("a fourth node is added, after which quorum needs three of four votes", asy
   const servers = running();
   const offBefore = switchedOff();
   const early = await cluster.cli("node1", "node", "add", "node4");
-  expect(early.stderr).toContain("no policy-engine with an empty store is heard from node4");
+  expect(early.stderr).toContain("found no policy-engine with an empty store on node4");
   await cluster.powerOn("node4");
   await cluster.until(
     "node4 to wait",

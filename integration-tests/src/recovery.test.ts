@@ -55,7 +55,7 @@ test("a backup restores the configuration while all resources run", async () => 
 test("--force-new-cluster is refused while the cluster works", async () => {
   const refused = await cluster.cli("node3", "recover", "--force-new-cluster", "--cluster", "test");
   expect(refused).toMatchObject({ code: 107 });
-  expect(refused.stderr).toContain("the cluster works");
+  expect(refused.stderr).toContain("the cluster is working");
 });
 
 test("two of three nodes are lost for good: the third continues once both are confirmed off", async () => {
@@ -100,7 +100,7 @@ test("two of three nodes are lost for good: the third continues once both are co
   });
   await cluster.settled(["node3"]);
   const reported = await cluster.cli("node3", "events");
-  expect(reported.stdout).toContain("made a new cluster of what node3 has");
+  expect(reported.stdout).toContain("recovered the cluster from the store of node3");
 });
 
 test("a new machine replaces a lost one, and a node with the previous cluster's store is kept out", async () => {
@@ -116,7 +116,7 @@ test("a new machine replaces a lost one, and a node with the previous cluster's 
   );
   await cluster.until(
     "node2 to stand back",
-    () => isReported("node2", "takes no part"),
+    () => isReported("node2", "was removed from the cluster, or replaced"),
     STEP_TIMEOUT_MS,
   );
   expect(await cluster.cli("node3", "node", "replace", "node1")).toMatchObject({ code: 0 });

@@ -89,7 +89,10 @@ describe.runIf(HAS_MACHINES)("a cluster created with commands", { timeout: 20 * 
         command: join.replace(host, "10.77.0.1:6222"),
         want: /10\.77\.0\.1:6222 is not a node's control port/,
       },
-      { command: `${join} --node node1`, want: /a node node1 already.*name of its own.*--node/s },
+      {
+        command: `${join} --node node1`,
+        want: /already has a node node1.*name of its own.*--node/s,
+      },
       { command: `${join} --node "a b"`, want: /"a b" is not a valid node name/ },
       {
         command: `${join} --address 10.77.0.99`,

@@ -104,7 +104,7 @@ describe.runIf(HAS_MACHINES)("the first node of a new cluster", { timeout: LIMIT
       await machine.powerOn();
       await clusterFiles(SITE)(machine, [...rack.machines.values()]);
       await machine.must(`systemctl enable --now ${UNITS.join(" ")}`, 60_000);
-      const awaited = "first start: not heard yet: node2, node3";
+      const awaited = "first start: waiting for node2, node3";
       const status = async (): Promise<string> =>
         (await machine.must("systemctl show -P StatusText quorate-policy-engine")).trim();
       // The bus may connect after the service has reported that it is ready

@@ -44,7 +44,7 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "node2 does not respond. Its resources stay where they are for up to 9.6 s, unless its fence device reports that it is off",
+        "node2 is not responding. Its resources stay in place for up to 9.6 s, unless its fence device reports that it is off",
       data: { leftMs: "9600" },
     },
   },
@@ -91,7 +91,7 @@ export const EVENT_CATALOGUE = {
     facts: { reason: "the reason" },
     example: {
       node: "node2",
-      message: "node2 left the cluster in good order",
+      message: "node2 left the cluster cleanly",
       data: { reason: "it was shut down" },
     },
   },
@@ -104,7 +104,7 @@ export const EVENT_CATALOGUE = {
     },
     example: {
       node: "node2",
-      message: "node2 is heard and in the view",
+      message: "node2 is up and in the view",
       data: { bootId: "7f7a2e9c-1c53-4a5e-9d0b-4f0f8f7f2f11", newLife: "true" },
     },
   },
@@ -124,7 +124,7 @@ export const EVENT_CATALOGUE = {
     facts: { by: "who requested it" },
     example: {
       node: "node4",
-      message: "node4 belongs to the cluster now; it votes when it has all data",
+      message: "node4 was added to the cluster; it will vote once it has caught up",
       data: { by: "root" },
     },
   },
@@ -134,7 +134,7 @@ export const EVENT_CATALOGUE = {
     facts: { by: "who requested it" },
     example: {
       node: "node2",
-      message: "node2 has a new store; it votes again when it has all data",
+      message: "node2 has a new store; it will vote again once it has caught up",
       data: { by: "root" },
     },
   },
@@ -142,7 +142,11 @@ export const EVENT_CATALOGUE = {
     severity: "info",
     meaning: "An added or replaced node has caught up, and now counts towards quorum.",
     facts: { by: "who requested it" },
-    example: { node: "node4", message: "node4 has all data and votes", data: { by: "node1" } },
+    example: {
+      node: "node4",
+      message: "node4 has caught up and is now a voter",
+      data: { by: "node1" },
+    },
   },
   "node.removed": {
     severity: "info",
@@ -150,7 +154,7 @@ export const EVENT_CATALOGUE = {
     facts: { by: "who requested it" },
     example: {
       node: "node4",
-      message: "node4 does not belong to the cluster any more",
+      message: "node4 was removed from the cluster",
       data: { by: "root" },
     },
   },
@@ -176,7 +180,7 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "The store of node2 is older than what node2 promised, or a copy: it came from a backup, or from a snapshot of the machine. node2 has no vote until it has caught up",
+        "The store of node2 is stale: it may have been restored from a backup or a machine snapshot. node2 has no vote until it has caught up",
       data: {},
     },
   },
@@ -184,7 +188,7 @@ export const EVENT_CATALOGUE = {
     severity: "info",
     meaning: "A node with a stale store has caught up, and votes again.",
     facts: {},
-    example: { node: "node2", message: "node2 has caught up, and votes again", data: {} },
+    example: { node: "node2", message: "node2 has caught up and votes again", data: {} },
   },
   "dc.elected": {
     severity: "info",
@@ -203,7 +207,7 @@ export const EVENT_CATALOGUE = {
     facts: { dc: "the DC" },
     example: {
       node: "node2",
-      message: "node1 does not reach node2, which others hear: another node is to lead",
+      message: "node1 cannot reach node2, but other nodes can: transferring leadership",
       data: { dc: "node1" },
     },
   },
@@ -211,7 +215,7 @@ export const EVENT_CATALOGUE = {
     severity: "info",
     meaning: "The DC can reach the node again after `dc.unreached`.",
     facts: { dc: "the DC" },
-    example: { node: "node2", message: "node3 reaches node2 again", data: { dc: "node3" } },
+    example: { node: "node2", message: "node3 can reach node2 again", data: { dc: "node3" } },
   },
   "quorum.view": {
     severity: "info",
@@ -246,8 +250,7 @@ export const EVENT_CATALOGUE = {
       "The feature level was raised. Nodes can no longer be downgraded to a version that lacks it.",
     facts: { level: "the new level" },
     example: {
-      message:
-        "The cluster has feature level 4 now (root): no node can go back to an older version",
+      message: "The cluster is now at feature level 4 (root). Nodes can no longer be downgraded",
       data: { level: "4" },
     },
   },
@@ -259,7 +262,7 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "node2: the replicated state differs from that of node1, node3 at entry 4096, and is fetched again. Check the memory of the machine",
+        "node2: the replicated state differs from that of node1, node3 at entry 4096 and will be fetched again. Check the machine for faulty memory",
       data: { index: "4096" },
     },
   },
@@ -328,7 +331,7 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "Fencing of node2 has an unknown result: pdu plug 2: off: no answer. Nothing of it is started elsewhere.",
+        "Fencing of node2 has an unknown result: pdu plug 2: off: no answer. Its resources stay DOWN until it is known to be off. Power it off, then run `quorate fence confirm node2`.",
       data: {
         fenceId: "19.1.node2.1797893426000",
         action: "reboot",
@@ -363,9 +366,9 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "node2 lives: it is heard. What ran there may run twice. Not trusted for it any more: pdu; nothing more is started until it is fenced or restarted",
+        "node2 is still running: it still sends heartbeats. Its resources may be running twice. No longer trusted to fence it: pdu. Nothing more starts until it is fenced or rebooted. Power it off, then run `quorate fence confirm node2`.",
       data: {
-        reason: "it is heard",
+        reason: "it still sends heartbeats",
         devices: "pdu",
         bootId: "7f7a2e9c-1c53-4a5e-9d0b-4f0f8f7f2f11",
       },
@@ -378,7 +381,7 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "node2 cannot be fenced at present: pdu by node1: no answer. If it is lost, nothing of it is started elsewhere until a device confirms that it is off",
+        "node2 cannot be fenced: pdu via node1: no answer. If it is lost now, its resources will not fail over. Fix the device, then run `quorate fence rehearse`",
       data: {},
     },
   },
@@ -388,7 +391,7 @@ export const EVENT_CATALOGUE = {
     facts: {},
     example: {
       node: "node2",
-      message: "node2 can be fenced again: pdu by node1: on",
+      message: "node2 can be fenced again: pdu via node1: on",
       data: {},
     },
   },
@@ -398,7 +401,7 @@ export const EVENT_CATALOGUE = {
     facts: {},
     example: {
       node: "node2",
-      message: "node2 is unfenced by san: what requires that may start there",
+      message: "node2 was unfenced by san. Resources that require unfencing may now start there",
       data: {},
     },
   },
@@ -409,7 +412,8 @@ export const EVENT_CATALOGUE = {
     facts: {},
     example: {
       node: "node2",
-      message: "node2 is not unfenced: san: no answer. Nothing that requires it starts there",
+      message:
+        "Unfencing of node2 failed: san: no answer. Resources that require unfencing cannot start there",
       data: {},
     },
   },
@@ -569,7 +573,7 @@ export const EVENT_CATALOGUE = {
     facts: { trigger: "the change that triggered the scheduler", why: "the error" },
     example: {
       message:
-        'No decision about "node2 is lost": the policy failed (out of memory). Nothing is started, stopped or moved until it can decide.',
+        'The scheduler failed (out of memory) while handling "node2 is lost". No resource is started, stopped or moved until it succeeds. Check the configuration: `quorate cib verify --live`',
       data: { trigger: "node2 is lost", why: "out of memory" },
     },
   },
@@ -602,7 +606,7 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node1",
       message:
-        "root made a new cluster of what node1 has. Cut off, and not known to be off: node2, node3",
+        "root recovered the cluster from the store of node1. Cut off and not known to be off: node2, node3. Power off each one, then run `quorate fence confirm NODE`",
       data: { by: "root", cutOff: "node2 node3" },
     },
   },
@@ -623,7 +627,8 @@ export const EVENT_CATALOGUE = {
     facts: { problem: "as in `cluster.problem`", lastedMs: "how long the problem lasted" },
     example: {
       node: "node2",
-      message: "Over after 40 s: node2: its nats-server (nats://10.77.0.2:4222) does not answer",
+      message:
+        "Resolved after 40 s. The problem was: node2: its nats-server (nats://10.77.0.2:4222) does not answer",
       data: { problem: "bus", lastedMs: "40012" },
     },
   },
@@ -699,7 +704,8 @@ export const EVENT_CATALOGUE = {
       by: "who requested it",
     },
     example: {
-      message: "event 812.1 (node.lost) goes to ops/ada@example.org again (root)",
+      message:
+        "event 812.1 (node.lost) will be redelivered to ops/ada@example.org, as requested by root",
       data: {
         sink: "ops",
         recipient: "ops/ada@example.org",
@@ -745,7 +751,7 @@ export const EVENT_CATALOGUE = {
     severity: "info",
     meaning: "A silence was added or removed. Not sent to any recipient.",
     facts: { by: "the user" },
-    example: { message: "root changed who is silenced", data: { by: "root" } },
+    example: { message: "root changed the notification silences", data: { by: "root" } },
   },
   "notifier.recipient-ended": {
     severity: "error",
@@ -812,7 +818,8 @@ export const EVENT_CATALOGUE = {
       first: "id of the oldest dropped event",
     },
     example: {
-      message: "ops will not get 2000 events, as too many waited for it: cib.changed",
+      message:
+        "dropped 2000 undelivered events for ops because its backlog was too long: cib.changed",
       data: { sink: "ops", recipient: "ops", count: "2000", types: "cib.changed", first: "812.1" },
     },
   },

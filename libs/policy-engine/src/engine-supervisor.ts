@@ -1,22 +1,22 @@
 /**
- * One life of the policy-engine after the other. When its disk refuses a write, what is not written
- * is not sent either, and after a pause it begins again with what is on the disk; when its store
- * was made another one, it does so at once. Whoever shares the process with it, above all
- * membership and the executor, goes on. Every other failure ends the process.
+ * Restarts the policy engine inside its process. After a failed disk write, the engine stops
+ * without sending anything that depends on the write, and restarts from its stored state after a
+ * pause. After its store changes identity, it restarts at once. Other services in the process, such
+ * as membership and the executor, keep running. Any other failure exits the process.
  */
 import { type Log, type MonotonicMs, type Timers, isQuorateError } from "@quorate/core";
 
 export interface EngineInstance {
-  /** `onStarted` gets null, or why it cannot start. */
+  /** `onStarted` gets null on success, or the error. */
   start(onStarted: (failure: unknown) => void): void;
   end(onEnded: () => void): void;
 }
 
-/** What a life tells of itself. */
+/** The callbacks through which an engine instance asks to be replaced. */
 export interface InstanceHooks {
-  /** It cannot go on after this. */
+  /** The instance has failed and cannot continue. */
   readonly onFailure: (error: unknown) => void;
-  /** The next one is to begin now. */
+  /** The instance should be restarted at once. */
   readonly onRestartRequest: () => void;
 }
 
@@ -24,13 +24,13 @@ export interface EngineSupervisorOptions<L extends EngineInstance> {
   readonly timers: Timers;
   readonly log: Log;
   readonly begin: (hooks: InstanceHooks) => L;
-  /** Ends the process. */
+  /** Exits the process. */
   readonly crash: (error: unknown) => void;
   readonly pauseMs?: { readonly first: number; readonly max: number };
 }
 
 const PAUSE_MS = { first: 1_000, max: 30_000 };
-/** After a life that lasted so long the pauses begin again. */
+/** The backoff resets once an instance has run for this long. */
 const BACKOFF_RESET_MS = 60_000;
 
 export class EngineSupervisor<L extends EngineInstance> {
@@ -41,7 +41,7 @@ export class EngineSupervisor<L extends EngineInstance> {
   #startedAtMs: MonotonicMs;
   #isOver = false;
   #cancelNext = (): void => {};
-  /** Told when the life that ends now has ended. */
+  /** Callbacks that wait for the current instance to stop. Null unless it is stopping. */
   #whenEnded: (() => void)[] | null = null;
 
   constructor(options: EngineSupervisorOptions<L>) {
@@ -56,12 +56,14 @@ export class EngineSupervisor<L extends EngineInstance> {
     return this.#present;
   }
 
-  /** Of the first life: later ones tell nobody. */
+  /** Starts the first instance. `onStarted` is not called for restarts. */
   start(onStarted: (failure: unknown) => void): void {
     this.#present.start(onStarted);
   }
 
-  /** No other life begins. `onOver`: none is just ending. */
+  /**
+   * Prevents further restarts. Calls `onOver` as soon as no instance is in the middle of stopping.
+   */
   stop(onOver: () => void): void {
     this.#isOver = true;
     this.#cancelNext();
@@ -79,7 +81,7 @@ export class EngineSupervisor<L extends EngineInstance> {
       },
       onRestartRequest: () => {
         if (!isPresent()) return;
-        this.#options.log.info({}, "the policy-engine begins again with what is stored now");
+        this.#options.log.info({}, "restarting the policy-engine from its stored state");
         this.#end(() => this.#next());
       },
     });
@@ -93,8 +95,8 @@ export class EngineSupervisor<L extends EngineInstance> {
     const pauseMs = this.#nextPauseMs;
     this.#nextPauseMs = Math.min(2 * pauseMs, this.#pauseMs.max);
     const message =
-      "the policy-engine cannot write to its disk: it begins again after a pause, and the node " +
-      "goes on without it";
+      "the policy-engine cannot write to its disk and will restart after a pause; " +
+      "the node's other services keep running";
     log.error({ error, pauseMs }, message);
     this.#end(() => {
       this.#cancelNext = timers.after(pauseMs, () => this.#next());

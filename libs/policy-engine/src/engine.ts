@@ -1,12 +1,16 @@
 /**
- * The policy-engine as one pure machine. `step` takes what happened and gives what is to be done, in
- * order. The caller performs all effects of one step (a `persist` is durable before anything after
- * it is done) before it steps again; `pending` says that it should at once.
+ * The policy engine as one pure state machine. `step` takes inputs and returns effects. The caller
+ * must perform all effects in order before the next step, and a `persist` must be durable before
+ * any later effect. `pending` asks for another step at once.
  *
- * It says who hears of what, and when. What is done then, its parts know: the store's place among
- * the others (members/own-store.ts), a cluster that is not there yet (members/founding.ts), Raft
- * (raft-driver.ts), changes and reads (requests/intake.ts), the replicated state
- * (state/replica-keeper.ts), the DC (dc.ts), and what a node does alone (transition/alone.ts).
+ * This file only routes inputs to the parts:
+ * - consensus/local-store.ts: this store's identity and member list
+ * - consensus/cluster-discovery.ts: finding or bootstrapping a cluster
+ * - consensus/raft-driver.ts: Raft
+ * - consensus/replica-maintenance.ts: snapshots and replica comparison
+ * - requests/intake.ts: client writes and reads
+ * - dc/dc.ts: the DC, on the leader only
+ * - local/no-quorum-controller.ts: behaviour without quorum
  */
 import { type Cib, clusterValue, serializeCib } from "@quorate/cib";
 import {
@@ -60,7 +64,7 @@ import { EXPECTED_PAUSE_ATTRIBUTE } from "./state-queries/expected-pause.ts";
 import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
 
 export interface ListedNodes extends Required<Pick<EngineConfig, "voters" | "witnesses">> {
-  /** They come from the cluster, and not from a file of this node. */
+  /** True if the list comes from the cluster rather than from a local file. */
   readonly isOfCluster: boolean;
 }
 
@@ -80,7 +84,7 @@ export class Engine {
   readonly allowances: PauseAllowances;
   /** Used between steps, also while the disk stalls. */
   readonly leases: LeaseQuorum;
-  /** The parts read the same object: `list` changes it. */
+  /** Shared with the parts, which see the changes that `list` makes. */
   readonly #config: { -readonly [Key in keyof EngineConfig]: EngineConfig[Key] };
   readonly #codec: CommandCodec;
   readonly #out: StepOutput = new StepOutput();
@@ -97,22 +101,22 @@ export class Engine {
   readonly #members: MemberChanges = new MemberChanges();
   readonly #levels: KnownLevels = new KnownLevels();
   readonly #contacts: RecentContacts = new RecentContacts();
-  /** The same of nodes that speak as members of another cluster. */
+  /** Recent packets from nodes that belong to another cluster. */
   readonly #foreignContacts: RecentContacts = new RecentContacts();
   readonly #stores: PeerStores = new PeerStores();
   readonly #devices: DeviceWarningReporter = new DeviceWarningReporter();
   #witness: Witness;
-  /** Last operation of each resource on this node that is no recurring one. */
+  /** The last non-recurring result of each resource on this node. */
   readonly #ownResults = new Map<string, OperationResult>();
-  /** Of its next question to the scheduler. Those of the DC are positive. */
+  /** The next scheduler token for use without quorum. These are negative; the DC's are positive. */
   #noQuorumToken = -1;
-  /** Whom membership was told to hear. */
+  /** The members last sent to the membership service in a `seed` effect. */
   #seeded = "";
   #hasWarnedOfList = false;
   #answeredNonMemberAtMs = Number.NEGATIVE_INFINITY;
-  /** Events up to this entry were told: a state that came anew makes some of them again. */
+  /** Events up to this index were published. Installing a snapshot must not repeat them. */
   #publishedUpTo: LogIndex = 0;
-  /** The store is not what this engine knows any more: it does nothing, see effect `beginAgain`. */
+  /** Set once the store has changed identity. The engine then idles until it is restarted. */
   #isOver = false;
 
   constructor({ config: given, codec, stored, emptyCib, seed, hash, time }: EngineOptions) {
@@ -166,11 +170,11 @@ export class Engine {
     this.#outages = new QuorumOutages({ node, session });
     this.#witness = new Witness(node, config.witnesses);
     if (stored.isCopy === true && this.clusterUuid !== null) store.doubt(0);
-    // A snapshot may have been stored when the members that it knows were not
+    // The node may have crashed between storing a snapshot and storing its member list
     store.applyMemberList(replica.roster);
   }
 
-  /** The configuration lists other nodes now. Who votes, the roster says. */
+  /** Updates the configured node list. The stored member list still decides who votes. */
   list({ voters, witnesses, isOfCluster }: ListedNodes): void {
     this.#config.voters = voters;
     this.#config.witnesses = witnesses;
@@ -178,13 +182,13 @@ export class Engine {
     this.#witness = new Witness(this.#config.node, witnesses);
   }
 
-  // What this node knows.
+  // Queries.
 
   get electorate(): Electorate {
     return this.#store.electorate;
   }
 
-  /** Whether another step is due at once: proposals that came up while effects were made. */
+  /** True if another step is due at once, because the last one produced inputs for Raft. */
   get pending(): boolean {
     return this.#out.hasRaftInputs;
   }
@@ -201,7 +205,7 @@ export class Engine {
     return this.#observations.report;
   }
 
-  /** What this node can say of the cluster now. */
+  /** This node's current picture of the cluster, for status output. */
   get outlook(): Outlook {
     const { replica, report } = this;
     const own = this.#ownResults.values();
@@ -218,35 +222,33 @@ export class Engine {
     return this.#store.clusterUuid;
   }
 
-  /** Why this store has no part in a cluster; "" when it has. */
+  /** The reason why this store is not a cluster member. Empty if it is one. */
   get bootstrapWhy(): string {
     return this.clusterUuid === null ? this.#discovery.why : this.#store.removedWhy;
   }
 
-  /** Why this node's word does not count in the cluster now; "" when it does. */
+  /** Explains that this node's store is stale. Empty if it is not. */
   get staleStoreWhy(): string {
     return this.#staleStore.why;
   }
 
-  /** Nodes that say the same of theirs. */
   get peersWithStaleStore(): readonly NodeName[] {
     return this.#staleStore.others;
   }
 
-  /**
-   * Nodes whose store has no part in the cluster, or not yet: they cannot vote, though they are
-   * heard.
-   */
+  /** Reachable nodes that cannot vote because their store is not a member. */
   get storeless(): readonly NodeName[] {
     const members = membersOf(this.#store.identity) ?? {};
-    // A founder was heard without a cluster a moment ago, and has the store that is known
+    // Skip nodes whose known store sent a hello just before bootstrap
     const applicants = [...this.#members.applicants(this.#observations.tickedAtMs)].filter(
       ([node, { storeId }]) => members[node]?.storeId !== storeId,
     );
     return applicants.map(([node]) => node);
   }
 
-  /** Nodes of this recovered cluster that speak for another one: two were made of one. */
+  /**
+   * After a recovery: nodes that now belong to another cluster, so the cluster has split in two.
+   */
   get inOtherCluster(): readonly NodeName[] {
     if (this.#store.identity.former === undefined || !this.#store.isMember) return [];
     const { tickedAtMs } = this.#observations;
@@ -254,7 +256,7 @@ export class Engine {
     return names.filter((name) => this.#foreignContacts.isRecent(name, tickedAtMs));
   }
 
-  /** Nodes whose name another machine may have taken, while their own may still run resources. */
+  /** Nodes whose name a new machine may have taken while the old one may still run resources. */
   get possiblyReplaced(): readonly NodeName[] {
     const heard = (this.report?.peers ?? []).filter(({ state }) => state === "alive");
     const { tickedAtMs } = this.#observations;
@@ -264,7 +266,7 @@ export class Engine {
       .filter((node) => this.#stores.of(node, tickedAtMs) === "other");
   }
 
-  /** What `recover` would do, and why it cannot be done now. */
+  /** Returns what `recover` would do, or why it is refused. */
   recoveryPlan(nowMs: number): RecoveryPlan {
     const { replica, bootstrapWhy, storeless, report } = this;
     const { cluster, node } = this.#config;
@@ -283,7 +285,7 @@ export class Engine {
     });
   }
 
-  // What happens.
+  // Inputs.
 
   step(inputs: readonly EngineInput[], time: Time): readonly EngineEffect[] {
     this.allowances.advance(time.nowMs);
@@ -294,7 +296,7 @@ export class Engine {
         this.#onReady(this.#consensus.step(raftInputs), time);
       this.#collect();
     }
-    return this.#out.takeEffects(); // the first ones are of the start
+    return this.#out.takeEffects(); // the first step also returns the constructor's effects
   }
 
   #take(input: EngineInput, time: Time): void {
@@ -337,13 +339,15 @@ export class Engine {
     }
   }
 
-  /** Why nobody takes a change from here; "": the cluster has a part for this store, or may have. */
+  /**
+   * The reason to reject all changes on this node. Empty if its store is or may become a member.
+   */
   get #outsideWhy(): string {
     const isOutside = this.clusterUuid === null ? this.#discovery.isRefused : !this.#store.isMember;
     return isOutside ? this.bootstrapWhy : "";
   }
 
-  /** Proposals become inputs of the next step; everything else goes out now. */
+  /** Collects the controllers' effects. Proposals become Raft inputs for the next step. */
   #collect(): void {
     for (const effect of [...this.#dc.drain(), ...this.#noQuorum.drain()]) {
       if (effect.kind === "transferLeadership") this.#out.raft({ kind: "transfer", to: effect.to });
@@ -364,7 +368,7 @@ export class Engine {
     if (intervalMs === 0 && result.status !== "cancelled") this.#ownResults.set(resource, result);
   }
 
-  // Time passes.
+  // Timers.
 
   #tick(time: Time): void {
     const { nowMs } = time;
@@ -410,7 +414,7 @@ export class Engine {
     if (message !== "") this.#out.log("warn", message);
   }
 
-  /** Nothing was applied or voted for yet: both begin with the roster. */
+  /** Resets the replica and Raft to the new member list. Neither has any history yet. */
   #onBootstrapped(identity: StoredIdentity): void {
     this.#store.bootstrap.initialised(identity);
     this.#store.learn(identity);
@@ -418,7 +422,7 @@ export class Engine {
     this.#consensus.restart();
   }
 
-  /** What the leader does, whether it is the DC or not. */
+  /** The leader's periodic work, which also runs on a witness. */
   #lead(time: Time): void {
     const alarm = this.#maintenance.repairDivergence(time);
     if (alarm !== null) this.#intake.forward([alarm], time);
@@ -427,9 +431,9 @@ export class Engine {
     this.#promoteLearners(time);
   }
 
-  /** A member that was made a voter catches up first, so that it holds up nobody. */
+  /** Promotes a learner once it has caught up, so that a new voter never delays commits. */
   #promoteLearners(time: Time): void {
-    // Until Raft has taken the last change it may speak of a store that is gone
+    // Until Raft has processed the last change, its progress may describe a replaced store
     if (!this.#dc.leading || this.#out.isChangingMembers || this.#members.isChanging) return;
     const node = this.electorate.learners.find((name) => this.#consensus.isUpToDate(name));
     if (node === undefined) return;
@@ -446,7 +450,7 @@ export class Engine {
     if (this.#noQuorum.tick(cib, this.#noQuorumToken, time, isThisBoot)) this.#noQuorumToken -= 1;
   }
 
-  // Others are heard.
+  // Messages from peers.
 
   #onMembership(report: MembershipReport, time: Time): void {
     const { nowMs } = time;
@@ -494,17 +498,17 @@ export class Engine {
 
   #onHello(hello: Extract<Packet, { kind: "hello" }>["hello"], nowMs: number): void {
     this.#store.bootstrap.receive(hello);
-    // Whoever led those that were cut off with this node leads no more
+    // Restart, so that this node stops following a leader that was removed with it
     if (this.#store.isRemovedBy(hello)) this.#end();
     if (!hello.initialised) this.#members.note(hello, nowMs);
     if (hello.isOld === true) this.#staleStore.note(hello.node, nowMs);
-    // Somebody who starts needs the word of a member; two running nodes have nothing to say to each
-    // other here.
+    // Answer only nodes that are looking for a cluster, or two members would exchange hellos
+    // forever
     if (!hello.initialised && this.#store.isMember && hello.node !== this.#config.node)
       this.#store.sendHello(hello.node);
   }
 
-  /** It still takes itself for a member: it is told who the members are. */
+  /** Sends the member list to a sender that wrongly believes that it is a member. */
   #answerNonMember(packet: Packet): void {
     const { tickedAtMs } = this.#observations;
     const isQuiet = tickedAtMs - this.#answeredNonMemberAtMs < this.#config.helloIntervalMs;
@@ -515,7 +519,7 @@ export class Engine {
     this.#store.sendHello(senderOf(packet), notice);
   }
 
-  // Raft is ready with something.
+  // Raft output.
 
   #onReady(ready: Ready, time: Time): void {
     const { hardState, install, messages, status, committed, snapshotWanted } = ready;
@@ -530,7 +534,7 @@ export class Engine {
     else this.#maintenance.snapshotIfDue();
   }
 
-  /** A program that does not know of doubts would count the answer of this node. */
+  /** Sends nothing from a stale store to old versions, which would count it as a valid reply. */
   #send(message: Message): void {
     const isStale = "doubt" in message && message.doubt !== undefined;
     if (isStale && (this.#levels.of(message.to) ?? STALE_STORE_LEVEL) < STALE_STORE_LEVEL) return;
@@ -549,7 +553,7 @@ export class Engine {
     this.#seed();
   }
 
-  /** What was missed is told as if its entries had come: events, answers, members. */
+  /** Installs a snapshot, and emits the events, answers and member changes that it covers. */
   #install(snapshot: Snapshot, time: Time): void {
     this.#publishedUpTo = Math.max(this.#publishedUpTo, this.replica.applied);
     const events = this.#maintenance.install(snapshot, this.#publishedUpTo);
@@ -590,7 +594,7 @@ export class Engine {
     if (command.kind === "view") this.#seed();
   }
 
-  /** Whom membership should hear. */
+  /** Passes the view's members to the membership service when they change. */
   #seed(): void {
     const { leader } = this.raftStatus;
     const members = leader === null ? [] : this.replica.view.members.map(({ node }) => node);
@@ -600,7 +604,7 @@ export class Engine {
     this.#out.effect({ kind: "seed", members });
   }
 
-  // Leadership begins and ends.
+  // Leadership and recovery.
 
   #takeOver(term: number, time: Time): void {
     this.#dc.lead(term, time);
@@ -616,7 +620,7 @@ export class Engine {
     this.#intake.forwardDue(time);
   }
 
-  /** A cluster that was just made has what its nodes have in common. */
+  /** Raises a new cluster to the highest feature level that all its nodes support. */
   #beginWithLevel({ wallMs }: Time): void {
     const level = this.#store.bootstrap.foundingLevel;
     if (level <= this.replica.featureLevel) return;
@@ -634,8 +638,8 @@ export class Engine {
   }
 
   /**
-   * Entries that the store holds beyond what it knows to be committed are kept: the lost majority
-   * may have acknowledged them, and of all others nobody was told that they would not be applied.
+   * Applies uncommitted entries too. The lost majority may have acknowledged them, and no client
+   * was told that they had failed.
    */
   #recover(asked: Extract<EngineInput, { kind: "recover" }>, { nowMs, wallMs }: Time): void {
     const { requestId, clusterUuid, by } = asked;
@@ -644,7 +648,7 @@ export class Engine {
     const refused =
       asked.cluster === cluster
         ? this.recoveryPlan(nowMs).refused
-        : `the cluster of ${node} is ${cluster}, not ${asked.cluster}`;
+        : `${node} belongs to cluster ${cluster}, not ${asked.cluster}`;
     if (refused !== null)
       return this.#out.refuse(requestId, { code: "QUORATE_UNSAFE", message: refused });
     const next = (): Entry | null => this.#consensus.entry(replica.applied + 1);

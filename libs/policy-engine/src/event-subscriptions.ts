@@ -1,4 +1,4 @@
-/** Who follows the events of this node: first what the outbox holds, then what is committed. */
+/** Serves event subscribers on this node: first from the outbox, then as entries are committed. */
 import { type ClusterEvent, type LogIndex, compareEvents } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 
@@ -12,12 +12,12 @@ export class Outbox {
     this.#replica = replica;
   }
 
-  /** Events after the given place, in order. */
+  /** Returns the stored events after the given position, in order. */
   after(place: { readonly index: LogIndex; readonly ordinal: number }): readonly ClusterEvent[] {
     return this.#replica.outbox.filter((event) => compareEvents(event, place as ClusterEvent) > 0);
   }
 
-  /** Calls `onEvents` for everything committed from now on; returns the end of it. */
+  /** Calls `onEvents` for all future events. Returns a function that unsubscribes. */
   follow(onEvents: OnEvents): () => void {
     this.#followers.add(onEvents);
     return () => void this.#followers.delete(onEvents);

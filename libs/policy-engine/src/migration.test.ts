@@ -39,7 +39,7 @@ function resultOf(
   };
 }
 
-/** `last_0=migrate_to a>b`. */
+/** Formats each history entry, for example as `last_0=migrate_to a>b`. */
 function entriesOf(results: readonly OperationResult[]): string[] {
   const history = results.reduce<ReturnType<typeof recordResult> | null>(recordResult, null);
   return (history?.children ?? []).map((op) => {
@@ -134,8 +134,7 @@ function leaving(): Replica {
 }
 
 /**
- * Performs what is asked for, one transition after the other, until nothing is; an action named in
- * `failing` fails the first time.
+ * Runs transitions until the scheduler has nothing to do. Tasks in `failing` fail the first time.
  */
 function settle(replica: Replica, failing: ReadonlySet<string> = new Set()): string[] {
   const done: string[] = [],
@@ -178,11 +177,11 @@ function settle(replica: Replica, failing: ReadonlySet<string> = new Set()): str
 }
 
 describe("a migration from decision to history and back", () => {
-  test("it is done once, and the source is stopped", () => {
+  test("runs once, and then stops the source", () => {
     expect(settle(leaving())).toEqual(["monitor b", "migrate_to a", "migrate_from b", "stop a"]);
   });
 
-  test("a target that could not take it: it is stopped everywhere, and started", () => {
+  test("a failed migrate_from stops the resource on both nodes, then starts it", () => {
     expect(settle(leaving(), new Set(["migrate_from"]))).toEqual([
       "monitor b",
       "migrate_to a",
@@ -193,7 +192,7 @@ describe("a migration from decision to history and back", () => {
     ]);
   });
 
-  test("a source that could not send it: the same", () => {
+  test("a failed migrate_to stops the resource on both nodes, then starts it", () => {
     expect(settle(leaving(), new Set(["migrate_to"]))).toEqual([
       "monitor b",
       "migrate_to a fails",
@@ -203,7 +202,7 @@ describe("a migration from decision to history and back", () => {
     ]);
   });
 
-  test("agents are told source and target", () => {
+  test("agents receive the source and target nodes", () => {
     const replica = leaving();
     const { graph } = schedule(replica.cib, 0);
     for (const task of ["migrate_to", "migrate_from"]) {

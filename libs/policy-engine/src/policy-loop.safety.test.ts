@@ -1,4 +1,4 @@
-/** What the loop makes of answers, and of none. The rest is run by the simulation. */
+/** How the loop handles replies and timeouts. The simulation covers the rest. */
 import type { ClusterEvent, Log } from "@quorate/core";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
@@ -19,12 +19,12 @@ const ORDER = { kind: "fenceRequest", gateway: "n2", request: REQUEST } as const
 
 interface Bench {
   readonly loop: PolicyLoop;
-  /** Inputs of the engine after the first, and lines of the log. */
+  /** The engine's inputs other than ticks, and the log lines. */
   readonly story: string[];
   readonly gateway: () => GatewayAnswer;
 }
 
-/** An engine that has these effects once. */
+/** Creates a loop around a fake engine that returns these effects from its first step. */
 function bench(effects: readonly EngineEffect[]): Bench {
   const story: string[] = [];
   const left = [...effects];
@@ -58,7 +58,7 @@ test("a fencing without an answer has an unknown outcome: it may have reached it
   expect(story).toEqual(["f1: unknown"]);
 });
 
-test("an answer does not reach a loop whose process has ended", () => {
+test("an abandoned loop ignores replies", () => {
   const { loop, story, gateway } = bench([ORDER]);
   loop.post({ kind: "tick" });
   loop.abandon();
@@ -66,7 +66,7 @@ test("an answer does not reach a loop whose process has ended", () => {
   expect(story).toEqual([]);
 });
 
-test("events of before the start are not logged as new, but reach who follows them", () => {
+test("replayed events reach subscribers but are not logged as new", () => {
   const event = (index: number): ClusterEvent =>
     ({ index, ordinal: 0, type: "node.up", message: `event ${index}` }) as ClusterEvent;
   const { loop, story } = bench([{ kind: "events", events: [event(6), event(7), event(8)] }]);
@@ -75,7 +75,7 @@ test("events of before the start are not logged as new, but reach who follows th
   expect(story).toEqual(["event 8", "3 published"]);
 });
 
-test("a write that stalls for an hour ends nothing, and the newest report survives it", () => {
+test("the loop survives a write that stalls for an hour, and keeps the newest report", () => {
   const steps: (readonly EngineInput[])[] = [];
   const step = (inputs: readonly EngineInput[]) => {
     steps.push(inputs);

@@ -1,7 +1,7 @@
 /**
- * The loop of the policy-engine: what arrives goes into the engine, and its effects to the disk,
- * the other nodes and the other services of this one. It decides nothing, and nothing here waits:
- * answers come back as inputs. Read next: engine.ts.
+ * The policy-engine's event loop. It feeds inputs to the engine and performs its effects on the
+ * disk, the network and this node's other services. It holds no policy and never blocks: replies
+ * come back as inputs. Read next: engine.ts.
  */
 import {
   type BootId,
@@ -34,7 +34,7 @@ type Of<K extends EngineEffect["kind"]> = Extract<EngineEffect, { readonly kind:
 
 export interface PolicyPorts {
   readonly timers: Timers;
-  /** See CoreLoop. What arrives together then leaves in few messages. */
+  /** Defers a step so that inputs arriving together are batched. See CoreLoop. */
   readonly soon?: (begin: () => void) => void;
   readonly log: Log;
   readonly store: {
@@ -42,49 +42,47 @@ export interface PolicyPorts {
     keep(snapshot: Snapshot, onKept: (failure: unknown, isStored: boolean) => void): void;
   };
   readonly roster: Pick<RosterPublisher, "publish">;
-  /** The other nodes, and this one's services that the DC commands. */
+  /** Messaging to peers, and to executors and gateways on any node. */
   readonly nodes: {
     send(to: NodeName, packet: Packet): void;
-    /** Without an answer `onReply` is not called: the DC asks again, and counts the silence. */
+    /** On a timeout `onReply` is not called. The DC retries and tracks the silence itself. */
     askExecutor(request: OutgoingRequest, onReply: (reply: ExecutorReply) => void): void;
-    /** Calls one of them, once. */
+    /** Calls exactly one of the two callbacks, once. */
     askGateway(gateway: NodeName, request: FenceRequest, on: GatewayAnswer): void;
   };
-  /** Whom this node's membership service should hear. */
+  /** Passes the view's members to this node's membership service. */
   readonly seed: (members: readonly NodeName[]) => void;
-  /** For this node's executor. */
+  /** Sends an operation to this node's executor. */
   readonly executeLocal: (operation: Operation) => void;
   /** Answered by input `scheduled` or `scheduleFailed`. */
   readonly schedule: (question: Of<"schedule">) => void;
-  /** This machine is to end itself. */
+  /** Reboots this machine, for self-fencing. */
   readonly reboot: (why: string) => void;
-  /** This node may have founded the cluster, or lost it, or follows another leader. */
+  /** Called when the Raft role, term or leader changes. */
   readonly onStatus: (status: Of<"raftStatus">["status"]) => void;
-  /** Another life is to begin with what is stored now. */
+  /** Restarts the engine from its stored state. */
   readonly beginAgain: () => void;
   readonly onCrash: (error: unknown) => void;
 }
 
 export interface GatewayAnswer {
   readonly onReply: (reply: FenceReply) => void;
-  /** Nothing came in time, or the connection broke. */
+  /** The request timed out, or the connection broke. */
   readonly onSilence: (why: string) => void;
 }
 
 export interface PolicyLoopOptions {
   readonly engine: Engine;
   readonly tickMs: number;
-  /**
-   * Last entry of the log that was there at the start: a former life has told the events up to it.
-   */
+  /** The last log index at startup. An earlier process has already logged the events up to it. */
   readonly restoredIndex: LogIndex;
-  /** Takes the steps. Default: the engine. */
+  /** Overrides the object whose `step` is called. Default: the engine. */
   readonly stepper?: Pick<Engine, "step" | "pending">;
 }
 
 type OnOutcome = (outcome: CommandOutcome) => void;
 
-/** Inputs that may wait for one step. Whoever sent more over the bus repeats them. */
+/** The size of the input queue. Excess bus messages are dropped, and their senders repeat them. */
 const INPUTS_MAX = 20_000;
 const REQUESTS_MAX = 1_000;
 
@@ -97,7 +95,7 @@ export class PolicyLoop {
   readonly #tickMs: number;
   readonly #diskWait: DiskWait;
   #latestReport: MembershipReport | null = null;
-  /** Who waits for what became of a request, by its id. */
+  /** The callbacks of pending requests, by request id. */
   readonly #asking = new Map<string, OnOutcome>();
   #stopTicks = (): void => {};
   readonly #send = (to: NodeName, packet: Packet): void => this.#ports.nodes.send(to, packet);
@@ -169,16 +167,22 @@ export class PolicyLoop {
   }
 
   /**
-   * Posts a question that the engine answers by the id of its request. `onOutcome` is not called
-   * when this process ends before it knows. @throws QuorateError QUORATE_OVERLOADED
+   * Posts a request, and calls `onOutcome` with the engine's answer unless the process exits first.
+   * @throws QuorateError QUORATE_OVERLOADED
    */
   ask(input: EngineInput & { readonly requestId: string }, onOutcome: OnOutcome): void {
     if (this.#asking.size >= REQUESTS_MAX)
-      throw new QuorateError("QUORATE_OVERLOADED", `${REQUESTS_MAX} requests wait already`);
+      throw new QuorateError(
+        "QUORATE_OVERLOADED",
+        `${REQUESTS_MAX} requests are already pending; try again later`,
+      );
     this.#asking.set(input.requestId, onOutcome);
     if (this.#loop.offer(input)) return;
     this.#asking.delete(input.requestId);
-    throw new QuorateError("QUORATE_OVERLOADED", `${INPUTS_MAX} inputs wait`);
+    throw new QuorateError(
+      "QUORATE_OVERLOADED",
+      `the input queue is full (${INPUTS_MAX} entries); try again later`,
+    );
   }
 
   /** Like `ask` for a command, but reports overload to `onDone` instead of throwing. */
@@ -203,14 +207,14 @@ export class PolicyLoop {
     if (!this.#loop.isStopped) this.engine.leases.request(request, { send: this.#send, onGranted });
   }
 
-  /** Takes nothing more. `onStopped`: the step under way is done, and the store may be closed. */
+  /** Stops accepting inputs. After `onStopped` is called, the store may be closed. */
   stop(onStopped: () => void): void {
     this.#stopTicks();
     this.#loop.stop();
     this.#loop.onceIdle(onStopped);
   }
 
-  /** The process is gone. */
+  /** Stops at once, as if the process had crashed. */
   abandon(): void {
     this.#loop.abandon();
   }
@@ -243,7 +247,7 @@ export class PolicyLoop {
         return ports.onStatus(effect.status);
       }
       case "rebootMachine":
-        log.error({ why: effect.why }, "this machine is rebooted");
+        log.error({ why: effect.why }, "rebooting this machine");
         return ports.reboot(effect.why);
       case "schedule":
         return ports.schedule(effect);
@@ -288,7 +292,7 @@ export class PolicyLoop {
     const { store, log, onCrash } = this.#ports;
     store.keep(snapshot, (failure, isStored) => {
       if (failure !== null) return onCrash(failure);
-      const message = "no snapshot was stored: the log goes on growing until the next one";
+      const message = "could not store a snapshot; the log keeps growing until the next attempt";
       if (!isStored) log.warn({ index }, message);
       this.post({ kind: "snapshotDone", index, isStored });
     });
@@ -296,8 +300,8 @@ export class PolicyLoop {
 }
 
 /**
- * Whether the order reached the gateway is not known: a broken connection tells no more than
- * silence.
+ * Returns an `unknown` reply for a request that timed out or lost its connection. In both cases the
+ * gateway may have received it.
  */
 export function unanswered(
   gateway: NodeName,

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { Cluster } from "./testbed/small-cluster.ts";
 
-/** Less than an election time-out. */
+/** In ticks: less than an election timeout. */
 const SOON = 4;
-/** More than one. */
+/** In ticks: more than an election timeout. */
 const LONG = 30;
 
-test("a leader that is about to end hands over before anybody misses it", () => {
+test("a resigning leader hands over within an election timeout", () => {
   const cluster = new Cluster();
   const { leader } = cluster;
   cluster.write(leader, 3);
@@ -17,7 +17,7 @@ test("a leader that is about to end hands over before anybody misses it", () => 
   expect(cluster.leader).not.toBe("");
 });
 
-test("it hands over to a node that answers", () => {
+test("a resigning leader chooses a responsive follower", () => {
   const cluster = new Cluster();
   const { leader, followers } = cluster;
   const [away = "", there = ""] = followers;
@@ -29,7 +29,7 @@ test("it hands over to a node that answers", () => {
   expect(cluster.leader).toBe(there);
 });
 
-test("others do not mind being asked, and who is alone goes on", () => {
+test("a follower ignores a request to resign", () => {
   const cluster = new Cluster();
   const { leader, followers } = cluster;
   for (const node of followers) cluster.give(node, { kind: "resign" });

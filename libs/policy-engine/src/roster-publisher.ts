@@ -1,6 +1,4 @@
-/**
- * Tells this node's membership service who votes. What cannot be written is written again later.
- */
+/** Writes the member list for this node's membership service, and retries failed writes. */
 import type { KnownRoster, Log, Timers, Written } from "@quorate/core";
 
 export interface RosterPorts {
@@ -19,13 +17,13 @@ export class RosterPublisher {
   #isClosed = false;
   #cancelRetry = (): void => {};
 
-  /** `known`: what the store says, which is told at once. */
+  /** `known` is the stored member list, which is published at once. */
   constructor(ports: RosterPorts, known: KnownRoster) {
     this.#ports = ports;
     this.publish(known);
   }
 
-  /** Takes the place of what was told before. */
+  /** Supersedes any list that has not been written yet. */
   publish(roster: KnownRoster): void {
     this.#wanted = roster;
     this.#write();
@@ -50,7 +48,10 @@ export class RosterPublisher {
         return this.#write();
       }
       if (!this.#hasWarned)
-        log.error({ error: failure }, "membership cannot be told who votes; it is tried again");
+        log.error(
+          { error: failure },
+          "cannot write the member list for the membership service; retrying",
+        );
       this.#hasWarned = true;
       this.#cancelRetry = timers.after(RETRY_MS, () => this.#write());
     });

@@ -1,12 +1,9 @@
-/**
- * Engines that only write and read their log: feature levels, snapshots, and nodes that come and
- * go.
- */
+/** Tests feature levels, snapshots and membership changes on engines without a DC's workload. */
 import { describe, expect, test } from "vitest";
 import { Cluster, NAMES, codec } from "./testbed/small-cluster.ts";
 import { replicaDigest, stateOf } from "@quorate/replica";
 
-/** One of the three has a program of version 0.1.0, and does not lead. */
+/** Returns a cluster in which one follower appears to run version 0.1.0. */
 function withOldNode(): Cluster {
   const clusters = NAMES.map((name) => new Cluster(name));
   return clusters.find(({ old, leader }) => !old.has(leader))!;
@@ -19,7 +16,7 @@ const foundings = (cluster: Cluster): (string | null)[] =>
 const logged = (cluster: Cluster): number[] =>
   NAMES.map((name) => cluster.disks.get(name)!.entries.length);
 
-test("a new cluster has the level of its nodes, and a log that stays short", () => {
+test("a new cluster starts at its nodes' feature level and compacts its log", () => {
   const cluster = new Cluster();
   expect(levels(cluster)).toEqual([5, 5, 5]);
   const founding = foundings(cluster)[0]!;
@@ -30,7 +27,7 @@ test("a new cluster has the level of its nodes, and a log that stays short", () 
   expect(Math.max(...logged(cluster))).toBeLessThan(45);
 });
 
-test("beside an older program nothing is forgotten, and nobody can finish the upgrade", () => {
+test("with an older version present, the log is not compacted and the upgrade cannot finish", () => {
   const cluster = withOldNode();
   const [old] = cluster.old;
   const others = NAMES.filter((name) => name !== old);
@@ -40,7 +37,7 @@ test("beside an older program nothing is forgotten, and nobody can finish the up
     const asked = cluster.ask(node, { kind: "featureLevel", level: 2 });
     cluster.run(4);
     expect(cluster.answers.get(asked)).toBe(
-      `${old}: the version there does not know feature level 2. Upgrade first`,
+      `${old}: the installed version does not support feature level 2. Upgrade first`,
     );
   }
   for (const node of others) {
@@ -48,7 +45,7 @@ test("beside an older program nothing is forgotten, and nobody can finish the up
     cluster.run(40);
     expect(cluster.answers.get(asked)).toContain("quorate upgrade finish");
   }
-  // What it does not know would end it, now and at each start
+  // An unknown entry kind would crash the old version at every replay
   const { entries } = cluster.disks.get(old!)!;
   const kinds = entries.flatMap(({ data }) => (data.length > 0 ? [codec.decode(data).kind] : []));
   expect(kinds.filter((kind) => ["featureLevel", "members"].includes(kind))).toEqual([]);
@@ -57,26 +54,26 @@ test("beside an older program nothing is forgotten, and nobody can finish the up
   const asked = cluster.ask("n2", { kind: "featureLevel", level: 2 });
   cluster.run(4);
   expect([cluster.answers.get(asked), levels(cluster)]).toEqual(["ok", [2, 2, 2]]);
-  expect(foundings(cluster)).toEqual([null, null, null]); // ids of its events stay as they are
+  expect(foundings(cluster)).toEqual([null, null, null]); // event ids must not change
   expect(cluster.eventLog).toContain(
-    "n1: The cluster has feature level 2 now (root): no node can go back to an older version",
+    "n1: The cluster is now at feature level 2 (root). Nodes can no longer be downgraded",
   );
   for (let rounds = 0; rounds < 3; rounds += 1) cluster.write(cluster.leader, 20);
   expect(Math.max(...logged(cluster))).toBeLessThan(45);
 });
 
-test("a node that was not heard may have an older program", () => {
+test("the feature level cannot be raised while a node's version is unknown", () => {
   const cluster = new Cluster("n1", "n2", "n3");
   cluster.old.clear();
   cluster.away.add("n3");
-  for (const node of ["n1", "n2"]) cluster.start(node); // they know nobody yet
+  for (const node of ["n1", "n2"]) cluster.start(node); // they forget their peers' versions
   cluster.run(100);
   const asked = cluster.ask(cluster.leader, { kind: "featureLevel", level: 2 });
   cluster.run(4);
-  expect(cluster.answers.get(asked)).toMatch(/^n3: not heard yet/);
+  expect(cluster.answers.get(asked)).toMatch(/^n3: not reached yet/);
 });
 
-test("who lags behind the log gets a snapshot, with what it missed and was asked for meanwhile", () => {
+test("a lagging node gets a snapshot, with the events and answers that it missed", () => {
   const cluster = new Cluster();
   const [late = ""] = cluster.followers;
   const { leader } = cluster;
@@ -85,7 +82,8 @@ test("who lags behind the log gets a snapshot, with what it missed and was asked
   cluster.away.add(late);
   cluster.write(leader, 100);
   cluster.eventLog.length = 0;
-  const waiting = cluster.ask(late, command); // never leaves the node, but another took it over
+  // not forwarded, so submit the same request id to the leader directly
+  const waiting = cluster.ask(late, command);
   cluster.give(leader, {
     kind: "request",
     requestId: waiting,
@@ -122,20 +120,20 @@ test("a node starts from its snapshot and the entries after it", () => {
   expect(cluster.installed).toEqual([]);
 });
 
-/** `n1 n2 n3 (n4)`: n4 has no vote yet. As each node knows it. */
+/** Returns each node's member list, with learners in parentheses: `n1 n2 n3 (n4)`. */
 function members(cluster: Cluster): string[] {
   return [...cluster.engines.values()].map(({ electorate: { voters, learners } }) =>
     [...voters, ...learners.map((name) => `(${name})`)].join(" "),
   );
 }
 
-test("in a cluster that was just made nobody is without a store that it knows", () => {
+test("no node counts as storeless just after bootstrap", () => {
   const { engines } = new Cluster();
   expect([...engines.values()].map(({ storeless }) => storeless)).toEqual([[], [], []]);
 });
 
-describe("nodes that come and go", () => {
-  /** What the client on `node` is told. */
+describe("membership changes", () => {
+  /** Requests the change on `node` and returns the answer. */
   function change(cluster: Cluster, node: string, what: string): string | undefined {
     const [word, name] = what.split(" ");
     const asked = cluster.ask(node, { kind: "members", change: word, node: name });
@@ -146,9 +144,7 @@ describe("nodes that come and go", () => {
   test("a new node gets the state, then the log, then a vote", () => {
     const cluster = new Cluster();
     cluster.write(cluster.leader, 50);
-    expect(change(cluster, "n1", "add n4")).toMatch(
-      /^no policy-engine with an empty store is heard/,
-    );
+    expect(change(cluster, "n1", "add n4")).toMatch(/^found no policy-engine with an empty store/);
     cluster.startEmpty("n4");
     cluster.run(20);
     expect(cluster.engines.get("n4")!.bootstrapWhy).toMatch(
@@ -161,13 +157,13 @@ describe("nodes that come and go", () => {
     const replicas = [...cluster.engines.values()].map(({ replica }) => replicaDigest(replica));
     expect(new Set(replicas).size).toBe(1);
     expect(cluster.eventLog.filter((text) => text.startsWith("n1: n4"))).toEqual([
-      "n1: n4 belongs to the cluster now; it votes when it has all data",
-      "n1: n4 has all data and votes",
+      "n1: n4 was added to the cluster; it will vote once it has caught up",
+      "n1: n4 has caught up and is now a voter",
     ]);
-    expect(change(cluster, "n1", "add n4")).toMatch(/^n4 belongs to the cluster/);
+    expect(change(cluster, "n1", "add n4")).toMatch(/^n4 is already a member/);
   });
 
-  test("a node whose store is lost is taken in again, and never votes twice", () => {
+  test("a node that lost its store can be replaced, and its old store cannot vote", () => {
     const cluster = new Cluster();
     cluster.write(cluster.leader, 50);
     const [lost = ""] = cluster.followers;
@@ -175,13 +171,15 @@ describe("nodes that come and go", () => {
     cluster.startEmpty(lost);
     cluster.run(40);
     expect(cluster.engines.get(lost)!.bootstrapWhy).toContain(`quorate node replace ${lost}`);
-    expect(change(cluster, lost, `replace ${lost}`)).toContain("takes no part in decisions");
+    expect(change(cluster, lost, `replace ${lost}`)).toContain(
+      "cannot vote: the cluster knows a different store",
+    );
     expect(change(cluster, cluster.leader, `replace ${lost}`)).toBe("ok");
     cluster.run(40);
     expect(members(cluster)).toEqual(Array(3).fill("n1 n2 n3"));
     expect(cluster.engines.get(lost)!.bootstrapWhy).toBe("");
     expect(cluster.disks.get(lost)!.identity.storeId).not.toBe(before.identity.storeId);
-    cluster.disks.set(lost, before); // somebody puts the old disk back
+    cluster.disks.set(lost, before); // the old disk is put back
     cluster.start(lost);
     cluster.run(100);
     expect(cluster.engines.get(lost)!.bootstrapWhy).toMatch(
@@ -193,7 +191,7 @@ describe("nodes that come and go", () => {
   test.each([
     { name: "a node that starts again", isNew: false },
     { name: "a founder that had not begun when the cluster was made", isNew: true },
-  ])("$name applies the log from its beginning with the nodes of then", ({ isNew }) => {
+  ])("$name replays the log with the member list from bootstrap", ({ isNew }) => {
     const cluster = new Cluster();
     const [node = ""] = cluster.followers;
     cluster.startEmpty("n4");
@@ -206,8 +204,8 @@ describe("nodes that come and go", () => {
       const { storeId } = identity;
       const empty = { storeId, clusterUuid: null, roster: null };
       cluster.disks.set(node, { hardState, entries: [], identity: empty });
-      cluster.start(cluster.leader); // who has led until now knows what the node had
-      cluster.away.add("n4"); // its log begins later
+      cluster.start(cluster.leader); // reset the leader's record of the node's progress
+      cluster.away.add("n4"); // n4 lacks the start of the log
     }
     cluster.start(node);
     cluster.run(100);
@@ -215,7 +213,7 @@ describe("nodes that come and go", () => {
     expect(stateOn(node)).toEqual(stateOn(cluster.leader));
   });
 
-  test("who stored a snapshot, and lost power before its members, stores them at its start", () => {
+  test("a node that crashed between storing a snapshot and its member list catches up at startup", () => {
     const cluster = new Cluster();
     const [node = ""] = cluster.followers;
     const { identity } = cluster.disks.get(node)!;
@@ -231,7 +229,7 @@ describe("nodes that come and go", () => {
     expect(cluster.disks.get(node)!.identity).toEqual(stored.identity);
   });
 
-  /** As every replica knows it after a fencing. */
+  /** Marks the node as fenced in every replica. */
   function fence(cluster: Cluster, node: string): void {
     for (const { replica } of cluster.engines.values()) {
       replica.nodes.set(node, { ...replica.nodes.get(node)!, condition: "fenced" });
@@ -253,24 +251,24 @@ describe("nodes that come and go", () => {
     expect([last, cluster.answers.get(asked)]).toEqual([0, "ok"]);
   });
 
-  test("what must not be is refused, and said", () => {
+  test("invalid changes are rejected with a reason", () => {
     const cluster = new Cluster();
     expect(change(cluster, "n1", "remove n9")).toBe("n9 does not belong to the cluster");
     expect(change(cluster, "n1", "remove n2")).toMatch(/^n2 may still run resources/);
-    expect(change(cluster, "n1", `replace ${cluster.leader}`)).toContain(
-      "with the store that it has",
-    );
+    expect(change(cluster, "n1", `replace ${cluster.leader}`)).toContain("with its known store");
     expect(change(cluster, "n1", "replace n9")).toMatch(
       /^n9 does not belong .* To add it.*`quorate join`/,
     );
     const [silent = "", asked = ""] = cluster.followers;
     cluster.away.add(silent);
     cluster.run(40);
-    expect(change(cluster, asked, `replace ${silent}`)).toMatch(/^no policy-engine with an empty/);
+    expect(change(cluster, asked, `replace ${silent}`)).toMatch(
+      /^found no policy-engine with an empty/,
+    );
     expect(change(withOldNode(), "n1", "remove n2")).toMatch(/quorate upgrade finish/);
   });
 
-  test("a node that was away while it was removed learns it, and disturbs nobody", () => {
+  test("a node that was removed while absent learns of it, and does not disrupt the leader", () => {
     const cluster = new Cluster();
     const [away = ""] = cluster.followers;
     cluster.away.add(away);

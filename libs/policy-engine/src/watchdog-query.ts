@@ -20,7 +20,7 @@ type OnAnswer = (failure: CommandOutcome["error"], verdict: WatchdogVerdict) => 
 /** One for each policy loop. */
 export class WatchdogQueries {
   readonly #loop: WatchdogQueryLoop;
-  /** The id of the newest question, until its read succeeds. */
+  /** The id of the newest query, until its read succeeds. */
   #unanswered: string | null = null;
   /** Until a read has succeeded, the replica may be older than what the watchdog has seen. */
   #hasRead = false;

@@ -1,6 +1,6 @@
 /**
- * Three whole engines on a perfect network: what must hold while leadership is handed over, when
- * the hand-over comes to nothing, and when nobody can decide.
+ * Three complete engines on a perfect network. Tests leadership transfers, failed transfers and
+ * scheduler failures.
  */
 import { parseCib } from "@quorate/cib";
 import type { ExecutorReply, ExecutorRequest, OperationResult } from "@quorate/executor";
@@ -49,36 +49,36 @@ class Cluster {
   readonly mute = new Set<string>();
   /** Nodes whose requests reach no executor but their own. */
   readonly confined = new Set<string>();
-  /** `from>to`: requests of this node do not reach that executor. */
+  /** Broken paths from a DC to an executor, as `from>to`. */
   readonly broken = new Set<string>();
   /** Nodes that a majority suspects. */
   readonly silent = new Set<string>();
-  /** Nodes whose membership has not heard of the executor yet. */
+  /** Nodes whose membership service has no report from the executor yet. */
   readonly starting = new Set<string>();
   /** Gateways that were asked to switch a node off. */
   readonly gateways: string[] = [];
   /** Nodes whose packets are lost both ways. */
   readonly cut = new Set<string>();
-  /** What every scheduler decides. */
+  /** The decision that every scheduler run returns. */
   decision: Decision;
-  /** Keys of the operations that executors were told. */
+  /** The transition keys of the operations sent to executors. */
   readonly ordered: string[] = [];
-  /** Why every scheduler fails; null: it decides. */
+  /** The error that every scheduler run fails with, or null for success. */
   failing: string | null = null;
-  /** When schedulers were asked. */
+  /** The time of each scheduler run. */
   readonly askedAtMs: number[] = [];
   /** Types of the events of the first node. */
   readonly eventTypes: string[] = [];
-  /** Nobody takes over. */
+  /** If true, leadership transfers fail. */
   transfersFail = false;
   readonly transfers: string[] = [];
-  /** Whether membership of one node hears another. */
+  /** Whether one node receives another's heartbeats. */
   hears = (_node: string, _other: string): boolean => true;
-  /** False: the list is empty, as the wire gives it. */
+  /** If false, `heardBy` is empty, as it is when decoded from version 0.1.0. */
   saysWhoHears = true;
-  /** `node>other`: membership there has never heard the other one; the rest hear it. */
+  /** Pairs `node>other` where only `node` has never received a heartbeat from `other`. */
   readonly unknown = new Set<string>();
-  /** What clients were told, by request id. */
+  /** The answers to clients, by request id. */
   readonly answers = new Map<string, string>();
   readonly engines: ReadonlyMap<string, Engine>;
   readonly #queue: (() => void)[] = [];
@@ -130,8 +130,8 @@ class Cluster {
   }
 
   /**
-   * One step per input, close together as behind a slow disk: what a step leaves for the next one
-   * is taken with the next input.
+   * Runs one step per input, back to back as with a slow disk, so that pending work joins the next
+   * input.
    */
   give(node: string, ...inputs: readonly EngineInput[]): void {
     const engine = this.engines.get(node)!;
@@ -141,7 +141,7 @@ class Cluster {
     while (engine.pending) for (const effect of engine.step([], time)) this.#perform(node, effect);
   }
 
-  /** One step of time. `before` reaches the leader just before it. */
+  /** Advances time by one tick. The leader gets the inputs in `before` just ahead of its tick. */
   tick(before: readonly EngineInput[] = []): void {
     const { leader } = this;
     this.nowMs += TICK_MS;
@@ -186,7 +186,7 @@ class Cluster {
     expect(what()).toBe(true);
   }
 
-  /** Delivers everything, one thing after the other: a step is finished before the next begins. */
+  /** Delivers all queued messages, one step at a time. */
   drain(): void {
     for (let act = this.#queue.shift(); act !== undefined; act = this.#queue.shift()) act();
   }
@@ -280,7 +280,7 @@ function startOf(resource: string, callId: number): OperationResult {
   };
 }
 
-/** A start, once the actions `after` have succeeded. `id`: its place in the graph. */
+/** A start action with graph index `id`, which runs after the actions in `after`. */
 function startAction(id: number, node: string, after: readonly number[] = []): object {
   const resource = RESOURCES[id]!;
   return {
@@ -320,7 +320,7 @@ function ready(cluster: Cluster = new Cluster()): Cluster {
   return cluster;
 }
 
-test("a DC whose own executor does not answer asks again, and others, until somebody leads", () => {
+test("a DC whose own executor is silent tries each peer until one takes over", () => {
   const cluster = ready();
   const { leader } = cluster;
   cluster.transfersFail = true;
@@ -332,7 +332,7 @@ test("a DC whose own executor does not answer asks again, and others, until some
   cluster.runUntil(() => cluster.leader !== "" && cluster.leader !== leader, 200);
 });
 
-test("reports that came while a hand-over came to nothing reach the log in their order, and none is lost", () => {
+test("reports that arrive during a failed transfer are all committed in order", () => {
   const cluster = ready();
   const { leader } = cluster;
   const engine = cluster.engines.get(leader)!;
@@ -368,12 +368,12 @@ test("reports that came while a hand-over came to nothing reach the log in their
   expect(RESOURCES.filter((resource) => !activeOn(replica, resource).includes(other))).toEqual([]);
 });
 
-test("a DC that leads again never gives an operation the name of one that it ordered before", () => {
+test("a re-elected DC never reuses a transition key", () => {
   const cluster = ready(new Cluster(decided([], 30_000)));
   const { leader } = cluster;
   const starting = decided([startAction(0, leader)], null);
   cluster.runUntil(() => cluster.nowMs >= 28_900);
-  cluster.cut.add(leader); // what it writes from now on is lost with its leadership; what it orders is not
+  cluster.cut.add(leader); // its new entries will be lost, but its commands still reach executors
   cluster.decision = starting;
   cluster.runUntil(() => cluster.ordered.length > 0);
   const before = cluster.ordered[0]!;
@@ -395,10 +395,10 @@ test("a DC that leads again never gives an operation the name of one that it ord
   expect(before).not.toBe(after);
 });
 
-test("a DC that was held up itself holds it against nobody that it heard nothing meanwhile", () => {
+test("a DC that was paused does not blame other nodes for the silence", () => {
   const cluster = ready();
   const { leader } = cluster;
-  cluster.nowMs += 8_000; // stopped, swapped out or starved: answers of that time are still to be read
+  cluster.nowMs += 8_000; // the DC was paused, so replies are still queued
   for (let ticks = 0; ticks < 100; ticks++) cluster.tick();
   expect([cluster.leader, cluster.eventTypes.filter((type) => type === "node.lost")]).toEqual([
     leader,
@@ -409,7 +409,7 @@ test("a DC that was held up itself holds it against nobody that it heard nothing
   cluster.runUntil(() => cluster.eventTypes.includes("node.lost"), 300);
 });
 
-test("a DC that gets through to no other executor takes nobody for lost, and lets another lead", () => {
+test("a DC that reaches no other executor transfers leadership and loses no node", () => {
   const cluster = ready();
   const { leader } = cluster;
   cluster.confined.add(leader);
@@ -421,7 +421,7 @@ test("a DC that gets through to no other executor takes nobody for lost, and let
   ]).toEqual([false, []]);
 });
 
-test("that their executors fell silent one after the other makes no difference", () => {
+test("no node is lost if the other executors fall silent one after another", () => {
   const cluster = ready();
   const { leader } = cluster;
   for (const node of NAMES.filter((name) => name !== leader)) {
@@ -434,7 +434,7 @@ test("that their executors fell silent one after the other makes no difference",
   expect(cluster.eventTypes.filter((type) => type === "node.lost")).toEqual([]);
 });
 
-test("a DC whose way to the others is open again before anybody took over goes on as before", () => {
+test("a DC that regains its connections before a transfer succeeds stays the DC", () => {
   const cluster = ready();
   const { leader } = cluster;
   cluster.transfersFail = true;
@@ -451,7 +451,7 @@ test("a DC whose way to the others is open again before anybody took over goes o
   ]).toEqual([leader, 0, []]);
 });
 
-test("a scheduler that fails is asked again after a pause, nothing is done meanwhile, and administrators are told once", () => {
+test("a failed scheduler is retried after a pause, with no actions and one event", () => {
   const cluster = new Cluster();
   cluster.failing = "out of order";
   cluster.runUntil(() => cluster.askedAtMs.length >= 3, 2_000);
@@ -469,7 +469,7 @@ test("a scheduler that fails is asked again after a pause, nothing is done meanw
   expect(cluster.askedAtMs.length).toBe(asked + 1);
 });
 
-test("a node that only the DC does not reach is not lost: another leads, and the record of it is closed", () => {
+test("a node that only the DC cannot reach is not lost, because leadership moves", () => {
   const cluster = ready();
   const { leader } = cluster;
   const other = NAMES.find((name) => name !== leader)!;
@@ -481,7 +481,7 @@ test("a node that only the DC does not reach is not lost: another leads, and the
   expect(cluster.engines.get(leader)!.replica.unreached.size).toBe(0);
 });
 
-test("nor is one that the DC has never heard: the path may have been broken before it led", () => {
+test("a node whose heartbeats never reached the DC also causes a transfer", () => {
   const cluster = ready();
   const { leader } = cluster;
   const other = NAMES.find((name) => name !== leader)!;
@@ -491,7 +491,7 @@ test("nor is one that the DC has never heard: the path may have been broken befo
   expect(cluster.eventTypes.filter((type) => type === "node.lost")).toEqual([]);
 });
 
-test("nor when membership does not say who hears a node, as in version 0.1.0", () => {
+test("leadership also moves if membership does not report heardBy, as in version 0.1.0", () => {
   const cluster = ready();
   const { leader } = cluster;
   const other = NAMES.find((name) => name !== leader)!;
@@ -510,7 +510,7 @@ test("a node that no DC reaches is lost after one hand-over", () => {
   expect(cluster.nowMs).toBeLessThan(20_000);
 });
 
-test("a node whose services are being restarted is waited for, and another DC would be no help", () => {
+test("a node whose services are restarting is waited for without a transfer", () => {
   const cluster = ready();
   const other = NAMES.find((name) => name !== cluster.leader)!;
   cluster.mute.add(other);
@@ -523,7 +523,7 @@ test("a node whose services are being restarted is waited for, and another DC wo
   cluster.runUntil(() => cluster.eventTypes.includes("node.lost"), 400);
 });
 
-test("an executor that answers a moment after its membership knows of it costs no hand-over", () => {
+test("an executor that answers shortly after it has started causes no transfer", () => {
   const cluster = ready();
   const other = NAMES.find((name) => name !== cluster.leader)!;
   cluster.mute.add(other);
@@ -539,7 +539,7 @@ test("an executor that answers a moment after its membership knows of it costs n
   ]).toEqual([[], []]);
 });
 
-test("when nobody takes over, the node that is not reached is lost in the end", () => {
+test("an unreachable node is eventually lost if no peer takes over", () => {
   const cluster = ready();
   cluster.transfersFail = true;
   cluster.mute.add(NAMES.find((name) => name !== cluster.leader)!);
@@ -578,8 +578,10 @@ test("a node is fenced through one of the view, whether or not its executor has 
   cluster.runUntil(() => cluster.gateways.length > 0, 20);
 });
 
-describe("to vouch that a node is off", () => {
-  /** A node that lives but does not obey: it is out of the view, and its device failed. */
+describe("a manual fence confirmation", () => {
+  /**
+   * Creates a running node whose executor is silent. It is out of the view, and its fencing failed.
+   */
   function withLostNode(): { cluster: Cluster; lost: string; other: string } {
     const cluster = ready();
     const { leader } = cluster;
@@ -595,7 +597,7 @@ describe("to vouch that a node is off", () => {
     return { cluster, lost, other };
   }
 
-  /** Gives the leader what the node `from` hands over. */
+  /** Sends the leader commands as if node `from` had forwarded them. */
   function write(cluster: Cluster, from: string, commands: readonly Command[]): void {
     const clusterId = cluster.engines.get(cluster.leader)!.clusterUuid!;
     const packet = { clusterId, kind: "propose", from, data: commands.map(utf8.encode) } as const;
@@ -605,7 +607,7 @@ describe("to vouch that a node is off", () => {
   const confirm = (requestId: string, target: string) =>
     ({ kind: "fenceConfirmed", atMs: 1, requestId, target, by: "root" }) as const;
 
-  /** As a client of `node`; what it is told. */
+  /** Requests a confirmation on `node` and returns the answer. */
   function ask(cluster: Cluster, node: string, target: string): string | undefined {
     const requestId = `q${cluster.answers.size}`;
     cluster.give(node, { kind: "request", requestId, command: confirm(requestId, target) });
@@ -616,27 +618,29 @@ describe("to vouch that a node is off", () => {
   const conditions = (cluster: Cluster, node: string): (string | undefined)[] =>
     [...cluster.engines.values()].map(({ replica }) => replica.nodes.get(node)?.condition);
 
-  test("is refused on that node itself, and wherever it is heard", () => {
+  test("is refused on the target itself, and on nodes that can reach it", () => {
     const { cluster, lost, other } = withLostNode();
     const { leader } = cluster;
-    expect(ask(cluster, lost, lost)).toMatch(/^QUORATE_UNSAFE: n\d cannot vouch for itself/);
-    expect(ask(cluster, other, lost)).toMatch(/^QUORATE_UNSAFE: n\d is heard by/);
-    expect(ask(cluster, leader, lost)).toMatch(/^QUORATE_UNSAFE: n\d is heard by/);
+    expect(ask(cluster, lost, lost)).toMatch(
+      /^QUORATE_UNSAFE: n\d cannot confirm that it is off itself/,
+    );
+    expect(ask(cluster, other, lost)).toMatch(/^QUORATE_UNSAFE: n\d is still reachable from/);
+    expect(ask(cluster, leader, lost)).toMatch(/^QUORATE_UNSAFE: n\d is still reachable from/);
     expect(conditions(cluster, lost)).toEqual(["fencing", "fencing", "fencing"]);
   });
 
-  test("is refused by the leader when only the leader hears the node, and the client is told why", () => {
+  test("is refused with a reason if only the leader can reach the target", () => {
     const { cluster, lost, other } = withLostNode();
     cluster.hears = (node, name) => node !== other || name !== lost;
     for (let ticks = 0; ticks < 80; ticks++) cluster.tick();
     expect(ask(cluster, other, lost)).toBe(
-      `QUORATE_UNSAFE: ${lost} is heard by ${cluster.leader}, so it is not off. ` +
-        "If it was switched off just now, try again in a few seconds",
+      `QUORATE_UNSAFE: ${lost} is still reachable from ${cluster.leader}, so it is not off. ` +
+        "If it was only just powered off, try again in a few seconds",
     );
     expect(conditions(cluster, lost)).toEqual(["fencing", "fencing", "fencing"]);
   });
 
-  test("is refused by the leader though an older program on that node hands it over", () => {
+  test("is refused by the leader even if an older version on the target forwards it", () => {
     const { cluster, lost } = withLostNode();
     cluster.hears = (_, name) => name !== lost;
     write(cluster, lost, [confirm("old", lost)]);
@@ -646,14 +650,14 @@ describe("to vouch that a node is off", () => {
     expect(conditions(cluster, lost)).toEqual(["fencing", "fencing", "fencing"]);
   });
 
-  test("is refused while membership hears nothing of it, but its other services speak", () => {
+  test("is refused if the target sends no heartbeats but its other services are active", () => {
     const { cluster, lost, other } = withLostNode();
     cluster.hears = (_, name) => name !== lost;
     cluster.tick();
-    expect(ask(cluster, other, lost)).toMatch(/^QUORATE_UNSAFE: n\d is heard by/);
+    expect(ask(cluster, other, lost)).toMatch(/^QUORATE_UNSAFE: n\d is still reachable from/);
   });
 
-  test("is possible a few seconds after it fell silent", () => {
+  test("is accepted a few seconds after the target falls silent", () => {
     const { cluster, lost, other } = withLostNode();
     cluster.hears = (_, name) => name !== lost;
     cluster.cut.add(lost);
@@ -664,7 +668,7 @@ describe("to vouch that a node is off", () => {
   });
 });
 
-test("a program that does not know why a confirmation is refused refuses it all the same", () => {
+test("an older version also rejects a refused confirmation", () => {
   const parsed = parseCib(CIB);
   if (!parsed.ok) throw new Error("the document is valid");
   const command = {
@@ -681,7 +685,7 @@ test("a program that does not know why a confirmation is refused refuses it all 
   });
 });
 
-test("what is known of the way to fence a node, or private to agents, costs no decision and ends no transition", () => {
+test("device check results and private attributes do not trigger the scheduler", () => {
   const cluster = ready();
   const { leader } = cluster;
   const set = (name: string, requestId: string): number => {
@@ -698,7 +702,7 @@ test("what is known of the way to fence a node, or private to agents, costs no d
   expect(set("site", "q2")).toBe(1);
 });
 
-test("nothing that was decided before a change of the CIB begins after it", () => {
+test("an action planned before a CIB change does not start after it", () => {
   const cluster = ready();
   const { leader } = cluster;
   const engine = cluster.engines.get(leader)!;

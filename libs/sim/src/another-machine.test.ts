@@ -87,7 +87,7 @@ test.each([
   cluster.wait(15_000);
   if (!isCopy) {
     const why = cluster.replace();
-    expect(why).toContain("may be another machine now");
+    expect(why).toContain("may now be a different machine");
     expect(world.nodes.get(cluster.dc)!.engine!.possiblyReplaced).toEqual([target]);
   }
   cluster.wait(15_000);

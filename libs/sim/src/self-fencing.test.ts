@@ -26,7 +26,7 @@ function running({ nodes }: World): readonly string[] {
 }
 
 const reboots = ({ notes }: World): number =>
-  notes.filter((note) => note.includes("this machine is rebooted")).length;
+  notes.filter((note) => note.includes("rebooting this machine")).length;
 
 test.each([1, 2, 3])("a node that stops what it runs is not rebooted (%i)", (seed) => {
   const world = cutOff(seed, false);

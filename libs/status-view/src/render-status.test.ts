@@ -441,12 +441,14 @@ test("marks a resource on an unclean node, where it may still be running", () =>
 });
 
 test("shows the reason for a node's state below the node", () => {
-  const lost = { reason: "not heard for 12 s" };
+  const lost = { reason: "no heartbeat for 12 s" };
   const text = renderStatus(status({ nodes: nodesWith("node2", "UNCLEAN (offline)", lost) }), {
     inactive: false,
     time: () => "then",
   });
-  expect(text).toContain("  * Node node2: UNCLEAN (offline)\n    * reason: not heard for 12 s\n");
+  expect(text).toContain(
+    "  * Node node2: UNCLEAN (offline)\n    * reason: no heartbeat for 12 s\n",
+  );
 });
 
 test("escapes newlines and terminal codes in text from agents and nodes", () => {

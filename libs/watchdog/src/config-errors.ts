@@ -1,6 +1,7 @@
 /**
- * A `stonith-watchdog-timeout` that no watchdog, or not that of each node, can keep. The DC does
- * not count on it then: said before somebody relies on it.
+ * Rejects a `stonith-watchdog-timeout` that is too short for some node's watchdog, or for any
+ * watchdog. The DC would not rely on the watchdog then, so the error is reported at configuration
+ * time.
  */
 import {
   type XmlElement,
@@ -20,12 +21,12 @@ const NAMES: ReadonlySet<string> = new Set([
   "fencing-watchdog-timeout",
   "stonith-watchdog-timeout",
 ]);
-/** The shortest times that quorate.yaml takes. */
+/** The wait that results from the shortest lease and timeout that quorate.yaml accepts. */
 const SHORTEST_MS = leastWaitMs({
   resetsWithinMs: resetsWithinMs({ leaseMs: 2_000, timeoutMs: 2_000 }),
 });
 
-/** `state`: a document whose status section tells which nodes have a watchdog. */
+/** `state` is the CIB whose status section holds the nodes' watchdog notices. */
 export function watchdogErrors(root: XmlElement, state: XmlElement = root): Issue[] {
   const configured = configuredWait(root);
   if (configured === "as needed" || configured === 0) return [];

@@ -10,7 +10,7 @@ import {
 import { expect, test } from "vitest";
 import { resetsWithinMs } from "./lease-times.ts";
 
-/** node1 lives in boot b1 and has said `notice`. */
+/** A CIB in which node1 has published `notice`. */
 function document(option: string | null, notice: string | null): Parameters<typeof noticeOf>[0] {
   const pair = (name: string, value: string): string =>
     `<nvpair id="${name}" name="${name}" value="${value}"/>`;
@@ -25,12 +25,12 @@ function document(option: string | null, notice: string | null): Parameters<type
   return parsed.value;
 }
 
-test("a machine is reset within the lease and two time-outs, and waited for a little longer", () => {
+test("a machine resets within the lease plus two timeouts, and the DC waits slightly longer", () => {
   expect(resetsWithinMs({ leaseMs: 10_000, timeoutMs: 5_000 })).toBe(20_000);
   expect(leastWaitMs({ resetsWithinMs: 20_000 })).toBe(21_200);
 });
 
-test("a notice is read as it was written, and nothing else is one", () => {
+test("a notice round-trips, and malformed text is rejected", () => {
   const notice = { bootId: "0f-1e", resetsWithinMs: 20_000 };
   expect(parseNotice(noticeText(notice))).toEqual(notice);
   for (const text of [null, "", "true", "0ms/b1", "-5ms/b1", "20000ms/", "20000ms/b 1", "1e3ms/b"])
@@ -66,7 +66,7 @@ test.each([
   else expect(wait.ok ? "" : wait.why).toMatch(want);
 });
 
-test("a life that is not known is never waited for", () => {
+test("the watchdog is not relied on for an unknown boot or node", () => {
   expect(watchdogWait(document("-1", "20000ms/b1"), { node: "node1", bootId: null }).ok).toBe(
     false,
   );

@@ -11,32 +11,32 @@ import {
 } from "@quorate/cib";
 
 export interface WatchdogTimes {
-  /** From the question whether the node may live, to the last moment at which its answer counts. */
+  /** How long a confirmation from the cluster is valid, counted from when it was requested. */
   readonly leaseMs: number;
-  /** Of the device: without a sign of life for so long, it resets the machine. */
+  /** The device resets the machine if it is not fed for this long. */
   readonly timeoutMs: number;
 }
 
 /**
- * The last sign of life was decided on within the lease. It may reach the device late, but no later
- * than the time-out after the one before, or the machine is reset by then. And then it lasts for
- * one time-out more.
+ * The decision to feed the device is made within the lease. That write may be delayed by up to one
+ * timeout, since otherwise the device resets anyway. The device then waits one more timeout.
  */
 export function resetsWithinMs({ leaseMs, timeoutMs }: WatchdogTimes): number {
   return leaseMs + 2 * timeoutMs;
 }
 
 /**
- * What the cluster's configuration asks of a node's lease. `leastLeaseMs` lets the node outlast a
- * loss of quorum that `pause-tolerance` tolerates; 0 without that property. `resetsWithinMsMax` is
- * the longest notice that a fixed `stonith-watchdog-timeout` covers; absent if there is no limit.
+ * The limits that the cluster's configuration puts on a node's lease. `leastLeaseMs` lets the node
+ * survive a loss of quorum within `pause-tolerance`; it is absent without that property.
+ * `resetsWithinMsMax` is the longest notice that a fixed `stonith-watchdog-timeout` covers; it is
+ * absent if there is no limit.
  */
 export interface LeaseBounds {
   readonly leastLeaseMs?: number;
   readonly resetsWithinMsMax?: number;
 }
 
-/** After quorum has returned: one interval between questions, an election, and the bus. */
+/** The time to renew a lease after quorum returns: one query interval, an election, and the bus. */
 const LEASE_RENEWAL_MS = 5_000;
 
 export function leaseBounds(root: XmlElement): LeaseBounds {

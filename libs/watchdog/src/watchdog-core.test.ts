@@ -2,10 +2,11 @@ import { describe, expect, test } from "vitest";
 import { type LeaseStatus, WatchdogCore } from "./watchdog-core.ts";
 
 /**
- * Steps: `+MS` passes time without a tick, `tick`, `armed:S` and `refused` answer for the device,
- * `STANDING[:NOTICE[:AGE]]` is an answer to a question put AGE ms ago; the notice is in ms, or `-`.
- * `bounds:LEASE[:NOTICE]` sets the least lease and the longest notice in later answers.
- * The trace leaves out questions (see below) and what is only said.
+ * Runs a script and returns the effects other than log lines. Steps:
+ * - `+MS`, `tick`: time passes, without or with a tick.
+ * - `armed:S`, `refused`: the device answers.
+ * - `STATUS[:NOTICE[:AGE]]`: the answer to a query sent AGE ms ago. NOTICE is in ms, or `-`.
+ * - `bounds:LEASE[:NOTICE]`: the minimum lease and maximum notice in later answers.
  */
 function trace(script: string): string {
   let bounds = {};
@@ -159,7 +160,7 @@ describe("a node that leaves", () => {
   ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 });
 
-test("a notice that somebody removed is written again, under a new number", () => {
+test("a notice that was removed is written again with a new number", () => {
   expect(trace(`${ARMED} member:20000 member +1000 tick`)).toBe(
     "arm(5000) | pet | pet ask(2:20000)",
   );

@@ -1,29 +1,35 @@
 /**
- * Keeps a node alive by its watchdog, for as long as the cluster has it for a member. Pure: the
- * process around it feeds `step` and performs what it returns, in order and at once.
+ * Feeds the node's watchdog for as long as the cluster confirms that the node is a member. Pure:
+ * the caller passes inputs to `step` and performs the effects at once, in order.
  *
- * It asks again and again how the node stands in the replicated state, confirmed by a majority. An
- * answer is a lease, which counts from the moment the question was put. The device gets a sign of
- * life only while a lease holds. Source: docs/adr/0024-watchdog.md.
+ * It repeatedly queries the node's status in the replicated state, confirmed by a majority. Each
+ * answer grants a lease that counts from when the query was sent, and the device is fed only while
+ * a lease is valid. The node also publishes a notice: its promise to reset within a given time.
+ * Source: docs/adr/0024-watchdog.md.
  *
- * Invariants: no lease from an answer that knows of a sentence, or that holds another notice than
- * this node's present or previous one; no lease longer than either notice promises; a notice is told only while the device is armed; the device is disarmed only when
- * the node has left, and the state that says so has no notice.
+ * Invariants:
+ * - An answer grants no lease if it shows a fence intent, or a notice other than this node's
+ *   current or previous one.
+ * - A lease is never longer than either notice promises.
+ * - A notice is published only while the device is armed.
+ * - The device is disarmed only after the node has left and its notice is gone.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { type LeaseBounds, resetsWithinMs } from "./lease-times.ts";
 
 /**
- * `member`: in the view. `left`: it closed its gate with nothing active. `out`: anything else.
- * `sentenced`: this life is to end, whatever becomes of the node.
+ * - `member`: in the view.
+ * - `left`: closed its gate with nothing running.
+ * - `sentenced`: this boot has a fence intent and must end.
+ * - `out`: any other state.
  */
 export type LeaseStatus = "member" | "left" | "out" | "sentenced";
 
-/** What the state is to hold of the watchdog. */
+/** The notice that the watchdog wants the replicated state to hold. */
 export interface WatchdogNoticeRequest {
-  /** Each is written once, however often it is repeated. */
+  /** Each number is written to the log once, however often the request is repeated. */
   readonly number: number;
-  /** Null: the node has none, or none any more. */
+  /** Null if the node has no notice, or is withdrawing it. */
   readonly resetsWithinMs: number | null;
   /** The notice is withdrawn, but the device still runs. */
   readonly isDisarming?: boolean;
@@ -35,21 +41,23 @@ export type WatchdogInput =
       readonly kind: "answer";
       readonly askedAtMs: MonotonicMs;
       readonly standing: LeaseStatus;
-      /** What the state holds for this life of the node. */
+      /** The notice that the replicated state holds for this boot, or null. */
       readonly announcedMs: number | null;
     })
-  /** The answer to `arm`. `timeoutMs`: as it was read back from the device. */
+  /** The answer to `arm`. `timeoutMs` is the value read back from the device. */
   | { readonly kind: "armed"; readonly timeoutMs: number }
   | { readonly kind: "notArmed"; readonly why: string };
 
 export type WatchdogEffect =
-  /** Find out how the node stands, and have `word` written where the state does not hold it. */
+  /** Queries the node's status, and has the notice written if the state does not hold it yet. */
   | {
       readonly kind: "ask";
       readonly askedAtMs: MonotonicMs;
       readonly noticeRequest: WatchdogNoticeRequest;
     }
-  /** Open the device, which starts it. `timeoutMs` null: it may run, and keeps the time it has. */
+  /**
+   * Opens the device, which starts it. A null `timeoutMs` keeps the timeout of a running device.
+   */
   | { readonly kind: "arm"; readonly timeoutMs: number | null }
   | { readonly kind: "pet" }
   | { readonly kind: "disarm" }
@@ -66,10 +74,10 @@ export interface WatchdogCoreConfig {
 
 /** A device that could not be used is tried again after this time. */
 const REFUSED_PAUSE_MS = 10_000;
-/** Questions per lease: some may be lost, and elections take their time. */
+/** Several queries per lease, because some may be lost or delayed by an election. */
 const QUERIES_PER_LEASE = 10;
 const ASK_MS_MAX = 1_000;
-/** A notice of an earlier process that leaves less cannot be kept. */
+/** A previous process's notice cannot be honoured if it leaves a shorter lease than this. */
 const LEASE_MS_MIN = 1_000;
 
 type Answer = Extract<WatchdogInput, { kind: "answer" }>;
@@ -82,13 +90,13 @@ export class WatchdogCore {
   #untilMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #mustReset = false;
   #noticeRequest: WatchdogNoticeRequest = { number: 0, resetsWithinMs: null };
-  /** The state has held the word. */
+  /** True once the current notice has been seen in the replicated state. */
   #isWritten = true;
   #askedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #notBeforeMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   /** The answer for which the device is being armed. */
   #first: Answer | null = null;
-  /** The lease of the notice before the present one; the state may still hold that notice. */
+  /** The lease of the previous notice, which the replicated state may still hold. */
   #previousLeaseMs: number | null = null;
   #isPetted = false;
   #refused = "";
@@ -98,7 +106,7 @@ export class WatchdogCore {
     this.#leaseMs = config.leaseMs;
   }
 
-  /** Whether the machine is reset when this process goes. */
+  /** True if the machine will be reset when this process exits. */
   get isArmed(): boolean {
     return this.#device !== "off";
   }
@@ -142,7 +150,7 @@ export class WatchdogCore {
     if (this.#mustReset) return [];
     if (standing === "sentenced") return this.#onFenceIntent();
     if (standing === "out") return [];
-    // A process before this one may have left the device running
+    // A previous process may have left the device running
     const isWanted = standing === "member" || announcedMs !== null;
     if (this.#device === "off") {
       const isDue = isWanted && nowMs >= this.#notBeforeMs && nowMs < askedAtMs + this.#leaseMs;
@@ -165,8 +173,8 @@ export class WatchdogCore {
   }
 
   /**
-   * Changes the notice, once the state holds the present one. A shorter lease takes effect before
-   * its notice is sent, a longer one only after the state holds its notice.
+   * Changes the notice, once the current one is committed. A shorter lease takes effect before its
+   * notice is sent, and a longer one only after its notice is committed.
    */
   #followBounds(answer: Answer): readonly WatchdogEffect[] {
     const wantedMs = this.#wantedLeaseMs(answer);
@@ -179,19 +187,19 @@ export class WatchdogCore {
     return [logEffect("info", `the watchdog's lease changes to ${wantedMs} ms`)];
   }
 
-  /** What this process says, or said last while it withdraws it. */
+  /** The reset time that follows from the current lease and device timeout. */
   get #noticeMs(): number {
     return this.#leaseMs + this.#restMs;
   }
 
-  /** Two time-outs of the device. */
+  /** Twice the device's timeout. */
   #restMs = 0;
 
   #extend(answer: Answer): void {
     const { askedAtMs, announcedMs } = answer;
     const promisedMs = announcedMs === null ? this.#leaseMs : announcedMs - this.#restMs;
     if (promisedMs !== this.#leaseMs && promisedMs !== this.#previousLeaseMs) return;
-    // An earlier process may have sent a notice with the wanted lease that is still on its way
+    // A previous process may have sent a notice with the wanted lease that is not committed yet
     const leaseMs = Math.min(promisedMs, this.#leaseMs, this.#wantedLeaseMs(answer));
     this.#untilMs = Math.max(this.#untilMs, askedAtMs + leaseMs);
   }
@@ -201,7 +209,9 @@ export class WatchdogCore {
     return this.isArmed ? [logEffect("error", BEING_FENCED)] : [];
   }
 
-  /** A word that was written, and is gone or changed, needs a new number to be written again. */
+  /**
+   * A committed notice that was later removed or changed needs a new number to be written again.
+   */
   #trackNotice(announcedMs: number | null): void {
     const isThere = announcedMs === this.#noticeRequest.resetsWithinMs;
     if (isThere) this.#isWritten = true;
@@ -218,7 +228,7 @@ export class WatchdogCore {
     return [];
   }
 
-  /** Not before the notice was seen: one that is still on its way would outlive the withdrawal. */
+  /** Withdraws the notice only after it is committed, or it could arrive after the withdrawal. */
   #withdraw(announcedMs: number | null): readonly WatchdogEffect[] {
     if (!this.#isWritten) return [];
     if (this.#noticeRequest.resetsWithinMs !== null) {
@@ -231,7 +241,10 @@ export class WatchdogCore {
     this.#leaseMs = this.#config.leaseMs;
     this.#previousLeaseMs = null;
     this.#untilMs = Number.NEGATIVE_INFINITY;
-    return [{ kind: "disarm" }, logEffect("info", "the node has left: the watchdog is disarmed")];
+    return [
+      { kind: "disarm" },
+      logEffect("info", "the node has left the cluster: the watchdog is disarmed"),
+    ];
   }
 
   #onArmed(timeoutMs: number, nowMs: MonotonicMs): readonly WatchdogEffect[] {
@@ -240,7 +253,7 @@ export class WatchdogCore {
     this.#device = "armed";
     this.#refused = "";
     this.#restMs = resetsWithinMs({ leaseMs: 0, timeoutMs });
-    // What the cluster was told in this life goes on to hold, whatever the configuration says now
+    // A notice already published in this boot stays binding, even if the configuration has changed
     const { announcedMs } = first;
     this.#leaseMs = announcedMs === null ? this.#wantedLeaseMs(first) : announcedMs - this.#restMs;
     this.#setNotice(this.#noticeMs);
@@ -262,12 +275,12 @@ export class WatchdogCore {
   }
 }
 
-const PETTED = "the watchdog keeps this node alive while the cluster has it for a member";
+const PETTED = "feeding the watchdog while the cluster confirms this node's membership";
 const LAPSED =
-  "the cluster has not confirmed this node for too long: the watchdog gets no more signs of life";
-const BEING_FENCED = "the cluster fences this node: its watchdog resets it now";
+  "the lease has expired without a confirmation from the cluster: no longer feeding the watchdog";
+const BEING_FENCED = "the cluster is fencing this node: letting the watchdog reset it";
 const CHANGED =
-  "the time-out of the watchdog has changed since the cluster was told of a reset within";
+  "the watchdog's timeout has changed, so this node can no longer guarantee a reset within";
 
 function logEffect(level: "info" | "warn" | "error", message: string): WatchdogEffect {
   return { kind: "log", level, message };

@@ -1,6 +1,6 @@
 /**
- * The loop of the watchdog service: time and what the cluster answers go into the keeper, and its
- * effects to the device, at once and in order. It decides nothing. Read next: watchdog-core.ts.
+ * The watchdog service's event loop. It passes ticks and the cluster's answers to the core, and
+ * performs the effects on the device at once and in order. Read next: watchdog-core.ts.
  */
 import { type Log, type MonotonicMs, type Timers, reasonOf } from "@quorate/core";
 import type { LeaseBounds } from "./lease-times.ts";
@@ -15,7 +15,7 @@ import {
 
 export interface WatchdogVerdict extends LeaseBounds {
   readonly standing: LeaseStatus;
-  /** What the cluster was told of the watchdog; null: nothing. */
+  /** The notice that the replicated state holds for this boot, or null. */
   readonly announcedMs: number | null;
 }
 
@@ -24,21 +24,21 @@ export interface WatchdogPorts {
   readonly log: Log;
   readonly device: {
     /**
-     * `failure` null: it runs, with this time-out. `timeoutMs` null: it may run already, and keeps
-     * what it has.
+     * Starts the device and reports its actual timeout. A null `timeoutMs` keeps the timeout of a
+     * device that may already be running.
      */
     arm(timeoutMs: number | null, onArmed: (failure: unknown, actualMs: number) => void): void;
     pet(): void;
     disarm(): void;
   };
-  /** Asks the policy-engine of this node. Without an answer in time `onVerdict` is not called. */
+  /** Queries this node's policy-engine. `onVerdict` is not called on a timeout. */
   readonly ask: (
     noticeRequest: WatchdogNoticeRequest,
     onVerdict: (verdict: WatchdogVerdict) => void,
   ) => void;
 }
 
-/** Signs of life per time-out: some may come late on a busy machine. */
+/** The device is fed this often per timeout, because writes may be late on a busy machine. */
 const PETS_PER_TIMEOUT = 10;
 const PET_MS_MAX = 500;
 
@@ -47,7 +47,7 @@ export class WatchdogLoop {
   readonly #core: WatchdogCore;
   readonly #everyMs: number;
   #standing: LeaseStatus = "out";
-  /** When the newest question that has an answer was asked. */
+  /** When the newest answered query was sent. */
   #confirmedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #stopTicks = (): void => {};
 
@@ -57,19 +57,19 @@ export class WatchdogLoop {
     this.#everyMs = Math.min(PET_MS_MAX, config.timeoutMs / PETS_PER_TIMEOUT);
   }
 
-  /** Whether the machine is reset when this process goes. */
+  /** True if the machine will be reset when this process exits. */
   get isArmed(): boolean {
     return this.#core.isArmed;
   }
 
-  /** Whether a question that was asked after `atMs` has been answered. */
+  /** True if a query sent after `atMs` has been answered. */
   hasAnswerSince(atMs: MonotonicMs): boolean {
     return this.#confirmedAtMs > atMs;
   }
 
   /**
-   * Whether a stop that was requested at `atMs` should wait for the device to be disarmed. An older
-   * answer does not decide that: the node may have left since.
+   * True if a stop requested at `atMs` should keep waiting for the device to be disarmed. An answer
+   * from before `atMs` is not conclusive, because the node may have left since.
    */
   mayDisarm(atMs: MonotonicMs): boolean {
     if (!this.isArmed || this.#standing === "sentenced") return false;

@@ -721,13 +721,13 @@ describe("nodes", () => {
     });
 
     test("before bootstrap, stop does nothing and start waits", async () => {
-      const first = { view: null, nodes: [], warnings: ["first start: not heard yet: node2"] };
+      const first = { view: null, nodes: [], warnings: ["first start: waiting for node2"] };
       statusNow = { ...statusNow, ...first };
       expect(await run(["node", "stop"])).toBe(0);
       expect(changes()).toStrictEqual(["status"]);
       expect(await run(["node", "start", "--wait", "0"])).toBe(105);
       expect(await meanwhile(run(["node", "start"]), {}, {})).toBe(0);
-      expect(out).toMatch(/not heard yet: node2\nnode1 is online\n$/);
+      expect(out).toMatch(/waiting for node2\nnode1 is online\n$/);
     });
 
     const ARMED = { attributes: { "quorate-watchdog": "20000ms/b" } };

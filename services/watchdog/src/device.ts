@@ -1,8 +1,8 @@
 /**
- * A watchdog of Linux: it starts when it is opened, waits for a write within its time-out, and
- * stops only when a `V` was written before it is closed. Node cannot call ioctl: `wdctl` of
- * util-linux sets the time-out, and what the device really has is read back from sysfs.
- * Source: Documentation/watchdog/watchdog-api.rst and ABI/testing/sysfs-class-watchdog of Linux.
+ * A Linux watchdog device. It starts when opened, must be written to within its timeout, and stops
+ * only if `V` is written before it is closed. Node.js cannot call ioctl, so `wdctl` from util-linux
+ * sets the timeout and the actual value is read back from sysfs. Source:
+ * Documentation/watchdog/watchdog-api.rst and ABI/testing/sysfs-class-watchdog of Linux.
  */
 import {
   closeSync,
@@ -19,8 +19,9 @@ import { parseOptions, refuseUnsafeFlags } from "./device-flags.ts";
 
 export interface WatchdogDevice {
   /**
-   * Starts it, and gives its time-out. Null: it may run already, and keeps the one it has.
-   * @throws Error that says why this is no watchdog to count on; then it does not run.
+   * Starts the device and returns its actual timeout. Null keeps the timeout of a device that may
+   * already be running.
+   * @throws Error if the device cannot be relied on. It is then left stopped.
    */
   arm(timeoutMs: number | null): Promise<number>;
   pet(): void;
@@ -30,18 +31,18 @@ export interface WatchdogDevice {
 export interface WatchdogPaths {
   /** For example /dev/watchdog. */
   readonly device: string;
-  /** Where the kernel tells of it. Default: what belongs to the device. */
+  /** The device's sysfs directory. By default it is derived from the device number. */
   readonly attributes?: string;
-  /** Sets the time-out of a device that does not run. Default: wdctl. */
+  /** Sets the timeout of a stopped device. Default: wdctl. */
   readonly setTimeout?: (device: string, seconds: number) => Promise<void>;
-  /** Lists the flags of a device that does not run, where sysfs lacks them. Default: wdctl. */
+  /** Lists the flags of a stopped device if sysfs lacks them. Default: wdctl. */
   readonly readFlags?: (device: string) => Promise<readonly string[]>;
 }
 
-/** Any character but the magic one. */
+/** Any character other than the magic close character `V` feeds the device. */
 const ALIVE = "1";
 const STOP = "V";
-/** /dev/watchdog is another name of watchdog0. */
+/** The device number of /dev/watchdog, which is an alias of watchdog0. */
 const MISC_WATCHDOG = "10:130";
 const WDCTL_MS = 5_000;
 const PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
@@ -70,7 +71,7 @@ export function openWatchdog(paths: WatchdogPaths): WatchdogDevice {
     if (existsSync(join(attributes, "options"))) {
       refuseUnsafeFlags(device, parseOptions(read("options")));
     } else if (timeoutMs !== null) {
-      // wdctl would stop a running device. The process that started one has checked its flags
+      // wdctl would stop a running device, whose flags were already checked when it was started
       refuseUnsafeFlags(device, await readFlags(device));
     }
     const seconds = timeoutMs === null ? null : Math.ceil(timeoutMs / 1_000);
@@ -79,8 +80,10 @@ export function openWatchdog(paths: WatchdogPaths): WatchdogDevice {
     try {
       const actual = Number(read("timeout"));
       const state = read("state");
-      if (!Number.isInteger(actual) || actual < 1) throw new Error(`${device} tells no time-out`);
-      if (state !== "active") throw new Error(`${device} does not run though it is open: ${state}`);
+      if (!Number.isInteger(actual) || actual < 1)
+        throw new Error(`${device} does not report a timeout`);
+      if (state !== "active")
+        throw new Error(`${device} is open but not running: its state is ${state}`);
       return actual * 1_000;
     } catch (error) {
       disarm();
@@ -93,7 +96,7 @@ export function openWatchdog(paths: WatchdogPaths): WatchdogDevice {
 
 function attributesOf(device: string): string {
   const found = statSync(device);
-  if (!found.isCharacterDevice()) throw new Error(`${device} is no device`);
+  if (!found.isCharacterDevice()) throw new Error(`${device} is not a character device`);
   const major = (found.rdev >> 8) & 0xfff;
   const minor = (found.rdev & 0xff) | ((found.rdev >> 12) & 0xfff00);
   const number = `${major}:${minor}`;
@@ -105,14 +108,14 @@ function attribute(directory: string, name: string): string {
     return readFileSync(join(directory, name), "utf8").trim();
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw new Error(`the kernel tells nothing of a watchdog in ${directory} (${name}: ${code})`, {
+    throw new Error(`cannot read the watchdog's attributes in ${directory} (${name}: ${code})`, {
       cause: error,
     });
   }
 }
 
 async function wdctlSetTimeout(device: string, seconds: number): Promise<void> {
-  await wdctl(["--settimeout", String(seconds), device], `set the time-out of ${device}`);
+  await wdctl(["--settimeout", String(seconds), device], `set the timeout of ${device}`);
 }
 
 async function wdctlFlags(device: string): Promise<readonly string[]> {

@@ -14,7 +14,7 @@ import { openWatchdog } from "./device.ts";
 import { type WatchdogService, createWatchdogService } from "./service.ts";
 
 const STOP_DEADLINE_MS = 10_000;
-/** An answer that takes longer would give a short lease. */
+/** The query timeout. A later answer would leave too little of the lease. */
 const ANSWER_MS = 2_000;
 
 const { config, log, settings } = startService("watchdog");
@@ -53,5 +53,5 @@ await runUntilSignal({
     });
     service.start();
   },
-  stop: [["leave the watchdog", async () => service?.close()]],
+  stop: [["close the watchdog", async () => service?.close()]],
 });

@@ -1,6 +1,6 @@
 /**
- * Against a stand-in: a file in the place of the device, and a folder in that of sysfs. What is
- * written to the file is what a real watchdog would get.
+ * Uses a plain file as the device and a temporary directory as sysfs. The file records what a real
+ * watchdog would receive.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -36,7 +36,7 @@ function open(
 }
 
 describe("a device", () => {
-  test("gets its time-out before it is opened, signs of life, and the magic character", async () => {
+  test("is configured, opened, fed, and closed with the magic character", async () => {
     const watchdog = open();
     expect(await watchdog.arm(5_000)).toBe(5_000);
     watchdog.pet();
@@ -45,13 +45,13 @@ describe("a device", () => {
     expect(written()).toBe("11V");
   });
 
-  test("that may run already keeps its time-out", async () => {
+  test("that may already be running keeps its timeout", async () => {
     const set = vi.fn(async () => {});
     expect(await open(set).arm(null)).toBe(60_000);
     expect(set).not.toHaveBeenCalled();
   });
 
-  test("counts with the time-out that it really has", async () => {
+  test("reports its actual timeout", async () => {
     expect(await open(async () => setAttribute("timeout", "8")).arm(5_000)).toBe(8_000);
   });
 
@@ -61,10 +61,16 @@ describe("a device", () => {
       name: "does not run",
       attribute: "state",
       value: "inactive",
-      want: /does not run/,
+      want: /open but not running/,
       left: "V",
     },
-    { name: "tells no time-out", attribute: "timeout", value: "", want: /no time-out/, left: "V" },
+    {
+      name: "reports no timeout",
+      attribute: "timeout",
+      value: "",
+      want: /not report a timeout/,
+      left: "V",
+    },
   ])("that $name is refused, and not left running", async ({ attribute, value, want, left }) => {
     setAttribute(attribute, value);
     await expect(open(async () => {}).arm(5_000)).rejects.toThrow(want);
@@ -91,13 +97,15 @@ describe("a device", () => {
     expect(readFlags).not.toHaveBeenCalled();
   });
 
-  test("that is a plain file is refused where the kernel is asked for it", async () => {
-    await expect(openWatchdog({ device: device() }).arm(5_000)).rejects.toThrow(/is no device/);
+  test("that is a plain file is refused", async () => {
+    await expect(openWatchdog({ device: device() }).arm(5_000)).rejects.toThrow(
+      /is not a character device/,
+    );
   });
 });
 
 describe("the service", () => {
-  /** `verdict`: what the cluster answers; null: nothing. */
+  /** `cluster.verdict` is the cluster's answer. Null makes queries fail. */
   function run(): {
     readonly notices: WatchdogNoticeRequest[];
     readonly cluster: { verdict: Verdict | null };
@@ -140,7 +148,7 @@ describe("the service", () => {
     expect(written()).toBe("1".repeat(after));
   });
 
-  test("feeds it no more at once when the cluster fences the node", async () => {
+  test("stops feeding the device at once when the cluster fences the node", async () => {
     const { cluster } = run();
     await vi.advanceTimersByTimeAsync(5_000);
     cluster.verdict = { standing: "sentenced", announcedMs: 20_000 };
@@ -150,7 +158,7 @@ describe("the service", () => {
     expect(written()).toBe(before);
   });
 
-  test("does not disarm it when it is stopped on a member", async () => {
+  test("leaves the device armed when it is stopped on a member", async () => {
     const { close } = run();
     await vi.advanceTimersByTimeAsync(5_000);
     const closed = vi.fn();
@@ -171,7 +179,7 @@ describe("the service", () => {
     expect(written()).toMatch(/^1+$/);
   });
 
-  test("disarms it when it is stopped before a poll has shown that the node left", async () => {
+  test("disarms the device when it is stopped before a poll has shown that the node left", async () => {
     const { cluster, close } = run();
     await vi.advanceTimersByTimeAsync(5_000);
     cluster.verdict = { standing: "left", announcedMs: 20_000 };
@@ -196,7 +204,7 @@ describe("the service", () => {
     expect(written()).toMatch(/^1+V$/);
   });
 
-  test("disarms it when the node has left", async () => {
+  test("disarms the device when the node has left", async () => {
     const { cluster, close } = run();
     await vi.advanceTimersByTimeAsync(5_000);
     cluster.verdict = { standing: "left", announcedMs: 20_000 };

@@ -1,8 +1,7 @@
 /**
- * Keeps the watchdog of this node from resetting it, for as long as the cluster has the node for a
- * member. A process of its own: whatever hangs or is busy elsewhere on the machine, what is done
- * here takes microseconds. The loop is in
- * @quorate/fencing-gateway, watchdog-loop.ts.
+ * Feeds this node's watchdog for as long as the cluster confirms that the node is a member. It is a
+ * separate, small process, so that load or hangs in other services do not delay it. The loop is in
+ * libs/watchdog/src/watchdog-loop.ts.
  */
 import { randomUUID } from "node:crypto";
 import { uptime } from "node:os";
@@ -15,18 +14,18 @@ export interface WatchdogServiceOptions {
   readonly leaseMs: number;
   readonly timeoutMs: number;
   readonly device: WatchdogDevice;
-  /** Asks the policy-engine of this node. Rejects when there is no answer in time. */
+  /** Queries this node's policy-engine. Rejects on a timeout. */
   readonly ask: (session: string, noticeRequest: WatchdogNoticeRequest) => Promise<WatchdogVerdict>;
   readonly log: Logger;
-  /** Default: time since the boot, in which the time that a machine was suspended counts. */
+  /** Default: the time since boot, including time spent suspended. */
   readonly nowMs?: () => number;
 }
 
 export interface WatchdogService {
   start(): void;
   /**
-   * Disarms it if the node has left the cluster. Else the machine is reset, unless this service is
-   * back before the device has waited long enough.
+   * Disarms the device if the node has left the cluster. Otherwise the machine is reset, unless
+   * this service restarts within the device's timeout.
    */
   close(): Promise<void>;
 }
@@ -55,7 +54,7 @@ export function createWatchdogService(options: WatchdogServiceOptions): Watchdog
       },
       ask: (noticeRequest, onVerdict) =>
         void ask(session, noticeRequest).then(onVerdict, (error: unknown) =>
-          log.debug({ why: reasonOf(error) }, "no answer whether this node may live on"),
+          log.debug({ why: reasonOf(error) }, "the lease request got no answer"),
         ),
     },
   );
@@ -70,14 +69,14 @@ export function createWatchdogService(options: WatchdogServiceOptions): Watchdog
       };
       const wasArmed = loop.isArmed;
       await waitWhile(() => loop.mayDisarm(startMs));
-      // The next question tells the cluster that the device is closed
+      // The next query reports to the cluster that the device is closed
       const endMs = nowMs();
       await waitWhile(() => wasArmed && !loop.isArmed && !loop.hasAnswerSince(endMs));
       loop.stop();
       if (!loop.isArmed) return;
       const message =
-        "the watchdog goes on, because this node has not left the cluster: the machine is reset " +
-        "unless this service is back in time";
+        "the watchdog stays armed because this node has not left the cluster: it will reset " +
+        "the machine unless this service restarts in time";
       log.warn({ timeoutMs }, message);
     },
   };

@@ -8,7 +8,7 @@ import { ProblemReporter } from "./problem-reporter.ts";
 import type { TaskContext } from "./task-context.ts";
 
 export interface BackgroundPorts {
-  /** Returns what is wrong with this node now. */
+  /** Returns this node's current findings, such as a full disk. */
   readonly findOwnProblems: () => readonly Finding[];
   readonly deviceChecks: DeviceCheckPorts;
   readonly networkFile: NetworkFilePorts;

@@ -11,7 +11,7 @@ const CIB = `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_
 
 const SETTLED_MS = 20_000;
 
-/** A node with the log of a cluster of two; `dc` leads it. */
+/** Node a of a two-node cluster whose DC is `dc`. */
 function bench(dc: string, intervalMs = 60_000) {
   const parsed = parseCib(CIB);
   if (!parsed.ok) throw new Error("the document is valid");
@@ -36,14 +36,14 @@ function bench(dc: string, intervalMs = 60_000) {
   return { asked, submitted, pass };
 }
 
-test("the DC reads the power of each node by another, and the log keeps the proof", () => {
+test("the DC checks each node's power through another node and records the result", () => {
   const { asked, submitted, pass } = bench("a");
   pass(SETTLED_MS);
   expect(asked).toEqual(["status of a by b", "status of b by a"]);
   expect(submitted).toEqual(["a proven=1010", "b proven=1012"]);
 });
 
-test("no other node asks, nor the DC when it is told not to", () => {
+test("nothing is checked on a follower, or when checks are disabled", () => {
   for (const { asked, pass } of [bench("b"), bench("a", 0)]) {
     pass(SETTLED_MS);
     expect(asked).toEqual([]);

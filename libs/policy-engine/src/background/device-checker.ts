@@ -1,6 +1,6 @@
 /**
- * Checks the fence devices periodically while this node is the DC, one at a time.
- * check-schedule.ts decides which is due, and what an answer changes.
+ * Checks the fence devices periodically while this node is the DC, one at a time. check-schedule.ts
+ * decides which check is due and what to record.
  */
 import type { NodeName } from "@quorate/core";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";

@@ -14,7 +14,7 @@ import type { StoredDocument } from "@quorate/replica";
 import type { TaskContext } from "./task-context.ts";
 
 export interface NetworkFilePorts {
-  /** Gives null if the addresses are to stay in each node's quorate.yaml. */
+  /** Passes null to `onRead` if the addresses should stay in each node's quorate.yaml. */
   readInitial(onRead: (failure: unknown, network: ClusterNetwork | null) => void): void;
   write(network: ClusterNetwork, written: Written): void;
 }

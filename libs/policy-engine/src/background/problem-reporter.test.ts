@@ -1,4 +1,4 @@
-/** Three nodes with one log: what is wrong with one of them, all know, and the DC tells it once. */
+/** Three nodes share one log. All of them see each problem, and the DC announces it once. */
 import { parseCib } from "@quorate/cib";
 import { type Command, type CommandOutcome, applyCommand, createReplica } from "@quorate/replica";
 import type { Finding } from "@quorate/core";
@@ -60,7 +60,7 @@ function cluster() {
     find: (node: string, findings: readonly Finding[]): void => void found.set(node, findings),
     decide: (node: string, findings: readonly Finding[]): void =>
       reporters.get(node)!.onDecision(findings),
-    /** What each node knows afterwards. */
+    /** Advances time, then returns the problems that each node knows of. */
     pass: (seconds: number) => {
       for (let second = 0; second < seconds; second += 1) {
         clock.nowMs += 1_000;
@@ -71,7 +71,7 @@ function cluster() {
   };
 }
 
-test("a full disk of one node: all know it, one event when it begins and one when it ends", () => {
+test("a full disk is visible on all nodes, with one event at its start and one at its end", () => {
   const { events, find, decide, pass } = cluster();
   decide("a", []);
   expect(pass(5)).toEqual([[], [], []]);
@@ -80,10 +80,12 @@ test("a full disk of one node: all know it, one event when it begins and one whe
   expect(events).toEqual([`cluster.problem: ${FULL.text}`]);
   find("b", []);
   expect(pass(30)).toEqual([[], [], []]);
-  expect(events.slice(1)).toEqual([expect.stringMatching(/^cluster.problem-ended: Over after /)]);
+  expect(events.slice(1)).toEqual([
+    expect.stringMatching(/^cluster.problem-ended: Resolved after /),
+  ]);
 });
 
-test("a new DC goes on: nothing is told twice, and the end is told", () => {
+test("a new DC does not repeat announcements, and announces the end of a problem", () => {
   const { events, lead, find, decide, pass } = cluster();
   find("b", [FULL]);
   decide("a", [STOPPED]);
@@ -95,7 +97,9 @@ test("a new DC goes on: nothing is told twice, and the end is told", () => {
   expect(events).toHaveLength(2);
   decide("c", []);
   expect(pass(30)).toEqual(NAMES.map(() => [FULL.text]));
-  expect(events.slice(2)).toEqual([expect.stringContaining("Over after 77 s: web is stopped")]);
+  expect(events.slice(2)).toEqual([
+    expect.stringContaining("Resolved after 77 s. The problem was: web is stopped"),
+  ]);
 });
 
 const banned = (resource: string): Finding => ({
@@ -111,7 +115,7 @@ const stopped = (resource: string): Finding => ({
   text: `${resource} is stopped`,
 });
 const ended = (events: readonly string[]): string[] =>
-  events.flatMap((event) => /Over after .*?: (.*)/.exec(event)?.[1] ?? []);
+  events.flatMap((event) => /Resolved after .*?: (.*)/.exec(event)?.[1] ?? []);
 
 test.each([
   { name: "a ban becomes an outage", first: banned("db"), worse: stopped("db") },
@@ -163,7 +167,7 @@ test("a ban that outlasts the outage is one problem, and is shown again", () => 
   expect([events.length, ended(events)]).toEqual([3, ["db is stopped"]]);
 });
 
-test("the problem of a node is not over because the node is lost", () => {
+test("losing a node does not resolve its problems", () => {
   const { events, apply, lead, decide, pass } = cluster();
   const health = { ...FULL, kind: "node-health", text: "The health of b is red" };
   decide("a", [health]);

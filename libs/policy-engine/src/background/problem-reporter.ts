@@ -40,7 +40,7 @@ export class ProblemReporter {
   #own: readonly Problem[] = [];
   /** From this DC's last decision. Null before the first: the resources' state is unknown. */
   #schedulerFindings: readonly Finding[] | null = null;
-  /** By problem key: findings since the last tick that the next decision may no longer have. */
+  /** Short-lived findings since the last tick, by problem key. The next decision may omit them. */
   readonly #momentary = new Map<string, Finding>();
   #dc: DcState | null = null;
   #wasDcAtMs: MonotonicMs;

@@ -1,4 +1,6 @@
-/** What a background task reads from the engine, and how it writes to the log. */
+/**
+ * The engine state that background tasks read, and the function with which they write to the log.
+ */
 import type { Log, NodeName, Time, Timers } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";

@@ -18,7 +18,7 @@ function starting(
   return new Bootstrap({ node, voters: VOTERS, configHash, identity, hash });
 }
 
-/** Hellos of all to all, in rounds, until nobody has more to say. */
+/** Exchanges hellos between all nodes for enough rounds to finish bootstrapping. */
 function meet(nodes: readonly Bootstrap[]): void {
   for (let round = 0; round < 3; round++) {
     for (const node of nodes) {
@@ -30,7 +30,7 @@ function meet(nodes: readonly Bootstrap[]): void {
   }
 }
 
-test("all with empty stores: every node makes the same cluster", () => {
+test("nodes with empty stores all bootstrap the same cluster", () => {
   const nodes = VOTERS.map((node) => starting(node));
   meet(nodes);
   const uuids = new Set(nodes.map(({ clusterUuid }) => clusterUuid));
@@ -43,10 +43,10 @@ test("a majority is not enough for the first start", () => {
   const nodes = [starting("a"), starting("b")];
   meet(nodes);
   expect(nodes[0]!.clusterUuid).toBeNull();
-  expect(nodes[0]!.step()).toEqual({ kind: "waiting", why: "first start: not heard yet: c" });
+  expect(nodes[0]!.step()).toEqual({ kind: "waiting", why: "first start: waiting for c" });
 });
 
-test("different configurations never make a cluster, and the nodes are named", () => {
+test("nodes with different configurations do not bootstrap, and the reason names them", () => {
   const nodes = [starting("a"), starting("b", EMPTY("b"), "other"), starting("c")];
   meet(nodes);
   expect(nodes.map(({ clusterUuid }) => clusterUuid)).toEqual([null, null, null]);
@@ -56,7 +56,7 @@ test("different configurations never make a cluster, and the nodes are named", (
   });
 });
 
-test("one made it durable and the rest crashed before: they follow it", () => {
+test("nodes that crashed before storing the member list adopt it from the node that did", () => {
   const a = starting("a");
   const others = [starting("b"), starting("c")];
   for (const other of others) a.receive(other.hello());
@@ -64,14 +64,14 @@ test("one made it durable and the rest crashed before: they follow it", () => {
   expect(step.kind).toBe("initialise");
   if (step.kind !== "initialise") return;
   a.initialised(step.identity);
-  const restarted = [starting("b"), starting("c")]; // with the stores they had: empty, same identity
+  const restarted = [starting("b"), starting("c")]; // same empty stores, same store ids
   const joined = restarted.map((node) => node.receive(a.hello()));
   expect(
     joined.map((join) => (join.kind === "initialise" ? join.identity.clusterUuid : join.kind)),
   ).toEqual([a.clusterUuid, a.clusterUuid]);
 });
 
-test("a wiped store is refused by a cluster that runs, also when it hears empty ones too", () => {
+test("a running cluster rejects a wiped store, even if other empty stores are reachable", () => {
   const nodes = VOTERS.map((node) => starting(node));
   meet(nodes);
   const wiped = starting("c", { storeId: "store-new", clusterUuid: null, roster: null });
@@ -79,12 +79,12 @@ test("a wiped store is refused by a cluster that runs, also when it hears empty 
   const step = wiped.receive(nodes[1]!.hello());
   expect(step).toMatchObject({
     kind: "refused",
-    why: expect.stringContaining("another store of c"),
+    why: expect.stringContaining("a different store for c"),
   });
   expect(wiped.clusterUuid).toBeNull();
 });
 
-test("of who is not configured only its cluster counts, and who runs has nothing to do", () => {
+test("an unlisted peer matters only if it belongs to a cluster; a running node ignores hellos", () => {
   const stranger: Hello = {
     node: "x",
     storeId: "store-x",
@@ -108,12 +108,12 @@ test("of who is not configured only its cluster counts, and who runs has nothing
   const running = starting("a", { storeId: "store-a", clusterUuid: "#1", roster: {} });
   expect(running.receive({ ...stranger, node: "b" })).toEqual({
     kind: "waiting",
-    why: "the cluster runs",
+    why: "the cluster is already running",
   });
   expect(running.hello().initialised).toBe(true);
 });
 
-test("an empty store with a shortened list founds nothing beside nodes that it hears", () => {
+test("an empty store with a shortened node list does not bootstrap while other nodes are reachable", () => {
   const alone = new Bootstrap({
     node: "c",
     voters: ["c"],
@@ -125,12 +125,12 @@ test("an empty store with a shortened list founds nothing beside nodes that it h
   const step = alone.step({ strangers: ["a", "b"], listened: true });
   expect(step).toMatchObject({
     kind: "waiting",
-    why: expect.stringContaining("a, b can be heard too"),
+    why: expect.stringContaining("found a, b on the network"),
   });
   expect(alone.step({ strangers: [], listened: true }).kind).toBe("initialise");
 });
 
-test("who crashed before it had the roster gets it from the others, whatever its list says now", () => {
+test("a node that missed the bootstrap adopts the member list despite a different configuration", () => {
   const nodes = VOTERS.map((node) => starting(node));
   meet(nodes);
   const late = new Bootstrap({
@@ -148,7 +148,7 @@ test("who crashed before it had the roster gets it from the others, whatever its
   });
 });
 
-test("of two clusters a store joins the one that knows it", () => {
+test("given two clusters, a store joins the one that lists it", () => {
   const nodes = VOTERS.map((node) => starting(node));
   meet(nodes);
   const c = starting("c");
@@ -162,7 +162,7 @@ test("of two clusters a store joins the one that knows it", () => {
   });
   expect(c.step()).toMatchObject({
     kind: "refused",
-    why: expect.stringContaining("the cluster exists without it"),
+    why: expect.stringContaining("is not a member of the existing cluster"),
   });
   expect(c.receive(nodes[1]!.hello()).kind).toBe("initialise");
 });

@@ -1,9 +1,10 @@
 /**
- * Starting a cluster for the first time without ever starting two. Every store draws an identity
- * when it is made. A voter takes part in elections only when its identity is in the roster, and the
- * roster is fixed when all configured voters were heard with empty stores and the same
- * configuration. A store that was wiped has a new identity, is not in the roster, and so can never
- * vote twice in one term. Source: decision D1.
+ * Bootstraps a cluster, and makes sure that two are never created.
+ *
+ * Every store gets a random id when it is created. The member list (`roster`) is fixed once all
+ * configured voters have reported an empty store and the same configuration, and only listed store
+ * ids may vote. A wiped store has a new id, so it can never vote twice in one term. Source:
+ * decision D1.
  */
 import { FEATURE_LEVEL, FIRST_LEVEL, type NodeName } from "@quorate/core";
 import { joinAdvice } from "./join-advice.ts";
@@ -11,16 +12,16 @@ import type { Hello, StoredIdentity } from "../io/store-identity.ts";
 
 export type BootstrapStep =
   | { readonly kind: "waiting"; readonly why: string }
-  /** Make this durable, then start. */
+  /** The caller must persist this identity, then start. */
   | { readonly kind: "initialise"; readonly identity: StoredIdentity }
-  /** `roster`: of the cluster that refuses this store. */
+  /** `roster` is the member list of the cluster that rejected this store. */
   | { readonly kind: "refused"; readonly why: string; readonly roster: StoredIdentity["roster"] };
 
-/** Who else is there while there is no cluster here. */
+/** The peers that this node has discovered before it belongs to a cluster. */
 export interface DiscoveredPeers {
-  /** Nodes of this cluster's name that the list does not have. */
+  /** Reachable nodes that use the same cluster name but are not in the configured list. */
   readonly strangers: readonly NodeName[];
-  /** It has listened for long enough to hear whoever is there. */
+  /** True once this node has listened long enough to have seen every running peer. */
   readonly listened: boolean;
 }
 
@@ -34,7 +35,7 @@ export class Bootstrap {
   #identity: StoredIdentity;
   readonly #hellos = new Map<NodeName, Hello>();
 
-  /** `hash`: any stable digest; names the cluster after its roster. */
+  /** `hash` may be any stable digest. It derives the cluster's UUID from the member list. */
   constructor(options: {
     node: NodeName;
     voters: readonly NodeName[];
@@ -53,7 +54,7 @@ export class Bootstrap {
     return this.#identity.clusterUuid;
   }
 
-  /** What all nodes knew when they made the cluster. */
+  /** The highest feature level that all nodes supported at bootstrap. */
   get foundingLevel(): number {
     return this.#identity.foundingLevel ?? FIRST_LEVEL;
   }
@@ -79,14 +80,14 @@ export class Bootstrap {
     return this.#identity;
   }
 
-  /** The identity was made durable. */
+  /** Call after the identity has been persisted. */
   initialised(identity: StoredIdentity): void {
     this.#identity = identity;
   }
 
   /**
-   * Takes a hello of another node and says what follows. Nothing once the cluster runs here. Of a
-   * node that is not listed counts only which cluster it belongs to.
+   * Records a peer's hello and returns the next step. A hello from an unlisted node is ignored
+   * unless that node already belongs to a cluster.
    */
   receive(hello: Hello): BootstrapStep {
     const counts = hello.initialised || this.#voters.includes(hello.node);
@@ -95,22 +96,23 @@ export class Bootstrap {
   }
 
   step({ strangers, listened }: DiscoveredPeers = NO_OTHER_PEERS): BootstrapStep {
-    if (this.#identity.clusterUuid !== null) return { kind: "waiting", why: "the cluster runs" };
+    if (this.#identity.clusterUuid !== null)
+      return { kind: "waiting", why: "the cluster is already running" };
     const running = [...this.#hellos.values()].filter(({ initialised }) => initialised);
     const [found] = running;
     if (found !== undefined) return this.#join(running.find((hello) => this.#isIn(hello)) ?? found);
     const missing = this.#voters.filter((node) => node !== this.#node && !this.#hellos.has(node));
     if (missing.length > 0)
-      return { kind: "waiting", why: `first start: not heard yet: ${missing.join(", ")}` };
+      return { kind: "waiting", why: `first start: waiting for ${missing.join(", ")}` };
     const other = [...this.#hellos.values()]
       .filter(({ configHash }) => configHash !== this.#configHash)
       .map(({ node }) => node);
     if (other.length > 0)
       return {
         kind: "waiting",
-        why: `first start: another node list or cluster name on ${other.sort().join(", ")}; make the configurations equal`,
+        why: `first start: the node list or cluster name differs on ${other.sort().join(", ")}; make quorate.yaml agree on all nodes`,
       };
-    // An empty store and a shortened list would make a second cluster beside the real one
+    // An empty store with a shortened node list would create a second cluster beside the real one
     if (strangers.length > 0) return { kind: "waiting", why: unlisted(strangers) };
     if (!listened) return { kind: "waiting", why: "first start: listening for other nodes" };
     const roster: Record<NodeName, string> = {};
@@ -129,10 +131,7 @@ export class Bootstrap {
     return roster?.[this.#node] === storeId || learners?.[this.#node] === storeId;
   }
 
-  /**
-   * Somebody fixed the roster already; this store belongs to the cluster only if its identity
-   * stands there.
-   */
+  /** Joins an existing cluster, provided that its member list contains this store's id. */
   #join(running: Hello): BootstrapStep {
     const { roster, clusterUuid, foundingLevel, learners, changedAt, founders } = running;
     if (roster !== null && this.#isIn(running)) {
@@ -166,22 +165,22 @@ export class Bootstrap {
 
 function refusal(node: NodeName): string {
   return [
-    `${node} takes no part in decisions: the cluster exists, and knows another store of ${node}.`,
-    "This one is empty or was replaced, and has forgotten what it promised the others.",
-    `Put the data directory back that ${node} had last, but no older copy.`,
-    `If it is lost, run on another node: quorate node replace ${node}`,
+    `${node} cannot vote: the cluster knows a different store for ${node}.`,
+    "This store is empty or was replaced, so its earlier votes and log entries are lost.",
+    `Restore the data directory that ${node} last used (not an older copy).`,
+    `If it is gone, run on another node: quorate node replace ${node}`,
   ].join(" ");
 }
 
 function unlisted(strangers: readonly NodeName[]): string {
   const names = strangers.join(", ");
   return (
-    `first start: ${names} can be heard too, and \`nodes\` in quorate.yaml lacks them. No cluster ` +
-    "is made beside another: write all nodes there, the same on each of them. Who is not to belong " +
-    "to this cluster must be stopped, or have another cluster name"
+    `first start: found ${names} on the network, but not under \`nodes\` in quorate.yaml. ` +
+    "Refusing to create a second cluster. List the same nodes in quorate.yaml everywhere, " +
+    "and stop any node that does not belong or give it another cluster name"
   );
 }
 
 function unknown(node: NodeName): string {
-  return `${node} takes no part: the cluster exists without it. To add it, ${joinAdvice(node)}`;
+  return `${node} is not a member of the existing cluster. To add it, ${joinAdvice(node)}`;
 }

@@ -1,4 +1,7 @@
-/** What a store does that belongs to no cluster: it looks for one, or founds it with the others. */
+/**
+ * Drives a store that belongs to no cluster yet: it finds an existing cluster, or bootstraps a new
+ * one with its peers.
+ */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { EngineConfig } from "../io/engine-config.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
@@ -9,7 +12,7 @@ import type { LocalStore } from "./local-store.ts";
 import { unlistedNodes } from "./voters.ts";
 
 export interface ClusterDiscoveryOptions {
-  /** Its `voters` change when the configuration lists other nodes. */
+  /** `voters` is updated in place when the configured node list changes. */
   readonly config: Pick<EngineConfig, "node" | "voters" | "bootstrapListenMs" | "helloIntervalMs">;
   readonly store: LocalStore;
   readonly observations: Readonly<LocalObservations>;
@@ -26,23 +29,23 @@ export class ClusterDiscovery {
     this.#options = options;
   }
 
-  /** Why there is no cluster for this store yet. */
+  /** The reason why this store has not joined a cluster yet. */
   get why(): string {
     return this.#why;
   }
 
-  /** A cluster is there, and does not take it. */
+  /** True if a cluster exists and has rejected this store. */
   get isRefused(): boolean {
     return this.#isRefused;
   }
 
-  /** Membership has listened for long enough to know who is there. */
+  /** True once the membership service has listened long enough to know all running peers. */
   hasListened(nowMs: MonotonicMs): boolean {
     const { bootstrapListenMs = 0 } = this.#options.config;
     return bootstrapListenMs === 0 || (this.#listenedMs(nowMs) ?? -1) >= bootstrapListenMs;
   }
 
-  /** Gives what is stored when it belongs to a cluster from now on. */
+  /** Returns the persisted identity if the store has just joined a cluster, otherwise null. */
   tick(nowMs: MonotonicMs): StoredIdentity | null {
     const { store, out } = this.#options;
     this.#sayHello(nowMs);
@@ -60,7 +63,7 @@ export class ClusterDiscovery {
     return null;
   }
 
-  /** Whoever is heard may know a cluster that this node belongs to, though its list is wrong. */
+  /** Greets every reachable peer: one may know our cluster even if our node list is wrong. */
   #sayHello(nowMs: MonotonicMs): void {
     const { config, store } = this.#options;
     if (nowMs - this.#helloAtMs < config.helloIntervalMs) return;

@@ -1,4 +1,4 @@
-/** A list of nodes that was edited after the cluster was made changes no vote. */
+/** Editing the configured node list after bootstrap does not change who votes. */
 import { emptyCib } from "@quorate/cib";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { expect, test } from "vitest";
@@ -67,7 +67,7 @@ function engineOf(listed: readonly string[], identity: StoredIdentity): Engine {
   });
 }
 
-/** All effects of this time alone, with what membership says at each tick. */
+/** Runs the engine without peers, sending `report` at each tick, and returns all effects. */
 function run(engine: Engine, { ms, report }: { ms: number; report: MembershipReport | null }) {
   const effects: EngineEffect[] = [];
   for (let nowMs = 0; nowMs <= ms; nowMs += TICK_MS) {
@@ -83,7 +83,7 @@ const warnings = (effects: readonly EngineEffect[]): string[] =>
     effect.kind === "log" && effect.level === "warn" ? effect.message : [],
   );
 
-test("alone in its list, a voter of three does not lead, and says what is wrong", () => {
+test("one of three voters does not lead even if it lists only itself, and logs a warning", () => {
   const engine = engineOf(["c"], MADE);
   const effects = run(engine, { ms: 20_000, report: REPORT });
   expect(engine.raftStatus.role).not.toBe("leader");
@@ -93,30 +93,30 @@ test("alone in its list, a voter of three does not lead, and says what is wrong"
   ]);
   expect(warnings(effects)).toEqual([engine.electorate.listWarning]);
   expect(engine.electorate.listWarning).toContain("lacks a, b");
-  // The list may be mended while all runs, and that of the cluster is ahead of a node that joins
+  // The list can be fixed at runtime, and the cluster's own list may name a node that is joining
   const list = (voters: string[], isOfCluster = false): string => {
     engine.list({ voters, witnesses: [], isOfCluster });
     return engine.electorate.listWarning;
   };
-  expect(list(["a", "b", "c", "d"])).toContain("has d, not of this cluster");
+  expect(list(["a", "b", "c", "d"])).toContain("lists non-members (d)");
   expect([list(["a", "b", "c", "d"], true), list(["c", "b", "a"])]).toEqual(["", ""]);
 });
 
-test("an empty store founds no cluster beside others, nor before it could hear them", () => {
+test("an empty store does not bootstrap near unlisted peers, or before it has listened for them", () => {
   const founded = (report: MembershipReport | null, ms: number): boolean => {
     const engine = engineOf(["c"], EMPTY);
     run(engine, { ms, report });
     return engine.clusterUuid !== null;
   };
   expect(founded({ ...REPORT, strangers: ["a", "b"] }, 60_000)).toBe(false);
-  // Membership still has the roster of the store that was lost
+  // The membership service still has the member list from the lost store
   expect(founded({ ...REPORT, peers: [PEER] }, 60_000)).toBe(false);
   expect(founded(null, 60_000)).toBe(false);
   expect(founded(REPORT, 2_500)).toBe(false);
   expect(founded(REPORT, 3_500)).toBe(true);
 });
 
-test("a refused store has no vote, and membership learns who has one", () => {
+test("a rejected store cannot vote, and the membership service gets the real member list", () => {
   const engine = engineOf(["a", "b", "c"], EMPTY);
   const hello = {
     node: "a",
@@ -134,5 +134,5 @@ test("a refused store has no vote, and membership learns who has one", () => {
   const eventLog = run(engine, { ms: 500, report: REPORT }).filter(({ kind }) => kind === "roster");
   expect(eventLog).toEqual([{ kind: "roster", names: ["a", "b", "c"], learners: [] }]);
   expect(engine.clusterUuid).toBeNull();
-  expect(engine.bootstrapWhy).toContain("another store of c");
+  expect(engine.bootstrapWhy).toContain("a different store for c");
 });

@@ -63,7 +63,7 @@ export class LeaseQuorum {
     this.#countGrants();
   }
 
-  /** Changes nothing that is stored, so it may be called while a write is in progress. */
+  /** Writes nothing to the store, so it may be called while a disk write is in progress. */
   receive(packet: LeasePacket, send: SendLeasePacket): void {
     const { config, store } = this.#options;
     if (!store.agreesWith(packet)) return;

@@ -1,6 +1,6 @@
 /**
- * The store of this node among those of the others: who it is, whether it has a part in the cluster,
- * what it has promised, and what is to be on its disk.
+ * This node's store as a member of the cluster: its identity, its member list, its write counter,
+ * and the changes that must be persisted.
  */
 import { FEATURE_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { HardState, Ready } from "@quorate/raft";
@@ -47,7 +47,7 @@ export class LocalStore {
   readonly #out: StepOutput;
   readonly #writeCounter: WriteCounter;
   #saved: HardState;
-  /** Newer than `#saved` by its commit index only. */
+  /** A hard state that differs from `#saved` only in its commit index. */
   #unsaved: HardState | null = null;
 
   constructor({ config, stored, hash, out }: LocalStoreOptions) {
@@ -67,30 +67,30 @@ export class LocalStore {
     return this.bootstrap.identity;
   }
 
-  /** Null: it belongs to no cluster yet. */
+  /** Null until this store belongs to a cluster. */
   get clusterUuid(): string | null {
     return this.bootstrap.clusterUuid;
   }
 
-  /** This store is a member, as far as is known here. */
+  /** True if the local member list contains this store. */
   get isMember(): boolean {
     const { identity } = this;
     return membersOf(identity)?.[this.#node]?.storeId === identity.storeId;
   }
 
-  /** Why a store that belonged to the cluster has no part in it any more; "" when it has. */
+  /** Explains that this store was removed from the cluster. Empty while it is a member. */
   get removedWhy(): string {
     return this.isMember ? "" : removedText(this.#node);
   }
 
-  // What is on its disk.
+  // Persistence.
 
   persist(change: Change): void {
     const promises = this.#writeCounter.withOneMore();
     this.#out.effect({ kind: "persist", ...NOTHING_TO_STORE, ...change, promises });
   }
 
-  /** What it has heard of the promises of others, from time to time. */
+  /** Periodically persists the write counts received from peers. */
   persistPeerCounts(nowMs: MonotonicMs): void {
     if (!this.#writeCounter.isDue(nowMs)) return;
     const promises = this.#writeCounter.toStore();
@@ -98,8 +98,8 @@ export class LocalStore {
   }
 
   /**
-   * What Raft wants there. A commit index alone need not be durable (see @quorate/raft): it is
-   * written with the next thing that must be.
+   * Persists Raft's output. A changed commit index alone need not be durable (see the raft
+   * package), so it is saved with the next required write.
    */
   persistReady({ hardState, install, append, forget }: Ready): void {
     const isVital =
@@ -116,9 +116,12 @@ export class LocalStore {
     }
   }
 
-  // Who belongs to the cluster.
+  // The member list.
 
-  /** Where this store is refused the node has no vote, and may run resources all the same. */
+  /**
+   * Updates the known members and passes them to the membership service. A node whose store was
+   * rejected cannot vote, but may still run resources.
+   */
   learn(known: KnownMembers): void {
     const { electorate } = this;
     if (!electorate.learn(known) || electorate.roster === null) return;
@@ -127,8 +130,8 @@ export class LocalStore {
   }
 
   /**
-   * An entry or a snapshot has changed the members: they hold from here on. Stored at once, with
-   * the commit index: after a restart this node must not go back to members that are gone.
+   * Applies a member list from a log entry or a snapshot. It is persisted at once, with the commit
+   * index, so that a restart cannot bring back removed members.
    */
   applyMemberList(roster: Roster | null): void {
     const { identity } = this;
@@ -140,7 +143,7 @@ export class LocalStore {
     this.persist({ hardState: this.#saved, identity: next });
     this.learn(next);
     const { voters, learners } = this.electorate;
-    // What a leader knows of the log in an old store must not count for the new one
+    // Remove replaced members first, so that the leader resets their replication progress
     const isSame = (name: NodeName): boolean => !hasNewStore(name, identity, next);
     const kept = { voters: voters.filter(isSame), learners: learners.filter(isSame) };
     for (const members of [kept, { voters, learners }])
@@ -149,8 +152,8 @@ export class LocalStore {
   }
 
   /**
-   * True: the cluster goes on without this store. That is kept, or those that were cut off together
-   * would make a majority again after their next start.
+   * Returns true if the hello shows that this store was removed from the cluster. The removal is
+   * persisted: otherwise nodes that were removed together could form a majority after a restart.
    */
   isRemovedBy(hello: Hello): boolean {
     const { identity } = this;
@@ -169,17 +172,14 @@ export class LocalStore {
     return true;
   }
 
-  /**
-   * A store of version 0.1.0 does not say with whom its log begins: until the first change that
-   * are the voters.
-   */
+  /** Version 0.1.0 did not store the founders. Until the first change, they are the voters. */
   #identityWith(roster: Roster): StoredIdentity {
     const { identity } = this;
     const founders = identity.founders ?? this.electorate.voters;
     return withRoster({ ...identity, founders }, roster);
   }
 
-  // What it says of itself, and what others say of theirs.
+  // Packet headers, sent and received.
 
   head(clusterId: string, to: NodeName): Head {
     const { storeId, changedAt } = this.identity;
@@ -200,7 +200,7 @@ export class LocalStore {
     this.#out.send(to, { ...this.head(this.#cluster, to), kind: "hello", hello });
   }
 
-  /** Version 0.1.0 does not tell its store: then the name has to do. */
+  /** Classifies the sender's store. Version 0.1.0 sends no store id, so its name is trusted. */
   senderStoreOf(packet: Packet): SenderStore {
     const known = membersOf(this.identity)?.[senderOf(packet)]?.storeId;
     const { storeId = known } = packet.kind === "hello" ? packet.hello : packet;
@@ -236,21 +236,24 @@ export class LocalStore {
   }
 
   /**
-   * False: the sender has promised more than this packet knows. It is late, or its store is old,
-   * which the answer tells.
+   * Records the sender's write count. Returns false if an earlier packet had a higher count, which
+   * means that this packet is delayed or the sender's store is stale.
    */
   observeWriteCount({ storeId, promises }: Packet, nowMs: MonotonicMs): boolean {
     if (storeId === undefined || promises === undefined) return true;
     return this.#writeCounter.observe({ storeId, count: promises }, nowMs);
   }
 
-  /** Another node knows more of this store's promises than the store does. */
+  /** Marks this store as stale if a peer has seen a higher write count than the store holds. */
   checkRememberedCount(remembered: StoreCount | undefined): void {
     const isOwn = remembered?.storeId === this.identity.storeId;
     if (isOwn && remembered.count > this.#writeCounter.made) this.doubt(remembered.count);
   }
 
-  /** Before anything else is answered. `count`: promises that others know of. */
+  /**
+   * Marks this store as stale before Raft handles any other input. `count` is the highest write
+   * count that peers have seen from it.
+   */
   doubt(count: number): void {
     this.#writeCounter.leapOver(count);
     this.#out.raftFirst({ kind: "doubt" });
@@ -272,16 +275,16 @@ export function senderOf(packet: Packet): NodeName {
   }
 }
 
-/** Something in it was or will be told to others, and must be durable first. */
+/** True if the term, the vote or the stale mark changed. Peers may see these only once stored. */
 function mustBeDurable(before: HardState, now: HardState): boolean {
   return now.term !== before.term || now.votedFor !== before.votedFor || now.doubt !== before.doubt;
 }
 
-/** The cluster goes on without this store, or with another one under the node's name. */
+/** The message for a store that was removed from the cluster or replaced by another one. */
 function removedText(node: NodeName): string {
   return (
-    `the store of ${node} was removed from the cluster, or replaced: it takes no part. To take ${node} ` +
-    "in again, stop its policy-engine, move that service's directory away and start it. " +
+    `the store of ${node} was removed from the cluster, or replaced. To rejoin, stop the ` +
+    `policy-engine on ${node}, move that service's directory away and start it again. ` +
     `Then ${joinAdvice(node)}. If ${node} is still listed, run instead: quorate node replace ${node}`
   );
 }

@@ -1,9 +1,10 @@
 /**
- * The Raft log, its hard state, the snapshot before it and the store's identity, as records. What
- * belongs together is one batch: a truncation and the entries that replace it, a leader's snapshot
- * and the end of the log that it replaces. Snapshots of this node's own are written in parts, so
- * that votes and entries need not wait for a large one; it counts from the last batch on. The store
- * knows its file, and so finds out that it is a copy, which may have forgotten promises.
+ * Stores the Raft log, hard state, snapshot and store identity as key-value records.
+ *
+ * Related changes form one atomic batch: a truncation with its replacement entries, or a leader's
+ * snapshot with the removal of the log. Local snapshots are written in parts so that a large one
+ * does not delay votes and entries; a snapshot takes effect with its last batch. The store also
+ * records a fingerprint of its file, to detect that it is a copy and may be stale.
  */
 import { type LogIndex, QuorateError, type Written } from "@quorate/core";
 import type { Entry, HardState, Snapshot } from "@quorate/raft";
@@ -18,11 +19,11 @@ export type RecordChange =
 export interface RecordStore {
   /** @throws QuorateError QUORATE_STORE_CORRUPT when its checksum differs. */
   get(key: string): Uint8Array | null;
-  /** Records whose key begins with `prefix`, in order. Throws like `get`. */
+  /** Returns the records whose key begins with `prefix`, in order. Throws like `get`. */
   range(prefix: string): Iterable<[key: string, value: Uint8Array]>;
-  /** Whether so much more can be written. */
+  /** True if `bytes` more can be written. */
   hasRoom(bytes: number): boolean;
-  /** One atomic batch, after those before it. */
+  /** Writes one atomic batch. Batches are applied in call order. */
   write(batch: readonly RecordChange[], written: Written): void;
 }
 
@@ -36,10 +37,10 @@ export interface LogStoreOptions {
     readonly encodeText: (text: string) => Uint8Array;
     readonly decodeText: (record: Uint8Array) => string;
   };
-  /** What tells its file from a copy; null: that is not known. */
+  /** Returns a fingerprint that distinguishes the store's file from a copy, or null if unknown. */
   readonly place: () => string | null;
   readonly newStoreId: () => string;
-  /** Added to what is said of a damage. */
+  /** Appended to error messages about corruption. */
   readonly advice: string;
 }
 
@@ -63,7 +64,7 @@ const NO_SNAPSHOT: SnapshotHead = { index: 0, term: 0, parts: 0 };
 export class LogStore {
   readonly #options: LogStoreOptions;
   readonly #records: RecordStore;
-  /** The log is what lies between; empty when `#first` is greater. */
+  /** The log holds the entries `#first` to `#last`. It is empty if `#first` is greater. */
   #first = 1;
   #last = 0;
   #head = NO_SNAPSHOT;
@@ -75,13 +76,13 @@ export class LogStore {
     this.#records = options.records;
   }
 
-  /** Whether something was committed; nothing is written to find out. */
+  /** True if any entry was ever committed. Writes nothing. */
   hasHistory(): boolean {
     return this.#hardState().commit > 0 || this.#records.get(SNAPSHOT) !== null;
   }
 
   /**
-   * What was durable when the process started. A new store gets its identity here.
+   * Loads the persisted state. A new store gets its identity here.
    * @throws QuorateError QUORATE_STORE_CORRUPT
    */
   load(onLoaded: (failure: unknown, stored: EngineStored) => void): void {
@@ -131,12 +132,12 @@ export class LogStore {
     if (hardState !== null) batch.push({ put: HARD_STATE, value: encodeHardState(hardState) });
     if (identity !== null) batch.push(this.#json(IDENTITY, identity));
     batch.push(this.#json(PROMISES, promises));
-    // One in doubt says so itself from now on
+    // Once the hard state carries the stale mark, the old fingerprint is no longer needed
     if (!this.#isPlaced || hardState?.doubt !== undefined) batch.push(...this.#placeRecord());
     this.#records.write(batch, written);
   }
 
-  /** `isStored` false: there is no room for it, or something newer is there. */
+  /** Stores a local snapshot. `isStored` is false if the disk is full or a newer one exists. */
   keep(snapshot: Snapshot, onKept: (failure: unknown, isStored: boolean) => void): void {
     const next = headOf(snapshot);
     const isNewer = (): boolean => !this.#isClosed && next.index > this.#head.index;
@@ -146,7 +147,7 @@ export class LogStore {
       if (failure !== null) return onKept(failure, false);
       const part = parts.shift();
       if (part !== undefined && !this.#isClosed) return this.#records.write([part], writeOn);
-      // Meanwhile a leader's may have come
+      // A leader's snapshot may have been installed in the meantime
       if (!isNewer()) return onKept(null, false);
       const before = this.#head;
       this.#head = next;
@@ -156,7 +157,7 @@ export class LogStore {
     writeOn(null);
   }
 
-  /** No snapshot is written on. */
+  /** Abandons any snapshot that is being written. */
   close(): void {
     this.#isClosed = true;
   }
@@ -167,7 +168,9 @@ export class LogStore {
     return this.#options.codec.decodeHardState(stored);
   }
 
-  /** A copy that belongs to no cluster is another store: machines may be made from one image. */
+  /**
+   * A copy that belongs to no cluster gets a new id, since machines may be cloned from one image.
+   */
   #identity(isCopy: boolean): { identity: StoredIdentity; changes: RecordChange[] } {
     const stored = this.#text(IDENTITY);
     const known = stored === null ? null : (JSON.parse(stored) as StoredIdentity);
@@ -193,7 +196,7 @@ export class LogStore {
   }
 
   #lacksEntry(index: LogIndex): QuorateError {
-    return this.#damage(`the Raft log lacks entry ${index}`, index);
+    return this.#damage(`the Raft log is missing entry ${index}`, index);
   }
 
   #damage(what: string, index: LogIndex): QuorateError {
@@ -209,21 +212,21 @@ export class LogStore {
       const value = this.#records.get(partKey(index, part));
       if (value !== null) return value;
       throw this.#damage(
-        `the snapshot of entry ${index} lacks part ${part + 1} of ${parts}`,
+        `the snapshot at entry ${index} is missing part ${part + 1} of ${parts}`,
         index,
       );
     });
     return { index, term, data: joined(found) };
   }
 
-  /** Of a snapshot that was being written when the process ended. */
+  /** Returns removals for the parts of a snapshot whose write was interrupted. */
   #strayParts(): RecordChange[] {
     const ours = `${PARTS_PREFIX}${padded(this.#head.index)}/`;
     const keys = [...this.#records.range(PARTS_PREFIX)].map(([key]) => key);
     return keys.filter((key) => !key.startsWith(ours)).map((key) => ({ remove: key }));
   }
 
-  /** Nothing in the first moments of a file, when its place is not known yet. */
+  /** Returns no record for a file so new that its fingerprint is not available yet. */
   #placeRecord(): RecordChange[] {
     const found = this.#options.place();
     if (found === null) return [];

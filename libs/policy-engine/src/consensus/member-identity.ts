@@ -1,7 +1,7 @@
 /**
- * Who belongs to the cluster: each node with the identity of its store, and whether it votes. The
- * founding fixes the first list (bootstrap.ts), entries of the log change it (apply-members.ts).
- * A new node, and one with a new store, gets the replicated state first and votes afterwards.
+ * The member list: each node's store id, and whether it votes. Bootstrap fixes the first list
+ * (bootstrap.ts), and log entries change it (apply-members.ts). A new node, or a node with a new
+ * store, catches up as a learner before it votes.
  */
 import type { LogIndex, NodeName } from "@quorate/core";
 import type { StoredIdentity } from "../io/store-identity.ts";
@@ -9,10 +9,10 @@ import type { MemberList, Roster } from "@quorate/replica";
 
 type Listed = Pick<StoredIdentity, "roster" | "learners">;
 
-/** Lists that were made already: each packet of another node is checked against one. */
+/** A cache, because every incoming packet is checked against the member list. */
 const MEMBER_LISTS = new WeakMap<Listed, MemberList>();
 
-/** Null: this store belongs to no cluster yet. */
+/** Returns null if this store belongs to no cluster yet. */
 export function membersOf(identity: Listed): MemberList | null {
   if (identity.roster === null) return null;
   const known = MEMBER_LISTS.get(identity);
@@ -36,10 +36,7 @@ function listMembers(
   ]);
 }
 
-/**
- * What the store keeps from now on, so that a start begins with the newest list that was applied
- * here.
- */
+/** Returns the identity with the given member list, to be persisted for the next start. */
 export function withRoster(
   identity: StoredIdentity,
   { changedAt, members }: Roster,
@@ -61,20 +58,18 @@ export function hasNewStore(
   return membersOf(before)?.[node]?.storeId !== membersOf(after)?.[node]?.storeId;
 }
 
-/** What a packet says of its sender's place in the cluster. Version 0.1.0 says nothing. */
+/** The sender's identity as a packet states it. Version 0.1.0 sends only the node name. */
 export interface Sender {
   readonly node: NodeName;
   readonly storeId?: string;
   readonly changedAt?: LogIndex;
-  /**
-   * An answer counts as the word of a member; a request may come from one that is not known yet.
-   */
+  /** True for a reply. Replies must come from a known member; requests may come from a new one. */
   readonly answers: boolean;
 }
 
 /**
- * Whether a packet comes from the member that it names. The list here may be older than the
- * sender's: then a request is taken, for that is how the newer one arrives.
+ * True if the packet comes from the member that it names. A request from a sender with a newer
+ * member list is accepted too, because that is how the newer list reaches this node.
  */
 export function isFromMember(identity: StoredIdentity, sender: Sender): boolean {
   const member = membersOf(identity)?.[sender.node];

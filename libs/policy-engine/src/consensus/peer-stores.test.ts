@@ -6,7 +6,7 @@ import { type SenderStore, PeerStores, mayStillRun } from "./peer-stores.ts";
 const BOOT_MS = 100_000;
 const NOW_MS = 120_000;
 
-/** What is known of the store behind a life that was first heard at 100 s, 20 s later. */
+/** Each case classifies the store of a boot that was first seen 20 s earlier. */
 test.each<{ name: string; seen: Partial<Record<SenderStore, number>>; want: string | null }>([
   { name: "nobody has spoken", seen: {}, want: null },
   { name: "only in the last life", seen: { known: BOOT_MS - 1 }, want: null },
@@ -33,7 +33,7 @@ test.each<{ name: string; seen: Partial<Record<SenderStore, number>>; want: stri
   const boot = { node: "b", bootId: "b2" };
   const report = (atMs: number): void => stores.onReport({ peers: [boot] as never }, atMs);
   report(BOOT_MS);
-  report(BOOT_MS + 10_000); // the same life, heard again
+  report(BOOT_MS + 10_000); // the same boot, reported again
   for (const [senderStore, atMs] of Object.entries(seen))
     stores.note("b", senderStore as SenderStore, atMs);
   expect(stores.of("b", NOW_MS)).toBe(want);
@@ -53,7 +53,7 @@ test.each<{ condition: NodeCondition; heard: string | null; fencing?: false; wan
   { condition: "member", heard: "b2", want: false },
   { condition: "lost", heard: "b2", fencing: false, want: false },
 ])(
-  "$condition, and $heard is heard: it may still run: $want",
+  "$condition, with heartbeats from $heard: may still run: $want",
   ({ condition, heard, fencing, want }) => {
     const parsed = parseCib(UNFENCED);
     if (!parsed.ok) throw new Error("the document is valid");

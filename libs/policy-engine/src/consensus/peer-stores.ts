@@ -1,7 +1,7 @@
 /**
- * Which store speaks for a node in its present life. A new life proves that nothing of the last one
- * runs any more only if it is the same machine: somebody may have set up another one with its name,
- * while the old one is silent and goes on. The store that the cluster knows is what tells them
+ * Tracks which store each peer uses in its current boot. A new boot id proves that the previous
+ * boot has ended only if it comes from the same machine: someone may have set up another machine
+ * with the same name while the old one is silent but still running. The store id tells the two
  * apart.
  */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
@@ -9,12 +9,12 @@ import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 
-/** `copy`: of the known one, or the known one as it was once. */
+/** `copy` is a copy of the known store, or an earlier state of it. */
 export type SenderStore = "copy" | "known" | "other";
 
-/** Whoever waits to be taken in says so five times a second. */
+/** A store that waits to be admitted sends a hello five times a second. */
 const PRESENT_MS = 3_000;
-/** The policy-engine of a node may be heard before its first beat. */
+/** Packets from a node's policy-engine may arrive before its first heartbeat. */
 const EARLY_MS = 5_000;
 
 export class PeerStores {
@@ -37,8 +37,8 @@ export class PeerStores {
   }
 
   /**
-   * Null: none has spoken yet in this life. A copy says what it is once, and then speaks as the
-   * original.
+   * Returns null if no packet has arrived from the node's current boot. A copy identifies itself
+   * only once and then looks like the original, so it counts as `other` for the whole boot.
    */
   of(node: NodeName, nowMs: MonotonicMs): "known" | "other" | null {
     const sinceMs = this.#boots.get(node)?.sinceMs ?? nowMs;
@@ -49,26 +49,23 @@ export class PeerStores {
   }
 }
 
-/**
- * The node was lost, nobody confirmed that it is off, and `heard` is another life than the lost
- * one.
- */
+/** True if the node is lost, is not confirmed off, and `heard` is not the boot that was lost. */
 export function mayStillRun(
   { nodes, cib }: Pick<Replica, "cib" | "nodes">,
   { node, bootId: heard }: { readonly node: NodeName; readonly bootId: BootId | null },
 ): boolean {
   const { condition = "pending", bootId = null } = nodes.get(node) ?? {};
   const isOpen = condition === "lost" || condition === "fencing";
-  // Without fencing its resources have started elsewhere anyway
+  // Without fencing, its resources have already started elsewhere
   return isOpen && bootId !== null && bootId !== heard && isFencingEnabled(cib.root);
 }
 
-/** For the status, and for whoever wants to take the new machine in. */
+/** Shown in the status, and when someone tries to admit the new machine. */
 export function anotherMachineText(node: NodeName): string {
   return (
-    `${node} may be another machine now: it has another store than the cluster knows, and the machine ` +
-    `before it is not known to be off, and may still run resources. They start nowhere else until it is. ` +
-    `Switch it off (quorate fence ${node} --off). Or, when you have seen that it is off, stop the ` +
-    `services on the new one, and run on another node: quorate fence confirm ${node}`
+    `${node} may now be a different machine: its store is not the one that the cluster knows. ` +
+    "The previous machine may still run resources, so they stay down until it is known to be off. " +
+    `Power it off with \`quorate fence ${node} --off\`. If you have checked that it is off, stop ` +
+    `the services on the new machine and run on another node: quorate fence confirm ${node}`
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Raft as the engine drives it: when it ticks, campaigns and hands over, who votes in it, and what
- * becomes of proposals. What Raft decides: @quorate/raft.
+ * Drives the Raft state machine of the raft package: ticks, campaigns, leadership transfers and
+ * proposals.
  */
 import type { LogIndex, MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -23,7 +23,7 @@ export interface RaftDriverOptions {
   readonly out: StepOutput;
 }
 
-/** A Raft group of this size moves this much per message. */
+/** The largest payload of one append message. */
 const APPEND_BYTES_MAX = 192 * 1024;
 const IN_FLIGHT_MAX = 64;
 const EMPTY_STORE: StoredState = { hardState: { term: 0, votedFor: null, commit: 0 }, entries: [] };
@@ -31,7 +31,7 @@ const EMPTY_STORE: StoredState = { hardState: { term: 0, votedFor: null, commit:
 export class RaftDriver {
   readonly #options: RaftDriverOptions;
   #raft: Raft;
-  /** Proposals that Raft did not take because leadership was about to move. */
+  /** Proposals that Raft rejected because a leadership transfer was in progress. */
   #rejected: Uint8Array[] = [];
   #campaignAtMs: MonotonicMs | null = null;
 
@@ -40,7 +40,7 @@ export class RaftDriver {
     this.#raft = this.#start(options.stored);
   }
 
-  /** A cluster was just made, with another roster and an empty log. */
+  /** Restarts Raft after bootstrap, with the new member list and an empty log. */
   restart(): void {
     this.#raft = this.#start(EMPTY_STORE);
   }
@@ -67,21 +67,21 @@ export class RaftDriver {
     return ready;
   }
 
-  /** An entry of this leader. Not before what waits: reports of one executor are a sequence. */
+  /** Proposes an entry. It queues behind rejected proposals, to keep executor reports in order. */
   propose(data: Uint8Array): void {
     if (this.#rejected.length > 0) this.#rejected.push(data);
     else this.#options.out.raft({ kind: "propose", data: [data] });
   }
 
-  /** `mayCampaign` false: its word does not count now. */
+  /** With `mayCampaign` false, this node never starts an election. */
   tick(mayCampaign: boolean): void {
     const { store, out } = this.#options;
     if (store.isMember) out.raft({ kind: "tick", ...(mayCampaign ? {} : { isPassive: true }) });
   }
 
   /**
-   * The DC made them once and waits for them to be applied: a transfer that came to nothing must not
-   * lose them.
+   * Retries rejected proposals. The DC proposes each only once, so a failed leadership transfer
+   * must not lose them.
    */
   proposeAgain(isLeader: boolean): void {
     if (this.#rejected.length > 0 && isLeader)
@@ -89,7 +89,7 @@ export class RaftDriver {
     this.#rejected = [];
   }
 
-  /** The turn of this node has come. */
+  /** Starts a campaign if this node's staggered turn has come. */
   campaignIfDue(nowMs: MonotonicMs, mayCampaign: () => boolean): void {
     if (this.#campaignAtMs === null || nowMs < this.#campaignAtMs) return;
     this.#campaignAtMs = null;
@@ -101,8 +101,8 @@ export class RaftDriver {
   }
 
   /**
-   * The verdict "leader dead" makes followers campaign at once, staggered by rank among those that
-   * live. True: this node has a turn, which may have come.
+   * Schedules an early campaign when a majority suspects the leader. Live followers are staggered
+   * by rank. Returns true if a campaign was scheduled; it may already be due.
    */
   leaderMayBeDead(
     report: MembershipReport,
@@ -122,7 +122,7 @@ export class RaftDriver {
     return true;
   }
 
-  /** Leadership goes to the first of them that has everything. */
+  /** Transfers leadership to the first of `nodes` whose log is up to date. */
   transferLeadership(nodes: readonly NodeName[]): void {
     const next = nodes.find((node) => this.isUpToDate(node));
     if (next !== undefined) this.#options.out.raft({ kind: "transfer", to: next });
@@ -138,10 +138,7 @@ export class RaftDriver {
   }
 }
 
-/**
- * A witness, and who has left or is to leave, campaigns last: it would have to let another one
- * lead.
- */
+/** Witnesses and leaving nodes campaign last, because they would only hand leadership on. */
 function byRank(
   nodes: readonly NodeName[],
   { replica, witnesses }: { replica: Replica; witnesses: readonly NodeName[] },

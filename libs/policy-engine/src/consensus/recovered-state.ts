@@ -1,11 +1,12 @@
 /**
- * The store of one node as the beginning of a new cluster, after the majority of the old one was
- * lost for good. What this store knows goes on: CIB, history, fencing ledger, events.
+ * Turns one node's store into a new cluster after the majority was permanently lost. The CIB,
+ * operation history, fencing ledger and events are kept.
  *
- * Nobody knows what the lost nodes did after their last word to this one. So none of them counts as
- * off any more, whatever was known before: nothing starts until a fence device or a person says so.
- * And numbers leap: terms, because executors and gateways obey the highest authority that they have
- * seen, and indexes, because recipients tell events apart by them. Source: docs/adr/0023.
+ * The other nodes may have done anything since their last contact with this one, so all of them
+ * count as lost, even those that were fenced before. Nothing starts until a fence device or an
+ * administrator confirms that they are off. The term jumps ahead because executors and gateways
+ * obey the highest authority that they have seen. The log index jumps ahead because it identifies
+ * events. Source: docs/adr/0023.
  */
 import {
   type BootId,
@@ -27,23 +28,23 @@ import type { StoredIdentity } from "../io/store-identity.ts";
 import { membersOf, withRoster } from "./member-identity.ts";
 
 /**
- * More terms and entries than any cluster makes while one of its nodes is away; and a thousand
- * recoveries are far below 2^53.
+ * Added to the term and the log index at recovery. No cluster advances this far while a node is
+ * away, and a thousand recoveries stay far below 2^53.
  */
 export const LEAP = 1_000_000_000;
-/** Clusters that this one stems from. Their nodes are told so when they come back. */
+/** How many previous cluster UUIDs are kept, so that returning nodes learn of their removal. */
 const PREVIOUS_CLUSTERS_MAX = 16;
 
 export interface Recovery {
   readonly node: NodeName;
-  /** Of the new cluster; never used before. */
+  /** The UUID of the new cluster. It must never have been used before. */
   readonly clusterUuid: string;
-  /** Who asked for it. */
+  /** The user who requested the recovery. */
   readonly by: string;
   readonly atMs: WallMs;
 }
 
-/** Every node but this one that may belong to the cluster, sorted. */
+/** Returns all other nodes that may belong to the cluster, sorted. */
 export function nodesCutOff(
   { nodes, roster }: Pick<Replica, "nodes" | "roster">,
   node: NodeName,
@@ -52,7 +53,7 @@ export function nodesCutOff(
   return [...known].filter((name) => name !== node).sort();
 }
 
-/** Changes the replica, and gives the identity that belongs to it from then on. */
+/** Rewrites the replica in place, and returns the store's new identity. */
 export function recoverState(
   replica: Replica,
   identity: StoredIdentity,
@@ -73,7 +74,7 @@ export function recoverState(
   replica.roster = roster;
   replica.view = { id: index, dc: null, members: view, atMs };
   replica.unreached.clear();
-  // The new log begins with a snapshot, which older programs cannot read
+  // The new log begins with a snapshot, which older versions cannot read
   replica.featureLevel = Math.max(replica.featureLevel, SNAPSHOTS_LEVEL);
   replica.outbox.push({ index, ordinal: 0, ...recoveryEvent(others, recovery) });
   const former = [...(identity.former ?? []), identity.clusterUuid ?? ""].slice(
@@ -87,7 +88,8 @@ function recoveryEvent(
   { node, by, atMs }: Recovery,
 ): ReturnType<typeof draft> {
   const message =
-    `${by} made a new cluster of what ${node} has. Cut off, and not known to be off: ` +
+    `${by} recovered the cluster from the store of ${node}. Cut off and not known to be off: ` +
+    `${others.join(", ")}. Power off each one, then run \`quorate fence confirm NODE\`` +
     others.join(", ");
   const data = { by, cutOff: others.join(" ") };
   return draft("cluster.recovered", "critical", atMs, message, { node, data });
@@ -103,27 +105,27 @@ function cutOff(replica: Replica, name: NodeName, { atMs }: Recovery): void {
 }
 
 /**
- * Elsewhere a new life proves that the last one of a node is over. Of a node that was cut off it
- * may be the life of another machine, which took over the name.
+ * Normally a new boot id proves that a node's previous boot has ended. For a node that was cut off
+ * by a recovery, it may instead come from another machine with the same name.
  */
 export function mayBeAnother({ isCutOff, bootId }: NodeRecord, heard: BootId): boolean {
   return isCutOff === true && bootId !== heard;
 }
 
-/** The newest thing that this store knows of: later changes, if there were any, are not in it. */
+/** Returns the time of the newest change in this store. */
 export function newestOf({ lastChange, view, outbox, nodes }: Replica): WallMs {
   const since = [...nodes.values()].map(({ sinceMs }) => sinceMs);
   return Math.max(lastChange.atMs, view.atMs, outbox.at(-1)?.atMs ?? 0, ...since);
 }
 
-/** A hello that shows the store of a former cluster that its cluster goes on without it. */
+/** The hello fields that tell a store of a previous cluster that it is no longer a member. */
 export interface RemovalNotice {
   readonly clusterUuid: string;
   readonly learners: Readonly<Record<NodeName, string>>;
   readonly changedAt: LogIndex;
 }
 
-/** What a packet of this cluster id is answered with; null: nothing is known of that cluster. */
+/** Returns the hello fields with which to answer `clusterId`, or null for an unknown cluster. */
 export function removalNoticeFor(
   clusterId: string,
   { clusterUuid, former = [], changedAt = 0 }: StoredIdentity,

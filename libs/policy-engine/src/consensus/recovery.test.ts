@@ -1,6 +1,4 @@
-/**
- * Whole engines of which most are lost for good, and one goes on as a new cluster: docs/adr/0023.
- */
+/** Tests recovery with complete engines: most are lost, and one continues (docs/adr/0023). */
 import { attribute, emptyCib } from "@quorate/cib";
 import { describe, expect, test } from "vitest";
 import { type Command, type ReplicaState, nodeState } from "@quorate/replica";
@@ -33,15 +31,15 @@ const RULES = {
   nodeActionLimit: 4,
 };
 
-/** Nodes that reach each other, or not; executors that answer with nothing running. */
+/** Engines on a network that can be partitioned. Their executors report no running resources. */
 class TestCluster {
   nowMs = 0;
   readonly engines = new Map<string, Engine>();
   readonly disks = new Map<string, EngineStored>();
-  /** Nodes that nothing reaches; they go on for themselves. */
+  /** Nodes that keep running but are cut off from all others. */
   readonly away = new Set<string>();
   readonly answers = new Map<string, string>();
-  /** Those that start from now on know it. */
+  /** Applies to engines that start after it is changed. */
   readonly witnesses: string[] = [];
   readonly claims: { readonly from: string; readonly term: number }[] = [];
   readonly #boots = new Map<string, number>();
@@ -63,7 +61,7 @@ class TestCluster {
     this.boot(node);
   }
 
-  /** The machine starts: a new boot id. */
+  /** Starts the node with a new boot id. */
   boot(node: string): void {
     this.#boots.set(node, (this.#boots.get(node) ?? 0) + 1);
     this.start(node);
@@ -82,7 +80,7 @@ class TestCluster {
     );
   }
 
-  /** Machine and disks. */
+  /** Removes the nodes permanently. */
   destroy(...nodes: readonly string[]): void {
     for (const node of nodes) this.engines.delete(node);
   }
@@ -116,7 +114,7 @@ class TestCluster {
     while (this.engines.get(node)?.pending === true) step([]);
   }
 
-  /** What the client on `node` is told. */
+  /** Submits a command on `node` and returns the answer. */
   ask(node: string, command: object): string | undefined {
     this.#sequence += 1;
     const requestId = `q${this.#sequence}`;
@@ -226,7 +224,7 @@ const votersOf = (room: TestCluster, node: string): string => {
   return [...voters, ...learners.map((name) => `(${name})`)].join(" ");
 };
 
-/** n1 and n2 are burnt; n3 has listened for long enough. */
+/** n1 and n2 are destroyed, and n3 has listened long enough to recover. */
 function afterLoss(): TestCluster {
   const room = new TestCluster("n1", "n2", "n3");
   expect(room.ask("n3", { ...note, message: "before" })).toBe("ok");
@@ -235,8 +233,8 @@ function afterLoss(): TestCluster {
   return room;
 }
 
-describe("a new cluster of one node's store", () => {
-  test("keeps what was known, and one vote is enough", () => {
+describe("recovery from one node's store", () => {
+  test("keeps the state, and needs only one vote afterwards", () => {
     const room = afterLoss();
     const before = room.engines.get("n3")!;
     const { term } = before.raftStatus;
@@ -251,12 +249,12 @@ describe("a new cluster of one node's store", () => {
     const event = after.replica.outbox.find(({ type }) => type === "cluster.recovered");
     expect(event).toMatchObject({ index: applied + LEAP, data: { by: "root", cutOff: "n1 n2" } });
     expect(room.claims.at(-1)!.term).toBeGreaterThan(term + LEAP);
-    room.start("n3"); // once more from its disk
+    room.start("n3"); // restart from disk
     room.run(100);
     expect(room.ask("n3", { ...note, message: "later" })).toBe("ok");
   });
 
-  test("takes nobody for off, whatever was known, until somebody vouches for it", () => {
+  test("treats all other nodes as lost until they are confirmed off", () => {
     const room = afterLoss();
     const { replica: old } = room.engines.get("n3")!;
     old.nodes.set("n1", { ...old.nodes.get("n1")!, condition: "fenced" });
@@ -273,7 +271,7 @@ describe("a new cluster of one node's store", () => {
     expect(conditions(room, "n3")).toEqual(["n1 fenced", "n2 lost", "n3 member"]);
   });
 
-  test("another machine under a lost name proves nothing, and is taken in after that", () => {
+  test("admits a new machine with a lost node's name only after that node is confirmed off", () => {
     const room = afterLoss();
     room.recover("n3");
     room.run(100);
@@ -292,7 +290,7 @@ describe("a new cluster of one node's store", () => {
     expect([votersOf(room, "n3"), votersOf(room, "n1")]).toEqual(["n1 n3 (n2)", "n1 n3 (n2)"]);
   });
 
-  test("has what the store holds beyond the last word that it was committed", () => {
+  test("keeps entries that were not known to be committed", () => {
     const room = new TestCluster("n1", "n2", "n3");
     const [leader = ""] = room.leaders;
     for (const name of ["n1", "n2", "n3"]) if (name !== leader) room.destroy(name);
@@ -302,18 +300,18 @@ describe("a new cluster of one node's store", () => {
     room.run(60);
     expect(room.recover(leader)).toBe("ok");
     const after = room.engines.get(leader)!.replica.outbox.map(({ message }) => message);
-    expect(after.slice(-2)).toEqual(["the last", expect.stringContaining("made a new cluster")]);
+    expect(after.slice(-2)).toEqual(["the last", expect.stringContaining("recovered the cluster")]);
   });
 });
 
-describe("is refused, and nothing changes,", () => {
+describe("recovery is refused without changes", () => {
   const refusals: readonly (readonly [string, () => readonly [TestCluster, string?], RegExp])[] = [
     [
       "while a majority is there",
       () => [new TestCluster("n1", "n2", "n3")],
-      /^the cluster works: n\d lea/,
+      /^the cluster is working: n\d is the leader/,
     ],
-    ["for another cluster's name", () => [afterLoss(), "d"], /^the cluster of n3 is c, not d$/],
+    ["for another cluster's name", () => [afterLoss(), "d"], /^n3 belongs to cluster c, not d$/],
     [
       "while another store is heard",
       () => {
@@ -322,7 +320,7 @@ describe("is refused, and nothing changes,", () => {
         room.run(60);
         return [room];
       },
-      /^n5 can be heard, and may have newer data than n3/,
+      /^n5 can be reached and may have newer data than n3/,
     ],
     [
       "by a node that has just started",
@@ -332,7 +330,7 @@ describe("is refused, and nothing changes,", () => {
         room.run(60);
         return [room];
       },
-      /^n3 has not listened for long enough .* try again in 8 s$/,
+      /^n3 is still listening for other nodes: try again in 8 s$/,
     ],
     [
       "by a witness",
@@ -343,7 +341,7 @@ describe("is refused, and nothing changes,", () => {
         room.run(60);
         return [room];
       },
-      /^n3 is a witness, and cannot lead/,
+      /^n3 is a witness and cannot lead/,
     ],
     [
       "by a node that was to be fenced",
@@ -366,11 +364,11 @@ describe("is refused, and nothing changes,", () => {
     const room = new TestCluster("n1", "n2", "n3");
     room.startEmpty("n3");
     room.run(20);
-    expect(room.recover("n3")).toMatch(/^there is no cluster to recover here: n3 takes no part/);
+    expect(room.recover("n3")).toMatch(/^there is no cluster to recover here: n3 cannot vote/);
   });
 });
 
-test("another survivor whose store was emptied does not stand in the way", () => {
+test("a survivor with an empty store does not block recovery", () => {
   const room = new TestCluster("n1", "n2", "n3", "n4", "n5");
   room.destroy("n1", "n2", "n4");
   room.run(60);
@@ -381,15 +379,15 @@ test("another survivor whose store was emptied does not stand in the way", () =>
     entries: [],
     identity,
   });
-  room.start("n5"); // the machine goes on
+  room.start("n5"); // same boot
   room.run(100);
   expect(room.recover("n3")).toBe("ok");
   room.run(100);
-  expect(viewOf(room, "n3")).toEqual(["n3", "n5"]); // in the life that was known: what runs there is told
+  expect(viewOf(room, "n3")).toEqual(["n3", "n5"]); // n5 has its known boot id, so it is admitted
   expect(before.identity.clusterUuid).not.toBeNull();
 });
 
-test("two survivors that were recovered apart say so when they hear each other", () => {
+test("two separately recovered survivors detect each other when they reconnect", () => {
   const room = new TestCluster("n1", "n2", "n3");
   room.destroy("n2");
   room.away.add("n3");
@@ -404,8 +402,8 @@ test("two survivors that were recovered apart say so when they hear each other",
   expect(inOtherCluster()).toEqual([["n3"], ["n1"]]);
 });
 
-describe("the old majority comes back", () => {
-  /** Nobody was burnt: n1 and n2 worked on, where n3 did not see them. */
+describe("the old majority returns", () => {
+  /** n1 and n2 kept running in another partition while n3 was recovered. */
   function parted(): TestCluster {
     const room = new TestCluster("n1", "n2", "n3");
     room.away.add("n3");
@@ -416,19 +414,22 @@ describe("the old majority comes back", () => {
     return room;
   }
 
-  test("and stands back at once: there is one leader, and its word is the highest", () => {
+  test("and steps down at once, leaving one leader", () => {
     const room = parted();
     room.away.clear();
     room.run(100);
     expect(room.leaders).toEqual(["n3"]);
     for (const node of ["n1", "n2"]) {
       const { bootstrapWhy, inOtherCluster } = room.engines.get(node)!;
-      expect([bootstrapWhy.includes("takes no part"), inOtherCluster]).toEqual([true, []]);
+      expect([bootstrapWhy.includes("was removed from the cluster"), inOtherCluster]).toEqual([
+        true,
+        [],
+      ]);
     }
     expect(viewOf(room, "n3")).toEqual(["n1", "n2", "n3"]);
   });
 
-  test("and tells nobody who starts what it knew", () => {
+  test("and does not offer its old member list to empty stores", () => {
     const room = parted();
     room.away.clear();
     room.run(100);
@@ -439,7 +440,7 @@ describe("the old majority comes back", () => {
     }
   });
 
-  test("and stands back for good, also while the new cluster is away", () => {
+  test("and stays down even while the new cluster is unreachable", () => {
     const room = parted();
     room.away.clear();
     room.run(100);

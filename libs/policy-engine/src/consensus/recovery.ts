@@ -1,6 +1,7 @@
 /**
- * Whether a new cluster may be made of this node's store: `quorate recover`. Whoever asks says that
- * the majority is lost for good; everything that speaks against it here refuses it.
+ * Decides whether `quorate recover` may create a new cluster from this node's store. The user
+ * asserts that the majority is permanently lost; any local evidence to the contrary blocks the
+ * recovery.
  */
 import type { MonotonicMs, NodeName, WallMs } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
@@ -10,11 +11,11 @@ import { newestOf, nodesCutOff } from "./recovered-state.ts";
 export interface RecoveryPlan {
   readonly cluster: string;
   readonly node: NodeName;
-  /** Why it cannot be done now; null: it can. */
+  /** The reason why recovery is not possible now, or null if it is. */
   readonly refused: string | null;
   /** Nodes that lose their votes, and count as lost until they are known to be off. */
   readonly cutOff: readonly NodeName[];
-  /** The newest thing that is known here; 0: nothing is. */
+  /** The time of the newest change in this store, or 0 if it is empty. */
   readonly newestMs: WallMs;
 }
 
@@ -23,21 +24,19 @@ export interface RecoveryContext {
   readonly node: NodeName;
   readonly isWitness: boolean;
   readonly replica: Replica;
-  /** Why this store has no part in a cluster; "" when it has. */
+  /** The reason why this store is not a cluster member. Empty if it is one. */
   readonly bootstrapWhy: string;
   readonly leader: NodeName | null;
   readonly report: MembershipReport | null;
-  /** For so long membership has told what it hears. */
+  /** How long the membership service has been reporting. */
   readonly listenedMs: MonotonicMs;
-  /** Nodes whose policy-engine or executor was heard a moment ago. */
+  /** Nodes whose policy-engine or executor sent a message recently. */
   readonly recentSenders: readonly NodeName[];
-  /** Nodes that are heard with an empty store. */
+  /** Reachable nodes with an empty store. */
   readonly storeless: readonly NodeName[];
 }
 
-/**
- * A node that just started hears the others after a second or two; a bus with broken routes later.
- */
+/** A node finds its peers within a second or two of starting, or later if bus routes are broken. */
 const LISTEN_MS = 10_000;
 
 export function planRecovery(known: RecoveryContext): RecoveryPlan {
@@ -51,26 +50,26 @@ function whyNot(known: RecoveryContext, others: readonly NodeName[]): string | n
   const { node, replica, report, leader, listenedMs, bootstrapWhy } = known;
   if (bootstrapWhy !== "") return `there is no cluster to recover here: ${bootstrapWhy}`;
   if (known.isWitness) return witnessText(node);
-  if (replica.lastChange.atMs === 0) return `${node} has no data of the cluster yet`;
+  if (replica.lastChange.atMs === 0) return `${node} has no cluster data yet`;
   if (report === null) {
-    return `membership of ${node} does not say whom it hears: start its services and try again in a moment`;
+    return `the membership service on ${node} has not reported yet: start it and try again`;
   }
   if (report.connectedQuorum || leader !== null) {
-    return `the cluster works: ${leader === null ? "a majority is heard" : `${leader} leads it`}. If that ended just now, try again in a few seconds`;
+    return `the cluster is working: ${leader === null ? "a majority is reachable" : `${leader} is the leader`}. If it has only just failed, try again in a few seconds`;
   }
   const survivors = others.filter((name) => hasStore(name, known));
   if (survivors.length > 0) return survivorText(node, survivors);
   if (listenedMs < LISTEN_MS) {
     const seconds = Math.ceil((LISTEN_MS - listenedMs) / 1000);
-    return `${node} has not listened for long enough to know that nobody else is there: try again in ${seconds} s`;
+    return `${node} is still listening for other nodes: try again in ${seconds} s`;
   }
   if (hasFenceIntent(replica, report)) {
-    return `${node} was to be fenced, and may run nothing before it was restarted: reboot the machine, then try again`;
+    return `${node} was to be fenced and may not run resources until it reboots: reboot it, then try again`;
   }
   return null;
 }
 
-/** Heard, and not known to have an empty store. */
+/** True if the node is reachable and not known to have an empty store. */
 function hasStore(name: NodeName, { report, recentSenders, storeless }: RecoveryContext): boolean {
   if (storeless.includes(name)) return false;
   const peer = report?.peers.find((one) => one.node === name);
@@ -81,19 +80,20 @@ function isReachable({ state, heardBy = [] }: PeerReport): boolean {
   return state === "alive" || state === "leaving" || heardBy.length > 0;
 }
 
-/** It would vote alone, and nobody would lead. */
+/** A witness would be the only voter but never becomes the DC, so the cluster would have none. */
 function witnessText(node: NodeName): string {
   return (
-    `${node} is a witness, and cannot lead. If nobody else has the data, take \`witness\` away from it ` +
-    "in quorate.yaml, restart its services, and try again"
+    `${node} is a witness and cannot lead. If no other node has the data, remove its \`witness\` ` +
+    "setting from quorate.yaml, restart its services, and try again"
   );
 }
 
 function survivorText(node: NodeName, survivors: readonly NodeName[]): string {
   const names = survivors.join(", ");
   return (
-    `${names} can be heard, and may have newer data than ${node}: two clusters must not come of one. ` +
-    `Decide which store is to go on: this command tells on each node up to when its data reach. On the ` +
-    "others stop the policy-engine, move its directory below `paths.data` away and start it again"
+    `${names} can be reached and may have newer data than ${node}, so recovery could split the ` +
+    "cluster. Choose one store to keep: on each node, this command shows how recent the data is. " +
+    "On the other nodes, stop the policy-engine, move its directory under `paths.data` away " +
+    "and start it again"
   );
 }

@@ -1,4 +1,4 @@
-/** A replica that is not what the log makes of it is found, and gets the state again. */
+/** A diverged replica is detected and gets a fresh snapshot. */
 import { expect, test } from "vitest";
 import { Cluster, NAMES } from "../testbed/small-cluster.ts";
 import { ReplicaComparison } from "./replica-comparison.ts";
@@ -9,14 +9,14 @@ const digests = (cluster: Cluster): ReadonlySet<string> =>
 const differences = (cluster: Cluster): string[] =>
   cluster.eventLog.filter((line) => line.includes("differs"));
 
-/** As a damaged memory would. */
+/** Corrupts the replica as faulty memory would. */
 function damage(cluster: Cluster, node: string): void {
   const { replica } = cluster.engines.get(node)!;
   replica.transition += 1;
   replica.fencedBootIds.add("never fenced");
 }
 
-test("replicas that are equal stay as they are, however they got their state", () => {
+test("equal replicas are left unchanged, whether built from the log or from a snapshot", () => {
   const cluster = new Cluster();
   const [away = ""] = cluster.followers;
   cluster.away.add(away);
@@ -29,7 +29,7 @@ test("replicas that are equal stay as they are, however they got their state", (
 });
 
 test.each(["follower", "leader"])(
-  "a %s that differs is mended, and somebody is told once",
+  "a diverged %s is repaired, and the event is raised once",
   (role) => {
     const cluster = new Cluster();
     const node = role === "leader" ? cluster.leader : cluster.followers[0]!;

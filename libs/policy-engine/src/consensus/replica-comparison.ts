@@ -1,24 +1,24 @@
 /**
- * Replicas that applied the same entries are equal; whether they are is compared. Each makes a
- * digest of its state at the same entries and sends it to the leader, who finds the one that
- * differs: what most voters have is right. That one gets the state again; a leader that finds
- * itself wrong hands over, to be put right by the next one. A program that keeps more in the state
- * than another has a higher feature level: only equals are compared.
+ * Checks that replicas which applied the same entries are equal. Each node sends the leader a
+ * digest of its state at fixed indexes, and the digest that most voters share counts as correct. A
+ * diverged follower gets a snapshot; a diverged leader transfers leadership and is repaired by its
+ * successor. Only nodes that support the same feature level are compared, because newer versions
+ * may keep more state.
  */
 import type { LogIndex, NodeName } from "@quorate/core";
 import type { StateDigest } from "../io/packet.ts";
 
 export interface Difference {
-  /** They have another state than most. */
+  /** The nodes whose state differs from the majority's. */
   readonly nodes: readonly NodeName[];
-  /** Voters that have it right. */
+  /** The voters that have the majority's state. */
   readonly healthy: readonly NodeName[];
   readonly index: LogIndex;
-  /** Nobody was told of a difference at this entry before. */
+  /** True the first time that a difference is found at this index. */
   readonly isNew: boolean;
 }
 
-/** Writing the state down costs some milliseconds for each MiB. */
+/** Entries between comparisons. Serialising the state takes a few milliseconds per MiB. */
 export const COMPARED_EVERY = 5_000;
 
 export class ReplicaComparison {
@@ -37,7 +37,7 @@ export class ReplicaComparison {
     return applied % this.#every === 0;
   }
 
-  /** This node's last one. */
+  /** This node's latest digest. */
   get own(): StateDigest | null {
     return this.#own;
   }
@@ -50,19 +50,19 @@ export class ReplicaComparison {
     this.#others.set(node, digest);
   }
 
-  /** The state here came from a leader, whole. */
+  /** Call when a leader's snapshot has replaced the local state. */
   replaced(): void {
     this.#own = null;
   }
 
-  /** Another one leads: what was told to this node is of the past. */
+  /** Discards the digests that were collected under the previous leader. */
   leaderChanged(): void {
     this.#others.clear();
   }
 
   /**
-   * What can be said now. Each node is named once, but for this one: it tries to hand over until it
-   * has.
+   * Returns the diverged nodes, or null if none is known yet. A peer is returned once. This node is
+   * returned on every call, so that it keeps trying to transfer leadership.
    */
   find(voters: readonly NodeName[]): Difference | null {
     const own = this.#own;
@@ -84,7 +84,7 @@ export class ReplicaComparison {
   }
 }
 
-/** What more than half of the voters have. */
+/** Returns the digest that more than half of the voters have, or null. */
 function majorityDigest(
   digests: ReadonlyMap<NodeName, number>,
   voters: readonly NodeName[],

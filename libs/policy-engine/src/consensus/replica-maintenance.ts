@@ -1,6 +1,6 @@
 /**
- * Keeps the replicated state of this node: whole, equal to that of the others, and in snapshots
- * that take the place of old entries.
+ * Maintains this node's replica: takes and installs snapshots, and compares it with the other
+ * replicas.
  */
 import {
   type ClusterEvent,
@@ -51,7 +51,7 @@ export class ReplicaMaintenance {
     this.#comparison = new ReplicaComparison(config.node, config.comparedEvery ?? COMPARED_EVERY);
   }
 
-  /** `byteLength`: of the entry. */
+  /** `byteLength` is the size of the applied entry. */
   onApplied(byteLength: number): void {
     this.#snapshots.onApplied(byteLength);
   }
@@ -63,34 +63,37 @@ export class ReplicaMaintenance {
     return { index: replica.applied, data: codec.encodeState(stateOf(replica)) };
   }
 
-  /** From time to time, once all nodes know what to do without the entries that it replaces. */
+  /** Takes a snapshot if one is due and the cluster's feature level allows log compaction. */
   snapshotIfDue(): void {
     const { replica, consensus, out } = this.#options;
     const { applied, featureLevel } = replica;
     if (featureLevel < SNAPSHOTS_LEVEL || !this.#snapshots.isDue(applied)) return;
     const term = consensus.termAt(applied);
-    assert(term !== null, `entry ${applied} was applied, and is not in the log`);
+    assert(term !== null, `entry ${applied} was applied but is not in the log`);
     this.#snapshots.begin();
     out.effect({ kind: "snapshot", snapshot: { term, ...this.createSnapshot() } });
   }
 
-  /** Entries that a stored snapshot replaces may go. */
+  /** Compacts the log once a snapshot has been stored. */
   onSnapshotDone(index: LogIndex, isStored: boolean): void {
     this.#options.out.raft({ kind: "compact", index: this.#snapshots.end(index, isStored) });
   }
 
-  /** A leader's takes the place of what is here. Gives the events after entry `publishedUpTo`. */
+  /** Replaces the replica with a leader's snapshot. Returns the events after `publishedUpTo`. */
   install({ index, data }: Snapshot, publishedUpTo: LogIndex): readonly ClusterEvent[] {
     const { replica, codec } = this.#options;
     this.#comparison.replaced();
     restoreReplica(replica, codec.decodeState(data));
     const { applied, outbox } = replica;
-    assert(applied === index, `the snapshot of entry ${index} is one of ${applied}`);
+    assert(
+      applied === index,
+      `the snapshot for entry ${index} holds the state at entry ${applied}`,
+    );
     this.#snapshots.installed(index);
     return outbox.filter((event) => event.index > publishedUpTo);
   }
 
-  // Replicas that applied the same entries are equal: see replica-comparison.ts.
+  // Comparison of replicas: see replica-comparison.ts.
 
   compare(): void {
     const { replica, codec } = this.#options;
@@ -120,8 +123,8 @@ export class ReplicaMaintenance {
   }
 
   /**
-   * What the leader does about nodes that differ from the majority. Gives the alarm to be written;
-   * null: none.
+   * Leader only: repairs nodes whose state differs from the majority's. Returns an alarm to
+   * propose, or null.
    */
   repairDivergence({ wallMs }: Time): Command | null {
     const { config, store, consensus, out } = this.#options;
@@ -129,13 +132,13 @@ export class ReplicaMaintenance {
     if (difference === null) return null;
     const { nodes, healthy, index, isNew } = difference;
     const isWrong = nodes.includes(config.node);
-    // Nothing is taken on while leadership moves: only to one that can have it
+    // Raft accepts no proposals during a transfer, so choose only a node that is up to date
     if (isWrong) consensus.transferLeadership(healthy);
     else for (const node of nodes) out.raft({ kind: "differs", node });
     if (!isNew) return null;
     const message = differenceText(difference);
     out.log("error", message, { index });
-    if (isWrong) return null; // the next leader finds it too, and tells
+    if (isWrong) return null; // the next leader raises the alarm
     return {
       kind: "alarm",
       atMs: wallMs,
@@ -159,7 +162,7 @@ function differenceText({
   readonly index: LogIndex;
 }): string {
   return (
-    `${nodes.join(", ")}: the replicated state differs from that of ${healthy.join(", ")} at entry ${index}, ` +
-    "and is fetched again. Check the memory of the machine"
+    `${nodes.join(", ")}: the replicated state differs from that of ${healthy.join(", ")} at entry ${index} ` +
+    "and will be fetched again. Check the machine for faulty memory"
   );
 }

@@ -1,13 +1,13 @@
-/** When a snapshot is made, and how much of the log goes then. */
+/** Decides when to take a snapshot and how far to compact the log. */
 import type { LogIndex } from "@quorate/core";
 import type { SnapshotLimits } from "../io/engine-config.ts";
 
-/** A start applies as much again as lies behind the last snapshot: well below a second. */
+/** A restart replays at most this much of the log, which takes well under a second. */
 export const SNAPSHOT_LIMITS: SnapshotLimits = { entries: 10_000, bytes: 8 * 1_048_576 };
 
 /**
- * The log keeps what lies between the last two snapshots: a node that was away for a while then
- * needs entries only.
+ * The log keeps the entries between the last two snapshots, so that a briefly absent node can catch
+ * up without a snapshot.
  */
 export class SnapshotSchedule {
   readonly #limits: SnapshotLimits;
@@ -36,8 +36,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * It is durable, or could not be written and is made again after as much as before. Gives how far
-   * the log may forget.
+   * Returns the index up to which the log may be compacted. After a failed write, the next attempt
+   * follows at the usual interval.
    */
   end(index: LogIndex, isStored: boolean): LogIndex {
     this.#isInProgress = false;
@@ -46,7 +46,7 @@ export class SnapshotSchedule {
     return isStored ? before : 0;
   }
 
-  /** A leader's snapshot took the place of the log. */
+  /** Call when a leader's snapshot has replaced the log. */
   installed(index: LogIndex): void {
     this.#last = index;
     this.#bytes = 0;

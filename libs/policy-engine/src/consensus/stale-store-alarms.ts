@@ -1,6 +1,6 @@
 /**
- * What follows from stores that may be older than what they promised: that of this node takes no part
- * in elections, and it says so; alarms tell of those of others. See stale-store.ts.
+ * Connects stale-store.ts to the engine: decides whether this node may campaign with a stale store,
+ * announces the stale store, and tracks the peers that report one.
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { HardState } from "@quorate/raft";
@@ -32,12 +32,12 @@ export class StaleStoreAlarms {
     this.#stores.own = doubt ?? null;
   }
 
-  /** Another node says that its store is old. */
+  /** Records that a peer has reported a stale store. */
   note(node: NodeName, nowMs: MonotonicMs): void {
     this.#stores.note(node, nowMs);
   }
 
-  /** Why this node's word does not count in the cluster now; "" when it does. */
+  /** Explains that this node's store is stale. Empty if it is not. */
   get why(): string {
     const { config, observations } = this.#options;
     if (!observations.raft.hasStaleStore) return "";
@@ -45,13 +45,13 @@ export class StaleStoreAlarms {
     return `${staleStoreText(config.node)}${why === null ? "" : `; ${why}`}`;
   }
 
-  /** Nodes that say the same of theirs. */
+  /** The voters that have recently reported a stale store. */
   get others(): readonly NodeName[] {
     const { store, observations } = this.#options;
     return this.#stores.among(store.electorate.voters, observations.tickedAtMs);
   }
 
-  /** Null: it may be elected. */
+  /** Returns the reason why this node may not campaign, or null if it may. */
   whyNotCampaign(nowMs: MonotonicMs): string | null {
     const { config, store, discovery, observations } = this.#options;
     if (!observations.raft.hasStaleStore) return null;
@@ -64,7 +64,7 @@ export class StaleStoreAlarms {
     });
   }
 
-  /** Tells the others, and gives the alarms that are due. */
+  /** Sends the hellos that are due, and returns the alarms to submit. */
   announce(time: Time): ReturnType<StaleStores["takeAlarms"]> {
     const { config, store, observations } = this.#options;
     const isOld = this.#stores.isAnnouncementDue(time.nowMs);

@@ -1,12 +1,10 @@
-/**
- * A store comes back that is older than what it promised: from a backup, or with the whole machine.
- */
+/** A node returns with a stale store, restored from a backup or from a machine snapshot. */
 import { expect, test } from "vitest";
 import { whyNotCampaign } from "./stale-store.ts";
 import { replicaDigest } from "@quorate/replica";
 import { Cluster, NAMES } from "../testbed/small-cluster.ts";
 
-/** What every node was told of it: each says it once. */
+/** Returns the events about stale stores that the nodes have published. */
 const eventLog = (cluster: Cluster): string[] =>
   cluster.eventLog
     .filter((text) => /store|votes again/.test(text))
@@ -20,7 +18,7 @@ function expectEqualReplicas(cluster: Cluster): void {
 test.each([
   { name: "a copy of the files", isCopy: true },
   { name: "the whole machine went back, and others remember", isCopy: false },
-])("$name: it catches up before it votes, and everybody is told", ({ isCopy }) => {
+])("$name: the node catches up before it votes, and all nodes get the events", ({ isCopy }) => {
   const cluster = new Cluster();
   const { leader } = cluster;
   const [old = "", other = ""] = cluster.followers;
@@ -40,20 +38,17 @@ test.each([
   expect(cluster.engines.get(cluster.leader)!.peersWithStaleStore).toEqual([]);
   expectEqualReplicas(cluster);
   expect(eventLog(cluster).filter((text) => text.startsWith(other))).toEqual([
-    `${other}: The store of ${old} is older than what ${old} promised, or a copy: it came`.slice(
-      0,
-      60,
-    ),
-    `${other}: ${old} has caught up, and votes again`,
+    `${other}: The store of ${old} is stale: it may have been restored from a backup`.slice(0, 60),
+    `${other}: ${old} has caught up and votes again`,
   ]);
 });
 
-test("what others heard outlives a restart of all of them", () => {
+test("peers remember write counts across a restart of the whole cluster", () => {
   const cluster = new Cluster();
   const [old = ""] = cluster.followers;
   const backup = cluster.disks.get(old)!;
   cluster.write(cluster.leader, 10);
-  cluster.run(30); // a second for what was heard last
+  cluster.run(30); // peer counts are persisted after a second
   cluster.disks.set(old, backup);
   for (const name of NAMES) cluster.start(name);
   cluster.run(200);
@@ -61,7 +56,7 @@ test("what others heard outlives a restart of all of them", () => {
   expectEqualReplicas(cluster);
 });
 
-test("a follower that remembers more tells it, too: nobody else may know", () => {
+test("a follower also detects a stale store, since it may be the only node that can", () => {
   const cluster = new Cluster();
   const { leader } = cluster;
   const [old = ""] = cluster.followers;
@@ -79,7 +74,7 @@ test("a follower that remembers more tells it, too: nobody else may know", () =>
   expectEqualReplicas(cluster);
 });
 
-test("an ordinary restart raises no doubt, whoever comes first", () => {
+test("an ordinary restart never marks a store as stale", () => {
   const cluster = new Cluster();
   for (let round = 0; round < 6; round += 1) {
     cluster.write(cluster.leader, 3);
@@ -89,7 +84,7 @@ test("an ordinary restart raises no doubt, whoever comes first", () => {
   expect([cluster.markedStale, eventLog(cluster)]).toEqual([[], []]);
 });
 
-test("a program that does not know of doubts gets no answer that it would count", () => {
+test("a stale store sends no replies to an old version that would count them", () => {
   const cluster = new Cluster();
   const { leader } = cluster;
   const [old = ""] = cluster.followers;
@@ -106,13 +101,15 @@ test("a program that does not know of doubts gets no answer that it would count"
   expect(cluster.engines.get(old)!.staleStoreWhy).toBe("");
 });
 
-test("a store of the time when its node was alone does not lead beside the others", () => {
+test("a store from when the cluster had one node does not lead if other nodes are known", () => {
   const alone = { members: ["a"], listed: ["a"], hasListened: true };
   const beat = { node: "b", state: "alive" };
   const report = { node: "a", peers: [beat] } as never;
   expect(whyNotCampaign({ ...alone, report: null })).toBe(null);
-  expect(whyNotCampaign({ ...alone, report: null, hasListened: false })).toContain("listens");
-  expect(whyNotCampaign({ ...alone, report })).toContain("lacks b, and may be old");
+  expect(whyNotCampaign({ ...alone, report: null, hasListened: false })).toContain(
+    "still listening",
+  );
+  expect(whyNotCampaign({ ...alone, report })).toContain("lacks b and may be outdated");
   expect(whyNotCampaign({ ...alone, listed: ["a", "c"], report })).toContain("lacks b, c");
   expect(whyNotCampaign({ ...alone, members: ["a", "b"], report })).toBe(null);
 });

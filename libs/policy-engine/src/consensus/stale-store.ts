@@ -1,7 +1,8 @@
 /**
- * What a node says and does while its store may be older than what it promised. Nobody counts it
- * then (stale-store.ts of @quorate/raft), and it says so: to each other node, for their status, and by an
- * event when the doubt begins and when it ends.
+ * Announces that this node's store is stale, which means that it may have lost votes or entries
+ * that it had acknowledged. Raft then ignores its votes (stale-store.ts in the raft package). The
+ * node informs its peers, for their status output, and raises an event when the condition begins
+ * and when it ends.
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -11,11 +12,13 @@ import { unlistedNodes } from "./voters.ts";
 
 type Alarm = Extract<Command, { kind: "alarm" }>;
 
-/** How often the other nodes are told. */
+/** How often a stale store is announced to peers. */
 const ANNOUNCE_MS = 1_000;
-/** How often followers say what they remember of each other: otherwise only a leader does. */
+/** How often followers send each other remembered write counts. Otherwise only the leader would. */
 const REMIND_MS = 10_000;
-/** A beginning and its end: of older ones the log tells. */
+/**
+ * Only the latest start and end are kept for events. Earlier ones appear only in the node's log.
+ */
 const CHANGES_MAX = 2;
 
 export class StaleStores {
@@ -23,26 +26,26 @@ export class StaleStores {
   readonly #others: RecentContacts = new RecentContacts();
   #announcedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #remindedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
-  /** Of this node's store. Null: it is in none. */
+  /** Identifies the current stale period of this node's store. Null if the store is current. */
   #doubt: number | null = null;
-  /** What the cluster is to be told. */
+  /** Starts and ends of stale periods that still need an event. */
   readonly #changes: { readonly doubt: number; readonly hasEnded: boolean }[] = [];
 
   constructor(node: NodeName) {
     this.#node = node;
   }
 
-  /** Another node said that its store may be old. */
+  /** Records that a peer has reported a stale store. */
   note(node: NodeName, nowMs: MonotonicMs): void {
     this.#others.note(node, nowMs);
   }
 
-  /** Those of these nodes that said so a moment ago. */
+  /** Returns the given nodes that recently reported a stale store. */
   among(nodes: readonly NodeName[], nowMs: MonotonicMs): readonly NodeName[] {
     return nodes.filter((node) => this.#others.isRecent(node, nowMs));
   }
 
-  /** The doubt in which this node's store is now. */
+  /** Sets the id of this store's current stale period, or null if it has caught up. */
   set own(doubt: number | null) {
     if (doubt === this.#doubt) return;
     if (this.#doubt !== null) this.#changes.push({ doubt: this.#doubt, hasEnded: true });
@@ -51,21 +54,21 @@ export class StaleStores {
     this.#changes.splice(0, this.#changes.length - CHANGES_MAX);
   }
 
-  /** Whether the others are to be told now. */
+  /** True if the stale store should be announced to peers now. Restarts the interval. */
   isAnnouncementDue(nowMs: MonotonicMs): boolean {
     if (this.#doubt === null || nowMs - this.#announcedAtMs < ANNOUNCE_MS) return false;
     this.#announcedAtMs = nowMs;
     return true;
   }
 
-  /** Whether each other node is to be told now what is remembered of its store. */
+  /** True if peers should be sent their remembered write counts now. Restarts the interval. */
   isReminderDue(nowMs: MonotonicMs): boolean {
     if (nowMs - this.#remindedAtMs < REMIND_MS) return false;
     this.#remindedAtMs = nowMs;
     return true;
   }
 
-  /** The events that are due. To be asked while there is somebody to write them. */
+  /** Returns the pending events. Call only while there is a leader to commit them. */
   takeAlarms({ wallMs }: Time): readonly Alarm[] {
     return this.#changes.splice(0).map((change) => alarmOf(this.#node, change, wallMs));
   }
@@ -73,8 +76,8 @@ export class StaleStores {
 
 export function staleStoreText(node: NodeName): string {
   return (
-    `The store of ${node} is older than what ${node} promised, or a copy: it came from a backup, or ` +
-    `from a snapshot of the machine. ${node} has no vote until it has caught up`
+    `The store of ${node} is stale: it may have been restored from a backup or a machine ` +
+    `snapshot. ${node} has no vote until it has caught up`
   );
 }
 
@@ -91,7 +94,7 @@ function alarmOf(
     severity: hasEnded ? "info" : "warning",
     node,
     resource: null,
-    message: hasEnded ? `${node} has caught up, and votes again` : staleStoreText(node),
+    message: hasEnded ? `${node} has caught up and votes again` : staleStoreText(node),
   };
 }
 
@@ -100,14 +103,15 @@ export interface CampaignContext {
   /** `nodes` of the configuration. */
   readonly listed: readonly NodeName[];
   readonly report: MembershipReport | null;
-  /** For long enough. */
+  /** True once this node has listened long enough to know all running peers. */
   readonly hasListened: boolean;
 }
 
 /**
- * The list of members may be as old as the rest of the store. With that alone, or with others from
- * the same backup, this node would lead beside the cluster that goes on. So it does not campaign
- * while it knows of any node that the list lacks. Null: it may.
+ * Returns the reason why a node with a stale store may not campaign, or null if it may. Its member
+ * list may be stale too, so it could win an election by itself, or with nodes from the same backup,
+ * beside the real cluster. It therefore does not campaign while it knows of a node that the list
+ * lacks.
  */
 export function whyNotCampaign({
   members,
@@ -118,7 +122,7 @@ export function whyNotCampaign({
   const known = [...unlistedNodes(report, members), ...listed];
   const others = [...new Set(known.filter((name) => !members.includes(name)))].sort();
   if (others.length > 0) {
-    return `its list of members lacks ${others.join(", ")}, and may be old: it can follow, and not lead`;
+    return `its member list lacks ${others.join(", ")} and may be outdated, so it cannot become the leader`;
   }
-  return hasListened ? null : "it listens for other nodes first";
+  return hasListened ? null : "it is still listening for other nodes";
 }

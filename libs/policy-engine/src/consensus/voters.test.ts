@@ -7,32 +7,35 @@ test.each([
   { listed: ["a"], want: ["a", "b", "c"] },
   { listed: ["a", "b", "c", "d"], want: ["a", "b", "c"] },
   { listed: ["a", "b", "x"], want: ["a", "b", "c"] },
-  // As version 0.1.0 has it, whose replicas must be equal to ours
+  // The order must match version 0.1.0, whose replicas must equal ours
   { listed: ["c", "a", "b"], want: ["c", "a", "b"] },
-])("the roster votes, whatever is listed: $listed", ({ listed, want }) => {
-  expect(votersOf(listed, ROSTER)).toEqual(want);
-});
+])(
+  "the stored member list decides who votes, whatever is configured: $listed",
+  ({ listed, want }) => {
+    expect(votersOf(listed, ROSTER)).toEqual(want);
+  },
+);
 
-test("before there is a roster the list stands for it", () => {
+test("the configured list is used until a member list is stored", () => {
   expect(votersOf(["b", "a"], null)).toEqual(["b", "a"]);
 });
 
-test("a list that is not the roster is told, with the names and what to do", () => {
+test("a configured list that differs from the members gives a warning with names and advice", () => {
   const voters = ["a", "b", "c"];
   expect(listWarning("c", { listed: ["c", "b", "a"], members: voters })).toBe("");
   const shortened = listWarning("c", { listed: ["c"], members: voters });
-  expect(shortened).toMatch(/`nodes` in quorate.yaml of c lacks a, b\. This changes no vote/);
-  expect(shortened).toContain("a, b, c belong to the cluster");
-  expect(shortened).toContain("Write these there");
+  expect(shortened).toMatch(/`nodes` in quorate.yaml of c lacks a, b\. Voting is not affected/);
+  expect(shortened).toContain("the members are a, b, c");
+  expect(shortened).toContain("List exactly these nodes");
   const other = listWarning("c", { listed: ["a", "c", "d"], members: voters });
-  expect(other).toContain("of c lacks b and has d, not of this cluster. This");
+  expect(other).toContain("of c lacks b and lists non-members (d). Voting");
 });
 
 test("a store votes under its own name only", () => {
   const identity = { storeId: "3", clusterUuid: "u", roster: ROSTER };
   expect(() => checkOwnName("c", identity)).not.toThrow();
   expect(() => checkOwnName("c", { ...identity, roster: null })).not.toThrow();
-  const refusal = { code: "QUORATE_UNSAFE", message: expect.stringContaining("that of c") };
+  const refusal = { code: "QUORATE_UNSAFE", message: expect.stringContaining("belongs to c") };
   for (const other of ["a", "d"]) {
     expect(() => checkOwnName(other, identity)).toThrow(expect.objectContaining(refusal));
   }

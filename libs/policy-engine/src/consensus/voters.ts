@@ -1,7 +1,7 @@
 /**
- * Who votes: the roster, which the founding of the cluster fixed (bootstrap.ts). The list in the
- * configuration founds a cluster and tells addresses. A voter that counted by a list of its own
- * would find a majority where there is none, so a list that was edited since changes no vote.
+ * Determines who votes. After bootstrap (bootstrap.ts) only the stored member list counts, and the
+ * configured node list only supplies addresses. A node that counted votes by an edited list could
+ * see a majority where there is none.
  */
 import { type NodeName, QuorateError } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -9,10 +9,10 @@ import type { StoredIdentity } from "../io/store-identity.ts";
 
 type Roster = StoredIdentity["roster"];
 
-/** Who belongs to the cluster, as far as a store or another node says. */
+/** The cluster's members, according to this store or to a peer. */
 export type KnownMembers = Pick<StoredIdentity, "roster" | "learners">;
 
-/** Who votes, as far as this node knows. */
+/** The voters and learners that this node knows of. */
 export class Electorate {
   readonly #node: NodeName;
   #listed: readonly NodeName[];
@@ -26,15 +26,15 @@ export class Electorate {
   }
 
   /**
-   * The configuration has another list. That of the cluster itself may be ahead of who belongs to
-   * it.
+   * Sets the configured node list. `isOfCluster` is true if the list comes from the cluster, in
+   * which case it may name nodes that have not joined yet.
    */
   list(nodes: readonly NodeName[], isOfCluster: boolean): void {
     this.#listed = nodes;
     this.#isOfCluster = isOfCluster;
   }
 
-  /** Before a cluster is known, who will vote when it is made. */
+  /** Before bootstrap, these are the configured nodes. */
   get voters(): readonly NodeName[] {
     return votersOf(this.#listed, this.#known.roster);
   }
@@ -44,19 +44,21 @@ export class Electorate {
     return Object.keys(this.#known.learners ?? {}).sort();
   }
 
-  /** Null while no cluster is known. One that refused this store counts. */
+  /**
+   * The sorted voters, or null if no cluster is known. A cluster that rejected this store counts.
+   */
   get roster(): readonly NodeName[] | null {
     return this.#known.roster === null ? null : namesOf(this.#known.roster);
   }
 
-  /** What is wrong with the configured list; "" when nothing is. */
+  /** A warning if the configured list differs from the members, otherwise an empty string. */
   get listWarning(): string {
     if (this.#isOfCluster) return "";
     const members = [...this.voters, ...this.learners];
     return listWarning(this.#node, { listed: this.#listed, members });
   }
 
-  /** True when that is news. */
+  /** Returns true if the voters or learners changed. */
   learn(known: KnownMembers): boolean {
     const before = this.#text;
     this.#known = known;
@@ -73,7 +75,7 @@ function namesOf(roster: NonNullable<Roster>): readonly NodeName[] {
 }
 
 /**
- * In the order of the list while it names the same nodes: version 0.1.0 applies the log in that
+ * Keeps the configured order if it names the same nodes: version 0.1.0 applies the log in that
  * order, and replicas must be equal.
  */
 export function votersOf(listed: readonly NodeName[], roster: Roster): readonly NodeName[] {
@@ -83,21 +85,21 @@ export function votersOf(listed: readonly NodeName[], roster: Roster): readonly 
 }
 
 /**
- * A store votes under the name under which it was taken in, and no copy of it under another.
+ * Rejects a store that was admitted under another node's name, so that a copy cannot vote twice.
  * @throws QuorateError QUORATE_UNSAFE
  */
 export function checkOwnName(node: NodeName, { storeId, roster, learners }: StoredIdentity): void {
   const stores = { ...roster, ...learners };
   if (roster === null || stores[node] === storeId) return;
   const owner = Object.keys(stores).find((name) => stores[name] === storeId);
-  if (owner === undefined) return; // it was removed, and says so
+  if (owner === undefined) return; // a removed store is reported elsewhere
   const message =
-    `this store is that of ${owner}, and \`node\` in quorate.yaml is ${node}: it would vote in ` +
-    `the name of another. Write ${owner} there, or give ${node} the data directory that is its own`;
+    `this store belongs to ${owner}, but \`node\` in quorate.yaml is ${node}. ` +
+    `Set \`node\` to ${owner}, or give ${node} its own data directory`;
   throw new QuorateError("QUORATE_UNSAFE", message, { details: { node, owner } });
 }
 
-/** Whom membership hears, or knows from a roster of before, though the list does not have them. */
+/** Returns the nodes that the membership service knows of but that are missing from `listed`. */
 export function unlistedNodes(
   report: MembershipReport | null,
   listed: readonly NodeName[],
@@ -107,7 +109,7 @@ export function unlistedNodes(
   return known.filter((name) => !listed.includes(name)).sort();
 }
 
-/** What an administrator must know of a list that is not the roster; "" when it is. */
+/** Returns a warning if the configured list differs from the members, otherwise an empty string. */
 export function listWarning(
   node: NodeName,
   { listed, members }: { listed: readonly NodeName[]; members: readonly NodeName[] },
@@ -116,12 +118,12 @@ export function listWarning(
   const extra = listed.filter((name) => !members.includes(name)).sort();
   const differences = [
     ...(missing.length === 0 ? [] : [`lacks ${missing.join(", ")}`]),
-    ...(extra.length === 0 ? [] : [`has ${extra.join(", ")}, not of this cluster`]),
+    ...(extra.length === 0 ? [] : [`lists non-members (${extra.join(", ")})`]),
   ];
   if (differences.length === 0) return "";
   return (
-    `\`nodes\` in quorate.yaml of ${node} ${differences.join(" and ")}. This changes no vote: ` +
-    `${[...members].sort().join(", ")} belong to the cluster. Write these there, and ` +
-    `reload the services of ${node}`
+    `\`nodes\` in quorate.yaml of ${node} ${differences.join(" and ")}. Voting is not affected: ` +
+    `the members are ${[...members].sort().join(", ")}. List exactly these nodes, then ` +
+    `reload the services on ${node}`
   );
 }

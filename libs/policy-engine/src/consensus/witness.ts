@@ -1,12 +1,12 @@
 /**
- * A witness votes and keeps the log, and runs nothing. It may be elected, for it may be the only
- * one with the newest entries; it never becomes DC then, but hands over as soon as another node has
- * them.
+ * A witness votes and stores the log, but runs no resources. It can be elected, because it may be
+ * the only node with the newest entries. It then never becomes the DC, and transfers leadership as
+ * soon as another node has caught up.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 
-/** A transfer is over by then, whatever became of it. */
+/** A leadership transfer has succeeded or failed after this time. */
 const TRANSFER_TIMEOUT_MS = 1_500;
 
 export class Witness {
@@ -24,8 +24,8 @@ export class Witness {
   }
 
   /**
-   * Who is to lead in its place, asked of one after the other; null: nobody can, or one was asked
-   * just now.
+   * Returns the next peer to offer leadership to, in rotation. Returns null if there is none, or if
+   * a transfer is still in progress.
    */
   successor(report: MembershipReport | null, nowMs: MonotonicMs): NodeName | null {
     if (!this.isWitness || report === null || nowMs - this.#asked.atMs < TRANSFER_TIMEOUT_MS)

@@ -1,25 +1,27 @@
 /**
- * How much a store has promised: votes and entries, counted with each write. Every packet says the
- * count, others keep the highest that they heard, and tell it back. A store that is told more than
- * it knows is older than its promises: a virtual machine went back to a snapshot, for example. A
- * packet with a lower count than was heard is late, or from such a store: its word is not taken.
+ * Detects stale stores by counting durable writes of votes and entries (stored as `promises`).
+ *
+ * Every packet carries the sender's count. Peers keep the highest count that they have seen and
+ * echo it back. A store that gets back a higher count than it holds is stale, for example because
+ * its virtual machine was reverted to a snapshot. A packet with a lower count than an earlier one
+ * is delayed or comes from a stale store, and is ignored.
  */
 import type { MonotonicMs } from "@quorate/core";
 import type { StoreCount, StoredPromises } from "../io/store-identity.ts";
 
 /**
- * A store that was found to be older goes on with a number that it cannot have reached. A thousand
- * times is far below 2^53.
+ * Added to the count of a stale store, to pass any count that it may have reached before. A
+ * thousand such jumps stay far below 2^53.
  */
 const LEAP = 1_000_000_000;
-/** More than the members of a cluster and the stores that they had lately. */
+/** Enough for all members and the stores that they recently replaced. */
 const PEER_STORES_MAX = 256;
-/** What was heard is written with the next promise, or after so long. */
+/** Peer counts are persisted with the next write, or after this time at the latest. */
 const UNSAVED_MS = 1_000;
 
 export class WriteCounter {
   #count: number;
-  /** Who was heard last is the last one. */
+  /** By store id, with the most recently updated last. */
   readonly #peerCounts: Map<string, number>;
   #unsavedSinceMs: MonotonicMs | null = null;
 
@@ -32,7 +34,7 @@ export class WriteCounter {
     return this.#count;
   }
 
-  /** For a write that holds a promise. */
+  /** Counts one durable write, and returns the record to persist with it. */
   withOneMore(): StoredPromises {
     this.#count += 1;
     return this.toStore();
@@ -43,12 +45,12 @@ export class WriteCounter {
     return { made: this.#count, heard: Object.fromEntries(this.#peerCounts) };
   }
 
-  /** Whether something that was heard must be written by itself. */
+  /** True if peer counts have been unsaved for long enough to need a write of their own. */
   isDue(nowMs: MonotonicMs): boolean {
     return this.#unsavedSinceMs !== null && nowMs - this.#unsavedSinceMs >= UNSAVED_MS;
   }
 
-  /** False: that store has said more before. */
+  /** Records a peer's count. Returns false if that store has sent a higher count before. */
   observe({ storeId, count }: StoreCount, nowMs: MonotonicMs): boolean {
     const known = this.#peerCounts.get(storeId) ?? 0;
     if (count <= known) return count === known;
@@ -61,13 +63,13 @@ export class WriteCounter {
     return true;
   }
 
-  /** To be told back. Null: nothing is known of that store. */
+  /** Returns the highest count seen from that store, or null if there is none. */
   of(storeId: string): StoreCount | null {
     const count = this.#peerCounts.get(storeId);
     return count === undefined ? null : { storeId, count };
   }
 
-  /** This store is older than `count`, or may be. */
+  /** Jumps past `count` after this store was found to be stale. */
   leapOver(count: number): void {
     this.#count = Math.max(this.#count, count) + LEAP;
   }

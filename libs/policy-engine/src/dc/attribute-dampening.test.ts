@@ -5,7 +5,7 @@ import { AttributeDampening } from "./attribute-dampening.ts";
 
 const DAMPEN_MS = 5_000;
 
-/** Three members that reach their router: `pingd` is 100 on each. */
+/** Three members, each starting with `pingd` at 100. */
 class Log {
   readonly replica: Replica;
   readonly dampening = new AttributeDampening();
@@ -22,7 +22,7 @@ class Log {
     for (const node of ["a", "b", "c"]) this.set(`${node}=100`, 0, 0);
   }
 
-  /** Whether the scheduler need not be asked yet. */
+  /** Applies the change. Returns true if it is dampened. */
   set(change: string, nowMs: number, dampenMs = DAMPEN_MS): boolean {
     const [node = "", text = ""] = change.split("=");
     const told = { node, name: "pingd", value: text === "" ? null : text, dampenMs };
@@ -33,7 +33,7 @@ class Log {
     return this.dampening.note(told, before, nowMs);
   }
 
-  /** What the scheduler sees, then what is stored. */
+  /** Returns the values that the scheduler sees, then the stored values. */
   values(): string {
     const seen = this.dampening.asBefore(this.replica.cib);
     return [seen, this.replica.cib]
@@ -42,7 +42,7 @@ class Log {
   }
 }
 
-test("until the time is over the scheduler sees the values of before, of all nodes", () => {
+test("the scheduler sees the previous values of all nodes until the delay ends", () => {
   const log = new Log();
   expect(log.set("a=0", 1_000)).toBe(true);
   expect(log.set("b=0", 4_000)).toBe(true);
@@ -53,21 +53,21 @@ test("until the time is over the scheduler sees the values of before, of all nod
   expect(log.dampening.settled(60_000), "told once").toEqual([]);
 });
 
-test("an attribute that never rests is seen all the same", () => {
+test("an attribute that changes constantly is eventually seen", () => {
   const log = new Log();
   for (let second = 0; second < 60; second += 1) log.set(`a=${second}`, second * 1_000);
   expect(log.dampening.settled(49_999)).toEqual([]);
   expect(log.dampening.settled(50_000)).toEqual(["pingd"]);
 });
 
-test("a change without a delay counts at once, whatever waits", () => {
+test("a change without a delay takes effect at once, even if another is pending", () => {
   const log = new Log();
   log.set("a=0", 0);
   expect(log.set("a=50", 1_000, 0)).toBe(false);
   expect(log.values()).toBe("50,100,100 | 50,100,100");
 });
 
-test("an attribute that is new stays unseen, also when its change is told twice", () => {
+test("a new attribute stays hidden during the delay, even if it is set twice", () => {
   const log = new Log();
   log.set("a=", 0, 0);
   log.set("a=100", 0);
@@ -75,7 +75,7 @@ test("an attribute that is new stays unseen, also when its change is told twice"
   expect(log.values()).toBe("-,100,100 | 100,100,100");
 });
 
-test("what was removed meanwhile does not come back", () => {
+test("an attribute that is removed during the delay does not reappear", () => {
   const log = new Log();
   log.set("a=0", 0);
   applyCommand(log.replica, 90, {

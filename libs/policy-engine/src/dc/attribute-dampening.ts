@@ -1,11 +1,12 @@
 /**
- * Attributes that change on many nodes because of one thing. When a router dies, each node finds
- * out for itself that it reaches nothing, within seconds of the others; who decided after the first
- * would move its resources to a node that reaches nothing either. So a change may say how long the
- * others are waited for, and until then the scheduler sees the values of before.
+ * Dampens attributes that change on many nodes for one cause. When a router dies, each node notices
+ * within seconds of the others. Scheduling after the first report would move resources to a node
+ * that has lost the router too. So a change may carry a delay, during which the scheduler sees the
+ * previous values.
  *
- * Each change begins the time again, as with Pacemaker, but not for ever: an attribute that never
- * rests is seen too. Known to this DC only: the next one decides by what is stored.
+ * Each change restarts the delay, as in Pacemaker, but only up to a limit, so that a constantly
+ * changing attribute is eventually seen. The state is local to this DC: its successor uses the
+ * stored values.
  */
 import { type Cib, attribute } from "@quorate/cib";
 import type { MonotonicMs, NodeName } from "@quorate/core";
@@ -21,17 +22,17 @@ export interface AttributeChange {
   readonly node: NodeName;
   readonly name: string;
   readonly value: string | null;
-  /** 0: nobody is waited for. */
+  /** 0 disables dampening for this change. */
   readonly dampenMs: number;
 }
 
-/** An attribute is waited for at most so many times the delay that was asked for. */
+/** The total wait is at most this multiple of the requested delay. */
 const RENEWALS_MAX = 10;
 
 interface Unsettled {
   readonly sinceMs: MonotonicMs;
   readonly untilMs: MonotonicMs;
-  /** Of each node that changed it: the value of before, and that of now. */
+  /** The previous and the current value for each node that changed the attribute. */
   readonly values: Map<NodeName, { readonly before: string | null; readonly now: string | null }>;
 }
 
@@ -39,7 +40,7 @@ export class AttributeDampening {
   /** By the name of the attribute. */
   readonly #unsettled = new Map<string, Unsettled>();
 
-  /** `cib` is that of before the change. True: the scheduler need not be asked yet. */
+  /** `cib` is the document before the change. Returns true if the change is dampened. */
   note(told: AttributeChange, cib: Cib, nowMs: MonotonicMs): boolean {
     const { node, name, value, dampenMs } = told;
     const known = this.#unsettled.get(name);
@@ -55,14 +56,16 @@ export class AttributeDampening {
     return true;
   }
 
-  /** Attributes whose time is over, each once. */
+  /** Returns the attributes whose delay has ended, and stops tracking them. */
   settled(nowMs: MonotonicMs): readonly string[] {
     const over = [...this.#unsettled].filter(([, { untilMs }]) => nowMs >= untilMs);
     for (const [name] of over) this.#unsettled.delete(name);
     return over.map(([name]) => name);
   }
 
-  /** What the scheduler is to see. A value that something else changed meanwhile stays as it is. */
+  /**
+   * Returns the CIB with dampened changes undone. Values that changed again by other means stay.
+   */
   asBefore(cib: Cib): Cib {
     let seen = cib;
     for (const [name, { values }] of this.#unsettled) {

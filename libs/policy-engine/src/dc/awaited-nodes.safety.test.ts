@@ -1,7 +1,4 @@
-/**
- * A cold start waits for nodes, but for none of them for ever: what is awaited keeps the whole
- * cluster from starting anything.
- */
+/** A cold start must not wait for a node forever, because no resource starts while it waits. */
 import { parseCib } from "@quorate/cib";
 import type { PeerReport } from "@quorate/membership";
 import { expect, test } from "vitest";
@@ -10,7 +7,7 @@ import { proposeView } from "./view/view-policy.ts";
 
 const RULES = { commandDeadTimeMs: 5_000, admitProgressMs: 2_000, initialDeadTimeMs: 60_000 };
 const LATE =
-  "it was heard, but could not be commanded within 65000 ms of the start (initial-dead-time and command-dead-time)";
+  "it sent heartbeats, but was not ready for commands within 65000 ms of the start (initial-dead-time plus command-dead-time)";
 
 function verdict(change: Partial<PeerReport>, nowMs: number): string {
   const parsed = parseCib(
@@ -65,7 +62,7 @@ test.each<{ name: string; peer: Partial<PeerReport> }>([
   },
   { name: "that says it leaves", peer: { state: "leaving" } },
 ])(
-  "a node never admitted, $name, is awaited within the time for it and lost afterwards",
+  "a node that was never admitted, $name, is awaited until the deadline and then lost",
   ({ peer }) => {
     expect([verdict(peer, 64_999), verdict(peer, 65_000)]).toEqual(["awaited", `lost: ${LATE}`]);
   },

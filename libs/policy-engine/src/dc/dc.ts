@@ -1,11 +1,11 @@
 /**
- * The Designated Controller: on the Raft leader's node it keeps the view, claims executors, and
- * drives the cluster from one decision of the scheduler to the next. Pure: everything that happens
- * comes in through the methods, everything to be done goes out through `drain`. It never rests on
- * what is not committed: views, joins, fencing and results take effect when their entry is applied.
- * Each job has a file: executors.ts, planner.ts, transition-controller.ts, leadership-transfer.ts, view-policy.ts,
- * suspect-members.ts.
- * Source: docs/architecture.md; decisions D4 and D5.
+ * The Designated Controller (DC) runs on the Raft leader. It maintains the view, claims the
+ * executors, and carries out the scheduler's decisions.
+ *
+ * It is pure: inputs arrive through the methods, and effects leave through `drain`. It acts only on
+ * committed state, so views, joins, fencing and results take effect when their log entry is
+ * applied. `#advance` runs after every input and calls the parts in view/, transition/ and
+ * fencing/. Source: docs/architecture.md; decisions D4 and D5.
  */
 import type { Cib } from "@quorate/cib";
 import type { LogIndex, MonotonicMs, NodeName, Time } from "@quorate/core";
@@ -44,16 +44,11 @@ import { type ViewProposal, proposeView, viewDiffers } from "./view/view-policy.
 import { LastHeartbeats } from "./fencing/watchdog-countdown.ts";
 import type { DcConfig } from "../io/engine-config.ts";
 
-/**
- * After a longer time without a tick this process was held up: it has heard nobody because it did
- * not listen.
- */
+/** A longer gap between ticks means that this process stalled. Executors are not blamed for it. */
 const TICK_GAP_MS_MAX = 500;
-/**
- * What every new DC needs to hear of the executors, and nodes that are lost together of each other.
- */
+/** The time that a new DC allows for claims, and for simultaneous losses to be reported. */
 const CLAIM_GRACE_MS = 500;
-/** A view that was not applied within this time was lost with a leader: it is proposed again. */
+/** A view that is not applied within this time is assumed lost, and is proposed again. */
 const PROPOSAL_TIMEOUT_MS = 3_000;
 
 interface Leading {
@@ -76,7 +71,7 @@ export class Dc {
   readonly #replica: Replica;
   readonly #stores: PeerStores;
   readonly #allowances: PauseAllowances;
-  /** Since when this node's present membership process listens. */
+  /** When this node's current membership process started listening. */
   #listeningSinceMs: number;
   readonly #transitions: TransitionController;
   readonly #fencedNodes: FencedNodeMonitor = new FencedNodeMonitor();
@@ -91,7 +86,7 @@ export class Dc {
   #token = 0;
   #requestToken = 0;
   #awaited: readonly NodeName[] = [];
-  /** As the last applied entry left it; kept while this node leads. */
+  /** The CIB after the previous applied entry. Updated only while this node leads. */
   #cibBefore: Cib;
 
   constructor(options: {
@@ -118,7 +113,7 @@ export class Dc {
         want: this.#want,
         command: (to, tag, body, time) =>
           this.#leading?.executors.send({ node: to, tag, body }, time),
-        // This node itself lets another lead first: see leadership-transfer.ts
+        // A leaving DC must transfer leadership first: see leadership-transfer.ts
         leave: (leaver, time) => {
           if (leaver !== node) this.#leading?.executors.close(leaver, time);
         },
@@ -126,7 +121,7 @@ export class Dc {
     });
   }
 
-  /** Effects since the last call, to be performed in order. */
+  /** Returns the effects since the last call, to be performed in order. */
   drain(): readonly DcEffect[] {
     const effects = this.#effects;
     this.#effects = [];
@@ -142,7 +137,9 @@ export class Dc {
     return this.#leading !== null;
   }
 
-  /** The first entry of this leader's term is applied: everything committed before is known. */
+  /**
+   * Becomes the DC. Call once the term's first entry is applied, so that the replica is current.
+   */
   lead(term: number, time: Time): void {
     const { node, session } = this.#config;
     const replica = this.#replica;
@@ -212,7 +209,7 @@ export class Dc {
     this.#tickedAtMs = time.nowMs;
     const leading = this.#leading;
     if (leading === null) return;
-    // The silence of a whole node, or of all nodes, says nothing about an executor
+    // Do not blame an executor while its whole node is silent or this node has no quorum
     const isExcused = (node: NodeName): boolean =>
       this.#allowances.suspect(node) !== null || this.#report?.connectedQuorum === false;
     const heldUpMs = Math.max(gapMs - TICK_GAP_MS_MAX, 0);
@@ -266,7 +263,7 @@ export class Dc {
     const trigger = leading?.planner.onDecision(token, decision) ?? null;
     if (leading === null || trigger === null) return;
     this.#transitions.renewDelays();
-    // Something changed while the scheduler thought: its answer is about a world that is gone.
+    // Discard the decision if the state changed while the scheduler was running
     if (leading.planner.wanted === null) {
       const { term, suspectMembers } = leading;
       const restrict = (graph: Graph): HeldPlan => suspectMembers.unresponsive.restrict(graph);
@@ -279,7 +276,7 @@ export class Dc {
     this.#leading?.planner.onFailure(token, why, time);
   }
 
-  /** Every applied entry passes here, after the replica changed. */
+  /** Call for every applied entry, after the replica has changed. */
   onApplied(index: LogIndex, command: Command, outcome: CommandOutcome, time: Time): void {
     const leading = this.#leading;
     if (leading === null) return;
@@ -357,7 +354,10 @@ export class Dc {
     else this.#want(`${command.kind} by request`);
   }
 
-  /** What follows from the state as it is now; called after everything that happens. */
+  /**
+   * The DC's main step, run after every input: updates the view, advances the transition, and calls
+   * the scheduler if needed.
+   */
   #advance(time: Time): void {
     this.#staleReports.step(time.nowMs);
     const leading = this.#leading;
@@ -403,7 +403,9 @@ export class Dc {
     planner.ask({ cib: suspectMembers.unresponsive.withBans(cib), transition }, time);
   }
 
-  /** Returns the nodes that cannot be commanded, and for which no other DC is to be tried. */
+  /**
+   * Considers a leadership transfer. Returns the unresponsive nodes that a new DC would not help.
+   */
   #considerTransfer(
     { executors, transfer, sinceMs, suspectMembers }: Leading,
     report: MembershipReport,
@@ -436,7 +438,9 @@ export class Dc {
     return true;
   }
 
-  /** Nothing is decided while a cold start waits for nodes. */
+  /**
+   * False while a cold start waits for nodes, or a responsive member has not reported its history.
+   */
   #mayDecide({ executors, suspectMembers }: Leading): boolean {
     if (executors.authority === null || this.#awaited.length > 0) return false;
     return executors.missing.every((node) => suspectMembers.unresponsive.has(node));
@@ -461,7 +465,7 @@ export class Dc {
   };
 }
 
-/** Why a new decision is due after a change of the view. */
+/** Describes a view change as the trigger for the next scheduler run. */
 function reasonOf(gone: readonly LostNode[]): string {
   const lost = gone.filter(({ how }) => how === "lost").map(({ node }) => node);
   if (lost.length > 0) return `${lost.join(", ")} ${lost.length > 1 ? "were" : "was"} lost`;

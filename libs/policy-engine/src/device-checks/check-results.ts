@@ -13,7 +13,9 @@ import type { DeviceCheckResult } from "./fence-test.ts";
 
 type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
 type WithoutId<C> = Omit<C, "requestId">;
-/** To be put into the log in this order, each with an id of its own. */
+/**
+ * A command that records a check result. The caller adds a request id, and submits them in order.
+ */
 export type DeviceCheckCommand = WithoutId<CommandOf<"alarm">> | WithoutId<CommandOf<"attribute">>;
 
 export interface CheckedNode {
@@ -54,8 +56,8 @@ export function failedChanges(
 ): readonly DeviceCheckCommand[] {
   const detail = resultsText(results, false);
   const message =
-    `${node} cannot be fenced at present: ${detail}. ` +
-    "If it is lost, nothing of it is started elsewhere until a device confirms that it is off";
+    `${node} cannot be fenced: ${detail}. If it is lost now, its resources will not fail over. ` +
+    "Fix the device, then run `quorate fence rehearse`";
   const event = ownAlarm("fencing.unproven", {});
   const head = { kind: "alarm", atMs, severity: "error", ...event } as const;
   const result = { provenAtMs: before?.provenAtMs ?? null, failedSinceMs: atMs, detail };
@@ -75,6 +77,6 @@ function attributeOf(node: NodeName, result: DeviceCheckRecord, atMs: number): D
 function resultsText(results: readonly DeviceCheckResult[], isProven: boolean): string {
   return results
     .filter((result) => result.isProven === isProven)
-    .map(({ device, gateway, detail }) => `${device} by ${gateway}: ${detail}`)
+    .map(({ device, gateway, detail }) => `${device} via ${gateway}: ${detail}`)
     .join("; ");
 }

@@ -25,7 +25,7 @@ function cibOf(resources: string): Replica["cib"] {
   return parsed.value.cib;
 }
 
-/** A DC that is asked every second what is due; every question is answered at once. */
+/** A DC that polls the schedule every second. Every check is answered at once. */
 class Harness {
   readonly replica: Replica;
   readonly asked: string[] = [];
@@ -46,7 +46,7 @@ class Harness {
     return this.written.flatMap((one) => (one.kind === "alarm" ? `${one.type} ${one.node}` : []));
   }
 
-  /** Another node leads from now on. */
+  /** Simulates a change of DC. */
   elect(): void {
     this.#watch = new DeviceCheckSchedule({ intervalMs: INTERVAL });
   }
@@ -75,7 +75,7 @@ class Harness {
   }
 }
 
-test("every node is proven soon after the election, then once in an interval, spread out", () => {
+test("every node is checked soon after the election, then once per interval, staggered", () => {
   const harness = new Harness();
   harness.run(MINUTE);
   expect(harness.asked).toEqual(["a pdu at 10", "b pdu at 12", "c pdu at 14"]);
@@ -96,7 +96,7 @@ test("every node is proven soon after the election, then once in an interval, sp
   expect(harness.warnings()).toEqual([]);
 });
 
-test("a new DC proves everything again, and writes nothing that is known", () => {
+test("a new DC checks all nodes again, but does not rewrite fresh results", () => {
   const harness = new Harness();
   harness.run(MINUTE);
   expect(harness.written).toHaveLength(3);
@@ -106,7 +106,7 @@ test("a new DC proves everything again, and writes nothing that is known", () =>
   expect(harness.written).toHaveLength(3);
 });
 
-test("changed devices are proven soon; another change of the configuration asks nobody", () => {
+test("a change of devices triggers checks, and other configuration changes do not", () => {
   const harness = new Harness();
   harness.run(MINUTE);
   harness.replica.cib = {
@@ -124,7 +124,7 @@ test("changed devices are proven soon; another change of the configuration asks 
   ]);
 });
 
-test("one event when the way fails twice in a row, one when it works again", () => {
+test("two failures in a row raise one event, and recovery raises another", () => {
   const harness = new Harness(device("one", "a") + device("two", "b") + device("three", "c"));
   harness.run(MINUTE / 2);
   harness.broken.add("two");
@@ -134,7 +134,7 @@ test("one event when the way fails twice in a row, one when it works again", () 
   expect(harness.events, "however often it was tried").toEqual(["fencing.unproven b"]);
   expect(harness.warnings()).toEqual([
     expect.stringMatching(
-      /^b CANNOT BE FENCED for \d+ min now: two by a: no answer\. If it is lost/,
+      /^b CANNOT BE FENCED for \d+ min now: two via a: no answer\. If it is lost/,
     ),
   ]);
   harness.broken.clear();
@@ -143,7 +143,7 @@ test("one event when the way fails twice in a row, one when it works again", () 
   expect(harness.warnings()).toEqual([]);
 });
 
-test("one answer that did not come is no news", () => {
+test("a single failed check raises no event", () => {
   const harness = new Harness();
   harness.broken.add("pdu");
   harness.run(15_000);
@@ -162,7 +162,7 @@ test("one of two devices is enough, as it is for the fencing", () => {
   expect(harness.warnings()).toEqual([]);
 });
 
-test("nobody asks a device while a node is being fenced", () => {
+test("no device is checked while a node is being fenced", () => {
   const harness = new Harness();
   const { replica } = harness;
   const head = { atMs: WALL, fenceId: "f", action: "off", gateway: "a", reason: "lost" } as const;
@@ -182,26 +182,28 @@ test("nobody asks a device while a node is being fenced", () => {
   expect(harness.asked).not.toEqual([]);
 });
 
-test("plug-ins that cannot say whether a machine has power are left alone", () => {
+test("plug-ins that cannot report the power status are not checked", () => {
   const harness = new Harness(device("ipmi", "a b c", "external/ssh"));
   harness.run(INTERVAL);
   expect(harness.asked).toEqual([]);
   expect(harness.warnings(10 * INTERVAL)).toEqual([]);
 });
 
-test("a proof that is not renewed counts no more", () => {
+test("an outdated check result causes a warning", () => {
   const harness = new Harness();
   harness.run(MINUTE);
   expect(harness.warnings(2 * INTERVAL)).toEqual([]);
   expect(harness.warnings(4 * INTERVAL)).toEqual([
-    "The way to fence a was last proven 4 h ago: `quorate fence rehearse` proves it now",
-    expect.stringMatching(/^The way to fence b /),
-    expect.stringMatching(/^The way to fence c /),
+    "The fence devices of a were last checked 4 h ago. To check them now, run `quorate fence rehearse`",
+    expect.stringMatching(/^The fence devices of b /),
+    expect.stringMatching(/^The fence devices of c /),
   ]);
-  expect(new Harness().warnings(4 * INTERVAL)[0]).toMatch(/^The way to fence a was never proven/);
+  expect(new Harness().warnings(4 * INTERVAL)[0]).toMatch(
+    /^The fence devices of a have never been checked/,
+  );
 });
 
-test("a failure that a manual rehearsal recorded is checked again within a minute", () => {
+test("a failure that a manual fence test recorded is checked again within a minute", () => {
   const harness = new Harness();
   harness.run(MINUTE);
   const failed = { node: "c", name: "fencing-proof", value: "failed=5 no answer" };

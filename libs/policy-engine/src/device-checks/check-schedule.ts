@@ -1,8 +1,8 @@
 /**
- * Keeps the way to fence each member proven, while this node is the DC: soon after it was elected,
- * after a change of the devices, and then once in every interval, spread over it. One device is
- * asked at a time, and none while a node is being fenced. What came of it stands in an attribute of
- * the node (libs/fencing-gateway/src/devices/device-check-attribute.ts), and an event tells when it changes.
+ * Schedules the checks of each member's fence devices while this node is the DC: soon after the
+ * election, after the devices change, and then once per interval, staggered. One device is checked
+ * at a time, and none while a node is being fenced. The result is stored in a node attribute
+ * (device-check-attribute.ts in libs/fencing-gateway), and a change raises an event.
  */
 import { type XmlElement, child } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
@@ -26,13 +26,13 @@ import {
 } from "./check-results.ts";
 import { type DeviceCheckResult, type FenceTestStep, planFenceTest } from "./fence-test.ts";
 
-/** After an election, or a change of the devices: both seldom come alone. */
+/** The wait after an election or a device change, since more changes often follow. */
 const SETTLE_MS = 10_000;
-/** Between two nodes that are not to wait for their turn. */
+/** The minimum pause between the checks of two nodes. */
 const PAUSE_MS = 2_000;
 const RETRY_MS = 30_000;
 const RETRY_MS_MAX = 300_000;
-/** One answer that does not come may be chance. */
+/** A single failure may be transient, so it is not reported. */
 const FAILURES_MIN = 2;
 
 interface NodeCheck {
@@ -44,12 +44,12 @@ interface NodeCheck {
 
 export class DeviceCheckSchedule {
   readonly #intervalMs: number;
-  /** When each member is due; who is not in it is due at once. */
+  /** When each member's next check is due. A member without an entry is due at once. */
   #dueMs = new Map<NodeName, MonotonicMs>();
   #failures = new Map<NodeName, number>();
   #notBeforeMs: MonotonicMs | null = null;
   #check: NodeCheck | null = null;
-  /** The configuration that was looked at last, and what it says of devices. */
+  /** The last configuration seen, and its serialised devices and topology. */
   #seen: XmlElement | null = null;
   #devices = "";
 
@@ -57,7 +57,7 @@ export class DeviceCheckSchedule {
     this.#intervalMs = intervalMs;
   }
 
-  /** This node is not the DC, or not any more. */
+  /** Call while this node is not the DC. */
   reset(): void {
     this.#dueMs = new Map();
     this.#failures = new Map();
@@ -65,7 +65,7 @@ export class DeviceCheckSchedule {
     this.#check = null;
   }
 
-  /** The question that is due; null: none is. Each is answered by `onResult` before the next. */
+  /** Returns the check that is due, or null. Pass its result to `onResult` before calling again. */
   next(replica: Replica, { nowMs }: Time): FenceTestStep | null {
     this.#notBeforeMs ??= nowMs + SETTLE_MS;
     if (this.#haveDevicesChanged(replica)) {
@@ -79,7 +79,7 @@ export class DeviceCheckSchedule {
     return this.#check?.left[0] ?? null;
   }
 
-  /** What the answer changes; most change nothing. */
+  /** Returns the commands that record the result. Usually there are none. */
   onResult(replica: Replica, result: DeviceCheckResult, time: Time): readonly DeviceCheckCommand[] {
     const check = this.#check;
     if (check === null || check.left[0]?.target !== result.node) return [];
@@ -105,7 +105,7 @@ export class DeviceCheckSchedule {
       ({ target, device }) => target === node && canConfirm(device),
     );
     if (left.length > 0) return { node, plan, left, results: [] };
-    // Nothing can switch it or say so, or nobody is there to ask: warnings tell that
+    // The node has no device that reports status, or no gateway. Other warnings cover that
     this.#dueMs.set(node, nowMs + RETRY_MS_MAX);
     return null;
   }
@@ -140,7 +140,7 @@ export class DeviceCheckSchedule {
       : failedChanges({ node, before, results }, time.wallMs);
   }
 
-  /** The first time each gets its place in the interval, and keeps it from then on. */
+  /** Returns the time until the next check. The first one is staggered across the interval. */
   #turnMs({ view }: Replica, node: NodeName): number {
     if (this.#dueMs.has(node)) return this.#intervalMs;
     const place = view.members.findIndex((member) => member.node === node);
@@ -153,7 +153,7 @@ export class DeviceCheckSchedule {
   ): readonly DeviceCheckCommand[] {
     const hasFailed = before !== null && before.failedSinceMs !== null;
     const ageMs = atMs - (before?.provenAtMs ?? Number.NEGATIVE_INFINITY);
-    // What is written costs every node a place in its log
+    // Do not rewrite a recent result, since every write adds a log entry
     if (!hasFailed && ageMs >= 0 && ageMs < this.#intervalMs / 2) return [];
     return provenChanges({ node, before, results }, atMs);
   }
@@ -164,7 +164,7 @@ export class DeviceCheckSchedule {
     this.#seen = configuration;
     const topology = configuration === null ? null : child(configuration, "fencing-topology");
     const before = this.#devices;
-    // Where they stand in the document may change
+    // Ignore source positions, which change with unrelated edits
     const withoutPlaces = (key: string, value: unknown): unknown =>
       key === "place" ? null : value;
     this.#devices = JSON.stringify([fenceDevices(cib.root), topology], withoutPlaces);
@@ -182,7 +182,7 @@ export function lastDeviceCheck(
     : parseDeviceCheck(transientAttributes(state).get(DEVICE_CHECK_ATTRIBUTE));
 }
 
-/** It is news for people: nothing has to be decided again, and nothing that is under way ends. */
+/** True for a recorded device check, which triggers no scheduler run and aborts no transition. */
 export function isDeviceCheckRecord(command: Command): boolean {
   return command.kind === "attribute" && command.name === DEVICE_CHECK_ATTRIBUTE;
 }

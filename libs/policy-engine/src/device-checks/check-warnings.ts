@@ -1,18 +1,18 @@
-/** Members of which nobody knows whether they could be fenced now. */
+/** Warns about members whose fence devices failed their check or have not been checked recently. */
 import { canConfirm, fenceDevices, fencePlan, isFencingEnabled } from "@quorate/fencing-gateway";
 import { lastDeviceCheck } from "./check-schedule.ts";
 import type { Replica } from "@quorate/replica";
 
-/** Proofs that did not come in time: the DC may have been busy, or have changed. */
+/** A few missed checks are tolerated, since the DC may have been busy or have changed. */
 const INTERVALS_MISSED = 3;
 
-/** `intervalMs` 0: nothing is proven by itself, and nothing missed. */
+/** An `intervalMs` of 0 means that periodic checks are disabled, so none can be overdue. */
 export function deviceCheckWarnings(
   replica: Pick<Replica, "cib" | "view">,
   { intervalMs, wallMs }: { readonly intervalMs: number; readonly wallMs: number },
 ): readonly string[] {
   const { cib, view } = replica;
-  // Alone nobody can prove anything
+  // A single node has no peer through which to run a check
   if (!isFencingEnabled(cib.root) || view.members.length < 2) return [];
   const devices = fenceDevices(cib.root);
   return view.members.flatMap(({ node }) => {
@@ -22,15 +22,19 @@ export function deviceCheckWarnings(
     if (check !== null && check.failedSinceMs !== null) {
       const age = ageText(wallMs - check.failedSinceMs);
       return [
-        `${node} CANNOT BE FENCED for ${age} now: ${check.detail}. If it is lost, ` +
-          "nothing of it is started elsewhere. `quorate fence rehearse` tries it at once",
+        `${node} CANNOT BE FENCED for ${age} now: ${check.detail}. If it is lost, its resources ` +
+          "will not fail over. Fix the device, then run `quorate fence rehearse`",
       ];
     }
     const knownMs = check?.provenAtMs ?? view.atMs;
     if (intervalMs === 0 || wallMs - knownMs < INTERVALS_MISSED * intervalMs) return [];
     const last =
-      check === null ? "was never proven" : `was last proven ${ageText(wallMs - knownMs)} ago`;
-    return [`The way to fence ${node} ${last}: \`quorate fence rehearse\` proves it now`];
+      check === null
+        ? "have never been checked"
+        : `were last checked ${ageText(wallMs - knownMs)} ago`;
+    return [
+      `The fence devices of ${node} ${last}. To check them now, run \`quorate fence rehearse\``,
+    ];
   });
 }
 

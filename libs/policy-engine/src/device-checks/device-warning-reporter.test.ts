@@ -1,4 +1,4 @@
-/** One engine that leads alone: what its log says of the fence devices. */
+/** Tests the fence device warnings in the log of a single-node cluster. */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import type { Command, ReplicaState } from "@quorate/replica";
@@ -60,7 +60,7 @@ function engineWith(initialCib: string): Engine {
   });
 }
 
-test("the log says once what is wrong with the fence devices, and again when it changes", () => {
+test("fence device warnings are logged once, and again when they change", () => {
   const engine = engineWith(documentOf(DEVICE("")));
   let nowMs = 0;
   const logged = (input: EngineInput | null, ticks: number): string[] => {

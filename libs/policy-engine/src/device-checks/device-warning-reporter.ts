@@ -1,18 +1,18 @@
-/** Tells the log what is wrong with the fence devices: once, and again only when that changes. */
+/** Logs each warning about the fence device configuration once, when it first appears. */
 import { type Cib, type XmlElement, child } from "@quorate/cib";
 import type { MonotonicMs } from "@quorate/core";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 
-/** Many changes in a row are looked at together. */
+/** Limits the checks during a burst of configuration changes. */
 const CHECK_INTERVAL_MS = 1_000;
 
 export class DeviceWarningReporter {
-  /** The configuration that was looked at last. */
+  /** The last configuration that was checked. */
   #seen: XmlElement | null = null;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #logged: ReadonlySet<string> = new Set();
 
-  /** Warnings that were not there before. Cheap while the configuration stays the same. */
+  /** Returns the warnings that are new. Cheap while the configuration is unchanged. */
   newWarnings(cib: Cib, nowMs: MonotonicMs): readonly string[] {
     const configuration = child(cib.root, "configuration");
     if (configuration === this.#seen || nowMs - this.#checkedAtMs < CHECK_INTERVAL_MS) return [];

@@ -17,7 +17,9 @@ import {
 import { lastDeviceCheck } from "./check-schedule.ts";
 import type { DeviceCheckResult } from "./fence-test.ts";
 
-/** `proofs` may cover only some devices: a node has failed only if the others could not fence it. */
+/**
+ * `results` may cover only some devices. A node fails only if the rest could not fence it either.
+ */
 export function fenceTestChanges(
   replica: Replica,
   results: readonly DeviceCheckResult[],
@@ -37,7 +39,7 @@ function nodeChanges(
 ): readonly DeviceCheckCommand[] {
   const before = lastDeviceCheck(replica, node);
   if (results.every(({ gateway }) => gateway === null)) {
-    // There is no device, or no node to ask it: the old result describes another cluster
+    // The node has no device or no gateway any more, so the old result is obsolete
     if (before === null) return [];
     return [{ kind: "attribute", atMs, node, name: DEVICE_CHECK_ATTRIBUTE, value: null }];
   }

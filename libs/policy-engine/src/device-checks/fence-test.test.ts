@@ -27,20 +27,20 @@ const words = (replica: Replica, only: string | null = null): string[] => {
   ];
 };
 
-test("every node is asked for through each of its devices, by another node", () => {
+test("every device of every node is tested through another node", () => {
   const both = cluster(device("one", "a b") + device("two", "b"));
   expect(words(both)).toEqual(["a one by b", "b one by a", "b two by a"]);
   expect(words(both, "two")).toEqual(["b two by a"]);
 });
 
-test("a node without a device, and one that nobody is there to fence, are named", () => {
+test("reports a node without a device, and a node without a gateway", () => {
   expect(words(cluster(device("one", "b")))).toEqual([
     "b one by a",
     "a: no fence device can switch it",
   ]);
   expect(words(cluster(device("one", "a b"), ["a"]))).toEqual([
     "b one by a",
-    "a: no other node is there to fence it",
+    "a: no other node is available to fence it",
   ]);
 });
 
@@ -51,12 +51,12 @@ test.each([
     outcome: "succeeded",
     powered: false,
     isAlive: true,
-    want: "open: power off, and b runs: the device switches something else",
+    want: "open: power off, but b is running: the device controls a different machine",
   },
   { outcome: "succeeded", powered: null, isAlive: true, want: "open: said" },
   { outcome: "unknown", powered: null, isAlive: true, want: "open: said" },
 ] as const)(
-  "$outcome, power $powered, heard $isHeard: $want",
+  "$outcome, power $powered, alive $isAlive: $want",
   ({ outcome, powered, isAlive, want }) => {
     const [step] = planFenceTest(cluster(device("one", "b")), null).steps;
     const reply: FenceReply = {

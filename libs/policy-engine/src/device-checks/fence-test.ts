@@ -1,6 +1,6 @@
 /**
- * Proves the way to the fence devices without switching anything: each node's outlet is read by the
- * node that would fence it, and compared with what is known of the node.
+ * Tests the fence devices without switching anything. Each node's power status is read through the
+ * node that would fence it, and compared with whether the node is running.
  */
 import type { NodeName } from "@quorate/core";
 import {
@@ -20,22 +20,22 @@ export interface FenceTestStep {
 
 export interface DeviceCheckResult {
   readonly node: NodeName;
-  /** Null: none can switch it. */
+  /** Null if no device covers the node. */
   readonly device: string | null;
-  /** Null: nobody was asked. */
+  /** Null if no request was sent. */
   readonly gateway: NodeName | null;
   readonly isProven: boolean;
-  /** What the device says, or why nothing is proven. */
+  /** The reported power status, or the reason for the failure. */
   readonly detail: string;
 }
 
 export interface FenceTestPlan {
   readonly steps: readonly FenceTestStep[];
-  /** Nodes that nobody could fence now. */
+  /** Nodes that cannot be fenced now, for lack of a device or a gateway. */
   readonly gaps: readonly DeviceCheckResult[];
 }
 
-/** `only`: id of a device; null: all. */
+/** `only` restricts the test to one device id. Null tests all devices. */
 export function planFenceTest(replica: Replica, only: string | null): FenceTestPlan {
   const { cib, view, nodes } = replica;
   const devices = fenceDevices(cib.root);
@@ -51,14 +51,14 @@ export function planFenceTest(replica: Replica, only: string | null): FenceTestP
     for (const device of own.filter(({ id }) => only === null || id === only)) {
       const others = view.members.map(({ node }) => node).filter((node) => node !== target);
       const gateway = others.find((node) => isStartedOn(replica, device.id, node)) ?? others[0];
-      if (gateway === undefined) gap(device.id, "no other node is there to fence it");
+      if (gateway === undefined) gap(device.id, "no other node is available to fence it");
       else steps.push({ target, device, gateway });
     }
   }
   return { steps, gaps };
 }
 
-/** `isAlive`: the node is known to run. */
+/** `isAlive` is true if the target is known to be running. */
 export function judgeFenceTest(
   { target: node, device: { id: device }, gateway }: FenceTestStep,
   { outcome, powered, detail }: FenceReply,
@@ -68,6 +68,6 @@ export function judgeFenceTest(
   if (outcome !== "succeeded" || powered === null) return { ...about, isProven: false, detail };
   const power = `power ${powered ? "on" : "off"}`;
   if (powered || !isAlive) return { ...about, isProven: true, detail: power };
-  const wrong = `${power}, and ${node} runs: the device switches something else`;
+  const wrong = `${power}, but ${node} is running: the device controls a different machine`;
   return { ...about, isProven: false, detail: wrong };
 }

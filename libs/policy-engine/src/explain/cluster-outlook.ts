@@ -1,6 +1,6 @@
 /**
- * The cluster as one node can know it now, for displays. The replica says what was committed: a
- * node that has gone since, or that is not heard without quorum, still stands there as online.
+ * One node's current picture of the cluster, for status output. The replica alone is not enough: it
+ * shows a silent node as online until its loss is committed, which cannot happen without quorum.
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -12,18 +12,18 @@ import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts
 import { type Replica, changeNodeState, setNodeStatus } from "@quorate/replica";
 
 export interface Outlook {
-  /** The replica's document with what is known beyond it: never written anywhere. */
+  /** The CIB with local observations applied. It is never stored. */
   readonly cib: Cib;
-  /** Members whose state is not known now, with the words for it. */
+  /** Members whose state is currently unknown, with the reason. */
   readonly missing: ReadonlyMap<NodeName, string>;
-  /** Not seen since the cluster started: nothing is scheduled before they come or are lost. */
+  /** Nodes not seen since the cluster started. Nothing is scheduled until they join or are lost. */
   readonly awaited: readonly NodeName[];
 }
 
 export interface OutlookInput {
   readonly replica: Replica;
   readonly node: NodeName;
-  /** Null before the first one. */
+  /** Null before the first membership report. */
   readonly report: MembershipReport | null;
   /** Last results of this node's own executor. */
   readonly own: Iterable<OperationResult>;
@@ -54,7 +54,7 @@ interface Sight {
   readonly hasQuorum: boolean;
 }
 
-/** With quorum the word of the majority counts, so that every node says the same. */
+/** With quorum, the majority's suspicion decides, so that all nodes show the same status. */
 function whyMissing(replica: Replica, { other, peer, hasQuorum }: Sight): string | null {
   const isIn = replica.view.members.some((member) => member.node === other);
   if (hasQuorum && !isIn) return "not seen since the cluster started";
@@ -64,11 +64,11 @@ function whyMissing(replica: Replica, { other, peer, hasQuorum }: Sight): string
 
 function silence(peer: PeerReport | undefined): string {
   const silentMs = (peer?.links ?? []).flatMap((link) => link.silentMs ?? []);
-  if (silentMs.length === 0) return "not heard since membership started here";
-  return `not heard for ${Math.round(Math.min(...silentMs) / 1000)} s`;
+  if (silentMs.length === 0) return "no heartbeat since this node's membership service started";
+  return `no heartbeat for ${Math.round(Math.min(...silentMs) / 1000)} s`;
 }
 
-/** A member by the log that the present view does without: only a cold start makes such ones. */
+/** Returns the nodes that are members or pending but not in the view, as during a cold start. */
 function awaitedNodes({ nodes, view }: Replica): readonly NodeName[] {
   if (view.id === 0) return [];
   const isAwaited = (node: NodeName): boolean => {

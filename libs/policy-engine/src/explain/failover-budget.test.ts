@@ -54,20 +54,20 @@ const linesOf = ({ groups }: FailoverBudget): string[] =>
     return `${id} ${maxMs}: ${steps}`;
   });
 
-test("a group takes noticing, fencing, and its starts one after the other", () => {
+test("a group's budget is detection, fencing and its starts in sequence", () => {
   expect(linesOf(budget({ resources: PDU + GROUP + primitive("single", "7s") }))).toEqual([
     `g ${2_700 + 80_000 + 80_000}: ip 20000, fs 60000`,
     `single ${2_700 + 80_000 + 7_000}: single 7000`,
   ]);
 });
 
-test("what starts side by side takes as long as the longest of it", () => {
+test("parallel starts count as the longest of them", () => {
   const meta = `<meta_attributes id="m"><nvpair id="m1" name="ordered" value="false"/></meta_attributes>`;
   const resources = PDU + GROUP.replace(`<group id="g">`, `<group id="g">${meta}`);
   expect(linesOf(budget({ resources }))).toEqual(["g 142700: fs 60000"]);
 });
 
-test("what a group waits for counts, unless it runs everywhere already", () => {
+test("a group's dependencies count, except for clones that already run", () => {
   const constraints = `<rsc_order id="q" first="first" then="g"/><rsc_order id="p" first="c" then="g"/>`;
   const clone = `<clone id="c">${primitive("everywhere", "500s")}</clone>`;
   const resources = PDU + clone + primitive("first", "5s") + GROUP;
@@ -76,21 +76,21 @@ test("what a group waits for counts, unless it runs everywhere already", () => {
   );
 });
 
-test("without fencing nothing is waited for; without a device nothing ever starts", () => {
+test("disabled fencing adds no time, and a missing device means no failover", () => {
   expect(linesOf(budget({ resources: GROUP, options: "stonith-enabled=false" }))).toEqual([
     "g 82700: ip 20000, fs 60000",
   ]);
   expect(linesOf(budget({ resources: GROUP }))).toEqual(["g null: "]);
 });
 
-test("each device has its own time, and the total follows from them", () => {
+test("each device has its own timeout, and the total is their sum", () => {
   const quick = device("quick", "pcmk_off_timeout=2s pcmk_status_timeout=1s");
   const slow = device("slow", "pcmk_reboot_timeout=120s pcmk_delay_max=5s");
   const level = (index: number, devices: string): string =>
     `<fencing-level id="l${index}" target="a" index="${index}" devices="${devices}"/>`;
   const topology = `<fencing-topology>${level(1, "quick")}${level(2, "slow")}</fencing-topology>`;
   const { fencing } = budget({ resources: quick + slow, topology });
-  // 2 s for the command, up to 10 s until the status says so, 1 s for the last question
+  // 2 s for the command, up to 10 s for the status to confirm it, and 1 s for the last query
   const quickMs = 13_000;
   const slowMs = 5_000 + 120_000 + 20_000;
   const maxMs = quickMs + slowMs;
@@ -116,12 +116,12 @@ test.each([
     parameters: "power_timeout=40 pcmk_reboot_timeout=30s",
     want: /may take 40 s because of its power_timeout, but is killed after 30 s, .* raise pcmk_reboot_timeout to/,
   },
-])("it warns of an agent that may need more than its command gets: $parameters", (given) => {
+])("warns if an agent may outlast its command timeout: $parameters", (given) => {
   const { warnings } = budget({ resources: device("d", given.parameters) });
   expect(warnings).toEqual([{ about: "d", message: expect.stringMatching(given.want) }]);
 });
 
-test("nothing is said of time-outs that fit", () => {
+test("gives no warning for consistent timeouts", () => {
   const parameters = "pcmk_off_timeout=20s pcmk_delay_max=5s power_timeout=15";
   expect(budget({ resources: device("d", parameters) }).warnings).toEqual([]);
 });

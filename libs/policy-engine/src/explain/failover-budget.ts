@@ -1,7 +1,7 @@
 /**
- * How long a failover may take by the configuration: every step takes all the time it is given, and
- * succeeds. What a group has to start, in which order and with which time-outs, is read from the
- * graph by which the scheduler would start everything on a cluster where nothing runs.
+ * Computes the longest failover that the configuration allows, assuming that every step succeeds
+ * just before its timeout. The order and timeouts of a group's starts come from the graph that the
+ * scheduler would produce for a cluster on which nothing runs.
  */
 import {
   type Cib,
@@ -18,36 +18,36 @@ import { allFenceDevices } from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { type BudgetWarning, type FenceBudget, fencingBudgets } from "./fence-budget.ts";
 
-/** Of quorate.yaml. */
+/** The failure detection settings from quorate.yaml. */
 export interface NoticeSettings {
   readonly deadTimeMs: number;
   readonly beatIntervalMs: number;
-  /** Longest time of an election. */
+  /** The longest duration of an election. */
   readonly electionMs: number;
 }
 
 export interface StartStep {
   readonly resource: ResourceId;
   readonly task: string;
-  /** Time-out of the operation, with its `start-delay`. */
+  /** The operation's timeout plus its `start-delay`. */
   readonly maxMs: number;
 }
 
 export interface GroupBudget {
   readonly id: ResourceId;
   readonly kind: "group" | "primitive";
-  /** One after the other; of what starts side by side the longest. Empty: nothing would start. */
+  /** The longest chain of starts, in order. Empty if nothing would start. */
   readonly starts: readonly StartStep[];
-  /** From the last sign of life of its node until all of it runs elsewhere; null: it may not. */
+  /** The time from the node's last heartbeat to the last start. Null if no failover is possible. */
   readonly maxMs: number | null;
 }
 
 export interface FailoverBudget {
-  /** Until the node is declared lost, if it keeps its power. */
+  /** The time until a node that still has power is declared lost. */
   readonly noticeMs: number;
   /** `pause-tolerance`, which is part of `noticeMs`; 0 if it is not set. */
   readonly pauseToleranceMs: number;
-  /** Null: fencing is disabled. */
+  /** Null if fencing is disabled. */
   readonly fencing: readonly FenceBudget[] | null;
   readonly groups: readonly GroupBudget[];
   readonly warnings: readonly BudgetWarning[];
@@ -61,7 +61,7 @@ export interface BudgetSource {
 }
 
 export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): FailoverBudget {
-  // The suspicion travels in beats; a new DC is only needed when the lost node was it
+  // Suspicion spreads with the next heartbeat, and losing the DC adds an election
   const { deadTimeMs, beatIntervalMs, electionMs } = settings;
   const pauseToleranceMs = Math.max(clusterValue(cib, "pause-tolerance"), 0);
   // The election takes place while the tolerance runs
@@ -83,7 +83,7 @@ export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): F
   return { noticeMs, pauseToleranceMs, fencing: fencing.nodes, groups, warnings: fencing.warnings };
 }
 
-/** What moves as a whole, in CIB order. Instances of a clone stay where they are. */
+/** Returns the groups and primitives that fail over, in CIB order. Clone instances do not move. */
 function topResources({ root }: Cib): readonly XmlElement[] {
   const configuration = child(root, "configuration");
   const resources = configuration === null ? null : child(configuration, "resources");
@@ -97,10 +97,10 @@ function topResources({ root }: Cib): readonly XmlElement[] {
 
 const STARTING: ReadonlySet<string> = new Set(["start", "promote"]);
 
-/** The longest ways through a graph. Clones run elsewhere already, and take no time. */
+/** Finds the longest paths in a graph. Clones cost no time, since they already run elsewhere. */
 class Chains {
   readonly #graph: Graph;
-  /** Time until an action is done, and the action before it on the longest way. */
+  /** Each action's end time, and its predecessor on the longest path. */
   readonly #ends = new Map<
     ActionId,
     { readonly endMs: number; readonly before: ActionId | null }
@@ -141,7 +141,7 @@ function costMs(action: Action): number {
   return action.timeoutMs + startDelayMs(action);
 }
 
-/** Every action after those that it waits for. */
+/** Returns the actions in topological order. */
 function inOrder({ actions }: Graph): readonly Action[] {
   const left = new Map(actions.map(({ id, after }) => [id, after.length]));
   const next = new Map<ActionId, Action[]>();

@@ -1,7 +1,6 @@
 /**
- * How long it may take by the configuration until a node is fenced, and which time-outs on the way
- * do not fit into each other. The times are those by which the DC waits (dc-fencing.ts) and the
- * fencing-gateway works (libs/fencing-gateway/src/gateway/device-times.ts).
+ * Computes the longest time that fencing a node may take, and finds inconsistent timeouts. It uses
+ * the same timeouts as the DC (fence-operation.ts) and the gateway (device-times.ts).
  */
 import { type Cib, clusterValue, noticeOf, watchdogWait } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -27,20 +26,20 @@ export interface FenceStep {
 
 export interface FenceBudget {
   readonly node: NodeName;
-  /** In the order in which they are tried; empty: nothing can switch the node. */
+  /** In the order in which they are tried. Empty if no device covers the node. */
   readonly steps: readonly FenceStep[];
-  /** Of one fencing. What fails is tried again, after a pause, until it succeeds. */
+  /** The duration of one attempt. A failed attempt is retried after a pause until it succeeds. */
   readonly maxMs: number;
 }
 
 export interface BudgetWarning {
-  /** Id of what it is about. */
+  /** The id of the device concerned. */
   readonly about: string;
   readonly message: string;
 }
 
 export interface FencingBudgets {
-  /** Null: fencing is disabled. */
+  /** Null if fencing is disabled. */
   readonly nodes: readonly FenceBudget[] | null;
   readonly warnings: readonly BudgetWarning[];
 }
@@ -49,7 +48,7 @@ export function fencingBudgets(cib: Cib, nodes: readonly NodeName[]): FencingBud
   if (!isFencingEnabled(cib.root)) return { nodes: null, warnings: [] };
   const devices = fenceDevices(cib.root);
   const deviceTimeoutMs = clusterValue(cib, "stonith-timeout");
-  /** By device: what is said of it once. */
+  /** The warnings by device id, so that each device is reported once. */
   const problems = new Map<string, readonly string[]>();
   const stepOf = (part: readonly FenceDevice[], level: number, asked: ActionAsked): FenceStep => {
     for (const device of part) {

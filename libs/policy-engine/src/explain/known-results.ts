@@ -1,10 +1,10 @@
-/** Results that a node saw itself, put into a document whose log may never say them. */
+/** Adds locally observed operation results to a CIB, since they may never reach the log. */
 import { type Cib, attribute } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import { changeNodeState, changeResourceHistory, recordResult } from "@quorate/replica";
 
-/** What the document has of the same resource and is as new stays. */
+/** Skips a result if the CIB already has an equal or newer one for that resource. */
 export function withResults(cib: Cib, node: NodeName, results: Iterable<OperationResult>): Cib {
   const all = [...results];
   if (all.length === 0) return cib;

@@ -1,4 +1,4 @@
-/** Turns a decision into the sentences that `why` shows later. */
+/** Turns a scheduler decision into the reasons that `quorate why` shows later. */
 import { scoreText } from "@quorate/cib";
 import type { Assignment, Candidate } from "@quorate/scheduler";
 import type { ResourceReason } from "@quorate/replica";
@@ -6,7 +6,7 @@ import type { DecisionInBrief } from "../io/effects.ts";
 
 const CANDIDATES_MAX = 16;
 
-/** One reason per resource that something is done with. */
+/** Returns one reason for each resource that has an action. */
 export function reasonsOf(decision: DecisionInBrief): readonly ResourceReason[] {
   const assignments = new Map(
     decision.assignments.map((assignment) => [assignment.resource, assignment]),
@@ -30,7 +30,7 @@ export function reasonsOf(decision: DecisionInBrief): readonly ResourceReason[] 
     });
 }
 
-/** "node5  score 0 = ..." lines, best first. */
+/** Returns one line per candidate node with its score, best first. */
 export function candidateLines(assignment: Assignment): readonly string[] {
   return assignment.candidates.slice(0, CANDIDATES_MAX).map(candidateLine);
 }

@@ -43,7 +43,7 @@ function view(members: string, ...lost: readonly string[]): Command {
   };
 }
 
-/** `node` with what was started on it. */
+/** A `joined` entry for `node`, with these resources started. */
 function joined(node: string, ...started: readonly string[]): Command {
   const history = started.map((resource, at) => ({
     operation: {
@@ -162,10 +162,10 @@ const STORY = [
 ];
 
 describe("a group that failed over", () => {
-  test("tells loss, fencing, causes and candidates, of the last decision only", () =>
+  test("shows the loss, fencing, causes and candidates of the last decision only", () =>
     expect(linesOf(failedOver(), { resource: "g" })).toEqual(STORY));
 
-  test("asked about one member, only that one's decision", () => {
+  test("shows only the decision for the requested group member", () => {
     const lines = linesOf(failedOver(), { resource: "db" });
     expect(lines).toEqual([
       "db: runs on c",
@@ -177,14 +177,14 @@ describe("a group that failed over", () => {
     ]);
   });
 
-  test("asked about one node, only that node's candidacy", () => {
+  test("shows only the score of the requested node", () => {
     const lines = linesOf(failedOver(), { resource: "g", node: "a" });
     expect(lines).toEqual(
       STORY.filter((line) => !line.startsWith("    c:") && !line.startsWith("    b:")),
     );
   });
 
-  test("gives the same as data", () => {
+  test("returns the same facts as data", () => {
     const answer = explain(failedOver(), { resource: "g", node: null, nowMs: 20_000 });
     expect(answer).toMatchObject({
       ok: true,
@@ -202,7 +202,7 @@ describe("a group that failed over", () => {
     });
   });
 
-  test("another resource's answer does not tell of it", () => {
+  test("is not mentioned for another resource", () => {
     expect(linesOf(failedOver(), { resource: "r" })).toEqual([
       "r: runs nowhere",
       STORY[1],
@@ -212,31 +212,31 @@ describe("a group that failed over", () => {
 });
 
 describe("while fencing is awaited", () => {
-  const WAITS = "  b is not confirmed off: nothing that may run there is started elsewhere.";
+  const WAITS = "  b is not confirmed off, so its resources cannot start elsewhere.";
   const lost = (): Replica => after(fresh(), joined("b", "fs"), view("a c", "b"));
 
-  test("a lost node is named, also to those who never ran there", () => {
+  test("names the lost node, even for a resource that never ran there", () => {
     expect(linesOf(lost(), { resource: "r" })).toEqual([
       "r: runs nowhere",
-      "  Nothing was decided about it that is still remembered.",
+      "  No recent decision is recorded for it.",
       WAITS,
     ]);
   });
 
-  test("what ran there says so: half of the group, from the loss on, before anything was decided", () => {
+  test("shows the loss for resources that ran there, before any decision", () => {
     expect(linesOf(lost(), { resource: "fs" })).toEqual([
       "fs: runs on b",
-      "  Nothing was decided about it that is still remembered.",
+      "  No recent decision is recorded for it.",
       "  b was lost: silent on udp for 612 ms",
       WAITS,
     ]);
     expect(linesOf(lost(), { resource: "g" })[0]).toBe("g: 1 of 2 run on b");
   });
 
-  test("an attempt under way is told, and it ends with the waiting", () => {
+  test("shows the attempt in progress, and drops the waiting line after it succeeds", () => {
     const replica = after(lost(), FENCE);
     expect(linesOf(replica, { resource: "g" }).slice(-2)).toEqual([
-      "  b is being fenced (off) through c: under way",
+      "  b is being fenced (off) through c: in progress",
       WAITS,
     ]);
     expect(
@@ -244,7 +244,7 @@ describe("while fencing is awaited", () => {
     ).toEqual([]);
   });
 
-  test("the last three attempts are enough", () => {
+  test("shows only the last three attempts", () => {
     const attempts = Array.from({ length: 5 }, (_, at): Command[] => [
       { ...FENCE, fenceId: `f${at}` } as Command,
       { ...FENCED, fenceId: `f${at}`, outcome: "unknown", detail: `try ${at}` } as Command,
@@ -276,7 +276,7 @@ test.each([
   },
 ])("$name", ({ question, want }) => expect(linesOf(fresh(), question)[0]).toBe(want));
 
-test("a decision that stopped it names where it was, and a clock that went back makes no negative age", () => {
+test("a stop names the previous node, and a clock set back gives no negative age", () => {
   const replica = after(
     fresh(),
     decided(

@@ -11,9 +11,9 @@ import {
 import { pauseText, waitingRestarts } from "../state-queries/restart-pause.ts";
 
 export interface Explanation {
-  /** For people, in reading order. */
+  /** The text for display. */
   readonly lines: readonly string[];
-  /** The same as data. */
+  /** The same information as structured data. */
   readonly facts: {
     readonly resource: ResourceId;
     readonly active: readonly {
@@ -27,7 +27,7 @@ export interface Explanation {
 
 export interface WhyQuestion {
   readonly resource: ResourceId;
-  /** Only what was said about this node; null: everything. */
+  /** Restricts the candidates to this node. Null shows all of them. */
   readonly node: NodeName | null;
   /** Wall time now, for ages. */
   readonly nowMs: number;
@@ -84,7 +84,7 @@ function decisionLines(
   { node, nowMs }: { node: NodeName | null; nowMs: number },
 ): string[] {
   const first = decisions[0];
-  if (first === undefined) return ["  Nothing was decided about it that is still remembered."];
+  if (first === undefined) return ["  No recent decision is recorded for it."];
   const age = Math.max(0, Math.round((nowMs - first.atMs) / 1000));
   const lines = [
     `  Last decision: transition ${first.transition}, ${age} s ago, because ${first.trigger}.`,
@@ -96,7 +96,7 @@ function decisionLines(
         ? `${reason.from} -> ${reason.to}`
         : (reason.to ?? reason.from ?? "nowhere");
     lines.push(`  ${reason.resource}: ${reason.task} ${move}`);
-    // Members of a group move for the same reasons: each reason is told once
+    // Members of a group share their reasons, so print each reason once
     for (const cause of reason.causes) {
       if (!printed.has(cause)) lines.push(`    because ${cause}`);
       printed.add(cause);
@@ -114,7 +114,7 @@ function lossLines(replica: Replica, nodes: ReadonlySet<NodeName>): string[] {
   return [...nodes].flatMap((node) => {
     const record = replica.nodes.get(node);
     if (record === undefined || record.reason === "") return [];
-    // What it was fenced for as a member is a sentence of its own
+    // The reason for fencing a member is already a complete sentence
     if (record.reason.startsWith(`${node} is `)) return [`  ${record.reason}`];
     return [`  ${node} ${record.condition === "left" ? "left" : "was lost"}: ${record.reason}`];
   });
@@ -127,7 +127,7 @@ function fenceLine(fence: FenceRecord): string {
       : `by ${fence.device} through ${fence.gateway}`;
   const took =
     fence.endedAtMs === null
-      ? "under way"
+      ? "in progress"
       : `${fence.outcome} after ${fence.endedAtMs - fence.startedAtMs} ms`;
   return `  ${fence.target} ${FENCED[fence.outcome]} (${fence.action}) ${through}: ${took}${fence.detail === "" ? "" : ` (${fence.detail})`}`;
 }
@@ -136,15 +136,12 @@ const FENCED: Readonly<Record<FenceRecord["outcome"], string>> = {
   succeeded: "was fenced",
   pending: "is being fenced",
   failed: "could not be fenced",
-  unknown: "was perhaps not fenced",
+  unknown: "may not have been fenced",
 };
 
-/** What still waits for a fencing: nothing of such a node starts elsewhere. */
+/** Returns a line for each node whose pending fencing blocks recovery. */
 function unfencedLines(replica: Replica): string[] {
   return [...replica.nodes]
     .filter(([, { condition }]) => condition === "lost" || condition === "fencing")
-    .map(
-      ([node]) =>
-        `  ${node} is not confirmed off: nothing that may run there is started elsewhere.`,
-    );
+    .map(([node]) => `  ${node} is not confirmed off, so its resources cannot start elsewhere.`);
 }

@@ -1,13 +1,15 @@
-/** From an action of the graph to the command an executor understands. */
+/** Converts an action of the transition graph into an operation for an executor. */
 import type { Operation } from "@quorate/executor";
 import { assert } from "@quorate/core";
 import type { Action } from "@quorate/transition";
 
-/** Instead of a time-out of 0, which would wait for ever. Pacemaker's default for operations. */
+/**
+ * Replaces a timeout of 0, which would never expire. This is Pacemaker's default for operations.
+ */
 const TIMEOUT_DEFAULT_MS = 20_000;
 
 /**
- * `session` names the DC's life; with it no result of another walk is ever taken for one of this.
+ * `session` identifies the DC's process and term, so that other transitions' results never match.
  */
 export function operationOf(
   action: Action,
@@ -31,8 +33,7 @@ export function operationOf(
 }
 
 /**
- * `<action>:<transition>:<target rc>:<session>`: the form old tools and the scheduler's reader
- * expect.
+ * Returns `<action>:<transition>:<target rc>:<session>`, the format of Pacemaker's transition keys.
  */
 export function transitionKey(
   action: Action,
@@ -41,7 +42,7 @@ export function transitionKey(
   return `${action.id}:${transition}:${action.targetRc}:${session}`;
 }
 
-/** The action id in a key of this transition and session; null for any other. */
+/** Returns the action id if the key belongs to this transition and session, otherwise null. */
 export function actionIdOf(
   key: string,
   { transition, session }: { transition: number; session: string },

@@ -1,5 +1,5 @@
 /**
- * What the cores of the policy-engine ask the shell (or the simulator) to do. Performed in order.
+ * The effects that the DC and the no-quorum controller return. The caller performs them in order.
  */
 import type { Cib } from "@quorate/cib";
 import type { ClusterEvent, NodeName, WallMs } from "@quorate/core";
@@ -8,14 +8,14 @@ import type { Decision } from "@quorate/scheduler";
 import type { Command, CommandOutcome } from "@quorate/replica";
 import type { ExecutorRequest, Operation } from "@quorate/executor";
 
-/** What is asked here of a decision; the rest is for people, and stays where it was made. */
+/** The part of a scheduler decision that the engine needs. The rest is only for display. */
 export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings">;
 
-/** What a decision of the DC is for; a node that decides alone keeps no history. */
+/** The context of a scheduler run on the DC. Runs without quorum have none, and keep no history. */
 export interface DecisionAbout {
-  /** What made the DC schedule. */
+  /** The reason for this scheduler run. */
   readonly trigger: string;
-  /** Number of the transition that will be walked if there is anything to do. */
+  /** The number that the transition gets if the decision contains any actions. */
   readonly transition: number;
 }
 
@@ -34,9 +34,9 @@ export type DcEffect =
       readonly wallMs: WallMs;
       readonly about?: DecisionAbout;
     }
-  /** Without quorum: this node's executor is told directly. */
+  /** Sends an operation directly to this node's executor. Used only without quorum. */
   | { readonly kind: "executeLocal"; readonly operation: Operation }
-  /** This node ends itself: what runs there cannot be stopped otherwise. */
+  /** Self-fencing: reboots this machine because its resources cannot be stopped otherwise. */
   | { readonly kind: "rebootMachine"; readonly why: string }
   | { readonly kind: "transferLeadership"; readonly to: NodeName }
   | {
@@ -54,10 +54,7 @@ export interface Answer {
 
 export type EventBatch = readonly ClusterEvent[];
 
-/**
- * A request on its way; `token` comes back with the reply. Tokens of a DC grow and are never used
- * again.
- */
+/** A request to an executor. The reply carries the same `token`, which is never reused. */
 export interface OutgoingRequest {
   readonly node: NodeName;
   readonly token: number;

@@ -3,10 +3,10 @@ import type { NodeName, SessionId } from "@quorate/core";
 
 export interface ViewRules {
   readonly commandDeadTimeMs: number;
-  /** A part of a node must have shown progress within this time for the node to be admitted. */
+  /** A node is admitted only if its services have reported progress within this time. */
   readonly admitProgressMs: number;
   readonly initialDeadTimeMs: number;
-  /** Nodes that vote and run nothing. */
+  /** Nodes that vote but run no resources. */
   readonly witnesses?: readonly NodeName[];
 }
 
@@ -20,43 +20,37 @@ export interface AllowanceRules {
 
 export interface DcConfig extends ViewRules, AllowanceRules {
   readonly node: NodeName;
-  /** Life of this policy-engine; stands in transition keys, with the term. */
+  /** Identifies this policy-engine process. It appears in transition keys, with the term. */
   readonly session: SessionId;
-  /** Silence of an executor to a claim after which its node is lost. */
+  /** A node is lost if its executor does not answer a claim within this time. */
   readonly claimTimeoutMs: number;
-  /** Operations at once on one node when the CIB says nothing of it. */
+  /** The limit of concurrent operations per node, unless the CIB sets one. */
   readonly nodeActionLimit: number;
 }
 
 export interface SnapshotLimits {
-  /** Entries, and bytes of them, after which the next one is made. */
+  /** A snapshot is taken after this many entries or this many bytes, whichever comes first. */
   readonly entries: number;
   readonly bytes: number;
 }
 
 export interface EngineConfig extends DcConfig {
   readonly cluster: string;
-  /**
-   * The configured list: it founds a cluster. Who votes in one that exists, its roster says
-   * (voters.ts).
-   */
+  /** The configured nodes, used for bootstrap. Afterwards the member list counts (voters.ts). */
   readonly voters: readonly NodeName[];
-  /**
-   * Membership must have listened for so long before a cluster is founded. Default 0: nobody is
-   * waited for.
-   */
+  /** How long to listen for other nodes before bootstrapping a cluster. Default: 0. */
   readonly bootstrapListenMs?: number;
   readonly configHash: string;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** Pause between the campaigns of followers whose leader is dead, per rank. */
+  /** The delay per rank between followers' campaigns after the leader has failed. */
   readonly campaignStaggerMs: number;
   readonly helloIntervalMs: number;
   /** Time a client's request may wait for a leader and a majority. */
   readonly requestTimeoutMs: number;
-  /** A node that never had quorum waits this long before it acts alone. */
+  /** A node that has never had quorum waits this long before it applies `no-quorum-policy`. */
   readonly noQuorumGraceMs: number;
-  /** Document a new cluster starts with (XML text, any supported schema); null: an empty one. */
+  /** The CIB of a new cluster, as XML in any supported schema. Null starts with an empty CIB. */
   readonly initialCib: string | null;
   /** Default: SNAPSHOT_LIMITS. */
   readonly snapshots?: SnapshotLimits;

@@ -1,4 +1,4 @@
-/** What the policy-engine's pure machine (engine.ts) is made with, takes and gives. */
+/** The stored state, inputs and effects of the engine (engine.ts). */
 import type { ClusterEvent, LogIndex, NodeName } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, OperationResult } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
@@ -15,10 +15,14 @@ import type { RequestCommand } from "./request-command.ts";
  * simulator.
  */
 export interface CommandCodec {
-  /** @throws QuorateError QUORATE_WIRE_INVALID for a field that no reader would take. */
+  /**
+   * @throws QuorateError QUORATE_WIRE_INVALID if a field has a value that decoding would reject.
+   */
   encode(command: Command): Uint8Array;
   decode(data: Uint8Array): Command;
-  /** For who keeps account of the entries that are decoded: the same, of what may never be one. */
+  /**
+   * Like `decode`, for data that is not being applied. Codecs that track applied entries skip it.
+   */
   peek?(data: Uint8Array): Command;
   encodeState(state: ReplicaState): Uint8Array;
   decodeState(data: Uint8Array): ReplicaState;
@@ -27,9 +31,9 @@ export interface CommandCodec {
 export interface EngineStored extends StoredState {
   readonly identity: StoredIdentity;
   readonly snapshot?: Snapshot;
-  /** Absent: nothing was promised since a version that keeps no account. */
+  /** The write counters. Absent if the store was last written by a version without them. */
   readonly promises?: StoredPromises;
-  /** This is a copy of the store, and may be old. */
+  /** True if the store's file is a copy, which may be stale. */
   readonly isCopy?: boolean;
 }
 
@@ -37,7 +41,7 @@ export type EngineInput =
   | { readonly kind: "tick" }
   | { readonly kind: "packet"; readonly packet: Packet }
   | { readonly kind: "membership"; readonly report: MembershipReport }
-  /** `token`: of the request it answers. */
+  /** `token` identifies the request that this reply answers. */
   | {
       readonly kind: "executorReply";
       readonly node: NodeName;
@@ -46,17 +50,17 @@ export type EngineInput =
     }
   | { readonly kind: "executorReport"; readonly report: ExecutorReport }
   | { readonly kind: "fenceReply"; readonly reply: FenceReply }
-  /** A result of this node's own executor, seen directly. */
+  /** A result from this node's executor, received directly rather than through the log. */
   | { readonly kind: "localResult"; readonly result: OperationResult }
   | { readonly kind: "scheduled"; readonly token: number; readonly decision: DecisionInBrief }
-  /** The scheduler gave no decision: it failed, or took too long. */
+  /** The scheduler failed or timed out. */
   | { readonly kind: "scheduleFailed"; readonly token: number; readonly why: string }
   | { readonly kind: "request"; readonly requestId: string; readonly command: RequestCommand }
-  /** Answered when this node has everything that the cluster had acknowledged by now. */
+  /** A linearizable read: answered once this node has applied everything committed before it. */
   | { readonly kind: "read"; readonly requestId: string }
   /**
-   * Makes a new cluster of this node's store. `clusterUuid`: a new one; `cluster`: the name as it
-   * was typed.
+   * Creates a new cluster from this node's store. `clusterUuid` is the new cluster's id, and
+   * `cluster` is the name that the user typed as confirmation.
    */
   | {
       readonly kind: "recover";
@@ -66,25 +70,24 @@ export type EngineInput =
       readonly by: string;
     }
   /**
-   * This program is about to end: another node is to lead, so that nobody has to miss this one
-   * first.
+   * This process is about to exit, so it should transfer leadership to avoid an election timeout.
    */
   | { readonly kind: "resign" }
-  /** The answer to effect `snapshot`. */
+  /** Reports the end of a `snapshot` effect. */
   | {
       readonly kind: "snapshotDone";
       readonly index: LogIndex;
-      /** It is durable. */ readonly isStored: boolean;
+      /** False if the snapshot was not written. */ readonly isStored: boolean;
     };
 
 /** One atomic batch. */
 export interface PersistEffect {
   readonly kind: "persist";
   readonly hardState: HardState | null;
-  /** In place of the log and the snapshot that are there. */
+  /** A snapshot that replaces the stored log and snapshot. */
   readonly install: Snapshot | null;
   readonly append: readonly Entry[];
-  /** Entries before this one go. */
+  /** Entries before this index are deleted. */
   readonly forget: LogIndex | null;
   readonly identity: StoredIdentity | null;
   readonly promises: StoredPromises;
@@ -92,20 +95,20 @@ export interface PersistEffect {
 
 export type EngineEffect =
   | PersistEffect
-  /** To be stored while all else goes on, in place of an older one. */
+  /** Stores a snapshot in the background, replacing the previous one. */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot }
   | { readonly kind: "send"; readonly to: NodeName; readonly packet: Packet }
   | { readonly kind: "answer"; readonly answer: Answer }
   | { readonly kind: "events"; readonly events: readonly ClusterEvent[] }
   /** Members of the live view, for this node's membership service. */
   | { readonly kind: "seed"; readonly members: readonly NodeName[] }
-  /** Who votes has become known, for membership. */
+  /** Passes the current voters and learners to the membership service. */
   | {
       readonly kind: "roster";
       readonly names: readonly NodeName[];
       readonly learners: readonly NodeName[];
     }
   | { readonly kind: "raftStatus"; readonly status: RaftStatus }
-  /** This engine is over: another one is to begin with what is stored now. */
+  /** This engine has stopped. The caller must create a new one from the stored state. */
   | { readonly kind: "beginAgain" }
   | Exclude<DcEffect, { readonly kind: "propose" | "transferLeadership" }>;

@@ -1,11 +1,11 @@
-/** What this node knows of the others at this moment, beside the replicated state. */
+/** This node's current, unreplicated observations: Raft status and the latest membership report. */
 import type { MonotonicMs } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { RaftStatus } from "@quorate/raft";
 
 export class LocalObservations {
   raft: RaftStatus;
-  /** The last one of membership; null: there was none yet. */
+  /** The latest membership report, or null before the first. */
   report: MembershipReport | null = null;
   tickedAtMs: MonotonicMs = 0;
   #listeningSinceMs: MonotonicMs | null = null;
@@ -23,7 +23,7 @@ export class LocalObservations {
     this.#listeningSinceMs ??= nowMs;
   }
 
-  /** How long membership has listened; null: it does not yet. */
+  /** Returns the time since the first membership report, or null if there has been none. */
   listenedMs(nowMs: MonotonicMs): number | null {
     return this.#listeningSinceMs === null ? null : nowMs - this.#listeningSinceMs;
   }

@@ -1,14 +1,15 @@
-/** What policy-engines say to each other on `raft.<node>`. */
+/** The packets that policy-engines exchange on the subject `raft.<node>`. */
 import type { BootId, LogIndex, NodeName } from "@quorate/core";
 import type { Message } from "@quorate/raft";
 import type { Hello, StoreCount } from "./store-identity.ts";
 
 /**
- * `clusterId`: the cluster's UUID once it is made; its name before. Packets of another cluster are
- * dropped. `featureLevel`: the highest that the sender knows. `storeId` and `changedAt`: which
- * member it is, and how new its list of members is. Version 0.1.0 tells none of these. `promises`
- * and `remembered`: how much the sender's store has promised, and the receiver's as far as the
- * sender knows (write-counter.ts).
+ * Version 0.1.0 sends none of the optional header fields.
+ * - `clusterId`: the cluster's UUID, or its name in a hello. Other clusters' packets are dropped.
+ * - `featureLevel`: the highest level that the sender supports.
+ * - `storeId`, `changedAt`: the sender's store, and the version of its member list.
+ * - `promises`, `remembered`: the sender's write count, and the highest count that it has seen from
+ *   the receiver (write-counter.ts).
  */
 export type Packet = {
   readonly clusterId: string;
@@ -20,12 +21,9 @@ export type Packet = {
 } & (
   | { readonly kind: "raft"; readonly message: Message }
   | { readonly kind: "hello"; readonly hello: Hello }
-  /**
-   * A follower hands proposals to the leader; each carries its request id, so a repeat is applied
-   * once.
-   */
+  /** Commands that a follower forwards to the leader. Their request ids make repeats harmless. */
   | { readonly kind: "propose"; readonly from: NodeName; readonly data: readonly Uint8Array[] }
-  /** What the sender made of the log: see replica-comparison.ts. */
+  /** The digest of the sender's replica: see replica-comparison.ts. */
   | ({ readonly kind: "digest"; readonly from: NodeName } & StateDigest)
   /** Renewal of a watchdog lease without the leader: see lease-quorum.ts. */
   | ({ readonly kind: "leaseRequest" } & LeaseRequest)

@@ -1,7 +1,6 @@
 /** The commands that a client may request. All others are proposed only by the DC. */
 import type { Command } from "@quorate/replica";
 
-/** Commands a client may ask for. */
 export type RequestCommand = Extract<Command, { kind: (typeof KINDS)[number] }>;
 
 const KINDS = [
@@ -17,7 +16,7 @@ const KINDS = [
   "cursor",
 ] as const;
 
-/** Whether another node may hand this over: everything else is the DC's own to say. */
+/** True if a client may request this command. */
 export function isRequestCommand(command: Command): command is RequestCommand {
   return KINDS.some((kind) => kind === command.kind);
 }

@@ -1,4 +1,4 @@
-/** What one step of the engine comes to: effects for the loop, and inputs for Raft, in order. */
+/** Collects the output of one engine step, in order: effects for the loop, and inputs for Raft. */
 import type { LogIndex, NodeName } from "@quorate/core";
 import type { Input as RaftInput } from "@quorate/raft";
 import type { EngineEffect } from "./engine-io.ts";
@@ -15,7 +15,7 @@ export class StepOutput {
     return this.#raftInputs.length > 0;
   }
 
-  /** Raft has not taken the last change of its members yet. */
+  /** True while a change of the member list is queued for Raft. */
   get isChangingMembers(): boolean {
     return this.#raftInputs.some(({ kind }) => kind === "members");
   }
@@ -48,7 +48,7 @@ export class StepOutput {
     this.#raftInputs.push(input);
   }
 
-  /** Before anything else that Raft is to take. */
+  /** Queues an input ahead of all other Raft inputs. */
   raftFirst(input: RaftInput): void {
     this.#raftInputs.unshift(input);
   }

@@ -1,44 +1,40 @@
 /** The identity of a node's store, as it is kept on disk and sent to peers. */
 import type { LogIndex, NodeName } from "@quorate/core";
 
-/** What a node says of its store until the cluster runs, and to anyone who asks. */
+/**
+ * Describes a node's store. Sent during cluster discovery, and to nodes with outdated information.
+ */
 export interface Hello {
   readonly node: NodeName;
-  /** Identity of the store, drawn at random when it was made. */
+  /** A random id, chosen when the store was created. */
   readonly storeId: string;
-  /** The store belongs to a cluster that has started. */
+  /** True if the store belongs to a cluster. */
   readonly initialised: boolean;
   /** Hash over the node list and the cluster's name. */
   readonly configHash: string;
   readonly clusterUuid: string | null;
-  /** Identity of every voter's store; null before the cluster was made. */
+  /** The store id of every voter. Null before bootstrap. */
   readonly roster: Readonly<Record<NodeName, string>> | null;
-  /** The highest that its program knows; version 0.1.0 does not tell. */
+  /** The highest feature level that the sender supports. Version 0.1.0 omits it. */
   readonly featureLevel?: number;
-  /** What all nodes knew when they made the cluster; absent: that is not known. */
+  /** The highest feature level that all nodes supported at bootstrap. Absent if unknown. */
   readonly foundingLevel?: number;
   /** Members that do not vote yet. */
   readonly learners?: Readonly<Record<NodeName, string>>;
-  /** Entry that changed the members last; absent: none has. */
+  /** The log index of the last membership change. Absent if there has been none. */
   readonly changedAt?: LogIndex;
-  /**
-   * Nodes with which the cluster was made, in order: with them the log begins. If absent, those of
-   * the roster.
-   */
+  /** The nodes at bootstrap, in order; the log is replayed from this list. Default: `roster`. */
   readonly founders?: readonly NodeName[];
-  /** The store is a member's, and may be older than what it promised. */
+  /** Set if the sender is a member whose store is stale. */
   readonly isOld?: true;
 }
 
-/** What the store keeps of it. */
+/** The persisted part of a `Hello`. */
 export interface StoredIdentity {
   readonly storeId: string;
   readonly clusterUuid: string | null;
   readonly roster: Readonly<Record<NodeName, string>> | null;
-  /**
-   * What all nodes knew when they made the cluster, for its first leader to write; absent where
-   * that is not known.
-   */
+  /** The feature level for the first leader to commit, as in `Hello`. Absent if unknown. */
   readonly foundingLevel?: number;
   /** As in `Hello`. */
   readonly learners?: Readonly<Record<NodeName, string>>;
@@ -48,15 +44,15 @@ export interface StoredIdentity {
   readonly founders?: readonly NodeName[];
 }
 
-/** A store, and how much it has promised. */
+/** A store and its write count (write-counter.ts). */
 export interface StoreCount {
   readonly storeId: string;
   readonly count: number;
 }
 
-/** What is kept of it. */
+/** The persisted write counters. `made` is this store's own count. */
 export interface StoredPromises {
   readonly made: number;
-  /** By store. */
+  /** The highest count seen from each peer, by store id. */
   readonly heard: Readonly<Record<string, number>>;
 }

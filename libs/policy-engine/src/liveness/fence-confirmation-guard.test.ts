@@ -27,25 +27,30 @@ test.each<{ name: string; report: MembershipReport | null; leads: boolean; want:
     name: "heard here",
     report: report({ state: "alive" }),
     leads: true,
-    want: /^c is heard by a,/,
+    want: /^c is still reachable from a,/,
   },
   {
     name: "it says that it leaves",
     report: report({ state: "leaving" }),
     leads: true,
-    want: /by a,/,
+    want: /from a,/,
   },
-  { name: "heard elsewhere", report: report(heardOnlyByB), leads: true, want: /^c is heard by b,/ },
-  { name: "a follower hears so too", report: report(heardOnlyByB), leads: false, want: /by b,/ },
+  {
+    name: "heard elsewhere",
+    report: report(heardOnlyByB),
+    leads: true,
+    want: /^c is still reachable from b,/,
+  },
+  { name: "a follower hears so too", report: report(heardOnlyByB), leads: false, want: /from b,/ },
   {
     name: "a DC that hears few",
     report: report({}, false),
     leads: true,
-    want: /^the DC does not hear/,
+    want: /^the DC has no quorum/,
   },
-  { name: "a DC that hears nothing yet", report: null, leads: true, want: /^the DC does not hear/ },
+  { name: "a DC that hears nothing yet", report: null, leads: true, want: /^the DC has no quorum/ },
   { name: "a follower leaves it to the DC", report: null, leads: false, want: null },
-])("what speaks against c being off: $name", ({ report: known, leads, want }) => {
+])("objection to confirming that c is off: $name", ({ report: known, leads, want }) => {
   const claim = { target: "c", askedOn: "a" };
   const why = new RecentContacts().objection(claim, { report: known, leads }, 10_000);
   if (want === null) expect(why).toBeNull();

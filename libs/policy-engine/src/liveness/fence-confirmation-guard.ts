@@ -1,7 +1,7 @@
 /**
- * Whether somebody may vouch that a node is off. A node that anybody hears is not, whatever people
- * say, and none may say it of itself: the question reached it. Asked by each node for its own
- * clients, and by the leader before it writes: only the leader hears most of the cluster for sure.
+ * Guards `quorate fence confirm`. A node cannot be confirmed off while any peer can reach it, or
+ * through a request that it received itself. Each node checks its own clients' requests, and the
+ * leader checks again before it commits, because only the leader is sure to reach a majority.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -11,43 +11,45 @@ type Confirmation = Extract<Command, { kind: "fenceConfirmed" }>;
 
 export interface OffClaim {
   readonly target: NodeName;
-  /** Node whose client vouches. */
+  /** The node that received the client's request. */
   readonly askedOn: NodeName;
 }
 
-/** The node that is asked. The leader must know; others may leave it to the leader. */
+/**
+ * The node that performs the check. The leader needs quorum; a follower may defer to the leader.
+ */
 export interface Observer {
   readonly report: MembershipReport | null;
   readonly leads: boolean;
 }
 
-/** A policy-engine or an executor that runs sends more often than this. */
+/** A running policy-engine or executor sends messages more often than this. */
 const QUIET_MS = 3_000;
 
 export class RecentContacts {
   readonly #receivedAtMs = new Map<NodeName, MonotonicMs>();
 
-  /** Something came from a service of the node other than membership. */
+  /** Records a message from the node's policy-engine or executor. */
   note(node: NodeName, nowMs: MonotonicMs): void {
     this.#receivedAtMs.set(node, nowMs);
   }
 
-  /** Something came from it a moment ago. */
+  /** True if a message from the node arrived within the last few seconds. */
   isRecent(node: NodeName, nowMs: MonotonicMs): boolean {
     return nowMs - (this.#receivedAtMs.get(node) ?? Number.NEGATIVE_INFINITY) < QUIET_MS;
   }
 
-  /** Why the target cannot count as off; null: nothing speaks against it. */
+  /** Returns the reason why the target cannot be confirmed off, or null if there is none. */
   objection(
     { target, askedOn }: OffClaim,
     { report, leads }: Observer,
     nowMs: MonotonicMs,
   ): string | null {
     if (target === askedOn) {
-      return `${target} cannot vouch for itself: it answers, so it is not off. Ask another node (--connect)`;
+      return `${target} cannot confirm that it is off itself. Run the command on another node, or use --connect`;
     }
     if (leads && report?.connectedQuorum !== true) {
-      return `the DC does not hear enough of the cluster to know whether ${target} is off: try again later`;
+      return `the DC has no quorum and cannot verify that ${target} is off: try again later`;
     }
     const peer = report?.peers.find(({ node }) => node === target);
     const reachedBy = new Set(peer?.heardBy ?? []);
@@ -55,12 +57,12 @@ export class RecentContacts {
     if (report !== null && (alive || this.isRecent(target, nowMs))) reachedBy.add(report.node);
     if (reachedBy.size === 0) return null;
     const by = [...reachedBy].toSorted().join(", ");
-    return `${target} is heard by ${by}, so it is not off. If it was switched off just now, try again in a few seconds`;
+    return `${target} is still reachable from ${by}, so it is not off. If it was only just powered off, try again in a few seconds`;
   }
 }
 
-/** What the leader writes in place of a confirmation that it refuses. */
+/** Returns the entry that the leader commits in place of a rejected confirmation. */
 export function refusedConfirmation(command: Confirmation, why: string): Confirmation {
-  // A program that does not know `refused` goes by the target: there is no node of that name
+  // Older versions ignore `refused`, but reject the entry because no node has this name
   return { ...command, target: `${command.target} that is off: ${why}`, refused: why };
 }

@@ -146,7 +146,7 @@ describe("after quorum has returned", () => {
     expect(leftMs()).toBe(59_000);
   });
 
-  test("a node that was back is judged as usual", () => {
+  test("a node that has returned once loses the extra allowance", () => {
     const { report, leftMs } = afterOutage();
     report(true);
     report(true, SILENT);

@@ -1,7 +1,8 @@
 /**
- * How long an unresponsive node is waited for before it is declared lost, and how long this node
- * waits without quorum. Every node counts the silence of its peers, so that a new DC continues
- * that count. They only delay a decision; none of them proves anything. Source: decision D14.
+ * Decides how long to wait for an unresponsive node before it is declared lost, and how long this
+ * node waits without quorum. Every node times its peers' silences, so that a new DC can continue
+ * the count. These allowances only delay decisions, and never prove that a node is off. Source:
+ * decision D14.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import { type BootId, type MonotonicMs, type NodeName, OUTAGE_EVENTS_LEVEL } from "@quorate/core";
@@ -46,7 +47,9 @@ export class PauseAllowances {
   readonly #silences = new Map<NodeName, Silence>();
   /** When each peer last reported a wait for its disk. */
   readonly #diskWaitAtMs = new Map<NodeName, number>();
-  /** Peers that have not been reachable for everyone since an outage, with `#quorateMs` then. */
+  /**
+   * Peers that are not fully reachable again since a quorum outage, with `#quorateMs` at its end.
+   */
   readonly #notBack = new Map<NodeName, number>();
   /** Entries moved out of `#notBack` because a tolerance of `toleranceMs` gives them more time. */
   readonly #covered = new Map<
@@ -152,7 +155,7 @@ export class PauseAllowances {
     return this.#clock.runningMs - atMs <= this.#rules.commandDeadTimeMs;
   }
 
-  /** Whether a node is still waited for whose executor has been unresponsive for `silentMs`. */
+  /** True if the node is still waited for after its executor has been silent for `silentMs`. */
   toleratesExecutor(node: NodeName, silentMs: number): boolean {
     if (this.isWaitingForDisk(node) && silentMs < DISK_ALLOWANCE_MS) return true;
     // After an outage the bus may take longer to recover than the heartbeat links
@@ -162,8 +165,9 @@ export class PauseAllowances {
   }
 
   /**
-   * The time left until this node applies `no-quorum-policy`; 0 if it has quorum. It counts as the
-   * other side does, so it starts to stop its resources no later than it is declared lost there.
+   * The time left until this node applies `no-quorum-policy`, or 0 if it has quorum. It uses the
+   * same count as the majority, so that it starts stopping resources no later than it is declared
+   * lost.
    */
   get quorumWaitLeftMs(): number {
     if (this.#quorumLostAtMs === null) return 0;
@@ -217,7 +221,7 @@ export class PauseAllowances {
       this.#notBack.delete(node);
       this.#covered.delete(node);
     }
-    // One broken path may keep a peer suspected by a minority for good
+    // A single broken path can leave a peer suspected by a minority indefinitely
     const isLate =
       (this.#comebackLeftMs(node) ?? Infinity) <= Math.max(this.#toleranceLeftMs(0), 0);
     if (isLate && !majoritySuspects) {

@@ -1,6 +1,6 @@
 /**
- * A clock that advances only while this process runs. A process that was paused or blocked has not
- * listened, so that time must not count against a peer, nor against its own quorum.
+ * A clock that advances only while this process runs. A paused or blocked process receives nothing,
+ * so that time must not count against a peer or against its own quorum.
  */
 import type { MonotonicMs } from "@quorate/core";
 

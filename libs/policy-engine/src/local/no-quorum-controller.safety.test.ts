@@ -1,6 +1,6 @@
 /**
- * A node without quorum stops what it must, whatever is lost between its policy-engine and its
- * executor (decision D6). Real executor, real scheduler.
+ * A node without quorum stops its resources even if messages between its policy-engine and its
+ * executor are lost (decision D6). Uses the real executor core and scheduler.
  */
 import { type Cib, parseCib } from "@quorate/cib";
 import {
@@ -26,8 +26,8 @@ const START: Operation = {
 };
 
 /**
- * Nodes a (this one) and b, both online as far as the log says; group g of ip and fs is at home on
- * `home` and ran on a, or nowhere.
+ * Nodes a (this one) and b are online in the log. Group g (ip, fs) prefers `home`, and runs on a if
+ * `runs` is true.
  */
 function committed({
   policy = "stop",
@@ -57,10 +57,10 @@ function committed({
 
 class IsolatedNode {
   nowMs = 0;
-  /** Of the requests of the policy-engine, and of results on the way back, so many are lost. */
+  /** The number of requests, and of results, to drop. */
   lostRequests = 0;
   lostResults = 0;
-  /** The executor hears of the loss of quorum only now. */
+  /** When the executor learns that quorum is lost. */
   executorKnowsAtMs = 0;
   readonly active = new Set<string>();
   wasActive = false;
@@ -85,7 +85,7 @@ class IsolatedNode {
     this.#noQuorum.onQuorum(true);
   }
 
-  /** The DC's start was taken in time and its agent works for so long. */
+  /** Makes the executor accept a start from the DC, whose agent runs for `ms`. */
   startUnderWay(ms: number): void {
     const authority = { term: 1, view: 1 };
     this.#feed({
@@ -110,7 +110,7 @@ class IsolatedNode {
     });
   }
 
-  /** Without quorum until `untilMs`. */
+  /** Runs without quorum until `untilMs`. */
   run(untilMs: number): void {
     let told = false;
     for (; this.nowMs < untilMs; this.nowMs += 50) {
@@ -190,7 +190,7 @@ test.each<{ name: string; prepare: (node: IsolatedNode) => void }>([
     name: "when the result that the rest waits for is lost",
     prepare: (node) => void (node.lostResults = 1),
   },
-])("what ran is stopped $name", ({ prepare }) => {
+])("running resources are stopped $name", ({ prepare }) => {
   const node = new IsolatedNode(committed({}));
   node.active.add("ip").add("fs");
   prepare(node);
@@ -198,7 +198,7 @@ test.each<{ name: string; prepare: (node: IsolatedNode) => void }>([
   expect([...node.active]).toEqual([]);
 });
 
-test("a start that was under way when quorum was lost is stopped when it has ended, although no log ever tells of it", () => {
+test("a start that finishes after quorum is lost is stopped, although it is not in the log", () => {
   const node = new IsolatedNode(committed({ runs: false }));
   node.startUnderWay(3_000);
   node.run(2_000);
@@ -213,7 +213,7 @@ test.each([
   { policy: "frozen", maintenance: "perhaps", left: [] },
   { policy: "Stop", maintenance: "True", left: ["ip", "fs"] },
 ])(
-  "with no-quorum-policy=$policy and maintenance-mode=$maintenance, $left run on",
+  "with no-quorum-policy=$policy and maintenance-mode=$maintenance, $left keep running",
   ({ left, ...options }) => {
     const node = new IsolatedNode(committed(options));
     node.active.add("ip").add("fs");
@@ -223,7 +223,7 @@ test.each([
 );
 
 test.each(["freeze", "ignore", "Freeze", "IGNORE"])(
-  "%s leaves what runs where it is, also when it was about to move",
+  "%s leaves resources running, even if they were about to move",
   (policy) => {
     const node = new IsolatedNode(committed({ policy, home: "b" }));
     node.active.add("ip").add("fs");

@@ -9,7 +9,7 @@ import type { DcEffect } from "../io/effects.ts";
 const GRACE_MS = 1_000;
 const RETRY_MS = 500;
 
-/** `stop.r@a`, `<0` what must come before. */
+/** Parses actions such as `stop.r@a`, where a suffix `<0` names the predecessor. */
 function decisionOf(graph: string): Decision {
   const actions = graph.split(",").map((text, id): Action => {
     const [, task = "", resource = "", node = "", after] =
@@ -54,10 +54,10 @@ function decisionOf(graph: string): Decision {
 }
 
 /**
- * Node a, session S. Steps: `+MS`, `tick` (there is no quorum), `quorum`, `silence` (a report
- * without quorum), `plan:TOKEN:GRAPH` (the scheduler answers), `KEY=RC` (the result of the
- * operation with that transition key; `timeout`, `lost`, `cancelled`). Shows what is asked for;
- * keys as `<action>:<round>`.
+ * Runs a script on node a with session S, and returns its effects with keys as `<action>:<round>`.
+ * Steps: `+MS`, `tick` (without quorum), `quorum`, `silence` (a report without quorum),
+ * `plan:TOKEN:GRAPH` (the scheduler answers), `KEY=RC` (an operation's result; RC may also be
+ * `timeout`, `lost` or `cancelled`).
  */
 function trace(script: string): string {
   const controller = new NoQuorumController(
@@ -119,7 +119,7 @@ function trace(script: string): string {
   return script.split(" ").map(step).join(" | ");
 }
 
-/** Had quorum, lost it, and asked the scheduler. */
+/** The node had quorum, lost it, and called the scheduler. */
 const LOST = "quorum tick";
 const ASKED = " | schedule -1 quorum=0";
 
@@ -183,7 +183,7 @@ describe("a node without quorum", () => {
   ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 
   test.each(["1", "timeout", "lost", "error", "cancelled"])(
-    "a stop that ended with %s is tried again after the pause, and what waits for it is not done",
+    "retries a stop that ended with %s after a pause, and holds back its successors",
     (outcome) => {
       const want = `${ASKED} | stop(r 0:1) |  |  |  |  | schedule -2 quorum=0 | stop(r 0:2)`;
       expect(
@@ -195,7 +195,7 @@ describe("a node without quorum", () => {
   );
 });
 
-describe("whose result it is", () => {
+describe("a result is ignored", () => {
   test.each([
     { name: "a DC's transition of the same number says nothing", key: "0:1:0:S" },
     { name: "nor another policy-engine's", key: "0:1:0:alone-T" },
@@ -208,7 +208,7 @@ describe("whose result it is", () => {
   );
 });
 
-describe("quorum that is back", () => {
+describe("regaining quorum", () => {
   test.each([
     {
       name: "drops the walk: a late result starts nothing",

@@ -1,9 +1,10 @@
 /**
- * A node without connected quorum acts alone: it decides with its last committed CIB as if
- * `have-quorum` were 0, and performs only its own stops and demotes. Source: decision D6. Starting
- * daemons is no loss of quorum: a node that never had it waits `graceMs` before it touches what it
- * found running (invariant 8). What its executor began before the loss and ended after it no log
- * will ever say: such results are seen directly and added to the document.
+ * Applies `no-quorum-policy`. A node without quorum runs the scheduler on its last committed CIB
+ * with `have-quorum=0`, and performs only its own stops and demotes. Source: decision D6.
+ *
+ * Startup is not a loss of quorum: a node that has never had quorum waits `graceMs` before it
+ * touches running resources (invariant 8). Operations that finish after quorum is lost never reach
+ * the log, so their results are taken directly from the executor and added to the CIB.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import type { MonotonicMs, NodeName, ResourceId, SessionId, Time } from "@quorate/core";
@@ -20,20 +21,19 @@ export interface NoQuorumConfig {
   readonly node: NodeName;
   readonly session: SessionId;
   readonly graceMs: number;
-  /** Pause before what failed is tried again. */
+  /** The pause before a failure is retried. */
   readonly retryMs: number;
 }
 
 /**
- * A request to the executor, or its result, may be lost, and refused while it has not heard of the
- * loss itself: it is repeated until answered.
+ * Requests to the executor repeat at this interval until they are answered. A request or result may
+ * be lost, and the executor refuses requests until it has noticed the loss of quorum itself.
  */
 const REPEAT_MS = 1_000;
-/** Tasks after which a resource may be active where the document says it is not. */
+/** Tasks that may leave a resource active although the committed CIB shows it as stopped. */
 const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
 /**
- * Policies that leave alone what runs. A node alone can only stop, and `ignore` counts as `freeze`
- * in a live cluster.
+ * Policies that leave resources running. `ignore` acts as `freeze`, since nothing can be started.
  */
 const FREEZING: ReadonlySet<string> = new Set(["freeze", "ignore"]);
 
@@ -47,9 +47,9 @@ export class NoQuorumController {
   #settled = false;
   #notBeforeMs = 0;
   #askedAtMs = 0;
-  /** Something became active since the scheduler was asked. */
+  /** True if a resource became active after the scheduler was called. */
   #needsReplan = false;
-  /** Last result per resource that made it active, committed or not. */
+  /** The last activating result of each resource, whether committed or not. */
   readonly #activated = new Map<ResourceId, OperationResult>();
   readonly #selfFencing = new SelfFencing();
   #effects: DcEffect[] = [];
@@ -76,8 +76,8 @@ export class NoQuorumController {
   }
 
   /**
-   * Call at every tick while there is no connected quorum. `isThisBoot`: the document tells of this
-   * life of the machine.
+   * Call at every tick without quorum. `isThisBoot` is true if the CIB describes the machine's
+   * current boot. Returns true if `token` was used for a scheduler run.
    */
   tick(cib: Cib, token: number, time: Time, isThisBoot = false): boolean {
     const due = this.#hadQuorum || time.nowMs - this.#startedAtMs > this.#config.graceMs;
@@ -96,7 +96,7 @@ export class NoQuorumController {
       this.#effects.push({
         kind: "log",
         level: "warn",
-        message: "no connected quorum: this node's resources stay as they are (no-quorum-policy)",
+        message: "no quorum: leaving this node's resources running (no-quorum-policy)",
         fields: {},
       });
       return false;
@@ -112,7 +112,7 @@ export class NoQuorumController {
     this.#effects.push({
       kind: "log",
       level: "warn",
-      message: "no connected quorum: acting alone on this node's resources",
+      message: "no quorum: applying no-quorum-policy to this node's resources",
       fields: {},
     });
     this.#effects.push({ kind: "schedule", token, cib: { ...known, root }, wallMs: time.wallMs });
@@ -133,7 +133,7 @@ export class NoQuorumController {
     this.#perform(this.#walk.begin(), time);
   }
 
-  /** Asked again after a pause: what runs here must stop in the end. */
+  /** Retries after a pause, because this node's resources must stop eventually. */
   onScheduleFailed(token: number, why: string, time: Time): void {
     if (token !== this.#token) return;
     this.#token = null;
@@ -141,12 +141,12 @@ export class NoQuorumController {
     this.#effects.push({
       kind: "log",
       level: "error",
-      message: "the scheduler gave no decision for this node alone",
+      message: "the scheduler failed while this node has no quorum; retrying",
       fields: { why },
     });
   }
 
-  /** Every result of this node's executor, with quorum and without. */
+  /** Call for every result from this node's executor, with or without quorum. */
   onResult(result: OperationResult, time: Time): void {
     if (ACTIVATING.has(result.operation.task) && result.status !== "cancelled") {
       this.#activated.set(result.operation.resource, result);
@@ -158,7 +158,7 @@ export class NoQuorumController {
     const id = actionIdOf(result.operation.transitionKey, this.#key());
     if (id === null) return;
     const { task, resource, agent } = result.operation;
-    // Nothing runs here for a fence device
+    // A failed stop of a fence device leaves nothing running
     const isLeft = result.status !== "cancelled" && isFailure(result) && agent.class !== "stonith";
     if (isLeft) this.#selfFencing.failed(`the ${task} of ${resource} failed`);
     this.#perform(
@@ -169,10 +169,7 @@ export class NoQuorumController {
     );
   }
 
-  /**
-   * An operation that the executor has already is not run twice by this: it knows it by its
-   * transition key, and answers again.
-   */
+  /** Resending is safe: the executor recognises the transition key and only repeats its answer. */
   #repeat(time: Time): void {
     if (this.#walk === null || time.nowMs - this.#askedAtMs < REPEAT_MS) return;
     for (const action of this.#walk.inFlight()) this.#ask(action, time);
@@ -182,7 +179,8 @@ export class NoQuorumController {
     for (const effect of effects) {
       if (effect.kind === "ended") this.#finish(effect.outcome, time);
       else if (effect.action.task === "cancel")
-        this.#perform(this.#walk?.succeeded(effect.action.id) ?? [], time); // the stop ends recurring operations itself
+        // a stop cancels recurring operations anyway
+        this.#perform(this.#walk?.succeeded(effect.action.id) ?? [], time);
       else this.#ask(effect.action, time);
     }
   }
@@ -198,7 +196,9 @@ export class NoQuorumController {
     this.#notBeforeMs = time.nowMs + this.#config.retryMs;
   }
 
-  /** Own numbers: results of these walks are never taken for those of a DC's transition. */
+  /**
+   * A separate key space, so that these results are never mistaken for those of a DC's transition.
+   */
   #key(): { transition: number; session: string } {
     return {
       transition: this.#round,

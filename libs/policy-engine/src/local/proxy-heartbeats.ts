@@ -62,7 +62,10 @@ export class ProxyHeartbeats {
   onLivenessSignal(): void {
     const { timers, log } = this.#ports;
     if (!this.#isDown && this.#sentSinceAlive >= LOGGED_HEARTBEATS_MIN)
-      log.warn({ silentMs: Math.round(this.#silentMs) }, "membership did not answer for a while");
+      log.warn(
+        { silentMs: Math.round(this.#silentMs) },
+        "the membership service was unresponsive; sent proxy heartbeats for it",
+      );
     this.#sentSinceAlive = 0;
     this.#aliveAtMs = timers.nowMs();
   }

@@ -30,7 +30,7 @@ test.each([
   ]);
 });
 
-test("neither a start nor the moment after a pause is an outage", () => {
+test("startup and the moment after a pause do not count as outages", () => {
   const starting = new QuorumOutages({ node: "n1", session: "s" });
   starting.onQuorum(false, at(0));
   starting.onQuorum(true, at(9_000));

@@ -48,7 +48,7 @@ export class QuorumOutages {
     this.#policy = null;
   }
 
-  /** The wait is over, and this node follows `no-quorum-policy`. */
+  /** Records that the wait has ended and this node has applied `no-quorum-policy`. */
   onPolicyApplied(policy: string): void {
     this.#policy = policy;
   }

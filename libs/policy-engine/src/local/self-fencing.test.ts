@@ -1,4 +1,4 @@
-/** A node alone that must end itself, as `NoQuorumController` decides it. */
+/** Self-fencing without quorum, as driven by `NoQuorumController`. */
 import { type Cib, parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import type { Action } from "@quorate/transition";
@@ -50,7 +50,7 @@ class IsolatedNode {
   readonly #isThisBoot: boolean;
   readonly #runs: readonly string[];
   #round = 0;
-  /** Why the machine was to be rebooted, and when. */
+  /** The time and reason of each requested reboot. */
   readonly reboots: string[] = [];
   nowMs = 0;
 
@@ -90,7 +90,7 @@ class IsolatedNode {
 }
 
 describe.each(["suicide", "fence", "Suicide"])("no-quorum-policy=%s", (policy) => {
-  test("a stop that fails: rebooted at once, and again until it is", () => {
+  test("a failed stop requests a reboot at once, and the request repeats", () => {
     const node = new IsolatedNode(document(policy));
     node.stopped("done", 1);
     for (const ms of [1, 9_999, 1]) node.pass(ms);
@@ -100,12 +100,14 @@ describe.each(["suicide", "fence", "Suicide"])("no-quorum-policy=%s", (policy) =
     ]);
   });
 
-  test("a stop that takes too long", () => {
+  test("a stop that takes too long requests a reboot", () => {
     const node = new IsolatedNode(document(policy));
     node.pass(STOP_MS - 1);
     expect(node.reboots).toEqual([]);
     node.pass(1);
-    expect(node.reboots).toEqual([expect.stringContaining("not all has stopped within 20000 ms")]);
+    expect(node.reboots).toEqual([
+      expect.stringContaining("some resources did not stop within 20000 ms"),
+    ]);
   });
 });
 
@@ -142,7 +144,7 @@ test.each<{ name: string; node: () => IsolatedNode; act?: (node: IsolatedNode) =
     node: () => new IsolatedNode(document("suicide", "false")),
     act: (node) => node.stopped("done", 1),
   },
-])("it is not rebooted: $name", ({ node: begin, act }) => {
+])("the node is not rebooted: $name", ({ node: begin, act }) => {
   const node = begin();
   act?.(node);
   for (let round = 0; round < 10; round += 1) node.pass(STOP_MS);

@@ -1,26 +1,26 @@
 /**
- * `no-quorum-policy=suicide` (or `fence`): a node without quorum ends itself. It stops what runs
- * there, as with `stop`; when a stop fails, or not everything has stopped in time, the machine is
- * rebooted. Nobody counts on that: the others fence the node before they start anything of it.
+ * Implements `no-quorum-policy=suicide` (or `fence`). The node first stops its resources, as with
+ * `stop`, and reboots if a stop fails or takes too long. The other nodes do not rely on this: they
+ * fence the node before they recover its resources.
  *
- * Only what began in this life of the machine can still run in it, so one that was rebooted is not
- * rebooted again before the cluster has it back.
+ * Resources from an earlier boot cannot still be running, so a rebooted node does not reboot again
+ * before it has rejoined.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import type { MonotonicMs } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 
 const POLICIES: ReadonlySet<string> = new Set(["suicide", "fence"]);
-/** Longer than most stops take. */
+/** The time allowed for all stops. Most finish well within it. */
 const STOP_MS = 20_000;
-/** A reboot that did not come to pass is asked for again. */
+/** The reboot request repeats at this interval if the machine is still running. */
 const REPEAT_MS = 10_000;
 
 export interface IsolatedNode {
   readonly cib: Cib;
-  /** The document tells of this life of the machine. */
+  /** True if the CIB describes the machine's current boot. */
   readonly isThisBoot: boolean;
-  /** All that is to stop has stopped. */
+  /** True once all required stops have succeeded. */
   readonly isDone: boolean;
   readonly nowMs: MonotonicMs;
 }
@@ -30,22 +30,19 @@ export class SelfFencing {
   #failure: string | null = null;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** There is quorum. */
+  /** Call when quorum returns. */
   end(): void {
     this.#sinceMs = null;
     this.#failure = null;
     this.#askedAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** A stop or demote of this node came to nothing. */
+  /** Records a failed stop or demote on this node. */
   failed(what: string): void {
     this.#failure ??= what;
   }
 
-  /**
-   * Why the machine must be rebooted now; null: it need not be. Called at every tick without
-   * quorum.
-   */
+  /** Returns the reason to reboot now, or null. Call at every tick without quorum. */
   reason({ cib, isThisBoot, isDone, nowMs }: IsolatedNode): string | null {
     const policy = clusterValue(cib, "no-quorum-policy");
     if (isDone || !isThisBoot || !POLICIES.has(policy) || !isFencingEnabled(cib.root)) {
@@ -55,7 +52,7 @@ export class SelfFencing {
     }
     this.#sinceMs ??= nowMs;
     const late =
-      nowMs - this.#sinceMs >= STOP_MS ? `not all has stopped within ${STOP_MS} ms` : null;
+      nowMs - this.#sinceMs >= STOP_MS ? `some resources did not stop within ${STOP_MS} ms` : null;
     const why = this.#failure ?? late;
     if (why === null || nowMs - this.#askedAtMs < REPEAT_MS) return null;
     this.#askedAtMs = nowMs;

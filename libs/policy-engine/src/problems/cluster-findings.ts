@@ -1,4 +1,4 @@
-/** What is wrong with the cluster's power to fence, as the DC finds it in the log. */
+/** Finds fencing problems in the replicated state. Runs on the DC. */
 import type { Finding, NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 import { lastDeviceCheck } from "../device-checks/check-schedule.ts";
@@ -14,19 +14,19 @@ export function clusterFindings(replica: Replica): readonly Finding[] {
 
 type Judgement = Pick<Finding, "severity" | "text"> | null;
 
-/** It is lost, and no device has switched it off. */
+/** Reports a lost node whose last fencing failed or has an unknown result. */
 function unfencedText({ nodes, fences }: Replica, node: NodeName): Judgement {
   const condition = nodes.get(node)?.condition;
   if (condition !== "lost" && condition !== "fencing") return null;
   const last = fences.findLast(({ target, outcome }) => target === node && outcome !== "pending");
   if (last === undefined || (last.outcome !== "failed" && last.outcome !== "unknown")) return null;
-  const text = `${node} is lost and could not be fenced: nothing of it is started elsewhere`;
+  const text = `${node} is lost and could not be fenced, so its resources stay DOWN. Power it off, then run \`quorate fence confirm ${node}\``;
   return { severity: "critical", text };
 }
 
 function unprovenText(replica: Replica, node: NodeName): Judgement {
   if (!replica.view.members.some((member) => member.node === node)) return null;
   if ((lastDeviceCheck(replica, node)?.failedSinceMs ?? null) === null) return null;
-  const text = `${node} could not be fenced now: its fence device does not answer as it should`;
+  const text = `${node} cannot be fenced: its fence device failed the last check. For details, run \`quorate fence rehearse\``;
   return { severity: "warning", text };
 }

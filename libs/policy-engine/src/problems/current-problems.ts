@@ -7,7 +7,7 @@ import type { ClusterState } from "@quorate/scheduler";
 import { FLAPPING_SUFFIX } from "./problem-debounce.ts";
 import { type ResourceFamily, familyOf, isDown, isNamed } from "./resource-family.ts";
 
-/** Drops the problems that `state` contradicts. One that flaps stays, with a text that says so. */
+/** Drops the problems that `state` contradicts. A flapping problem stays, with an adjusted text. */
 export function currentProblems(
   problems: readonly Problem[],
   state: ClusterState,

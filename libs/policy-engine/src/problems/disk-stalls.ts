@@ -10,7 +10,7 @@ export interface DiskStall {
 
 const STALL_TEXT = "the data disk does not complete writes. Check its paths and its load";
 
-/** `ownWaitMs`: the wait of this policy-engine, which the report may not have yet. */
+/** `ownWaitMs` is this policy-engine's own disk wait, which the report may not include yet. */
 export function diskStalls(
   report: MembershipReport | null,
   ownWaitMs: number,
@@ -33,7 +33,9 @@ export function isDiskStall({ kind, text }: Finding): boolean {
   return kind === "disk" && text.endsWith(STALL_TEXT);
 }
 
-/** The line for the status. `self`: the node that answers, and its data directory. */
+/**
+ * Returns the status line. `self` is the node that produces the status, with its data directory.
+ */
 export function diskStallText(
   { node, waitMs }: DiskStall,
   self: { readonly node: NodeName; readonly path: string },

@@ -8,10 +8,10 @@ import type { NodeCondition, Replica } from "@quorate/replica";
 import { familyOf, isDown } from "./resource-family.ts";
 
 const LOST: ReadonlySet<NodeCondition | undefined> = new Set(["lost", "fencing", "fenced"]);
-/** These describe a lost node itself, and are found for as long as they last. */
+/** These kinds describe the lost node itself, so its loss does not mask them. */
 const OF_LOST_NODES: ReadonlySet<string> = new Set(["fencing", "old-store"]);
 
-/** Returns a test for problems that are not among the current findings. */
+/** Returns a predicate that says whether a problem missing from `found` is only masked. */
 export function maskedProblems(
   replica: Pick<Replica, "cib" | "nodes">,
   found: readonly Finding[],
@@ -22,7 +22,7 @@ export function maskedProblems(
   return (problem) => {
     const { kind, node, resource } = problem;
     const isNodeLost = node !== null && LOST.has(replica.nodes.get(node)?.condition);
-    // A node that lacks the new cluster key now has one that the others do not accept at all
+    // The node lacked the new cluster key, and now has a key that its peers reject entirely
     if (kind === "key-former" && found.some((one) => one.kind === "key" && one.node === node)) {
       return true;
     }

@@ -20,7 +20,7 @@ const AGE_MS_MAX = 60_000;
 const WARNING_INTERVAL_MS = 10 * 60_000;
 
 export interface NearMissCheck {
-  /** This node's record. */
+  /** The near misses that this node has observed. */
   readonly misses: readonly NearMiss[];
   readonly isDc: boolean;
   readonly nowMs: MonotonicMs;

@@ -1,6 +1,7 @@
 /**
- * Problems travel as transient attributes, which every version keeps: each node writes down what is
- * wrong with itself, and the DC what it has told of the whole cluster. Both are lists in JSON.
+ * Stores problems in transient attributes, which every version replicates. Each node records its
+ * own problems, and the DC records the cluster's problems that it has announced. Both are JSON
+ * lists.
  */
 import {
   type NodeName,
@@ -12,15 +13,15 @@ import {
 import { type Command, type Replica, transientAttribute } from "@quorate/replica";
 import type { HeldProblem } from "./problem-debounce.ts";
 
-/** What is wrong with the node itself. */
+/** The attribute that lists the node's own problems. */
 export const OWN_PROBLEMS = "#problems";
-/** At the DC: everything for which it has raised an event that it began. */
+/** The attribute in which the DC lists the open problems that it has raised events for. */
 export const ANNOUNCED_PROBLEMS = "#problems-told";
 
 const PROBLEMS_MAX = 50;
 const TEXT_MAX = 400;
 
-/** Null: there is nothing to write down. */
+/** Returns the attribute value, or null if there are no problems. */
 export function problemsNote(problems: readonly HeldProblem[]): string | null {
   if (problems.length === 0) return null;
   const maskedLast = (a: HeldProblem, b: HeldProblem): number =>
@@ -38,7 +39,7 @@ export function problemsNote(problems: readonly HeldProblem[]): string | null {
   return JSON.stringify(noted);
 }
 
-/** What cannot be read is left out: a later version may say more. */
+/** Skips entries that cannot be parsed, since a newer version may have written them. */
 export function readProblems(note: string | null): readonly Problem[] {
   if (note === null) return [];
   try {
@@ -60,19 +61,21 @@ function isProblem(value: unknown): value is Problem {
 
 type Source = Pick<Replica, "cib" | "nodes" | "view">;
 
-/** What the nodes say of themselves. */
+/** Returns the problems that the nodes report about themselves. */
 export function ownProblems({ cib, nodes }: Source): readonly Problem[] {
   return [...nodes.keys()].flatMap((node) =>
     readProblems(transientAttribute(cib, node, OWN_PROBLEMS)),
   );
 }
 
-/** By any DC whose word is still there: a new one goes on with it. */
+/**
+ * Merges the lists of the current and previous DCs, so that a new DC does not announce them again.
+ */
 export function announcedProblems({ cib, nodes }: Source): readonly Problem[] {
   return mergeProblems([...nodes.keys()].map((node) => announcedBy(cib, node)));
 }
 
-/** All that is known in the cluster, worst first. */
+/** Returns all visible problems of the cluster, worst first. */
 export function knownProblems(replica: Source): readonly Problem[] {
   const { dc } = replica.view;
   const announced = dc === null ? [] : announcedBy(replica.cib, dc);
@@ -86,7 +89,7 @@ function announcedBy(cib: Replica["cib"], node: NodeName): readonly HeldProblem[
   return readProblems(transientAttribute(cib, node, ANNOUNCED_PROBLEMS));
 }
 
-/** Of two that say the same the first counts. */
+/** If two problems have the same key, the first one is kept. */
 export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly Problem[] {
   const found = new Map<string, Problem>();
   for (const problem of lists.flat()) {
@@ -96,7 +99,7 @@ export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly 
   return [...found.values()].toSorted(compareProblems);
 }
 
-/** It is news for people: nothing has to be decided again, and nothing that is under way ends. */
+/** True for a problem list update, which triggers no scheduler run and aborts no transition. */
 export function isProblemNote(command: Command): boolean {
   if (command.kind !== "attribute") return false;
   return command.name === OWN_PROBLEMS || command.name === ANNOUNCED_PROBLEMS;

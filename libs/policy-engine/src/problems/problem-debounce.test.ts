@@ -13,7 +13,7 @@ const DISK: Finding = {
 const FULL: Finding = { ...DISK, severity: "critical", text: "n1: the disk is full" };
 const FINDINGS: Readonly<Record<string, readonly Finding[]>> = { ".": [], w: [DISK], F: [FULL] };
 
-/** Each character is what is found in one second; the events stand with their second. */
+/** Each character gives the findings of one second. Returns each event with its second. */
 function eventsOf(seconds: string): string {
   const hold = new ProblemDebounce({ beginMs: 2_000, endMs: 5_000 }, [], 0);
   let reported = hold.update([], { nowMs: 0, wallMs: 0 });
@@ -53,7 +53,7 @@ test.each([
   expect(eventsOf(seconds)).toBe(want);
 });
 
-test("a new DC goes on with what was told, and tells the end of what is gone meanwhile", () => {
+test("a new DC keeps the announced problems, and announces the end of those that are gone", () => {
   const reported = [
     { ...DISK, sinceMs: 7 },
     { ...FULL, node: "n2", sinceMs: 8 },
@@ -67,6 +67,6 @@ test("a new DC goes on with what was told, and tells the end of what is gone mea
   expect(event).toMatchObject({
     type: "cluster.problem-ended",
     node: "n2",
-    message: "Over after 17 min: n1: the disk is full",
+    message: "Resolved after 17 min. The problem was: n1: the disk is full",
   });
 });

@@ -1,22 +1,22 @@
 /**
- * What counts as a problem among the findings of each moment: it must last a little before it
- * counts, and be gone for a while before it is over. Whatever comes back soon is held longer each
- * time, so that a problem that flaps is one problem.
+ * Debounces findings into problems. A finding must persist briefly before it becomes a problem, and
+ * must stay away for a while before the problem ends. Each recurrence lengthens that wait, so a
+ * flapping condition counts as one problem.
  */
 import { type Finding, type MonotonicMs, type Problem, type Time, problemKey } from "@quorate/core";
 
-/** `sinceMs`: somebody else found it then. */
+/** A finding that another node has already debounced carries its own `sinceMs`. */
 type Found = Finding & Partial<Problem>;
 
 export interface DebounceTimes {
-  /** How long it must last before it counts. */
+  /** How long a finding must persist before it becomes a problem. */
   readonly beginMs: number;
-  /** How long it must be gone before it is over. */
+  /** How long a finding must be absent before the problem ends. */
   readonly endMs: number;
 }
 
 export interface HeldProblem extends Problem {
-  /** It is no longer found, but not known to be over (masked-problems.ts). */
+  /** Set if the problem is no longer found but may not be over (masked-problems.ts). */
   readonly isMasked?: true;
 }
 
@@ -29,28 +29,28 @@ export function isMomentary({ kind }: Finding): boolean {
 
 interface Entry {
   problem: HeldProblem;
-  /** Since when it is found without a break; null: it is gone. */
+  /** The start of the current unbroken run of findings, or null if it is absent now. */
   foundSinceMs: MonotonicMs | null;
-  /** When it was found last, and last as bad as `problem` says. */
+  /** When it was last found, and when it was last found at its recorded severity. */
   foundAtMs: MonotonicMs;
   worstAtMs: MonotonicMs;
   counts: boolean;
   hasCounted: boolean;
-  /** How often it came back. */
+  /** The number of recurrences. */
   returns: number;
 }
 
 const END_MS_MAX = 300_000;
-/** Who has come back so often is said to come and go. */
+/** A problem is labelled as flapping after this many recurrences. */
 const FLAPPING_RETURNS = 2;
-/** After this time without it a problem that comes is a new one. */
+/** After this long an absence, a recurrence counts as a new problem. */
 const FORGET_MS = 600_000;
 
 export class ProblemDebounce {
   readonly #times: DebounceTimes;
   readonly #entries = new Map<string, Entry>();
 
-  /** `known`: what counted before, in the word of whoever looked after it. */
+  /** `known` lists the problems that are already active, such as those of a previous DC. */
   constructor(times: DebounceTimes, known: readonly HeldProblem[], nowMs: MonotonicMs) {
     this.#times = times;
     for (const problem of known) {
@@ -106,7 +106,7 @@ export class ProblemDebounce {
     entry.problem = problem;
     if (entry.foundSinceMs === null) {
       entry.foundSinceMs = nowMs;
-      // One that was taken over may have been there all the time
+      // An inherited or masked problem may have been present all along, so it has not recurred
       if (nowMs > entry.foundAtMs && !(isMasked && entry.counts)) entry.returns += 1;
       if (!entry.counts) entry.problem = { sinceMs: wallMs, ...finding };
     }

@@ -4,10 +4,10 @@ import { type Command, ownAlarm } from "@quorate/replica";
 
 type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
 
-/** Events of their own tell of these. */
+/** These kinds have dedicated event types. */
 const HAVE_OWN_EVENTS: ReadonlySet<Finding["kind"]> = new Set(["fencing", "old-store"]);
 
-/** What is to be told between `before` and `now`. */
+/** Returns the events for the changes between `before` and `now`. */
 export function problemEvents(
   before: readonly Problem[],
   now: readonly Problem[],
@@ -36,7 +36,7 @@ function beginning({ kind, severity, node, resource, text }: Problem, atMs: numb
 function end({ kind, node, resource, text, sinceMs }: Problem, atMs: number): Alarm {
   const head = { kind: "alarm", severity: "info", atMs } as const;
   const lastedMs = Math.max(0, atMs - sinceMs);
-  const message = `Over after ${durationText(lastedMs)}: ${text}`;
+  const message = `Resolved after ${durationText(lastedMs)}. The problem was: ${text}`;
   const facts = { problem: kind, lastedMs: String(lastedMs) };
   return { ...head, ...ownAlarm("cluster.problem-ended", facts), node, resource, message };
 }

@@ -8,7 +8,9 @@ export interface ResourceFamily {
   readonly leaves: readonly ResourceState[];
 }
 
-/** `id`: of the top-level resource or of a primitive in it. Null: it is not configured. */
+/**
+ * `id` names a top-level resource or a primitive inside it. Returns null if it is not configured.
+ */
 export function familyOf(state: ClusterState, id: ResourceId): ResourceFamily | null {
   const byId = new Map(state.resources.map((leaf) => [leaf.id, leaf]));
   const leavesOf = (tree: ResourceTree): ResourceState[] =>

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Cluster, NAMES } from "../testbed/small-cluster.ts";
 
-test("a leader asks no older program to apply it", () => {
+test("the leader rejects dead-letter commands while an older version is in the cluster", () => {
   const ask = (cluster: Cluster): string | undefined => {
     const command = { kind: "letters", ids: [1], forget: true };
     const asked = cluster.ask(cluster.leader, command);

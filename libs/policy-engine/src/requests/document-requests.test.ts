@@ -1,4 +1,4 @@
-/** Texts that the cluster keeps beside the CIB, in engines that only write and read their log. */
+/** Tests the documents that the cluster stores beside the CIB. */
 import { expect, test } from "vitest";
 import { Cluster, NAMES } from "../testbed/small-cluster.ts";
 
@@ -18,10 +18,10 @@ function ask(cluster: Cluster, command: Record<string, unknown>): string | undef
 const kept = (cluster: Cluster): (string | undefined)[] =>
   NAMES.map((name) => cluster.engines.get(name)!.replica.documents.get("network")?.text);
 
-test("a document is the same on all nodes, after a snapshot too, and nobody overwrites an unseen one", () => {
+test("a document is replicated, survives a snapshot, and rejects a stale update", () => {
   const cluster = new Cluster();
   expect([ask(cluster, put(0, "one")), kept(cluster)]).toEqual(["ok", ["one", "one", "one"]]);
-  expect(ask(cluster, put(0, "two"))).toMatch(/somebody else has just changed/);
+  expect(ask(cluster, put(0, "two"))).toMatch(/was changed concurrently/);
   const { version } = cluster.engines.get("n1")!.replica.documents.get("network")!;
   const [late = ""] = cluster.followers;
   cluster.away.add(late);
@@ -32,7 +32,7 @@ test("a document is the same on all nodes, after a snapshot too, and nobody over
   expect([cluster.installed, kept(cluster)]).toEqual([[late], ["two", "two", "two"]]);
 });
 
-test("what is no document is refused", () => {
+test("rejects a bad name, an oversized text and too many documents", () => {
   const cluster = new Cluster();
   expect(ask(cluster, put(0, "x", "Not a name"))).toMatch(/keeps 16 documents/);
   expect(ask(cluster, put(0, "x".repeat(262_145)))).toMatch(/of 262144 characters/);
@@ -40,18 +40,18 @@ test("what is no document is refused", () => {
   expect(ask(cluster, put(0, "x", "one-more"))).toMatch(/keeps 16 documents/);
 });
 
-test("beside an older program no document is written: it would end it", () => {
+test("rejects documents while an older version, which would crash on them, is in the cluster", () => {
   const clusters = NAMES.map((name) => new Cluster(name));
   const cluster = clusters.find(({ old, leader }) => !old.has(leader))!;
   expect(ask(cluster, put(0, "one"))).toMatch(/run `quorate upgrade finish` first/);
   expect(kept(cluster)).toEqual([undefined, undefined, undefined]);
 });
 
-test("what notifiers write is not told, and of silences only that somebody has changed them", () => {
+test("the recipients document raises no event, and a silence change names only its author", () => {
   const cluster = new Cluster();
   const before = cluster.eventLog.length;
   for (const name of ["recipients", "silences"])
     expect(ask(cluster, put(0, "[]", name))).toBe("ok");
   const eventLog = new Set(cluster.eventLog.slice(before).map((text) => text.slice("n1: ".length)));
-  expect([...eventLog]).toEqual(["root changed who is silenced"]);
+  expect([...eventLog]).toEqual(["root changed the notification silences"]);
 });

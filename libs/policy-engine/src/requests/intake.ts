@@ -1,6 +1,6 @@
 /**
- * Changes on their way into the log: from clients of this node to the leader, and on the leader into
- * an entry, or into a refusal. And reads, which wait until this node has what the cluster has.
+ * Handles client requests. Writes are forwarded to the leader, which commits either the command or
+ * a rejection. Reads wait until this node has applied everything that the cluster has committed.
  */
 import {
   DOCUMENTS_LEVEL,
@@ -49,13 +49,13 @@ export interface IntakeOptions {
   readonly members: MemberChanges;
   readonly seed: number;
   readonly out: StepOutput;
-  /** This node is the DC: an entry of its own term is committed. */
+  /** True if this node is the DC, which implies that an entry of its own term is committed. */
   readonly isDc: () => boolean;
 }
 
-/** A change travels in one message of the bus, which holds a mebibyte. */
+/** A request must fit into one bus message, which holds 1 MiB. */
 const REQUEST_BYTES_MAX = 768 * 1024;
-/** Text of `initialCib`: the rest of its change takes much less than is left here. */
+/** The size limit for `initialCib`, leaving room for the rest of its command. */
 export const INITIAL_CIB_BYTES_MAX: number = REQUEST_BYTES_MAX - 4 * 1024;
 
 export class Intake {
@@ -70,7 +70,9 @@ export class Intake {
     this.#readers = new PendingReads(config.requestTimeoutMs, seed);
   }
 
-  /** A client asks for it. `outsideWhy`: why nobody takes a change from here; "": somebody does. */
+  /**
+   * Accepts a client's write. A non-empty `outsideWhy` rejects it because this node is no member.
+   */
   take(requestId: string, command: RequestCommand, outsideWhy: string, time: Time): void {
     const { out } = this.#options;
     const error = this.#encodingError(command) ?? this.#dangerousIf(this.#whyNot(command, time));
@@ -82,7 +84,7 @@ export class Intake {
     this.forwardDue(time);
   }
 
-  /** To be forwarded until it was applied here. */
+  /** Queues a command, which is forwarded repeatedly until it is applied here. */
   add(requestId: string, command: Command, nowMs: MonotonicMs): void {
     this.#requests.add(requestId, command, nowMs);
   }
@@ -91,26 +93,26 @@ export class Intake {
     this.forward(this.#requests.due(time.nowMs, this.#options.observations.raft.leader), time);
   }
 
-  /** Nobody has taken them in time. */
+  /** Fails the writes and reads that have timed out. */
   expire({ nowMs }: Time): void {
     const { config, out } = this.#options;
     const within = `within ${config.requestTimeoutMs} ms`;
     for (const requestId of this.#requests.expire(nowMs)) {
-      const message = `no majority took the change ${within}; it may still be applied later`;
+      const message = `no majority committed the change ${within}; it may still be applied later`;
       out.refuse(requestId, { code: "QUORATE_NO_QUORUM", message });
     }
     for (const requestId of this.#readers.expire(nowMs)) {
-      const message = `no majority said ${within} how far the log goes: what this node has may be old`;
+      const message = `no majority confirmed the read ${within}; this node's data may be stale`;
       out.refuse(requestId, { code: "QUORATE_NO_QUORUM", message });
     }
   }
 
-  /** Its entry was applied here; false when nobody on this node waits for it. */
+  /** Marks a request as applied. Returns false if no client on this node is waiting for it. */
   isApplied(requestId: string): boolean {
     return this.#requests.done(requestId);
   }
 
-  /** A snapshot has taken the place of entries: what became of the requests among them. */
+  /** Answers the pending requests whose entries are covered by an installed snapshot. */
   settle(index: LogIndex): void {
     const { replica, out } = this.#options;
     for (const requestId of this.#requests.settled(replica.requests)) {
@@ -121,7 +123,7 @@ export class Intake {
 
   // Reads.
 
-  /** `outsideWhy`: as for `take`. */
+  /** Starts a linearizable read. `outsideWhy` is as for `take`. */
   read(requestId: string, outsideWhy: string, nowMs: MonotonicMs): void {
     const { config, observations, levels, out } = this.#options;
     const { leader } = observations.raft;
@@ -144,7 +146,7 @@ export class Intake {
       out.done(requestId, replica.applied);
   }
 
-  // To the leader, and on it.
+  // Forwarding, and checks on the leader.
 
   forward(commands: readonly Command[], time: Time): void {
     const { config, codec, store, observations, out } = this.#options;
@@ -164,9 +166,7 @@ export class Intake {
     }
   }
 
-  /**
-   * What a follower hands over for its clients. What is not refused stays as it is, byte for byte.
-   */
+  /** Proposes commands that a follower has forwarded. Accepted commands keep their exact bytes. */
   acceptForwarded({ from, data }: Extract<Packet, { readonly kind: "propose" }>, time: Time): void {
     const { codec, out } = this.#options;
     const checked = data.flatMap((bytes) => {
@@ -187,13 +187,13 @@ export class Intake {
     const hasLeader = observations.raft.leader !== null;
     this.forward(hasLeader ? [command] : [], time);
     if (hasLeader) return out.done(requestId, 0);
-    const message = "there is no leader to take the cursor";
+    const message = "there is no leader to store the cursor";
     out.refuse(requestId, { code: "QUORATE_NO_QUORUM", message });
   }
 
   /**
-   * As the leader writes it. A refusal becomes an entry too: that is the answer which the client
-   * waits for. Null: another leader is to write it, and the client's node asks again.
+   * Returns the command that the leader should commit. A rejection is committed too, as the
+   * client's answer. Returns null to drop the command for now; the client's node will resend it.
    */
   #checked(command: Command, askedOn: NodeName, time: Time): Command | null {
     const { config, store, levels, replica } = this.#options;
@@ -212,14 +212,14 @@ export class Intake {
     if (danger !== null) return refusedConfirmation(command, danger);
     const { allowances } = this.#options;
     if (!allowances.suspects.some(({ node }) => node === command.target)) return command;
-    // Only a lost node can be confirmed off: the repeated request finds it so
+    // Only a lost node can be confirmed off. End the wait, so that the resent request finds it lost
     allowances.endWait(command.target, `powered off according to ${command.by}`);
     return null;
   }
 
   /**
-   * Not before an entry of this leader's own term is committed: until then it may not know the last
-   * change, and two changes at once could make two majorities (member-identity.ts of @quorate/raft).
+   * Waits until an entry of this leader's term is committed. Before that it may not know the last
+   * membership change, and two concurrent changes could create two majorities.
    */
   #decideMembers(command: Extract<Command, { kind: "members" }>, { nowMs }: Time): Command | null {
     const { config, store, consensus, observations, replica, isDc } = this.#options;
@@ -235,14 +235,15 @@ export class Intake {
     return this.#options.members.decide(command, known, nowMs);
   }
 
-  // What is refused at once.
+  // Checks that reject a request at once.
 
   /**
-   * What clients write is checked here: an entry that cannot be written, or sent, would end this
-   * process and then every leader that has it.
+   * Rejects a command that cannot be encoded or sent. It would crash this process, and then every
+   * leader that received it.
    */
   #encodingError(command: RequestCommand): CommandOutcome["error"] {
-    const least = command.kind === "cib" ? command.operation.xml.length : 0; // the codec has a limit of its own
+    // check first, since the codec has its own limit
+    const least = command.kind === "cib" ? command.operation.xml.length : 0;
     if (least > REQUEST_BYTES_MAX) return tooLarge(command, least);
     try {
       const { byteLength } = this.#options.codec.encode(command);
@@ -264,7 +265,7 @@ export class Intake {
     );
   }
 
-  /** Why a node that somebody vouches for cannot count as off, as far as this node can tell. */
+  /** Returns this node's objection to a manual fence confirmation, or null. */
   #dangerOf(command: Command, askedOn: NodeName, { nowMs }: Time): string | null {
     if (command.kind !== "fenceConfirmed" || command.refused !== undefined) return null;
     const { observations, contacts } = this.#options;
@@ -272,7 +273,9 @@ export class Intake {
     return contacts.objection({ target: command.target, askedOn }, observer, nowMs);
   }
 
-  /** An older leader does not know what is asked. */
+  /**
+   * Returns an error message if the leader's version is too old for the command, otherwise null.
+   */
   #unknownToLeader(command: Command): string | null {
     const { observations, levels } = this.#options;
     const { leader, role } = observations.raft;
@@ -285,12 +288,12 @@ export class Intake {
 }
 
 function tooLarge({ kind }: RequestCommand, bytes: number): CommandOutcome["error"] {
-  const message = `the change is too large: it has ${bytes} bytes, and ${REQUEST_BYTES_MAX} are the most`;
+  const message = `the change is too large: ${bytes} bytes, and the limit is ${REQUEST_BYTES_MAX}`;
   if (kind !== "cib") return { code: "QUORATE_WIRE_INVALID", message };
-  return { code: "QUORATE_CIB_INVALID", message: `${message}. Make it in several steps` };
+  return { code: "QUORATE_CIB_INVALID", message: `${message}. Split it into smaller changes` };
 }
 
-/** As many together as one message of the bus takes; each alone fits. */
+/** Packs commands into as few bus messages as possible. Each command fits into one by itself. */
 function inMessages(encoded: readonly Uint8Array[]): Uint8Array[][] {
   const messages: Uint8Array[][] = [];
   let bytes = Number.POSITIVE_INFINITY;

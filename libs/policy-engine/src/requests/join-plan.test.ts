@@ -16,8 +16,8 @@ const NETWORK = {
 const REQUEST = { links: {}, hasStore: false, replaces: false, witness: false };
 
 /**
- * The addresses that the machine has then, or why it is refused. `heard`, `members`: default both
- * nodes.
+ * Returns the joining machine's addresses, or the rejection. By default both nodes are members and
+ * reachable.
  */
 function entered(
   request: Partial<JoinRequest>,
@@ -52,28 +52,28 @@ test.each([
   {
     what: "a second machine of one name",
     asks: { node: "NODE2" },
-    want: /a node node2 already, at 10\.0\.0\.2\. Each machine needs a name of its own/,
+    want: /already has a node node2, at 10\.0\.0\.2\. Each machine needs a name of its own/,
   },
 ])("$what", ({ asks, want }) => {
   expect(entered(asks)).toMatch(typeof want === "string" ? new RegExp(`^${want}$`) : want);
 });
 
-test("who takes the place of a machine that is gone must say so", () => {
+test("replacing a lost machine requires --replace", () => {
   const silent = { heard: ["node1"], off: ["node2"] };
   const asks = { node: "node2", address: "10.0.0.9" };
-  expect(entered(asks, silent)).toMatch(/takes its place: quorate join \.\.\. --replace/);
+  expect(entered(asks, silent)).toMatch(/replaces it: quorate join \.\.\. --replace/);
   expect(entered({ ...asks, replaces: true }, silent)).toBe("node2 10.0.0.9 10.0.0.9 -");
-  // A new disk in the machine, which kept its address
+  // The same machine and address, with a new disk
   expect(entered({ ...asks, address: "10.0.0.2" }, silent)).toMatch(/--replace/);
 });
 
-test("an interrupted join goes on", () => {
+test("an interrupted join can be repeated", () => {
   const asks = { node: "node2", address: "10.0.0.2" };
   expect(entered(asks, { members: ["node1"] })).toBe("node2 10.0.0.2 10.0.0.2 -");
   expect(entered({ ...asks, hasStore: true })).toBe("node2 10.0.0.2 10.0.0.2 -");
 });
 
-test("no machine takes the name of one that may still run resources: its beats would say that they ended", () => {
+test("a machine cannot take the name of a node that may still run resources", () => {
   const asks = { node: "node2", replaces: true };
   for (const address of ["10.0.0.2", "10.0.0.9"]) {
     expect(entered({ ...asks, address }, { heard: ["node1"] })).toMatch(

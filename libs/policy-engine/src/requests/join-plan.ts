@@ -1,4 +1,7 @@
-/** Whether a machine that joins gets the place that it asks for, and what the network is then. */
+/**
+ * Decides whether a joining machine may use the name that it asks for, and computes the new network
+ * configuration.
+ */
 import {
   type ClusterNetwork,
   type NodeName,
@@ -15,27 +18,27 @@ import type { Replica } from "@quorate/replica";
 export interface JoinRequest {
   readonly node: NodeName;
   readonly address: string;
-  /** By the names of links. */
+  /** The machine's address on each link, by link name. */
   readonly links: Readonly<Record<string, string>>;
-  /** It has a store of this cluster: an earlier join was interrupted. */
+  /** True if it already has a store of this cluster, from an interrupted join. */
   readonly hasStore: boolean;
-  /** It takes the place of a machine that is gone. */
+  /** True if it replaces a machine that is gone. */
   readonly replaces: boolean;
-  /** Votes, and runs nothing. */
+  /** True if it only votes and runs no resources. */
   readonly witness: boolean;
 }
 
 export interface JoinContext {
   readonly network: ClusterNetwork;
-  /** All nodes that belong to the cluster, with a vote or still without. */
+  /** All voters and learners. */
   readonly members: readonly NodeName[];
-  /** Nodes that are heard now. */
+  /** Nodes that are reachable now. */
   readonly heard: readonly NodeName[];
-  /** Nodes of which nothing can run. */
+  /** Nodes that are known to run no resources. */
   readonly off: readonly NodeName[];
 }
 
-/** For `JoinContext`. */
+/** Returns the nodes that have left or were fenced. */
 export function nodesOff({ nodes }: Pick<Replica, "nodes">): readonly NodeName[] {
   return [...nodes].filter(([, { condition }]) => GONE.has(condition)).map(([node]) => node);
 }
@@ -49,16 +52,16 @@ export function planJoin(request: JoinRequest, known: JoinContext): Result<Clust
       return err(`${taken(listed)} Each machine needs a name of its own: ${OTHER_NAME}`);
     if (members.includes(listed.name) && !request.replaces) {
       return err(
-        `${taken(listed)} It is not heard now. If this machine takes its place: quorate join ... ` +
+        `${taken(listed)} That node is unreachable. If this machine replaces it: quorate join ... ` +
           `--replace. Otherwise choose another name: ${OTHER_NAME}`,
       );
     }
-    // The first beat of another machine would count as proof that the old one has restarted
+    // The new machine's first heartbeat would count as proof that the old one has rebooted
     if (members.includes(listed.name) && !off.includes(listed.name)) {
       const name = listed.name;
       return err(
-        `${name} is not known to be off, and may still run resources. Switch it off first (quorate fence ` +
-          `${name} --off), or, when you have seen that it is off: quorate fence confirm ${name}`,
+        `${name} is not known to be off and may still run resources. Power it off first (quorate fence ` +
+          `${name} --off), or, if you have checked that it is off: quorate fence confirm ${name}`,
       );
     }
   }
@@ -73,10 +76,10 @@ export function planJoin(request: JoinRequest, known: JoinContext): Result<Clust
 const OTHER_NAME = "quorate join ... --node NAME";
 
 function taken({ name, address }: { readonly name: NodeName; readonly address: string }): string {
-  return `the cluster has a node ${name} already, at ${address}.`;
+  return `the cluster already has a node ${name}, at ${address}.`;
 }
 
-/** An earlier join got so far, and is repeated. */
+/** True if this request repeats an interrupted join from the same machine. */
 function isSameMachine(request: JoinRequest, address: string, { members }: JoinContext): boolean {
   if (request.address !== address) return false;
   return request.hasStore || !members.some((name) => isSameNode(name, request.node));

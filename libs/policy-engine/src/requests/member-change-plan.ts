@@ -1,6 +1,6 @@
 /**
- * What an asked change of the nodes makes of the list of members, or why it cannot be. Asked by the
- * leader only.
+ * Computes the member list that results from a requested change, or the reason to reject it. Runs
+ * only on the leader.
  */
 import { type NodeName, SNAPSHOTS_LEVEL } from "@quorate/core";
 import type { Hello } from "../io/store-identity.ts";
@@ -22,13 +22,13 @@ export interface MemberChangeRequest {
 export interface MemberChangeContext {
   readonly members: MemberList;
   readonly replica: Pick<Replica, "nodes" | "featureLevel">;
-  /** Stores that belong to no cluster, by the node that spoke for them a moment ago. */
+  /** Recent hellos from stores that belong to no cluster, by node. */
   readonly applicants: ReadonlyMap<NodeName, Hello>;
-  /** The node that is meant has the store that the cluster knows, and answers. */
+  /** True if the node in question is responding with its known store. */
   readonly isAnswering: boolean;
-  /** It was lost, is not known to be off, and is not heard in that life. */
+  /** True if the node is lost, is not confirmed off, and sends no heartbeats from the lost boot. */
   readonly mayStillRun: boolean;
-  /** Another change is on its way into the log. */
+  /** True if another membership change is awaiting commit. */
   readonly isChanging: boolean;
 }
 
@@ -37,7 +37,7 @@ export type MembersPlan =
   | { readonly ok: false; readonly why: string };
 
 const MEMBERS_MAX = 64;
-/** Nothing of it can run. Of one that was never seen this is not known. */
+/** The conditions in which a node certainly runs nothing. A node that was never seen might. */
 export const GONE: ReadonlySet<NodeCondition> = new Set(["left", "fenced"]);
 
 export function planMembers(asked: MemberChangeRequest, known: MemberChangeContext): MembersPlan {
@@ -47,7 +47,7 @@ export function planMembers(asked: MemberChangeRequest, known: MemberChangeConte
     );
   }
   if (known.isChanging)
-    return no("another change of the nodes is under way: try again in a moment");
+    return no("another membership change is in progress: try again in a moment");
   switch (asked.change) {
     case "add":
       return add(asked.node, known);
@@ -63,11 +63,11 @@ export function planMembers(asked: MemberChangeRequest, known: MemberChangeConte
 function add(node: NodeName, { members, applicants, replica }: MemberChangeContext): MembersPlan {
   if (members[node] !== undefined) {
     return no(
-      `${node} belongs to the cluster. If it has a new store: quorate node replace ${node}`,
+      `${node} is already a member. If it has a new store, run: quorate node replace ${node}`,
     );
   }
   if (Object.keys(members).length >= MEMBERS_MAX)
-    return no(`a cluster has ${MEMBERS_MAX} nodes at most`);
+    return no(`a cluster can have at most ${MEMBERS_MAX} nodes`);
   return withNewStore(node, { members, applicants, replica });
 }
 
@@ -76,11 +76,10 @@ function replace(node: NodeName, known: MemberChangeContext): MembersPlan {
   const member = members[node];
   if (member === undefined)
     return no(`${node} does not belong to the cluster. To add it, ${joinAdvice(node)}`);
-  if (member.votes && votersOf(members).length === 1)
-    return no(`${node} is the only node that votes`);
+  if (member.votes && votersOf(members).length === 1) return no(`${node} is the only voter`);
   if (isAnswering)
-    return no(`${node} answers with the store that it has: nothing is to be replaced`);
-  // From then on a new life with the new store would count as proof that the old machine has ended
+    return no(`${node} is responding with its known store, so there is nothing to replace`);
+  // After the change, a new boot with the new store would count as proof that the old one ended
   if (mayStillRun) {
     return no(anotherMachineText(node));
   }
@@ -94,13 +93,13 @@ function withNewStore(
   const hello = applicants.get(node);
   if (hello === undefined) {
     return no(
-      `no policy-engine with an empty store is heard from ${node}. On a new machine, run the ` +
+      `found no policy-engine with an empty store on ${node}. On a new machine, run the ` +
         "`quorate join` command that `quorate token` prints. In a cluster configured in files, start " +
         "the services there, with the cluster's name and nodes in quorate.yaml, and try again",
     );
   }
   if ((hello.featureLevel ?? 1) < replica.featureLevel) {
-    return no(`the version on ${node} is older than the cluster: upgrade it first`);
+    return no(`${node} runs a version that is too old for this cluster: upgrade it first`);
   }
   return yes({ ...members, [node]: { storeId: hello.storeId, votes: false } });
 }
@@ -108,13 +107,12 @@ function withNewStore(
 function remove(node: NodeName, { members, replica }: MemberChangeContext): MembersPlan {
   const member = members[node];
   if (member === undefined) return no(`${node} does not belong to the cluster`);
-  if (member.votes && votersOf(members).length === 1)
-    return no(`${node} is the only node that votes`);
+  if (member.votes && votersOf(members).length === 1) return no(`${node} is the only voter`);
   const condition = replica.nodes.get(node)?.condition ?? "pending";
   if (!GONE.has(condition)) {
     return no(
-      `${node} may still run resources. Switch it off first (quorate fence ${node} --off), ` +
-        "or stop its services in good order",
+      `${node} may still run resources. Stop it first (quorate node stop ${node}), ` +
+        `or power it off (quorate fence ${node} --off)`,
     );
   }
   const { [node]: _gone, ...rest } = members;
@@ -123,7 +121,7 @@ function remove(node: NodeName, { members, replica }: MemberChangeContext): Memb
 
 function promote(node: NodeName, { members }: MemberChangeContext): MembersPlan {
   const member = members[node];
-  if (member === undefined || member.votes) return no(`${node} does not wait for its vote`);
+  if (member === undefined || member.votes) return no(`${node} is not waiting to become a voter`);
   return yes({ ...members, [node]: { ...member, votes: true } });
 }
 

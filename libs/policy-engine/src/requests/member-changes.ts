@@ -1,4 +1,4 @@
-/** Changes of the members as the leader decides on them, one at a time. */
+/** Handles membership changes on the leader, one at a time. */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Hello } from "../io/store-identity.ts";
 import type { Command } from "@quorate/replica";
@@ -7,7 +7,7 @@ import { refusalOf } from "./refusal.ts";
 
 type ChangeMembers = Extract<Command, { kind: "members" }>;
 
-/** Whoever waits to be taken in says so five times a second. */
+/** A store that waits to be admitted sends a hello five times a second. */
 const PRESENT_MS = 3_000;
 const APPLICANTS_MAX = 64;
 
@@ -15,19 +15,19 @@ export class MemberChanges {
   readonly #applicants = new Map<NodeName, { readonly hello: Hello; readonly atMs: MonotonicMs }>();
   #isChanging = false;
 
-  /** A change is on its way into the log. */
+  /** True while a membership change is awaiting commit. */
   get isChanging(): boolean {
     return this.#isChanging;
   }
 
-  /** A store that belongs to no cluster. */
+  /** Records a hello from a store that belongs to no cluster. */
   note(hello: Hello, nowMs: MonotonicMs): void {
     const isKnown = this.#applicants.has(hello.node);
     if (!isKnown && this.#applicants.size >= APPLICANTS_MAX) return;
     this.#applicants.set(hello.node, { hello, atMs: nowMs });
   }
 
-  /** It speaks as a member. */
+  /** Call when the node sends a Raft message, which shows that it is a member. */
   forget(node: NodeName): void {
     this.#applicants.delete(node);
   }
@@ -39,10 +39,7 @@ export class MemberChanges {
     return new Map([...this.#applicants].map(([node, { hello }]) => [node, hello]));
   }
 
-  /**
-   * As the leader writes it. A refusal becomes an entry too: that is the answer which the client
-   * waits for.
-   */
+  /** Returns the command to commit. A rejection is committed too, as the client's answer. */
   decide(
     { members: _theirs, ...asked }: ChangeMembers,
     known: Pick<MemberChangeContext, "members" | "isAnswering" | "mayStillRun" | "replica">,
@@ -55,7 +52,7 @@ export class MemberChanges {
     return { ...asked, members: plan.members };
   }
 
-  /** It was applied, or somebody else leads. */
+  /** Call when the change was applied or this node lost leadership. */
   settled(): void {
     this.#isChanging = false;
   }

@@ -1,4 +1,4 @@
-/** `read`: a client is answered when this node has all that was acknowledged before it asked. */
+/** A read is answered once this node has applied everything that was committed before it. */
 import { expect, test } from "vitest";
 import { Cluster } from "../testbed/small-cluster.ts";
 import { PendingReads } from "./pending-reads.ts";
@@ -17,7 +17,7 @@ test("a follower reads what its leader had acknowledged", () => {
   expect(appliedBy(cluster, follower)).toBeGreaterThanOrEqual(acknowledged);
 });
 
-test("a node that is cut off says that it does not know, after a while", () => {
+test("a read on an isolated node times out", () => {
   const cluster = new Cluster();
   const { leader } = cluster;
   cluster.away.add(leader);
@@ -25,10 +25,10 @@ test("a node that is cut off says that it does not know, after a while", () => {
   cluster.run(150);
   expect(cluster.answers.has("r")).toBe(false);
   cluster.run(60);
-  expect(cluster.answers.get("r")).toContain("may be old");
+  expect(cluster.answers.get("r")).toContain("may be stale");
 });
 
-test("one question serves all that wait, and whoever comes later needs another", () => {
+test("one query serves all waiting reads, and a later read needs a new query", () => {
   const pending = new PendingReads(10_000);
   pending.add("a", 0);
   pending.add("b", 0);
@@ -43,7 +43,7 @@ test("one question serves all that wait, and whoever comes later needs another",
   expect(pending.ready(9), "an answer that was only late").toEqual(["c"]);
 });
 
-test("an answer to a question of the life before does not count", () => {
+test("a reply to a previous process's query is ignored", () => {
   for (const [before, now] of [
     [1_000, 5],
     [5, 1_000],
@@ -58,7 +58,7 @@ test("an answer to a question of the life before does not count", () => {
   }
 });
 
-test("an answer to a question from before does not count", () => {
+test("a reply to an earlier query does not serve a later read", () => {
   const pending = new PendingReads(10_000);
   pending.add("a", 0);
   expect(pending.due(0)).toBe(1);

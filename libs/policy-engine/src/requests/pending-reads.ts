@@ -1,6 +1,6 @@
 /**
- * Clients that want to read what the whole cluster had acknowledged when they asked. One question
- * to the leader serves all that wait; it is asked again while no answer comes.
+ * Tracks linearizable reads. One read-index query to the leader serves all waiting reads, and is
+ * repeated until it is answered.
  */
 import type { LogIndex, MonotonicMs } from "@quorate/core";
 import type { ReadIndex } from "@quorate/raft";
@@ -10,9 +10,9 @@ const ASKED_AGAIN_MS = 500;
 interface Reader {
   readonly requestId: string;
   readonly untilMs: MonotonicMs;
-  /** The first question whose answer counts for it; those of later ones do, too. */
+  /** The first query sent after this read arrived. A reply to it, or to a later one, counts. */
   question: number | null;
-  /** It may read when this entry is applied. */
+  /** The read may proceed once this entry is applied. */
   index: LogIndex | null;
 }
 
@@ -23,8 +23,8 @@ export class PendingReads {
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * `firstQuestion`: another one in each life of this node. The leader may still answer a question
-   * of the life before, which says nothing of what was acknowledged since.
+   * `firstQuestion` must differ after each restart. The leader may still answer a query from the
+   * previous process, and that reply could miss later commits.
    */
   constructor(timeoutMs: number, firstQuestion = 0) {
     this.#timeoutMs = timeoutMs;
@@ -36,7 +36,7 @@ export class PendingReads {
     this.#readers.push({ requestId, untilMs, question: null, index: null });
   }
 
-  /** What is to be asked now; null: nothing, or the last question may still be answered. */
+  /** Returns the id of a query to send, or null if none is needed yet. */
   due(nowMs: MonotonicMs): number | null {
     const waiting = this.#readers.filter(({ index }) => index === null);
     const isAsked = waiting.some(({ question }) => question !== null);
@@ -48,18 +48,18 @@ export class PendingReads {
   }
 
   answered({ id, index }: ReadIndex): void {
-    if (id > this.#question) return; // of the life before
+    if (id > this.#question) return; // from a previous process
     for (const reader of this.#readers) {
       if (reader.question !== null && reader.question <= id) reader.index ??= index;
     }
   }
 
-  /** They may read now; they wait no more. */
+  /** Removes and returns the reads that may now proceed. */
   ready(applied: LogIndex): readonly string[] {
     return this.#take(({ index }) => index !== null && index <= applied);
   }
 
-  /** Gives up who waited too long. */
+  /** Removes and returns the reads that have timed out. */
   expire(nowMs: MonotonicMs): readonly string[] {
     return this.#take(({ untilMs }) => nowMs > untilMs);
   }

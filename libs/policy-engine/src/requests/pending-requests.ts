@@ -1,7 +1,4 @@
-/**
- * Changes asked for by clients of this node, on their way to the leader and back as applied
- * entries.
- */
+/** Tracks this node's client writes from their submission until their entry is applied. */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Command } from "@quorate/replica";
 
@@ -32,8 +29,8 @@ export class PendingRequests {
   }
 
   /**
-   * Commands to hand to the leader now: new ones, and those that were not applied after a while or
-   * went to another leader.
+   * Returns the commands to send to the leader now: new ones, overdue ones, and those sent to a
+   * previous leader.
    */
   due(nowMs: MonotonicMs, leader: NodeName | null): readonly Command[] {
     if (leader === null) return [];
@@ -47,22 +44,19 @@ export class PendingRequests {
     return due.map(({ command }) => command);
   }
 
-  /** The request's entry was applied here; false when nobody on this node waits for it. */
+  /** Marks a request as applied. Returns false if no client on this node is waiting for it. */
   done(requestId: string): boolean {
     return this.#waiting.delete(requestId);
   }
 
-  /**
-   * Those waiting whose outcome is known, although their entry was not seen here; they wait no
-   * more.
-   */
+  /** Removes and returns the requests whose outcome is in `outcomes`, as after a snapshot. */
   settled(outcomes: ReadonlyMap<string, unknown>): readonly string[] {
     return [...this.#waiting.keys()].filter(
       (requestId) => outcomes.has(requestId) && this.done(requestId),
     );
   }
 
-  /** Gives up what waited too long. */
+  /** Removes and returns the requests that have timed out. */
   expire(nowMs: MonotonicMs): readonly string[] {
     const late = [...this.#waiting]
       .filter(([, { untilMs }]) => nowMs > untilMs)

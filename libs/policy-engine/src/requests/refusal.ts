@@ -1,7 +1,7 @@
 /**
- * The leader's "no" to a request, as an entry: that is the answer which the client waits for. A
- * kind of entry that an older version does not know would end its nodes, now and at each start.
- * This one they take for the confirmation of a node that does not exist, and refuse it too.
+ * Encodes the leader's rejection of a request as a log entry, which carries the answer to the
+ * client. A new entry kind would crash older versions at every replay. So it is written as a fence
+ * confirmation for a node that does not exist, which they reject too.
  */
 import type { Command } from "@quorate/replica";
 

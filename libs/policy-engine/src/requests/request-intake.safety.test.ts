@@ -1,6 +1,6 @@
 /**
- * What a client writes, however wrong, is answered: it neither ends the process nor becomes an
- * entry that ends others.
+ * An invalid request gets an error. It never crashes this process or becomes an entry that crashes
+ * others.
  */
 import { emptyCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
@@ -29,7 +29,9 @@ function change(length: number): RequestCommand {
   return { kind: "cib", atMs: 1, requestId: "r1", by: "root", operation };
 }
 
-/** As the wire does: no resource is no clean-up. */
+/**
+ * Rejects the same commands as the real codec: an oversized CIB, or a cleanup without a resource.
+ */
 function encode(command: Command): Uint8Array {
   if (command.kind === "cib" && command.operation.xml.length > 8 * 1_048_576)
     throw new QuorateError("QUORATE_WIRE_INVALID", "CommandEnvelope: too long");
@@ -38,7 +40,7 @@ function encode(command: Command): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(command));
 }
 
-/** The cluster is made; who leads is not known. */
+/** An engine in a bootstrapped cluster, with no known leader. */
 function engine(): Engine {
   return new Engine({
     config: {
@@ -78,7 +80,7 @@ function engine(): Engine {
   });
 }
 
-test("large changes that wait for a leader reach it in as many messages as the bus needs", () => {
+test("large queued changes are forwarded in separate bus messages", () => {
   const follower = engine();
   const large = (requestId: string): RequestCommand => ({
     ...CLEANUP,
@@ -136,22 +138,20 @@ test.each<{ name: string; command: RequestCommand; want: string[] }>([
   {
     name: "too large for the bus",
     command: { ...CLEANUP, by: "x".repeat(768 * 1024) },
-    want: [
-      "QUORATE_WIRE_INVALID: the change is too large: it has 786512 bytes, and 786432 are the most",
-    ],
+    want: ["QUORATE_WIRE_INVALID: the change is too large: 786512 bytes, and the limit is 786432"],
   },
   {
     name: "of the CIB, larger than that",
     command: change(800_000),
     want: [
-      "QUORATE_CIB_INVALID: the change is too large: it has 800000 bytes, and 786432 are the most. Make it in several steps",
+      "QUORATE_CIB_INVALID: the change is too large: 800000 bytes, and the limit is 786432. Split it into smaller changes",
     ],
   },
   {
     name: "of the CIB, larger than the codec takes",
     command: change(9_000_000),
     want: [
-      "QUORATE_CIB_INVALID: the change is too large: it has 9000000 bytes, and 786432 are the most. Make it in several steps",
+      "QUORATE_CIB_INVALID: the change is too large: 9000000 bytes, and the limit is 786432. Split it into smaller changes",
     ],
   },
   { name: "that is in order waits for a leader", command: CLEANUP, want: [] },

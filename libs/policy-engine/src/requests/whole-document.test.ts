@@ -16,7 +16,7 @@ test.each([
   { name: "nothing has", epoch: 4, updates: 9, want: "9" },
   { name: "the configuration has", epoch: 3, updates: 2, want: "2" },
   { name: "it is newer", epoch: 5, updates: 0, want: "0" },
-])("a document of before: $name", ({ epoch, updates, want }) => {
+])("a document read earlier: $name", ({ epoch, updates, want }) => {
   const asked = replace(`admin_epoch="1" epoch="${epoch}" num_updates="${updates}"`);
   const output = asReadNow(asked, PRESENT);
   expect(output.kind === "replace" && /num_updates="(\d+)"/.exec(output.xml)?.[1]).toBe(want);

@@ -1,6 +1,6 @@
 /**
- * Whole documents that clients hand in. The status changes all the time, and is no part of what
- * they change: a document that was read before such a change is as good as a new one.
+ * Handles whole CIB documents from clients. The status section changes constantly and clients
+ * cannot edit it, so a status update must not make their copy stale.
  */
 import {
   type Cib,
@@ -12,7 +12,7 @@ import {
   withoutChild,
 } from "@quorate/cib";
 
-/** The operation, with its document counted as read now if only the status has changed since. */
+/** Updates the document's `num_updates` if only the status has changed since it was read. */
 export function asReadNow(
   operation: CibOperation,
   { version }: Pick<Cib, "version">,

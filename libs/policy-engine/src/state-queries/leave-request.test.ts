@@ -1,4 +1,4 @@
-/** What an administrator is told of a node that was asked to leave: "stopped" only if it left. */
+/** A node that was asked to leave is shown as "stopped" only if it left cleanly. */
 import { parseCib } from "@quorate/cib";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { readState } from "@quorate/scheduler";

@@ -1,9 +1,8 @@
 /**
- * Nodes that leave in good order. To make one leave, its transient attribute `shutdown` is set, as
- * in Pacemaker. The scheduler moves away what runs there and says when that is done
- * (`do_shutdown`); the node's executor closes its gate, durably; and only then is the node out of
- * the view, as one that need not be fenced. It stays out until the attribute is gone or the node
- * has a new life.
+ * Planned departure of a node. As in Pacemaker, it is requested by setting the transient attribute
+ * `shutdown`. The scheduler moves the node's resources away and then emits `do_shutdown`. The
+ * executor durably closes its gate, and only then does the node leave the view, without fencing. It
+ * stays out until the attribute is removed or it reboots.
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -21,16 +20,15 @@ export const LEAVE_REQUEST = "shutdown";
 
 const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
 
-/** The scheduler reads it so too: an empty value counts. */
+/** Any value but "0" counts, even an empty one, as in the scheduler. */
 export function isAskedToLeave(cib: Cib, node: NodeName): boolean {
   return (valueOf(cib, node, LEAVE_REQUEST) ?? "0") !== "0";
 }
 
 /**
- * For the scheduler, and for displays. It takes a node that was asked to leave, and is gone, for
- * one that left in good order, as Pacemaker's does. One that was lost on its way out must be
- * fenced, and so must one that somebody wants fenced. `missing`: nodes that are not heard now,
- * whatever the log says of them.
+ * Removes the `shutdown` attribute from nodes that must be fenced, for the scheduler and the
+ * status. Like Pacemaker, the scheduler would otherwise assume that a node lost during its shutdown
+ * had left cleanly. `missing` lists nodes that are unreachable now, whatever the log says.
  */
 export function withoutFailedLeaving(
   cib: Cib,

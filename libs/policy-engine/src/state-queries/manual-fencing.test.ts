@@ -1,4 +1,4 @@
-/** Why and how a node is fenced: from the log, through the real scheduler, to the sentence. */
+/** Tests the action and reason of a fence intent, from the log through the real scheduler. */
 import { parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
@@ -92,7 +92,7 @@ function clusterAfter(...commands: readonly Command[]): Replica {
   return replica;
 }
 
-/** What the DC would write into the log for the fencing that the scheduler plans. */
+/** Returns the fence intent that the DC would commit for the planned fencing. */
 function intentOf(replica: Replica): { action: string; reason: string } {
   const planned = schedule(replica.cib, 1_000_000).graph.actions.find(
     ({ kind }) => kind === "fence",
@@ -159,13 +159,13 @@ test.each([
   },
 ])("$name", ({ commands, want }) => expect(intentOf(clusterAfter(...commands))).toEqual(want));
 
-test("a request that is taken back leaves nothing", () => {
+test("a withdrawn request leaves no trace", () => {
   const replica = clusterAfter(ASK, { ...ASK, requestId: "q2", value: null });
   expect(replica.nodes.get("b")?.order).toBeUndefined();
   expect(() => intentOf(replica)).toThrow("no fencing is planned");
 });
 
-test("a node that comes back in a new life has no old request and no old reason", () => {
+test("a reboot clears the fence request and its reason", () => {
   const replica = clusterAfter(ASK, LOSS, {
     kind: "view",
     atMs: 12,

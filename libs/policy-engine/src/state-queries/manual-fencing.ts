@@ -1,6 +1,6 @@
 /**
- * Fencing that somebody asks for. The transient attribute `terminate` makes the scheduler plan
- * it, as in Pacemaker; beside it stands how the node is to be fenced, and who asked.
+ * Manually requested fencing. As in Pacemaker, the transient attribute `terminate` makes the
+ * scheduler plan it. The node's record also stores the requested action and the requester.
  */
 import { isSelfFencing, parseBoolean } from "@quorate/cib";
 import {
@@ -23,7 +23,7 @@ import {
 
 type AttributeChange = Extract<Command, { kind: "attribute" }>;
 
-/** The command as the log gets it. An older program that applies it fences by `stonith-action`. */
+/** Returns the log command. Older versions ignore `order`, and use `stonith-action`. */
 export function fenceRequest(
   order: FenceOrder,
   about: Pick<AttributeChange, "atMs" | "requestId" | "node">,
@@ -32,8 +32,8 @@ export function fenceRequest(
 }
 
 /**
- * What is done with the node: what was asked for, else what was planned. A node in standby is not
- * switched on again: it was taken out of service, and somebody may have it open.
+ * Returns the requested action if there is one, otherwise the planned one. A node in standby is
+ * powered off rather than rebooted, because someone may be working on the machine.
  */
 export function orderedAction(
   { cib, nodes }: Replica,
@@ -46,10 +46,10 @@ export function orderedAction(
   return parseBoolean(nodeAttribute(cib, node, "standby") ?? "") === true ? "off" : planned;
 }
 
-/** Why a request would come to nothing; null: the scheduler will plan the fencing. */
+/** Returns the reason why the node cannot be fenced on request, or null if it can. */
 export function whyNotFenced(replica: Replica, node: NodeName): string | null {
   const record = replica.nodes.get(node);
-  const absence = record === undefined ? "is no node of the cluster" : ABSENT[record.condition];
+  const absence = record === undefined ? "is not a node of this cluster" : ABSENT[record.condition];
   if (absence !== null) return `${node} ${absence}`;
   const { root } = replica.cib;
   if (!isFencingEnabled(root)) return "fencing is disabled (stonith-enabled=false)";
@@ -67,6 +67,6 @@ const ABSENT: Readonly<Record<NodeCondition, string | null>> = {
   member: null,
   lost: null,
   fencing: null,
-  fenced: "was fenced and has not joined again: nothing of it runs in the cluster",
-  left: "left the cluster and has not joined again: nothing of it runs in the cluster",
+  fenced: "was already fenced and has not rejoined, so it runs no resources",
+  left: "left the cluster and has not rejoined, so it runs no resources",
 };

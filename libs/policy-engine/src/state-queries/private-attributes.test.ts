@@ -17,7 +17,7 @@ function cibWith(...names: readonly string[]): Cib {
   return replica.cib;
 }
 
-test("every node has a private attribute, and no document that is given out", () => {
+test("a private attribute is replicated but hidden from clients", () => {
   const cib = cibWith("load", privateName("lsn"));
   expect(transientAttribute(cib, "a", privateName("lsn"))).toBe("1#500");
   const seen = withoutPrivateAttributes(cib);
@@ -26,12 +26,12 @@ test("every node has a private attribute, and no document that is given out", ()
   expect(seen.version).toEqual(cib.version);
 });
 
-test("a document without any stays the same object", () => {
+test("a CIB without private attributes is returned unchanged", () => {
   const cib = cibWith("load");
   expect(withoutPrivateAttributes(cib)).toBe(cib);
 });
 
-test("a private attribute is no reason to decide again", () => {
+test("a private attribute does not trigger the scheduler", () => {
   const about = { kind: "attribute", atMs: 0, requestId: "1", node: "a", value: "1" } as const;
   expect(isPrivateNote({ ...about, name: privateName("lsn") })).toBe(true);
   expect(isPrivateNote({ ...about, name: "lsn" })).toBe(false);

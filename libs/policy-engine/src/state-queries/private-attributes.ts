@@ -1,16 +1,15 @@
 /**
- * Node attributes that agents keep for each other, such as how far each replica has got:
- * `attrd_updater
- * --private`. They are transient attributes under names that nobody else uses, so every version of
- * Quorate carries them to all nodes, and a restart of the node ends them. But no CIB that is given
- * out has them, no decision sees them, and none is made because of them.
+ * Private node attributes (`attrd_updater --private`), which agents use to share data such as
+ * replication positions. They are transient attributes with a reserved prefix, so every version
+ * replicates them and a reboot clears them. They are hidden from clients and the scheduler, and
+ * never trigger a scheduler run.
  */
 import { type Cib, type XmlElement, attribute, child, children, withSection } from "@quorate/cib";
 import type { Command } from "@quorate/replica";
 
 const PREFIX = "#private:";
 
-/** Under which it is stored. */
+/** Returns the name under which a private attribute is stored. */
 export function privateName(name: string): string {
   return `${PREFIX}${name}`;
 }
@@ -19,7 +18,7 @@ export function isPrivateNote(command: Command): boolean {
   return command.kind === "attribute" && command.name.startsWith(PREFIX);
 }
 
-/** The same document when there are none. */
+/** Returns the same object if there are no private attributes. */
 export function withoutPrivateAttributes<Document extends Pick<Cib, "root">>(
   document: Document,
 ): Document {
@@ -41,7 +40,7 @@ function isPrivate(pair: XmlElement): boolean {
   return attribute(pair, "name")?.startsWith(PREFIX) === true;
 }
 
-/** The same element when no child is another one. */
+/** Maps the children, and returns the same element if none of them changed. */
 function mapped(element: XmlElement, change: (one: XmlElement) => XmlElement): XmlElement {
   const changed = element.children.map(change);
   const isSame = changed.every((one, index) => one === element.children[index]);

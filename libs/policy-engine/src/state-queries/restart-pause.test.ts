@@ -22,8 +22,9 @@ const cibText = (parameter = "1"): string =>
   </resources><constraints/></configuration><status/></cib>`;
 
 /**
- * The log of a cluster in words; times in seconds from 1000 s on. `start`, `start!` (failed),
- * `monitor!` (of db, every 10 s), `cleanup`, `configure` (db), `other` (web), `reboot` (of a).
+ * Builds a log from steps `SECONDS:WHAT`, where WHAT is `start`, `start!` (failed), `monitor!`
+ * (failed; interval 10 s), `cleanup`, `configure` (changes db), `other` (adds a resource) or
+ * `reboot` (of a).
  */
 class Log {
   readonly replica: Replica;
@@ -55,7 +56,7 @@ class Log {
     return this;
   }
 
-  /** Seconds that a start of db on a has to wait. */
+  /** Returns how many seconds a start of db on `node` must wait. */
   waits(atSeconds: number, node = "a"): number {
     return (
       (restartPause(this.replica, { resource: "db", node }, atSeconds * 1_000)?.waitMs ?? 0) / 1_000
@@ -164,7 +165,7 @@ class Log {
 }
 
 describe("a start after failures", () => {
-  test("is made at once the first time, and waits twice as long each time, up to a minute", () => {
+  test("is immediate the first time, then backs off exponentially up to a minute", () => {
     const log = new Log();
     const waits = [];
     for (let round = 0, at = 1_000; round < 10; round++, at += 61) {
@@ -241,14 +242,14 @@ describe("a start after failures", () => {
   });
 });
 
-describe("what people are told of it", () => {
+describe("reporting the pause", () => {
   const TEXT =
     "The start of db on a waits 2 s, until 00:16:43 UTC: " +
     "it failed 3 times in a row, at or soon after its start";
   const FAILED =
     "1000:start 1000:monitor! 1000:start 1000:monitor! 1001:start 1001:monitor! 1001:stop";
 
-  test("status and why say that it waits, until when, and why", () => {
+  test("status and why show the pause, its end and its cause", () => {
     const log = new Log().play(FAILED);
     log.decide("recover", "a");
     expect(waitingRestarts(log.replica, 1_001_000).map(pauseText)).toEqual([TEXT]);
@@ -258,7 +259,7 @@ describe("what people are told of it", () => {
     expect(later.ok && later.value.lines.join("\n")).not.toContain("waits");
   });
 
-  test("nothing waits that is not to be started there", () => {
+  test("no pause is shown if the resource will not start on that node", () => {
     const log = new Log().play(FAILED);
     for (const to of [null, "b"]) {
       log.decide("stop", to);
@@ -267,7 +268,7 @@ describe("what people are told of it", () => {
   });
 });
 
-test("a failure that carries the time of a clock hours ahead puts a start off for its pause, once", () => {
+test("a failure dated hours ahead delays the start by only one pause", () => {
   const { replica } = new Log().play("9000:start! 9001:start! 9002:start!");
   const pauses = new RestartPauses();
   const start = { task: "start", resource: "db", node: "a" } as Action;

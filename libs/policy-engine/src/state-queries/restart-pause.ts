@@ -1,9 +1,8 @@
 /**
- * A resource that fails again and again soon after its start is started again after a growing
- * pause: at once the first time, then after 1 s, 2 s, 4 s and so on up to a minute. Only this start
- * waits, and only on this node. The count begins again when the resource ran well for a while, was
- * cleaned up or configured otherwise, and when its node has a new life.
- * Derived from the log, so that a new DC goes on with the same pause.
+ * Backs off the restarts of a resource that keeps failing soon after it starts: no pause the first
+ * time, then 1 s, 2 s, 4 s and so on, up to a minute. Only that start on that node waits. The count
+ * resets when the resource runs well for a while, is cleaned up or reconfigured, or its node
+ * reboots. It is derived from the log, so a new DC continues the same pause.
  */
 import type { MonotonicMs, NodeName, ResourceId, Time, WallMs } from "@quorate/core";
 import type { Action } from "@quorate/transition";
@@ -26,11 +25,11 @@ export interface RestartPause {
   readonly failures: number;
   readonly failedAtMs: WallMs;
   readonly untilMs: WallMs;
-  /** More than 0, and never more than the pause itself, whatever the clocks say. */
+  /** Always positive, and never longer than the full pause, even with clock skew. */
   readonly waitMs: number;
 }
 
-/** Null: a start there need not wait. */
+/** Returns null if the start need not wait. */
 export function restartPause(
   replica: Replica,
   place: ResourceOnNode,
@@ -53,8 +52,8 @@ interface PauseContext {
 }
 
 /**
- * The pauses that the DC keeps. Each ends by its own monotonic clock at the latest: the failure may
- * carry the time of a node whose clock was hours ahead.
+ * Tracks the pauses on the DC's monotonic clock, because a failure may have been dated by a node
+ * whose clock was hours ahead.
  */
 export class RestartPauses {
   readonly #ends = new Map<
@@ -62,7 +61,7 @@ export class RestartPauses {
     { readonly failedAtMs: WallMs; readonly dueAtMs: MonotonicMs }
   >();
 
-  /** How long an action has still to wait for such a pause, which is logged. */
+  /** Returns the action's remaining pause, and logs it if there is one. */
   before(action: Action, { replica, time, emit }: PauseContext): number {
     const { task, resource, node } = action;
     if (!STARTING_TASKS.has(task) || resource === null || node === null) return 0;
@@ -85,7 +84,7 @@ export class RestartPauses {
   }
 }
 
-/** Starts that wait, and that the last decision about their resource asked for. */
+/** Returns the paused starts that the last decision for each resource has planned. */
 export function waitingRestarts(replica: Replica, wallMs: WallMs): readonly RestartPause[] {
   return [...replica.failureRows.values()]
     .flatMap((streak) => restartPause(replica, streak, wallMs) ?? [])

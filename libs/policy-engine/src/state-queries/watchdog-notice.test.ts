@@ -12,7 +12,7 @@ import { watchdogNotice, watchdogView } from "./watchdog-notice.ts";
 
 const BOOT = { node: "a", bootId: "a1" };
 
-/** a and b are members in their first lives. */
+/** a and b are members, with boot ids a1 and b1. */
 function cluster(): Replica {
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
@@ -41,7 +41,7 @@ function say(replica: Replica, noticeRequest: WatchdogNoticeRequest, session = "
   return command !== null;
 }
 
-test("a member has its notice written once, and nobody else has", () => {
+test("a member's notice is written once, and applies only to its boot", () => {
   const replica = cluster();
   expect(watchdogView(replica, BOOT)).toEqual({ standing: "member", announcedMs: null });
   expect(say(replica, { number: 0, resetsWithinMs: null })).toBe(false);
@@ -52,7 +52,7 @@ test("a member has its notice written once, and nobody else has", () => {
   expect(other).toEqual({ standing: "out", announcedMs: null });
 });
 
-test("a notice that was withdrawn does not come back with a late copy", () => {
+test("a late duplicate does not restore a withdrawn notice", () => {
   const replica = cluster();
   const late = watchdogNotice(replica, BOOT, {
     session: "s",
@@ -65,7 +65,7 @@ test("a notice that was withdrawn does not come back with a late copy", () => {
   expect(watchdogView(replica, BOOT).announcedMs).toBeNull();
 });
 
-test("a sentence shows while the node is a member still, and for good", () => {
+test("a fence intent is reported at once and permanently", () => {
   const replica = cluster();
   say(replica, { number: 1, resetsWithinMs: 20_000 });
   const about = {
@@ -83,7 +83,7 @@ test("a sentence shows while the node is a member still, and for good", () => {
   expect(watchdogView(replica, BOOT).standing).toBe("sentenced");
 });
 
-test("a notice ends with its life", () => {
+test("a reboot clears the notice", () => {
   const replica = cluster();
   say(replica, { number: 1, resetsWithinMs: 20_000 });
   view(replica, "a2");

@@ -1,6 +1,7 @@
 /**
- * What a node is told that asks whether it may live on, and how its notice of a watchdog gets into
- * the log: as a transient attribute, which every version knows, and which ends with its life.
+ * Answers a watchdog's lease query from the replica, and builds the command that publishes its
+ * notice. A notice is the node's promise to reset within a given time. It is stored as a transient
+ * attribute, so every version replicates it and a reboot clears it.
  */
 import { WATCHDOG_ATTRIBUTE, disarmingText, noticeOf, noticeText } from "@quorate/cib";
 import type { BootId, NodeName, WallMs } from "@quorate/core";
@@ -25,11 +26,11 @@ export interface NodeBoot {
 
 export interface WatchdogView extends LeaseBounds {
   readonly standing: LeaseStatus;
-  /** Notice of this life; null: there is none. */
+  /** The reset time in this boot's notice, or null if there is no notice. */
   readonly announcedMs: number | null;
 }
 
-/** Only a replica that has applied what a majority confirmed after the question may be asked. */
+/** The replica must be up to date: call this only after a linearizable read or a lease quorum. */
 export function watchdogView(replica: Replica, { node, bootId }: NodeBoot): WatchdogView {
   const notice = noticeOf(replica.cib.root, node);
   const announcedMs = notice?.bootId === bootId ? notice.resetsWithinMs : null;
@@ -48,7 +49,10 @@ function leaseStatusOf(replica: Replica, { node, bootId }: NodeBoot): LeaseStatu
   return condition === "member" || condition === "left" ? condition : "out";
 }
 
-/** `session`: of the process that speaks. Null: the state says so already. */
+/**
+ * Returns the command that writes the notice, or null if none is needed. `session` identifies the
+ * watchdog process.
+ */
 export function watchdogNotice(
   replica: Replica,
   boot: NodeBoot,

@@ -1,4 +1,4 @@
-/** Three engines that only write and read their log, on a network and disks of their own. */
+/** A test cluster of three engines with an in-memory network and disks, and no executors. */
 import { emptyCib } from "@quorate/cib";
 import type { Command, ReplicaState } from "@quorate/replica";
 import { Engine } from "../engine.ts";
@@ -19,19 +19,19 @@ export class Cluster {
   nowMs = 0;
   readonly engines: Map<string, Engine> = new Map();
   readonly disks: Map<string, EngineStored> = new Map();
-  /** Nodes with a program of version 0.1.0, as far as others can tell. */
+  /** Nodes whose packets look like those of version 0.1.0. */
   readonly old: Set<string> = new Set();
   readonly away: Set<string> = new Set();
   readonly answers: Map<string, string> = new Map();
-  /** `node: message` of each event. */
+  /** Each published event, as `node: message`. */
   readonly eventLog: string[] = [];
   readonly installed: string[] = [];
-  /** Each time that the store of a node began to be in doubt. */
+  /** A node is appended whenever its Raft status reports a stale store. */
   readonly markedStale: string[] = [];
-  /** The moment at which a node was elected, before anybody has answered it. */
+  /** Called when a node is elected, before any peer has replied to it. */
   onLeader: (node: string) => void = () => {};
   readonly #queue: (() => void)[] = [];
-  /** Parts of snapshots, which arrive a tick later than all else. */
+  /** Snapshot chunks, which arrive one tick later than other packets. */
   #slow: (() => void)[] = [];
   #stores = 0;
   #asked = 0;
@@ -42,7 +42,7 @@ export class Cluster {
     this.run(60);
   }
 
-  /** With a new store, and a list that has this node too. */
+  /** Starts the node with a new, empty store. */
   startEmpty(node: string): void {
     this.#stores += 1;
     const identity = { storeId: `store${this.#stores}`, clusterUuid: null, roster: null };
@@ -103,7 +103,7 @@ export class Cluster {
 
   give(node: string, ...inputs: Parameters<Engine["step"]>[0]): void {
     const engine = this.engines.get(node);
-    if (engine === undefined) return; // it is off
+    if (engine === undefined) return; // the node is off
     const time = { nowMs: this.nowMs, wallMs: 1_000 + this.nowMs };
     for (const effect of engine.step(inputs, time)) this.#perform(node, effect);
     while (engine.pending) {
@@ -111,7 +111,7 @@ export class Cluster {
     }
   }
 
-  /** Many events, which become as many entries. */
+  /** Commits `count` alarm entries. */
   write(node: string, count: number): void {
     for (let done = 0; done < count; done += 1)
       this.ask(node, { kind: "alarm", type: "test.note", message: `note ${done}` });

@@ -49,7 +49,7 @@ const alarm = (requestId: string): Command => ({
   data: {},
 });
 
-/** `ok` or the code, then what is configured as `[id id]`. */
+/** Returns `ok` or the error code, followed by the configured resources as `[id id]`. */
 function said(replica: Replica, { error }: CommandOutcome): string {
   const resources = replica.cib.root.children
     .find(({ name }) => name === "configuration")!
@@ -142,7 +142,7 @@ describe("changes of the CIB", () => {
     })),
   ])("$name", ({ commands, want }) => expect(trace(commands)).toBe(want));
 
-  test("a whole document brings no status, keeps what is known, and every configured node is in it", () => {
+  test("replacing the whole document keeps the status section and all configured nodes", () => {
     const replica = fresh();
     trace(
       [
@@ -175,7 +175,7 @@ describe("changes of the CIB", () => {
     expect(replica.cib.root.attributes).toMatchObject({ "dc-uuid": "a", "have-quorum": "1" });
   });
 
-  test("neither does a change of the section above it", () => {
+  test("modifying the root element cannot change the status section", () => {
     const replica = fresh();
     trace(
       [
@@ -201,7 +201,7 @@ describe("changes of the CIB", () => {
     ).toEqual(["a offline"]);
   });
 
-  test("who changed what, to which version, is told; a refusal names the place", () => {
+  test("the event names the author, section and version; an error names the position", () => {
     const replica = fresh();
     applyCommand(replica, 1, INITIAL);
     const { events } = applyCommand(replica, 2, cib("1", create("x"), 2_000));
@@ -230,7 +230,7 @@ describe("changes of the CIB", () => {
 });
 
 describe("requests", () => {
-  test("a repeat has no events and leaves the replica as it is but for its index", () => {
+  test("a repeated request raises no events and changes only the applied index", () => {
     const replica = fresh();
     expect(applyCommand(replica, 1, alarm("1")).events).toHaveLength(1);
     expect(applyCommand(replica, 2, alarm("1"))).toEqual({ index: 2, error: null, events: [] });
@@ -245,7 +245,7 @@ describe("requests", () => {
     );
   });
 
-  test("an alarm becomes the event it says", () => {
+  test("an alarm becomes an event with the same fields", () => {
     expect(applyCommand(fresh(), 9, alarm("disk")).events).toEqual([
       {
         index: 9,
@@ -261,7 +261,7 @@ describe("requests", () => {
     ]);
   });
 
-  test("an old log may hold one that nobody may raise any more", () => {
+  test("an alarm type that is now reserved still replays from an old log", () => {
     const said = { ...alarm("1"), type: "fencing.succeeded" } as Command;
     expect(applyCommand(fresh(), 9, said).events).toMatchObject([{ type: "fencing.succeeded" }]);
   });
@@ -275,10 +275,7 @@ describe("the outbox", () => {
     ordinal,
   });
 
-  /**
-   * Alarms at entries 1 to `count`; the cursor moves at entry `at` (none when 0). What is kept:
-   * `first-last`.
-   */
+  /** Sets the cursors, applies `count` alarms, and returns the retained range as `first-last`. */
   function kept(count: number, cursors: Readonly<Record<string, number>>): string {
     const replica = fresh();
     for (const [recipient, index] of Object.entries(cursors))
@@ -316,7 +313,7 @@ describe("the outbox", () => {
     },
   ])("$name", ({ count, cursors, want }) => expect(kept(count, cursors)).toBe(want));
 
-  test("small events push out no serious ones, and who has missed some is told", () => {
+  test("info events do not evict serious ones, and a recipient is notified of dropped events", () => {
     const replica = fresh();
     replica.featureLevel = DOCUMENTS_LEVEL;
     for (const [recipient, index] of Object.entries({ "ops/ada@x": 100, hook: 99_999 }))
@@ -422,7 +419,7 @@ describe("transitions", () => {
     { outcome: "complete", want: "info transition.completed Transition 4 completed: why" },
     { outcome: "aborted", want: "info transition.aborted Transition 4 aborted: why" },
     { outcome: "failed", want: "warning transition.failed Transition 4 failed: why" },
-  ] as const)("one that ends is told: $outcome", ({ outcome, want }) => {
+  ] as const)("the end of a transition raises an event: $outcome", ({ outcome, want }) => {
     const [event] = applyCommand(fresh(), 1, {
       kind: "transitionEnded",
       atMs: 0,
@@ -494,7 +491,7 @@ function randomCommand(prng: Prng, at: number): Command {
 }
 
 test.each(Array.from({ length: 30 }, (_, seed) => seed))(
-  "replicas that apply the same are equal, and what is refused changes nothing, seed %i",
+  "replicas with the same log are equal, and rejected commands change nothing, seed %i",
   (seed) => {
     const prng = new Prng(seed);
     const [one, other] = [fresh(), fresh()];

@@ -5,10 +5,7 @@ import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 import { withConfiguredNodes } from "../state/status-section.ts";
 
-/**
- * Request id of the document a new cluster starts with; the first leader proposes it before
- * anything else.
- */
+/** The request id of a new cluster's initial CIB, which its first leader proposes. */
 export const INITIAL_CIB_REQUEST = "initial-cib";
 
 export function applyCibCommand(
@@ -24,7 +21,8 @@ export function applyCibCommand(
       error: {
         code: "QUORATE_UNSAFE",
         message:
-          "the status section is the cluster's own and cannot be changed from outside; see cleanup, fence confirm and node attributes",
+          "only the cluster may change the status section. Use `quorate resource cleanup`, " +
+          "`quorate fence confirm` or node attributes instead",
       },
     };
   }
@@ -53,18 +51,17 @@ export function applyCibCommand(
   };
 }
 
-/** The initial document comes first, and once: it must never replace what a client changed. */
+/**
+ * The initial CIB must be the first change and apply only once, so it never overwrites a client's.
+ */
 function refusal(replica: Replica, initial: boolean): string | null {
   const isUninitialised = replica.lastChange.atMs === 0;
-  if (initial) return isUninitialised ? null : "the CIB has its initial document already";
-  return isUninitialised
-    ? "the cluster is being formed: its initial CIB is not there yet; try again"
-    : null;
+  if (initial) return isUninitialised ? null : "the initial CIB was already loaded";
+  return isUninitialised ? "the cluster is still starting and has no CIB yet; try again" : null;
 }
 
 /**
- * The status section is the cluster's own: a document from outside never replaces what is known to
- * run.
+ * Keeps the cluster's status section, so that a client's document cannot alter operation history.
  */
 function keepStatus(changed: Cib, before: Cib): Cib {
   const status = child(before.root, "status");

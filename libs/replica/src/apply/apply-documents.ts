@@ -1,8 +1,7 @@
 /**
- * Short texts that the cluster keeps beside the CIB, each under a name: the addresses of its nodes,
- * and who may control it from elsewhere. What they mean is not known here: whoever writes one
- * checks it. An older version is never overwritten by mistake, as each change names the one that it
- * replaces.
+ * Named text documents that the cluster stores beside the CIB, such as node addresses and remote
+ * access rules. Their content is opaque here, and the writer validates it. Each update names the
+ * version that it replaces, so concurrent updates cannot overwrite each other.
  */
 import { DOCUMENTS_LEVEL, type LogIndex } from "@quorate/core";
 import type { Command } from "../state/command.ts";
@@ -15,7 +14,9 @@ const NAME = /^[a-z][a-z-]{0,31}$/;
 const TEXT_LENGTH_MAX = 262_144;
 const DOCUMENTS_MAX = 16;
 
-/** Why the cluster does not take a document now, whatever is in it; null: it does. */
+/**
+ * Returns an error message if the cluster's feature level does not allow documents, otherwise null.
+ */
 export function documentsRefusal({ featureLevel }: Pick<Replica, "featureLevel">): string | null {
   if (featureLevel >= DOCUMENTS_LEVEL) return null;
   return "the cluster still has the feature level of an older version: run `quorate upgrade finish` first";
@@ -31,9 +32,9 @@ export function applyDocument(replica: Replica, index: LogIndex, command: Change
 }
 
 function eventsOf({ name, by, atMs }: ChangeDocument): readonly EventDraft[] {
-  if (name === "recipients") return []; // notifiers write it by themselves
+  if (name === "recipients") return []; // notifiers update it automatically
   if (name === "silences") {
-    const message = `${by} changed who is silenced`;
+    const message = `${by} changed the notification silences`;
     return [draft("notifier.silences-changed", "info", atMs, message, { data: { by } })];
   }
   const message = `${by} changed the document "${name}" of the cluster`;
@@ -45,7 +46,7 @@ function errorOf({ documents }: Replica, command: ChangeDocument): Applied["erro
   const { name, expected, text } = command;
   const present = documents.get(name)?.version ?? 0;
   if (present !== expected) {
-    const message = `somebody else has just changed the document "${name}": read it again`;
+    const message = `the document "${name}" was changed concurrently: read it again and retry`;
     return { code: "QUORATE_CIB_STALE", message };
   }
   const isFull = present === 0 && documents.size >= DOCUMENTS_MAX;

@@ -1,6 +1,6 @@
 /**
- * The fencing ledger: a sentence is written before a device is touched, and its outcome before
- * anything rests on it.
+ * The fencing ledger. A fence intent is committed before any device is touched, and the outcome is
+ * committed before anything relies on it.
  */
 import type { BootId, LogIndex, NodeName, WallMs } from "@quorate/core";
 import type { Command } from "../state/command.ts";
@@ -66,7 +66,7 @@ export function applyFenceEnded(
   if (record === undefined || record.outcome !== "pending") {
     return {
       events: [],
-      error: { code: "QUORATE_NOT_FOUND", message: `no fencing ${command.fenceId} is under way` },
+      error: { code: "QUORATE_NOT_FOUND", message: `no fencing ${command.fenceId} is in progress` },
     };
   }
   const { outcome, device, detail, atMs } = command;
@@ -83,7 +83,10 @@ export function applyFenceEnded(
   const elapsedMs = String(atMs - record.startedAtMs);
   const data = { fenceId, action, gateway, reason, device: device ?? "", detail, elapsedMs };
   if (outcome !== "succeeded") {
-    const message = `Fencing of ${record.target} ${outcome === "failed" ? "failed" : "has an unknown result"}: ${detail}. Nothing of it is started elsewhere.`;
+    const message =
+      `Fencing of ${record.target} ${outcome === "failed" ? "failed" : "has an unknown result"}: ${detail}. ` +
+      "Its resources stay DOWN until it is known to be off. " +
+      `Power it off, then run \`quorate fence confirm ${record.target}\`.`;
     return {
       events: [
         draft("fencing.failed", "critical", atMs, message, {
@@ -102,7 +105,7 @@ export function applyFenceEnded(
   };
 }
 
-/** Only for a node that is out of the view: while it is heard, nobody can vouch that it is off. */
+/** Applies a manual confirmation. It is rejected for a member, which is evidently running. */
 export function applyFenceConfirmed(
   replica: Replica,
   command: Extract<Command, { kind: "fenceConfirmed" }>,
@@ -119,7 +122,7 @@ export function applyFenceConfirmed(
       events: [],
       error: {
         code: "QUORATE_UNSAFE",
-        message: `${target} is a member of the cluster: it is heard, so it is not off`,
+        message: `${target} is an active member of the cluster, so it is not off`,
       },
     };
   }
@@ -139,7 +142,7 @@ export function applyFenceConfirmed(
   };
 }
 
-/** This life is never admitted again. */
+/** Records the fence intent, after which this boot is never admitted again. */
 function recordFenceIntent(replica: Replica, node: NodeName, bootId: BootId | null): void {
   if (bootId === null) return;
   replica.fencedBootIds.add(fenceIntentKey({ node, bootId }));
@@ -147,15 +150,14 @@ function recordFenceIntent(replica: Replica, node: NodeName, bootId: BootId | nu
     replica.fencedBootIds.delete(replica.fencedBootIds.values().next().value!);
 }
 
-/** The node is off: what it ran is gone, and the life that was sentenced never comes back. */
+/** Marks the node as off and clears its operation history. */
 function settleFenced(
   replica: Replica,
   { target, bootId }: { target: string; bootId: BootId | null },
   atMs: WallMs,
 ): void {
   const record = replica.nodes.get(target);
-  // It may be back already, in a new life: what that one runs was not switched off, be it a member
-  // still or lost again.
+  // The node may have rebooted and rejoined. This fencing says nothing about its new boot.
   if (record === undefined || record.bootId !== bootId) return;
   const { order: _done, absent: _known, isCutOff: _settled, ...rest } = record;
   const ended = { condition: "fenced", session: null, reportSequence: 0, sinceMs: atMs } as const;

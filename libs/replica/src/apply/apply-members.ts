@@ -1,4 +1,4 @@
-/** An entry that changes who belongs to the cluster. */
+/** Applies a change of the member list. */
 import type { LogIndex, NodeName } from "@quorate/core";
 import type { Command, MemberChange } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
@@ -11,21 +11,21 @@ type ChangeMembers = Extract<Command, { kind: "members" }>;
 const MEMBER_EVENTS: Readonly<Record<MemberChange, (node: string) => [MemberEvent, string]>> = {
   add: (node) => [
     "node.added",
-    `${node} belongs to the cluster now; it votes when it has all data`,
+    `${node} was added to the cluster; it will vote once it has caught up`,
   ],
   replace: (node) => [
     "node.replaced",
-    `${node} has a new store; it votes again when it has all data`,
+    `${node} has a new store; it will vote again once it has caught up`,
   ],
-  promote: (node) => ["node.votes", `${node} has all data and votes`],
-  remove: (node) => ["node.removed", `${node} does not belong to the cluster any more`],
+  promote: (node) => ["node.votes", `${node} has caught up and is now a voter`],
+  remove: (node) => ["node.removed", `${node} was removed from the cluster`],
 };
 
 export function applyMembers(replica: Replica, index: LogIndex, command: ChangeMembers): Applied {
   const { node, change, members, by, atMs } = command;
   const why = rejectionOf(replica, command);
   if (members === undefined || why !== null) {
-    const message = why ?? "no leader has decided on it";
+    const message = why ?? "the leader did not approve this membership change";
     return { events: [], error: { code: "QUORATE_UNSAFE", message } };
   }
   replica.roster = { changedAt: index, members };
@@ -44,15 +44,13 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
   return { events: [draft(type, "info", atMs, message, { node, data: { by } })], error: null };
 }
 
-/**
- * Nothing ever ran there, so nobody need wait for it, or switch it off, before it is first heard.
- */
+/** A new node has never run resources, so it starts as `left` and needs no waiting or fencing. */
 function addNodeRecord(replica: Replica, node: NodeName): void {
   replica.nodes.set(node, { ...newNodeRecord(), condition: "left" });
   replica.cib = changeNodeState(replica.cib, node, (state) => setNodeStatus(state, "down"));
 }
 
-/** It joined between the leader's look and this entry. */
+/** Rejects the removal of a node that joined the view after the leader's check. */
 function rejectionOf({ view }: Replica, { change, node }: ChangeMembers): string | null {
   const isIn = view.members.some((member) => member.node === node);
   return change === "remove" && isIn ? `${node} has just joined` : null;

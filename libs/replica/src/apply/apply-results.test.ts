@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { applyCommand } from "./apply.ts";
 import { createReplica } from "../state/replica.ts";
 
-/** The facts that are told of a monitor that failed. */
+/** Returns the event data for a failed monitor at this feature level. */
 function factsAt(featureLevel: number): Readonly<Record<string, string>> | undefined {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config/><nodes/><resources><primitive id="r" class="ocf" provider="x" type="y"/></resources>
@@ -34,7 +34,7 @@ function factsAt(featureLevel: number): Readonly<Record<string, string>> | undef
   return events.find(({ type }) => type === "resource.failed")?.data;
 }
 
-test("a failure tells what was expected and how long it took, but not beside older programs", () => {
+test("a failure event includes the expected code and the duration from feature level 4", () => {
   const known = {
     task: "monitor",
     intervalMs: "10000",

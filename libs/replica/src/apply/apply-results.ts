@@ -41,7 +41,7 @@ export function applyResults(
       events: [],
       error: {
         code: "QUORATE_UNSAFE",
-        message: `results of ${command.node} are of a session that was replaced`,
+        message: `the results from ${command.node} come from an executor process that has been replaced`,
       },
     };
   }
@@ -118,8 +118,8 @@ function asWithoutQuorum(event: EventDraft, { startedAtMs, execMs }: OperationRe
 }
 
 /**
- * Fail counts live in transient attributes, as Pacemaker keeps them
- * (`fail-count-RSC#TASK_INTERVAL`); an instance that is unique has its own.
+ * Counts a failure in the transient attribute `fail-count-RSC#TASK_INTERVAL`, as Pacemaker does.
+ * Each instance of a unique clone has its own count.
  */
 function countFailure(
   replica: Replica,
@@ -153,16 +153,18 @@ function failureEvent(
   const data = { task, intervalMs: String(intervalMs), rc: String(rc), status, exitReason };
   const all = { ...data, targetRc: String(targetRc), execMs: String(execMs) };
   const event = draft("resource.failed", severity, atMs, message, { node, resource, data: all });
-  return featureLevel < DOCUMENTS_LEVEL ? { ...event, data } : event; // as older programs
+  return featureLevel < DOCUMENTS_LEVEL ? { ...event, data } : event; // must match older versions
 }
 
 function failureText({ status, execMs, rc, exitReason }: OperationResult): string {
   const why = exitReason === "" ? "" : `: ${exitReason}`;
   if (status === "timeout") return `timed out after ${execMs} ms${why}`;
-  return status === "lost" ? `was lost with its executor${why}` : `failed (rc ${rc})${why}`;
+  return status === "lost"
+    ? `was interrupted by a restart of the executor${why}`
+    : `failed (rc ${rc})${why}`;
 }
 
-/** When everything of a group that lost its node runs again on one node, the failover is over. */
+/** Raises the failover event once all members of a displaced group run together on one node. */
 function completeFailover(
   replica: Replica,
   resource: ResourceId,
@@ -198,7 +200,7 @@ type Phases = Pick<
   "cause" | "silentMs" | "fencingMs" | "startMs"
 >;
 
-/** Why the node was given up, and how long each part of the failover took. */
+/** Returns the cause of the failover and the duration of each phase. */
 function phasesOf({ fences, nodes }: Replica, displaced: Displaced, atMs: WallMs): Phases {
   const { from, sinceMs, silentMs } = displaced;
   const done = fences.findLast(
@@ -215,8 +217,8 @@ function phasesOf({ fences, nodes }: Replica, displaced: Displaced, atMs: WallMs
 }
 
 /**
- * History and fail counts are forgotten; the scheduler then probes again. Instances of a clone go
- * by the name of what is cloned.
+ * Clears history and fail counts, so that the scheduler probes again. A clone's id covers all its
+ * instances.
  */
 export function applyCleanup(
   replica: Replica,
@@ -281,7 +283,7 @@ function withoutHistory(state: XmlElement, matches: (id: ResourceId) => boolean)
   return kept.length === all.length ? state : withHistory(state, kept);
 }
 
-/** The resource of an attribute that counts failures; null: it is about something else. */
+/** Returns the resource id in a fail count attribute's name, or null for any other attribute. */
 function failedResource(attributeName: string): ResourceId | null {
   return /^(?:fail-count|last-failure)-(.+)#[^#]*$/.exec(attributeName)?.[1] ?? null;
 }

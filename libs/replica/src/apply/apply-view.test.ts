@@ -27,6 +27,6 @@ test("a member that does not vote yet is not counted as a vote", () => {
   });
 });
 
-test("below feature level 5 the event is that of an older version", () => {
+test("below feature level 5 the event matches that of older versions", () => {
   expect(viewEvent(4)?.message).toBe("View 1: n1 n2 (2 of 1 votes)");
 });

@@ -1,4 +1,6 @@
-/** Views and joins: who is in, who is lost, and what a joining node says is running on it. */
+/**
+ * Applies views and joins: which nodes are members, which are lost, and what a joining node runs.
+ */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import {
   type LogIndex,
@@ -73,7 +75,7 @@ function viewEvent({ view, roster, nodes, featureLevel }: Replica): EventDraft {
   return draft("quorum.view", "info", view.atMs, message, { data: { members, votes, expected } });
 }
 
-/** The claim was answered: what the executor knows replaces what the CIB said of the node. */
+/** Replaces the node's operation history with the one that its executor reported when claimed. */
 export function applyJoined(
   replica: Replica,
   command: Extract<Command, { kind: "joined" }>,
@@ -114,7 +116,7 @@ export function applyJoined(
   };
 }
 
-/** A lost node came back with these resources still running: no failover of them is under way. */
+/** Cancels the pending failover of resources that still run on a node that has returned. */
 function forgetUndisplaced(replica: Replica, node: NodeName): void {
   const { primitivesOf } = resourceIndex(replica);
   for (const [top, { from }] of replica.displaced) {
@@ -143,8 +145,8 @@ function admitNode(
 ): EventDraft[] {
   const record = replica.nodes.get(node) ?? newNodeRecord();
   if (record.condition === "member" && record.bootId === bootId) return [];
-  // The view was proposed before the sentence was known: this life is on its way out, and the next
-  // view says so (decision D5).
+  // The view was proposed before the fence intent was known. The next view removes this boot
+  // (decision D5).
   if (hasFenceIntent(replica, { node, bootId })) return [];
   const newLife = record.bootId !== bootId;
   const { session, reportSequence, order, cleaned } = newLife ? newNodeRecord() : record;
@@ -155,12 +157,12 @@ function admitNode(
     ...(cleaned === undefined ? {} : { cleaned }),
   };
   replica.nodes.set(node, { condition: "member", bootId, ...kept, reason: "", sinceMs: atMs });
-  // A new boot id proves that the old life is over: nothing of it runs any more, fenced or not.
+  // A new boot id proves that the previous boot's resources have stopped, even without fencing.
   replica.cib = changeNodeState(replica.cib, node, (state) =>
     setNodeStatus(newLife ? clearHistory(state) : state, "joining"),
   );
   return [
-    draft("node.up", "info", atMs, `${node} is heard and in the view`, {
+    draft("node.up", "info", atMs, `${node} is up and in the view`, {
       node,
       data: { bootId, newLife: String(newLife) },
     }),
@@ -188,7 +190,7 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
   replica.cib = changeNodeState(replica.cib, node, stand);
   if (how === "left")
     return [
-      draft("node.left", "info", atMs, `${node} left the cluster in good order`, {
+      draft("node.left", "info", atMs, `${node} left the cluster cleanly`, {
         node,
         data: { reason },
       }),
@@ -202,8 +204,8 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
 }
 
 /**
- * Sentenced while it was a member, and out of the view now: whatever becomes of the reason, only
- * its being off settles it.
+ * Handles a node that got a fence intent while it was a member and has now left the view. It stays
+ * unclean until it is confirmed off, even if the original reason disappears.
  */
 function markLostAfterIntent(replica: Replica, node: NodeName, atMs: WallMs): void {
   markDisplaced(replica, node, atMs);
@@ -215,15 +217,15 @@ function markLostAfterIntent(replica: Replica, node: NodeName, atMs: WallMs): vo
   replica.cib = changeNodeState(replica.cib, node, (state) => asLost(state, reason));
 }
 
-/** What was known before it was lost is nearer to the cause than that it is being fenced. */
+/** Marks the node as lost. An existing fence reason is kept, since it is closer to the cause. */
 export function asLost(state: XmlElement, reason: string): XmlElement {
   const known = attribute(state, "fence-reason") ?? reason;
   return withoutFenceRequest(withFenceReason(setNodeStatus(state, "lost"), known));
 }
 
 /**
- * It is out of the view and confirmed off, and lives: it must be fenced again, by other devices
- * than those that were wrong about it (decision D5).
+ * Handles a node that is still running after it was confirmed off. It must be fenced again, by
+ * other devices than those that reported wrongly (decision D5).
  */
 function markContradicted(
   replica: Replica,
@@ -242,7 +244,11 @@ function markContradicted(
   for (const fence of wrong)
     replica.fences[replica.fences.indexOf(fence)] = { ...fence, contradicted: true };
   const devices = wrong.flatMap(({ device }) => device ?? []).join(",");
-  const message = `${node} lives: ${reason}. What ran there may run twice. ${devices === "" ? "It was confirmed by hand" : `Not trusted for it any more: ${devices}`}; nothing more is started until it is fenced or restarted`;
+  const message =
+    `${node} is still running: ${reason}. Its resources may be running twice. ` +
+    `${devices === "" ? "It had been confirmed off by hand" : `No longer trusted to fence it: ${devices}`}. ` +
+    "Nothing more starts until it is fenced or rebooted. " +
+    `Power it off, then run \`quorate fence confirm ${node}\`.`;
   return [
     draft("fencing.contradicted", "critical", atMs, message, {
       node,
@@ -251,9 +257,7 @@ function markContradicted(
   ];
 }
 
-/**
- * Remembers which top-level resources were active on the node, so that their return can be told.
- */
+/** Records the top-level resources that were active on the node, to report their failover later. */
 export function markDisplaced(
   replica: Replica,
   node: NodeName,
@@ -277,7 +281,7 @@ export function markDisplaced(
   }
 }
 
-/** The document says who the DC is and that it has quorum: a view exists only with quorum. */
+/** Sets the DC and `have-quorum=1` in the CIB, since a view can be committed only with quorum. */
 function withDc(cib: Cib, dc: NodeName): Cib {
   if (attribute(cib.root, "dc-uuid") === dc && attribute(cib.root, "have-quorum") === "1")
     return cib;

@@ -26,8 +26,8 @@ function fresh(options = ""): Replica {
 let calls = 0;
 
 /**
- * An instance `ki:0` is written `ki/0`, as the colon parts the words. `r.start=0`, `r.monitor10=7`
- * (every 10 ms), `r.stop=timeout` (or lost, error, cancelled).
+ * Parses a result such as `r.start=0`, `r.monitor10=7` (interval 10 ms) or `r.stop=timeout`.
+ * Instance `ki:0` is written `ki/0`, because colons separate the fields of a step.
  */
 function resultOf(text: string): OperationResult {
   const [, written = "", task = "", interval = "", outcome = ""] =
@@ -67,8 +67,8 @@ const results = (text: string | undefined): OperationResult[] =>
   text === undefined ? [] : text.split(",").map(resultOf);
 
 /**
- * `view:a1,b1,-c,~d` (DC first; -c lost, ~d left), `join:b1:S[:results]`,
- * `res:b:S:SEQUENCE:results`, `fence:ID:b1[:ACTION]` (b: its life is not known),
+ * Parses a step: `view:a1,b1,-c,~d` (DC first; -c lost, ~d left), `join:b1:S[:results]`,
+ * `res:b:S:SEQUENCE:results`, `fence:ID:b1[:ACTION]` (plain `b` has no known boot id),
  * `ended:ID:OUTCOME`, `confirm:b`, `clean:r[:b]`, `attr:b:name[=value]`.
  */
 function commandOf(step: string, atMs: number, requestId: string): Command {
@@ -156,8 +156,8 @@ const STATUS_ATTRIBUTES: Readonly<Record<string, string>> = {
 };
 
 /**
- * `member b1 S#2 online r{last_0=start/0} fails{r#stop_0=INFINITY@1}`: condition, life, executor's
- * session and report, standing, history, attributes.
+ * Describes a node as its condition, boot id, executor session and report number, status, history
+ * and attributes. Example: `member b1 S#2 online r{last_0=start/0} r#stop_0=INFINITY@1`.
  */
 function factsOf(replica: Replica, node: string): string {
   const record = replica.nodes.get(node)!;
@@ -187,8 +187,8 @@ function factsOf(replica: Replica, node: string): string {
 }
 
 /**
- * Applies the steps, one second apart; `?b` shows what is known of b, `.` before a step hides what
- * it said. Refusals show as `!CODE`.
+ * Applies the steps one second apart and returns their events. `?b` prints the state of b, a
+ * leading `.` hides a step's events, and a rejection appears as `!CODE`.
  */
 function trace(script: string, replica = fresh()): string {
   let index = 0;
@@ -435,7 +435,7 @@ describe("results", () => {
   ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 
   test.each(Array.from({ length: 40 }, (_, seed) => seed))(
-    "reports repeated and cut anyhow come to the same as one by one, seed %i",
+    "repeated and overlapping reports give the same state as single results, seed %i",
     (seed) => {
       const prng = new Prng(seed);
       const stream = Array.from({ length: 12 }, () =>
@@ -615,7 +615,7 @@ describe("the fencing ledger", () => {
     { name: "nor a node nobody configured", script: "confirm:x", want: "!QUORATE_NOT_FOUND" },
   ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 
-  test("lives that were sentenced stay sentenced, whatever came of it; switching on sentences none", () => {
+  test("a fence intent is permanent whatever its outcome, and powering on creates none", () => {
     const replica = fresh();
     trace(".view:a1,-b,-c .fence:1:b1 .ended:1:failed .fence:2:c .fence:3:c2:on", replica);
     expect([...replica.fencedBootIds]).toEqual(["b1 b"]);
@@ -686,7 +686,7 @@ describe("failover", () => {
     },
   ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 
-  test("its time counts from the loss, with where from and where to", () => {
+  test("is timed from the loss, and names the source and target nodes", () => {
     const replica = fresh();
     trace(
       `${MOVED} .view:a1,c1 .join:c1:C .res:c:C:1:g1.start=0 .view:a1,-c .res:a:A:2:g1.start=0,g2.start=0`,

@@ -1,6 +1,6 @@
 /**
- * Applies one command of the log to the replica. Deterministic; the only code that changes a
- * `Replica`. Events are derived here and nowhere else (decision D9).
+ * Applies one log command to the replica. It is deterministic, and is the only code that changes a
+ * `Replica`. All events are derived here (decision D9).
  */
 import type { ClusterEvent, LogIndex } from "@quorate/core";
 import { INITIAL_CIB_REQUEST, applyCibCommand } from "./apply-cib.ts";
@@ -29,8 +29,8 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   if (requestId !== null && replica.requests.has(requestId))
     return { index, error: replica.requests.get(requestId)!, events: [] };
   const { events: drafts, error } = dispatch(replica, index, command);
-  // A refused initial document may be mended and proposed again; for all others the first outcome
-  // stands.
+  // A rejected initial CIB may be fixed and proposed again. For other requests the first outcome is
+  // final.
   if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))
     remember(replica, requestId, error);
   const placed = (draft: EventDraft, ordinal: number): ClusterEvent =>

@@ -7,7 +7,7 @@ import { createReplica } from "../state/replica.ts";
 const SOME = `<select><select_attributes><attribute id="p" name="pingd"/></select_attributes></select>`;
 const ALL = `<select><select_attributes/></select>`;
 
-/** Gives each attribute the values in turn, and tells what was made known of it. */
+/** Applies the attribute changes in order, and returns the event messages. */
 function output(select: string, changes: readonly string[], featureLevel = 4): readonly string[] {
   const text = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>
     <nodes><node id="a" uname="a"/></nodes><resources/><constraints/>
@@ -33,17 +33,22 @@ test.each([
   {
     name: "an alert asks for one",
     select: SOME,
-    want: ["pingd of a is 1", "pingd of a is 0", "a has no pingd any more"],
+    want: ["pingd of a is 1", "pingd of a is 0", "attribute pingd of a was removed"],
   },
   {
     name: "an alert asks for all",
     select: ALL,
-    want: ["pingd of a is 1", "pingd of a is 0", "load of a is 3", "a has no pingd any more"],
+    want: [
+      "pingd of a is 1",
+      "pingd of a is 0",
+      "load of a is 3",
+      "attribute pingd of a was removed",
+    ],
   },
-])("a change of an attribute is told when $name", ({ select, want }) => {
+])("attribute change events when $name", ({ select, want }) => {
   expect(output(select, CHANGES)).toEqual(want);
 });
 
-test("beside older programs nothing is told, which they would not note", () => {
+test("below feature level 4 attribute changes raise no events", () => {
   expect(output(ALL, CHANGES, 3)).toEqual([]);
 });

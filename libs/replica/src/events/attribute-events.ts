@@ -1,6 +1,6 @@
 /**
- * Attributes of nodes may change every second. Who is to be told of them says so in the CIB, and
- * for nobody else it is an event.
+ * Node attributes may change every second, so a change raises an event only if an alert in the CIB
+ * selects that attribute.
  */
 import { type XmlElement, attribute, child, children } from "@quorate/cib";
 import { DOCUMENTS_LEVEL } from "@quorate/core";
@@ -8,19 +8,20 @@ import type { Command } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import type { Replica } from "../state/replica.ts";
 
-/** Notes that the cluster makes for itself. */
+/** The prefix of the cluster's internal attributes. */
 const INTERNAL = "#";
 
 export function attributeEvents(
   { cib, featureLevel }: Replica,
   { node, name, value, atMs }: Extract<Command, { kind: "attribute" }>,
 ): EventDraft[] {
-  if (featureLevel < DOCUMENTS_LEVEL || name.startsWith(INTERNAL)) return []; // as older programs
+  // must match older versions
+  if (featureLevel < DOCUMENTS_LEVEL || name.startsWith(INTERNAL)) return [];
   const configuration = child(cib.root, "configuration");
   const alerts = configuration === null ? null : child(configuration, "alerts");
   if (alerts === null || !children(alerts, "alert").some((one) => asksFor(one, name))) return [];
   const message =
-    value === null ? `${node} has no ${name} any more` : `${name} of ${node} is ${value}`;
+    value === null ? `attribute ${name} of ${node} was removed` : `${name} of ${node} is ${value}`;
   const data = { name, value: value ?? "" };
   return [draft("node.attribute-changed", "info", atMs, message, { node, data })];
 }

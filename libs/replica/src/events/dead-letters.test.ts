@@ -1,4 +1,4 @@
-/** Events that recipients did not take, from the alarm that gives one up to its next delivery. */
+/** Tests dead letters, from the alarm that creates one to its redelivery. */
 import { emptyCib } from "@quorate/cib";
 import { DOCUMENTS_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -7,7 +7,7 @@ import type { Command } from "../state/command.ts";
 import { restoreReplica, stateOf } from "../state/snapshot-state.ts";
 import { type Replica, createReplica } from "../state/replica.ts";
 
-/** A replica, and what each entry tells: `INDEX TYPE`. */
+/** A replica whose `write` applies a command and returns the types of its events. */
 class Log {
   readonly replica: Replica = createReplica(["n1"], emptyCib());
 
@@ -45,23 +45,23 @@ class Log {
   }
 }
 
-test("a dead letter is delivered again as the event that it was, and can become one again", () => {
+test("a dead letter is redelivered as the original event, and can fail again", () => {
   const log = new Log();
   log.happens();
   expect([log.givesUp("1.0-abc"), log.letters]).toEqual(["notifier.dead-letter", "2 ops 1.0"]);
   expect([log.takes([2, 99]), log.letters]).toEqual(["notifier.redelivery", ""]);
   const again = log.replica.outbox.at(-1);
   expect(again).toMatchObject({
-    message: "event 1.0 (test.note) goes to ops again (root)",
+    message: "event 1.0 (test.note) will be redelivered to ops, as requested by root",
     data: { sink: "ops", recipient: "ops", event: "1.0", type: "test.note", by: "root" },
     original: { index: 1, message: "it happened", data: { a: "b" } },
   });
-  log.replica.outbox.splice(0, 1); // the first place of the event is forgotten
+  log.replica.outbox.splice(0, 1); // the original event is trimmed from the outbox
   expect([log.givesUp("1.0"), log.letters]).toEqual(["notifier.dead-letter", "4 ops 1.0"]);
   expect([log.takes([4], true), log.letters]).toEqual(["", ""]);
 });
 
-test("what two notifiers give up for one recipient is one letter", () => {
+test("two notifiers failing the same event and recipient create one dead letter", () => {
   const log = new Log();
   log.happens();
   log.givesUp("1.0");
@@ -70,14 +70,14 @@ test("what two notifiers give up for one recipient is one letter", () => {
   expect(log.letters).toBe("3 tickets 1.0, 4 ops 1.0");
 });
 
-test("news of a recipient that is given up is kept, and nobody is told", () => {
+test("an undeliverable notifier event is kept without raising another event", () => {
   const log = new Log();
   log.happens("notifier.delivery-failing");
   expect([log.givesUp("1.0"), log.letters]).toEqual(["", "2 ops 1.0"]);
   expect(log.givesUp("99.0", "ops", "notifier.dead-letter"), "of an event long gone").toBe("");
 });
 
-test("the newest thousand are kept, of 4 MiB at most", () => {
+test("at most the newest 1000 letters and 4 MiB are kept", () => {
   const log = new Log();
   log.happens();
   for (let count = 0; count < 1_001; count += 1) log.givesUp("1.0", `r${count}`);
@@ -91,14 +91,14 @@ test("the newest thousand are kept, of 4 MiB at most", () => {
   expect(log.replica.deadLetters.map(({ recipient }) => recipient)).toEqual(["b", "c"]);
 });
 
-test("beside older programs no letter is kept: they would not have it", () => {
+test("below feature level 4 no dead letter is kept", () => {
   const log = new Log(DOCUMENTS_LEVEL - 1);
   log.happens();
   expect([log.givesUp("1.0"), log.letters]).toEqual(["notifier.dead-letter", ""]);
   expect(stateOf(log.replica)).not.toHaveProperty("deadLetters");
 });
 
-test("letters are in the snapshot, and there are none in an old one", () => {
+test("dead letters survive a snapshot, and an old snapshot has none", () => {
   const log = new Log();
   log.happens();
   log.givesUp("1.0");

@@ -1,6 +1,6 @@
 /**
- * Events that a recipient will not take, and that were given up for it. They are kept until
- * somebody has them delivered again or forgets them, as the outbox forgets its events.
+ * Dead letters are events whose delivery to a recipient was abandoned. They are kept apart from the
+ * outbox, which is trimmed, until someone redelivers or discards them.
  */
 import {
   type ClusterEvent,
@@ -17,12 +17,12 @@ type Alarm = Extract<Command, { kind: "alarm" }>;
 type TakeLetters = Extract<Command, { kind: "letters" }>;
 
 const LETTERS_MAX = 1_000;
-/** Of their texts. */
+/** The limit on the total length of all letters' texts. */
 const CHARACTERS_MAX = 4 * 1_048_576;
 
 /**
- * Keeps the event that an alarm of the notifier gives up. True: nobody is to be told, for that
- * event was news of a recipient itself, and news of news that is not taken either would never end.
+ * Stores the event that a dead-letter alarm refers to. Returns true if the alarm should raise no
+ * event: for a notifier's own events, that would cause an endless chain of failures.
  */
 export function keepDeadLetter(replica: Replica, id: LogIndex, alarm: Alarm): boolean {
   if (alarm.type !== "notifier.dead-letter" || replica.featureLevel < DOCUMENTS_LEVEL) return false;
@@ -32,7 +32,7 @@ export function keepDeadLetter(replica: Replica, id: LogIndex, alarm: Alarm): bo
     const { deadLetters } = replica;
     const isSame = (letter: DeadLetter): boolean =>
       letter.recipient === recipient && eventPosition(letter.event) === eventPosition(event);
-    // Another notifier has tried it as well
+    // Another notifier may have reported the same letter
     const others = deadLetters.filter((letter) => !isSame(letter));
     const letter = { id, sink, recipient, reason, atMs: alarm.atMs, event };
     deadLetters.splice(0, Infinity, ...newestOf([...others, letter]));
@@ -57,13 +57,13 @@ function redelivery(
 ): EventDraft {
   const { type } = event;
   const id = eventId(founding === null ? event : { ...event, founding });
-  const message = `event ${id} (${type}) goes to ${recipient} again (${by})`;
+  const message = `event ${id} (${type}) will be redelivered to ${recipient}, as requested by ${by}`;
   const data = { sink, recipient, event: id, type, by };
   const redelivered = draft("notifier.redelivery", "info", atMs, message, { data });
   return { ...redelivered, original: event };
 }
 
-/** `id`: as recipients know it. One that was delivered again is known by its first place. */
+/** Finds an event by the id that recipients see. A redelivered event keeps its original id. */
 function findEvent(outbox: readonly ClusterEvent[], id: string): ClusterEvent | null {
   const [place] = id.split("-");
   const matches = (event: ClusterEvent | undefined): boolean =>

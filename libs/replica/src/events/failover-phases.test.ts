@@ -1,6 +1,4 @@
-/**
- * What `group.failover-completed` says of the time from the last sign of a node to the last start.
- */
+/** The phase durations in `group.failover-completed`, from the last heartbeat to the last start. */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { applyCommand } from "../apply/apply.ts";

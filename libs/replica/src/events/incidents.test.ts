@@ -1,4 +1,4 @@
-/** Which event is said to have begun what others belong to. */
+/** Tests how events are grouped into incidents. */
 import { parseCib } from "@quorate/cib";
 import type { ClusterEvent, NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -17,8 +17,8 @@ function fresh(featureLevel = 4): Replica {
 }
 
 /**
- * Lines `TYPE NODE/RESOURCE`, one entry each, or several with `+` between them; gives their
- * incidents.
+ * Each line is one log entry with events `TYPE NODE/RESOURCE`, joined by `+`. Returns their
+ * incident ids.
  */
 function output(lines: readonly string[], replica = fresh(), minutes = 0): string {
   const incidents = lines.flatMap((line, at) =>
@@ -85,7 +85,7 @@ test.each([
   expect(output(lines)).toBe(want);
 });
 
-test("after an hour it is another matter, and older programs know of none", () => {
+test("an incident expires after an hour, and none exists below feature level 4", () => {
   expect(output(["node.lost a", "fencing.failed a", "fencing.failed a"], fresh(), 40)).toBe(
     "1.0 1.0 -",
   );

@@ -1,6 +1,6 @@
 /**
- * Which events belong together: a lost node, its fencing, and the start of its resources elsewhere;
- * a resource that fails, and what is done about it. All name the event with which it began.
+ * Groups related events into incidents, such as a lost node with its fencing and failover, or a
+ * resource failure with its recovery. An incident is identified by its first event.
  */
 import {
   type ClusterEvent,
@@ -13,13 +13,13 @@ import {
 import type { Incident, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
 
-/** After so long what happens is another matter. */
+/** An incident expires after this time. */
 const LASTS_MS = 3_600_000;
 const INCIDENTS_MAX = 500;
 
-/** The event with its incident, if it belongs to one; notes which begin and end with it. */
+/** Returns the event tagged with its incident, if any. Also opens and closes incidents. */
 export function withIncident(replica: Replica, event: ClusterEvent): ClusterEvent {
-  if (replica.featureLevel < DOCUMENTS_LEVEL) return event; // older programs would not note it
+  if (replica.featureLevel < DOCUMENTS_LEVEL) return event; // must match older versions
   const { type, node, resource } = event;
   const [family] = type.split(".");
   const top = resource === null ? null : topOf(replica, resource);
@@ -38,7 +38,7 @@ export function withIncident(replica: Replica, event: ClusterEvent): ClusterEven
   return { ...event, incident: found.began };
 }
 
-/** Nodes that are lost together, with one switch for example, are one incident. */
+/** Nodes that are lost in the same view, for example through one switch, share an incident. */
 function withLoss(replica: Replica, node: NodeName, event: ClusterEvent): ClusterEvent {
   const displaced = [...replica.displaced].filter(([, { from }]) => from === node);
   const subjects = [ofNode(node), ...displaced.map(([resource]) => ofResource(resource))];
@@ -72,7 +72,7 @@ function openIncident(replica: Replica, subject: string, nowMs: WallMs): Inciden
   return null;
 }
 
-/** All has been done that could be done. What a lost node ran is waited for. */
+/** Closes resource incidents after a completed transition, except those still awaiting failover. */
 function forgetFailures({ incidents, displaced }: Replica): void {
   const awaited = new Set([...displaced.keys()].map(ofResource));
   for (const subject of incidents.keys()) {

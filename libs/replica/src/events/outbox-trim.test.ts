@@ -1,4 +1,4 @@
-/** Who follows the events learns when some may be gone. */
+/** A subscriber can detect that events may have been trimmed. */
 import { type ClusterEvent, DOCUMENTS_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";
 import { hasGapAfter, trimOutbox } from "./outbox-trim.ts";
@@ -19,7 +19,7 @@ test.each([
   { seriousEvery: 50, cursor: 4_000, featureLevel: DOCUMENTS_LEVEL },
   { seriousEvery: 1, cursor: COUNT, featureLevel: DOCUMENTS_LEVEL },
   { seriousEvery: 50, cursor: COUNT, featureLevel: 1 },
-])("no gap goes untold: $seriousEvery, $cursor, $featureLevel", (given) => {
+])("every gap is detected: $seriousEvery, $cursor, $featureLevel", (given) => {
   const all = events(given.seriousEvery);
   const outbox = [...all];
   const cursors = new Map([["mail", { index: given.cursor, ordinal: 0 }]]);
@@ -31,12 +31,12 @@ test.each([
   for (const index of [1, 500, lastGone - 1]) {
     expect(hasGapAfter(outbox, { index, ordinal: 0 }), String(index)).toBe(true);
   }
-  // Somebody who was away for a moment is not frightened
+  // A subscriber that was only briefly absent sees no gap
   const recent = Math.max(lastGone + 2, COUNT - 1_999);
   expect(hasGapAfter(outbox, { index: recent, ordinal: 0 })).toBe(false);
 });
 
-test("who has nothing yet, or follows a young cluster, misses nothing", () => {
+test("no gap is reported to a new subscriber or in a young cluster", () => {
   expect(hasGapAfter(events(50), { index: 0, ordinal: 0 })).toBe(false);
   expect(hasGapAfter(events(50).slice(0, 100), { index: 1, ordinal: 0 })).toBe(false);
 });

@@ -1,20 +1,20 @@
 /**
- * Which events the cluster keeps: those that a recipient has not got yet, up to a bound, and the
- * newest for who asks later. Many small events must not push out the last failover, so the serious
- * ones stay longer. Who has not got what must go is told.
+ * Trims the outbox. It keeps undelivered events up to a limit, and the newest events for later
+ * queries. Warnings and errors are kept longer, so that routine events do not push out the last
+ * failover. A recipient is notified if undelivered events are dropped.
  */
 import { type ClusterEvent, DOCUMENTS_LEVEL, eventId } from "@quorate/core";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import { OUTBOX_KEPT_MAX, OUTBOX_KEPT_MIN, type Replica } from "../state/replica.ts";
 
-/** Looking through the outbox costs as much as it holds. */
+/** Trimming scans the whole outbox, so it runs only at this interval. */
 const TRIM_EVERY_ENTRIES = 50;
-/** Dropped at once, so that few events tell of it. */
+/** Events are dropped in batches of at least this size, to limit the number of notifications. */
 const DROPPED_MIN = 2_000;
 
 type Cursors = Replica["cursors"];
 
-/** What there is to tell. */
+/** Returns the events that notify recipients of dropped events. */
 export function trimOutbox(replica: Replica): readonly EventDraft[] {
   const { outbox, cursors, applied, featureLevel } = replica;
   if (outbox.length < 2 * OUTBOX_KEPT_MIN || applied % TRIM_EVERY_ENTRIES !== 0) return [];
@@ -31,11 +31,11 @@ export function trimOutbox(replica: Replica): readonly EventDraft[] {
   const gone = new Set([...settled, ...dropped]);
   const kept = outbox.filter((event) => !gone.has(event));
   outbox.splice(0, outbox.length);
-  for (const event of kept) outbox.push(event); // too many for one call
+  for (const event of kept) outbox.push(event); // too many for a spread call
   return dropped.length === 0 ? [] : eventsOf(dropped, cursors, kept.at(-1)?.atMs ?? 0);
 }
 
-/** All but the newest, and the newest serious ones; oldest first. */
+/** Returns all events except the newest ones and the newest serious ones, oldest first. */
 function droppableEvents(outbox: readonly ClusterEvent[]): readonly ClusterEvent[] {
   const past = outbox.slice(0, -OUTBOX_KEPT_MIN);
   const serious = new Set(past.filter(isSerious).slice(-OUTBOX_KEPT_MIN));
@@ -43,8 +43,8 @@ function droppableEvents(outbox: readonly ClusterEvent[]): readonly ClusterEvent
 }
 
 /**
- * Whether events after the place may have been dropped. What is dropped is always older than the
- * oldest `info` that is kept. Who has seen none yet, at 0, asks for what there is.
+ * True if events after `place` may have been dropped. Dropped events are always older than the
+ * oldest retained `info` event. Index 0 means a new subscriber, which has no gap.
  */
 export function hasGapAfter(
   outbox: readonly ClusterEvent[],
@@ -85,7 +85,7 @@ function eventsOf(
     if (first === undefined) return [];
     const types = [...new Set(missed.map(({ type }) => type))].sort().join(" ");
     const count = String(missed.length);
-    const message = `${recipient} will not get ${count} events, as too many waited for it: ${types}`;
+    const message = `dropped ${count} undelivered events for ${recipient} because its backlog was too long: ${types}`;
     const sink = recipient.split("/")[0] ?? recipient;
     const data = { sink, recipient, count, types, first: eventId(first) };
     return [draft("notifier.events-dropped", "error", atMs, message, { data })];

@@ -38,7 +38,7 @@ function activeIds(replica: Replica, node: NodeName): ResourceId[] {
   });
 }
 
-/** By the defaults, or by a template that anything may follow. */
+/** True if `rsc_defaults` or any template allows migration. */
 function mayMigrateByDefault({ cib }: Replica): boolean {
   const configuration = child(cib.root, "configuration");
   const resources = configuration === null ? null : child(configuration, "resources");

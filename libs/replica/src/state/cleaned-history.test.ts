@@ -83,11 +83,11 @@ test("a later failure is shown even if the executor reuses a call id", () => {
   expect(cleanedUp().claim([result("1 db start 1", 60)])).toEqual(["db start"]);
 });
 
-test("a cleanup says nothing about the next boot of the node", () => {
+test("a cleanup does not affect the node's next boot", () => {
   expect(cleanedUp().claim(FAILED, "a2")).toEqual(["db start", "web start"]);
 });
 
-test("below feature level 5 the replica changes as that of an older version does", () => {
+test("below feature level 5 the replica behaves like an older version", () => {
   const { replica, claim } = cleanedUp(4);
   expect(replica.nodes.get("a")).not.toHaveProperty("cleaned");
   expect(claim(FAILED)).toEqual(["db start", "web start"]);

@@ -1,7 +1,7 @@
 /**
- * A cleanup removes operation history from the CIB only. The executor keeps its copy and sends it
- * to every new DC, so the record of the node marks how far the history of each resource was removed.
- * Marks belong to one boot of the node, as the executor's history does.
+ * A cleanup removes operation history only from the CIB. The executor keeps its copy and sends it
+ * to every new DC, so the node's record marks how far each resource's history was cleaned. Like the
+ * executor's history, the marks last for one boot.
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";

@@ -1,7 +1,7 @@
 /**
- * What stands in a log entry. Every replica applies the same commands in the same order with
- * `applyCommand` (replica.ts); nothing else changes the CIB, the view, the fencing ledger, the
- * outbox or the cursors. Wall times are put in by the proposer, so that replicas stay equal.
+ * The commands in the Raft log. Every replica applies them in the same order with `applyCommand`
+ * (apply.ts), and nothing else changes the CIB, view, fencing ledger, outbox or cursors. The
+ * proposer supplies all timestamps, so that replicas stay equal.
  */
 import type {
   BootId,
@@ -30,13 +30,13 @@ export interface LostNode {
    * For people, for example "silent on nats, udp:san for 612 ms; suspected by node1, node3, node4".
    */
   readonly reason: string;
-  /** `lost` must be fenced; `left` closed its gate first and ran nothing. */
+  /** A `lost` node must be fenced. A node that `left` closed its gate with nothing running. */
   readonly how: "lost" | "left";
-  /** How long it was silent everywhere before that; absent: it was not silent, or nobody knows. */
+  /** How long the node had been silent on all links. Absent if it was not silent, or if unknown. */
   readonly silentMs?: number;
 }
 
-/** Why something was decided, kept for `why`. Texts are sentences, nearest cause first. */
+/** The reason for an action, kept for `quorate why`. The most direct cause comes first. */
 export interface ResourceReason {
   readonly resource: ResourceId;
   readonly task: string;
@@ -47,7 +47,7 @@ export interface ResourceReason {
   readonly candidates: readonly string[];
 }
 
-/** How a node is to be fenced that somebody wants fenced, and who that is. */
+/** A manual fence request: the action and the requester. */
 export interface FenceOrder {
   readonly action: "off" | "reboot";
   readonly by: string;
@@ -65,8 +65,7 @@ export type Command =
       readonly gone: readonly LostNode[];
     }
   /**
-   * An executor answered the claim: its history replaces what the CIB says of the node, and the
-   * node may run resources.
+   * An executor answered the claim. Its history replaces the node's, which may now run resources.
    */
   | {
       readonly kind: "joined";
@@ -81,7 +80,7 @@ export type Command =
       readonly atMs: WallMs;
       readonly node: NodeName;
       readonly session: SessionId;
-      /** last report sequence included */ readonly reportSequence: number;
+      /** The number of the last report included. */ readonly reportSequence: number;
       readonly results: readonly OperationResult[];
     }
   | {
@@ -110,14 +109,14 @@ export type Command =
       readonly device: string | null;
       readonly detail: string;
     }
-  /** An administrator vouches that the node is off. Refused on apply when the node is a member. */
+  /** An administrator confirms that the node is off. Rejected if the node is a member. */
   | {
       readonly kind: "fenceConfirmed";
       readonly atMs: WallMs;
       readonly requestId: string;
       readonly target: NodeName;
       readonly by: string;
-      /** Why the leader refuses this, or another request: see refusal.ts. */
+      /** Set if the leader rejected this request, or one of another kind: see refusal.ts. */
       readonly refused?: string;
     }
   | {
@@ -134,7 +133,7 @@ export type Command =
       readonly outcome: "complete" | "aborted" | "failed";
       readonly detail: string;
     }
-  /** Operation history and fail counts of a resource are forgotten; node null: everywhere. */
+  /** Clears a resource's operation history and fail counts. A null `node` means all nodes. */
   | {
       readonly kind: "cleanup";
       readonly atMs: WallMs;
@@ -144,8 +143,8 @@ export type Command =
       readonly by: string;
     }
   /**
-   * Transient node attribute; value null removes it. `order` goes with `terminate` only.
-   * `dampenMs`: see attribute-dampening.ts.
+   * Sets a transient node attribute, or removes it if `value` is null. `order` is used only with
+   * `terminate`. For `dampenMs`, see attribute-dampening.ts.
    */
   | {
       readonly kind: "attribute";
@@ -157,7 +156,7 @@ export type Command =
       readonly order?: FenceOrder;
       readonly dampenMs?: number;
     }
-  /** An event from outside, for example of `fs-instance-alarm.pl`. */
+  /** An event raised by a service or an external program, such as `fs-instance-alarm.pl`. */
   | {
       readonly kind: "alarm";
       readonly atMs: WallMs;
@@ -169,10 +168,7 @@ export type Command =
       readonly message: string;
       readonly data: Readonly<Record<string, string>>;
     }
-  /**
-   * Who belongs to the cluster from here on. Somebody asks for the change; the leader adds
-   * `members`.
-   */
+  /** Changes the member list. A client requests the change, and the leader fills in `members`. */
   | {
       readonly kind: "members";
       readonly atMs: WallMs;
@@ -182,7 +178,7 @@ export type Command =
       readonly by: string;
       readonly members?: MemberList;
     }
-  /** What entries and stores may hold from here on: see apply-feature-level.ts. */
+  /** Raises the cluster's feature level: see apply-feature-level.ts. */
   | {
       readonly kind: "featureLevel";
       readonly atMs: WallMs;
@@ -196,12 +192,12 @@ export type Command =
       readonly atMs: WallMs;
       readonly requestId: string;
       readonly name: string;
-      /** Version that is replaced; 0: there is none. */
+      /** The version being replaced, or 0 for a new document. */
       readonly expected: LogIndex;
       readonly text: string;
       readonly by: string;
     }
-  /** Dead letters are delivered again, or forgotten: see dead-letters.ts. */
+  /** Redelivers or discards dead letters: see dead-letters.ts. */
   | {
       readonly kind: "letters";
       readonly atMs: WallMs;
@@ -210,7 +206,7 @@ export type Command =
       readonly forget: boolean;
       readonly by: string;
     }
-  /** A recipient has everything up to and including this event. */
+  /** A recipient has received all events up to and including this one. */
   | {
       readonly kind: "cursor";
       readonly recipient: string;

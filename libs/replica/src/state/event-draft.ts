@@ -1,4 +1,4 @@
-/** Makes events; where they stand in the log is filled in when the entry is applied. */
+/** Builds events. Their log position is filled in when the entry is applied. */
 import type {
   ClusterEvent,
   EventFacts,
@@ -8,7 +8,7 @@ import type {
   WallMs,
 } from "@quorate/core";
 
-/** An event before it has its place in the log. */
+/** An event without its log position. */
 export type EventDraft = Omit<ClusterEvent, "index" | "ordinal">;
 
 interface About {
@@ -16,7 +16,7 @@ interface About {
   readonly resource?: ResourceId;
 }
 
-/** With the facts that the catalogue has for the type. */
+/** Creates an event whose `data` is type-checked against the event catalogue. */
 export function draft<T extends EventType>(
   type: T,
   severity: EventDraft["severity"],
@@ -28,7 +28,9 @@ export function draft<T extends EventType>(
   return { type, severity, atMs, message, ...about, data: { ...data } };
 }
 
-/** Type and facts of an event that the cluster raises as others do: with an entry of its own. */
+/**
+ * Returns the `type` and `data` of an `alarm` command, type-checked against the event catalogue.
+ */
 export function ownAlarm<T extends EventType>(
   type: T,
   data: EventFacts<T>,

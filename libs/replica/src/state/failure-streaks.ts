@@ -8,10 +8,10 @@ import type { OperationResult } from "@quorate/executor";
 import type { FailureStreak, Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
 
-/** A resource that was seen to run for so long before it failed is started again at once. */
+/** A failure after this much healthy running starts a new streak. */
 const RAN_WELL_MS = 30_000;
 
-/** A failure so long after the one before has nothing to do with it. */
+/** A failure this long after the previous one starts a new streak. */
 const FORGOTTEN_MS = 10 * 60_000;
 
 export const STARTING_TASKS: ReadonlySet<string> = new Set(["start", "promote"]);
@@ -21,7 +21,7 @@ export interface ResourceOnNode {
   readonly node: NodeName;
 }
 
-/** Every result of an operation passes here when it is applied. */
+/** Updates the failure streak. Call for every applied result. */
 export function noteResult(
   replica: Replica,
   result: Pick<OperationResult, "operation" | "execMs">,
@@ -41,8 +41,9 @@ export function noteResult(
     if (begins && streak !== null) replica.failureRows.set(key, { ...streak, startedAtMs: atMs });
     return;
   }
-  if (streak !== null && !begins && streak.startedAtMs === null) return; // more news of the same failure
-  // A monitor can only vouch for the time up to the run before
+  // a repeated report of the same failure
+  if (streak !== null && !begins && streak.startedAtMs === null) return;
+  // The resource is known to have been healthy only until the previous monitor run
   const seenWellMs = atMs - result.execMs - intervalMs - (streak?.startedAtMs ?? atMs);
   const continues =
     streak !== null && seenWellMs < RAN_WELL_MS && atMs - streak.failedAtMs < FORGOTTEN_MS;
@@ -62,7 +63,7 @@ export function noteResult(
   });
 }
 
-/** `node` null: on every node. */
+/** Clears the matching streaks. A null `node` means all nodes. */
 export function forgetFailures(
   replica: Replica,
   matches: (resource: ResourceId) => boolean,
@@ -78,7 +79,7 @@ export function streakKey({ resource, node }: ResourceOnNode): string {
   return `${resource} ${node}`;
 }
 
-/** Null also when the resource or the life of its node is another one than then. */
+/** Returns null if there is no streak, or if the resource was reconfigured or its node rebooted. */
 export function currentStreak(replica: Replica, place: ResourceOnNode): FailureStreak | null {
   const streak = replica.failureRows.get(streakKey(place));
   if (streak === undefined || streak.bootId !== (replica.nodes.get(place.node)?.bootId ?? null))
@@ -86,7 +87,7 @@ export function currentStreak(replica: Replica, place: ResourceOnNode): FailureS
   return streak.definition === definitionOf(replica, place.resource) ? streak : null;
 }
 
-/** All that stands for the resource: with what it is in, and with its template. */
+/** Returns a digest of the resource's configuration, including its parent and its template. */
 function definitionOf(replica: Replica, resource: ResourceId): string {
   const { source, topOf, elementOf } = resourceIndex(replica);
   const id = configuredId(resource);

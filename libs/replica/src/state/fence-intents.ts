@@ -1,7 +1,6 @@
 /**
- * Lives that were sentenced by a fencing and are never admitted again (decision D5). A life is a
- * node and its boot id: nodes in containers of one machine have the same one, and only one was
- * sentenced.
+ * Boots that have a fence intent are never admitted again (decision D5). The key includes the node
+ * name, because nodes in containers on one machine share a boot id.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import type { Replica } from "./replica.ts";
@@ -11,7 +10,7 @@ interface NodeBoot {
   readonly bootId: BootId;
 }
 
-/** As it is stored. */
+/** Returns the key stored in `fencedBootIds`. */
 export function fenceIntentKey({ node, bootId }: NodeBoot): string {
   return `${bootId} ${node}`;
 }

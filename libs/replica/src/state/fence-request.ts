@@ -13,7 +13,7 @@ type AttributeChange = Extract<Command, { kind: "attribute" }>;
 
 export const FENCE_REQUEST = "terminate";
 
-/** Keeps the order until the node is fenced, or the attribute is taken back. */
+/** Stores the request until the node is fenced or the attribute is removed. */
 export function applyFenceRequest(replica: Replica, command: AttributeChange): void {
   const record = replica.nodes.get(command.node);
   if (record === undefined || command.name !== FENCE_REQUEST) return;
@@ -29,8 +29,8 @@ export function applyFenceRequest(replica: Replica, command: AttributeChange): v
 }
 
 /**
- * Only a member needs the attribute to be fenced. Of a node that is gone the scheduler would take
- * it, as Pacemaker does, for the sign that it was shot already: what runs there would start twice.
+ * Removes `terminate`, which only a member needs. Like Pacemaker, the scheduler takes an offline
+ * node with this attribute as already fenced, and would start its resources a second time.
  */
 export function withoutFenceRequest(state: XmlElement): XmlElement {
   const values = transientAttributes(state);

@@ -1,7 +1,7 @@
 /** Recognises the operations that a node ordered itself while it had no quorum. */
 import type { Operation } from "@quorate/executor";
 
-/** Starts the session in the transition key of an operation that a node orders without quorum. */
+/** The session prefix in the transition keys of operations ordered without quorum. */
 export const NO_QUORUM_SESSION_PREFIX = "alone-";
 
 /** Whether the node ordered the operation itself, while it had no quorum. */

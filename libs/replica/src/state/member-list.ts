@@ -2,7 +2,7 @@
 import type { LogIndex, NodeName } from "@quorate/core";
 
 export interface Member {
-  /** Identity of its store: another store under this name is not this member. */
+  /** A different store under the same node name is not this member. */
   readonly storeId: string;
   readonly votes: boolean;
 }
@@ -10,7 +10,7 @@ export interface Member {
 export type MemberList = Readonly<Record<NodeName, Member>>;
 
 export interface Roster {
-  /** Entry that made it. */
+  /** The index of the entry that set this list. */
   readonly changedAt: LogIndex;
   readonly members: MemberList;
 }

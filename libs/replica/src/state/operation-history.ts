@@ -32,8 +32,7 @@ export function operationStatus(result: OperationResult): number {
 }
 
 /**
- * A probe that found something other than it was sent to confirm: above all a resource that runs
- * where nobody knew of it.
+ * True for a probe with an unexpected result, such as a resource that was thought to be stopped.
  */
 export function isUnexpectedProbeResult({ status, rc, operation }: OperationResult): boolean {
   return (
@@ -45,10 +44,10 @@ export function isUnexpectedProbeResult({ status, rc, operation }: OperationResu
 }
 
 /**
- * Writes one result into the history of its resource. Cancelled runs, and those that say nothing
- * about its state, leave no trace; a stop that worked ends recurring ones. A migration that failed
- * stands only as the last failure, and until one of its kind works: the scheduler pairs the entries
- * of source and target, and passes over what stands twice.
+ * Adds a result to its resource's history. Cancelled and stateless operations are not recorded, and
+ * a successful stop removes the recurring operations. A failed migration is recorded only as the
+ * last failure, until the same task succeeds: the scheduler pairs the source's and target's
+ * entries, and skips duplicates.
  */
 export function recordResult(resource: XmlElement | null, result: OperationResult): XmlElement {
   const { operation } = result;
@@ -117,7 +116,7 @@ function operationElement(result: OperationResult, id: string): XmlElement {
   });
 }
 
-/** Where a migration goes from and to, without which its entry tells nothing. */
+/** Returns the source and target attributes, which the scheduler needs to interpret a migration. */
 function migrationEnds(result: OperationResult): Record<string, string> {
   const { migrate_source: source, migrate_target: target } = result.operation.meta;
   return !isMigration(result) || source === undefined || target === undefined
@@ -125,7 +124,7 @@ function migrationEnds(result: OperationResult): Record<string, string> {
     : { migrate_source: source, migrate_target: target };
 }
 
-/** Digest over the parameters as they were given; a recurring operation counts its time-out too. */
+/** Returns the digest of the parameters. For a recurring operation it includes the timeout. */
 function digestOf({ operation }: OperationResult): string {
   return operationDigest(operation.parameters, {
     recurringTimeoutMs: operation.intervalMs > 0 ? operation.timeoutMs : null,

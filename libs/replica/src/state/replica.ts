@@ -29,27 +29,30 @@ export interface View {
 }
 
 /**
- * `pending`: never seen since the cluster was made. `member`: in the view. `lost`: must be fenced
- * before anything of it starts elsewhere. `fencing`: as lost, and its boot id will never be
- * admitted again. `fenced`: confirmed off. `left`: it closed its gate with nothing active.
+ * - `pending`: never seen since bootstrap.
+ * - `member`: in the view.
+ * - `lost`: must be fenced before its resources start elsewhere.
+ * - `fencing`: like `lost`, and its boot id will never be admitted again.
+ * - `fenced`: confirmed off.
+ * - `left`: closed its gate with nothing running.
  */
 export type NodeCondition = "pending" | "member" | "lost" | "fencing" | "fenced" | "left";
 
 export interface NodeRecord {
   readonly condition: NodeCondition;
   readonly bootId: BootId | null;
-  /** Executor that answered the claim of this life. */
+  /** The executor process that was last claimed in this boot. */
   readonly session: SessionId | null;
-  /** Highest report of that session in the log. */
+  /** The number of that executor's last committed report. */
   readonly reportSequence: number;
-  /** Why it is lost; "" otherwise. */
+  /** The reason why the node is out of the view. Empty for a member. */
   readonly reason: string;
   readonly sinceMs: WallMs;
-  /** Somebody asked for it to be fenced, which was not done yet. */
+  /** A manual fence request that has not been carried out yet. */
   readonly order?: FenceOrder;
-  /** Of a lost node: primitives that were certainly not active there (fencing-dependencies.ts). */
+  /** For a lost node, the primitives that were certainly not active there (absent-resources.ts). */
   readonly absent?: readonly ResourceId[];
-  /** Of a lost node: only that it is off settles it (recovered-state.ts). */
+  /** Set by a recovery: the node stays lost until it is confirmed off (recovered-state.ts). */
   readonly isCutOff?: true;
   /** History of this boot that cleanups removed (cleaned-history.ts). */
   readonly cleaned?: readonly CleanupMark[];
@@ -73,13 +76,13 @@ export interface FenceRecord {
   readonly reason: string;
   readonly startedAtMs: WallMs;
   readonly outcome: "pending" | "succeeded" | "failed" | "unknown";
-  /** Device that gave the outcome, or those, separated by commas, that gave it together. */
+  /** The device that produced the outcome. Several devices are separated by commas. */
   readonly device: string | null;
   readonly detail: string;
   readonly endedAtMs: WallMs | null;
-  /** Entry that gave the outcome; absent while it is pending. */
+  /** The index of the entry with the outcome. Absent while the fencing is pending. */
   readonly endedIndex?: LogIndex;
-  /** It succeeded, and the life that it ended was heard afterwards. */
+  /** True if the fencing succeeded but the same boot kept sending heartbeats. */
   readonly contradicted?: boolean;
 }
 
@@ -91,11 +94,11 @@ export interface DecisionRecord {
   readonly reason: ResourceReason;
 }
 
-/** A group or primitive that lost its node and is not back yet. */
+/** A group or primitive whose node was lost and that is not running again yet. */
 export interface Displaced {
   readonly from: NodeName;
   readonly sinceMs: WallMs;
-  /** How long the node had been silent by then. */
+  /** How long the node had been silent when it was declared lost. */
   readonly silentMs?: number;
 }
 
@@ -106,32 +109,32 @@ export interface StoredDocument {
 }
 
 export interface Incident {
-  /** Place of the event that began it: `<index>.<ordinal>`. */
+  /** The log position of the incident's first event, as `<index>.<ordinal>`. */
   readonly began: string;
   readonly atMs: WallMs;
 }
 
-/** Failures in a row of one resource on one node, none of them long after a start. */
+/** Consecutive failures of one resource on one node, each soon after a start. */
 export interface FailureStreak {
   readonly resource: ResourceId;
   readonly node: NodeName;
   readonly bootId: BootId | null;
-  /** Of its configuration at the last failure. */
+  /** The digest of the resource's configuration at the last failure. */
   readonly definition: string;
   readonly count: number;
   readonly failedAtMs: WallMs;
-  /** Since when it has run since; null: it was not started again yet. */
+  /** When the resource was restarted after the last failure, or null if it has not been yet. */
   readonly startedAtMs: WallMs | null;
 }
 
 export interface DeadLetter {
-  /** Index of the entry that gave it up. */
+  /** The index of the entry that created this dead letter. */
   readonly id: LogIndex;
   readonly sink: string;
   readonly recipient: string;
-  /** What the recipient said. */
+  /** The delivery error. */
   readonly reason: string;
-  /** When it was given up. */
+  /** When delivery was abandoned. */
   readonly atMs: WallMs;
   readonly event: ClusterEvent;
 }
@@ -139,7 +142,7 @@ export interface DeadLetter {
 export const FENCE_RECORDS_MAX = 200;
 export const DECISIONS_PER_RESOURCE_MAX = 20;
 export const OUTBOX_KEPT_MIN = 2_000;
-/** Of who confirms nothing for so long some are dropped: see outbox-trim.ts. */
+/** Beyond this size, even undelivered events are dropped: see outbox-trim.ts. */
 export const OUTBOX_KEPT_MAX = 20_000;
 export const REQUESTS_REMEMBERED_MAX = 2_000;
 export const FENCED_BOOT_IDS_MAX = 1_000;
@@ -149,24 +152,26 @@ export interface Replica {
   /** See apply-feature-level.ts. Never goes down. */
   featureLevel: number;
   /**
-   * When the cluster was made: part of the ids of its events. Null: by a version that knew none.
+   * The cluster's creation time, used in event ids. Null if an older version created the cluster.
    */
   founding: string | null;
-  /** Null while it is the one with which the cluster was made: every store has that. */
+  /** The member list. Null until it first changes; each store keeps the list from bootstrap. */
   roster: Roster | null;
   cib: Cib;
   view: View;
   readonly nodes: Map<NodeName, NodeRecord>;
   readonly fences: FenceRecord[];
-  /** Lives that were sentenced, oldest first: see fence-intents.ts. */
+  /** The boots that have a fence intent, oldest first: see fence-intents.ts. */
   readonly fencedBootIds: Set<string>;
   readonly outbox: ClusterEvent[];
   readonly cursors: Map<string, { readonly index: LogIndex; readonly ordinal: number }>;
   readonly decisions: Map<ResourceId, readonly DecisionRecord[]>;
   readonly displaced: Map<ResourceId, Displaced>;
-  /** Nodes for whose sake a DC that did not reach them let another lead. See unreachable-executors.ts. */
+  /**
+   * Nodes that a DC could not reach, causing a leadership transfer: see unreachable-executors.ts.
+   */
   readonly unreached: Set<NodeName>;
-  /** See restart-pause.ts. */
+  /** Failure streaks: see failure-streaks.ts. */
   readonly failureRows: Map<string, FailureStreak>;
   /** See apply-documents.ts. */
   readonly documents: Map<string, StoredDocument>;
@@ -215,7 +220,7 @@ export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
   return replica;
 }
 
-/** Before the first entry only: the founding of the cluster has fixed who its nodes are. */
+/** Sets the initial nodes after bootstrap. Call only before the first entry is applied. */
 export function resetNodes(replica: Replica, nodes: readonly NodeName[]): void {
   replica.nodes.clear();
   for (const node of nodes) replica.nodes.set(node, newNodeRecord());
@@ -232,7 +237,7 @@ export function newNodeRecord(): NodeRecord {
   };
 }
 
-/** What applying one command did. */
+/** The result of applying one command. */
 export interface Applied {
   readonly events: readonly EventDraft[];
   readonly error: CommandOutcome["error"];

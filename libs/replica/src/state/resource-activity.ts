@@ -1,4 +1,4 @@
-/** What the operation history says about where a resource is active. */
+/** Determines from the operation history where a resource is active. */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { Replica } from "./replica.ts";
@@ -20,7 +20,7 @@ export function isHealthy(history: XmlElement): boolean {
   return !["stop", "migrate_to"].includes(attribute(newest, "operation") ?? "");
 }
 
-/** Whether the last operation there was a start that failed. `ids`: how the resource is called. */
+/** True if the resource's last operation on the node was a failed start. `ids` lists its names. */
 export function hasFailedStart(cib: Cib, ids: readonly ResourceId[], node: NodeName): boolean {
   const state = nodeState(cib, node);
   const all = state === null ? [] : historyOf(state);
@@ -45,7 +45,7 @@ export function activeOn(replica: Replica, resource: ResourceId): NodeName[] {
   });
 }
 
-/** The device runs there, so that node has reached it. */
+/** True if the fence device is started on the node, which shows that the node can reach it. */
 export function isStartedOn(replica: Replica, device: ResourceId, node: NodeName): boolean {
   return activeOn(replica, device).includes(node) && !hasFailedStart(replica.cib, [device], node);
 }

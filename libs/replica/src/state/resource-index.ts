@@ -1,12 +1,12 @@
 /**
- * Who stands in whom: primitives and the top-level resource they belong to, read once per
+ * An index from each resource to its top-level parent and its primitives, built once per
  * configuration.
  */
 import { type Cib, type XmlElement, attribute, child } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 
 export interface ResourceIndex {
-  /** The configuration element this was read from; a different one means: read again. */
+  /** The element from which the index was built. The index is rebuilt when it changes. */
   readonly source: XmlElement;
   /** Top-level id of every resource id; instances (`id:0`) are looked up by their configured id. */
   readonly topOf: ReadonlyMap<ResourceId, ResourceId>;
@@ -15,7 +15,7 @@ export interface ResourceIndex {
   readonly elementOf: ReadonlyMap<ResourceId, XmlElement>;
 }
 
-/** The part of a replica that this reads, and the place where it keeps what it read. */
+/** The part of a replica that the index is built from and cached in. */
 interface Indexed {
   readonly cib: Cib;
   index: ResourceIndex | null;

@@ -1,7 +1,7 @@
 /**
- * The replicated state as plain data, and back: what a snapshot holds. Replicas that applied the
- * same entries give the same. What is stored stays readable: a later version may add fields, and
- * reads those of this one.
+ * Converts the replicated state to and from the plain data of a snapshot. Replicas with the same
+ * log produce the same data. The format must stay readable: later versions may add fields, and must
+ * accept older snapshots.
  */
 import { type XmlElement, makeCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
@@ -22,7 +22,7 @@ type Kept =
   | "lastChange";
 type Listed = "nodes" | "cursors" | "decisions" | "displaced" | "failureRows" | "requests";
 
-/** Nothing in it but what JSON has. */
+/** Contains only JSON values. */
 export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly [K in Listed]: Entries<Replica[K]>;
 } & {
@@ -39,7 +39,7 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
 
 const FORMAT = 1;
 
-/** Shares what is in it with the replica: to be written down before the next entry is applied. */
+/** The result shares objects with the replica, so serialise it before the next entry is applied. */
 export function stateOf(replica: Replica): ReplicaState {
   const { applied, featureLevel, roster, view, fences, outbox, transition, lastChange } = replica;
   const { founding, deadLetters } = replica;
@@ -69,14 +69,11 @@ export function stateOf(replica: Replica): ReplicaState {
   };
 }
 
-/**
- * Everything that was in the replica is replaced. Others hold on to it, so it stays the same
- * object.
- */
+/** Replaces the replica's contents in place, because other objects hold references to it. */
 export function restoreReplica(replica: Replica, state: ReplicaState): void {
   const { format }: { readonly format: number } = state;
   if (format !== FORMAT) {
-    const message = `the snapshot has format ${format}, and this version reads ${FORMAT}: upgrade it`;
+    const message = `the snapshot has format ${format}, but this version reads only format ${FORMAT}: upgrade Quorate`;
     throw new QuorateError("QUORATE_WIRE_INVALID", message);
   }
   const { applied, featureLevel, roster, view, transition, lastChange } = state;
@@ -96,7 +93,7 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
   replica.fences.splice(0, Infinity, ...state.fences);
   replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));
   replica.outbox.length = 0;
-  for (const event of state.outbox) replica.outbox.push(event); // too many for one call
+  for (const event of state.outbox) replica.outbox.push(event); // too many for a spread call
   refill(replica.nodes, state.nodes);
   refill(replica.cursors, state.cursors);
   refill(replica.decisions, state.decisions);
@@ -119,7 +116,7 @@ function reset<T>(set: Set<T>, values: readonly T[]): void {
   for (const value of values) set.add(value);
 }
 
-/** Places are of the text that an element was read from, and end with it. */
+/** Drops source positions, which refer to the original XML text. */
 function treeOf({ name, attributes, children }: XmlElement): Tree {
   return [name, attributes, children.map(treeOf)];
 }

@@ -15,7 +15,7 @@ import {
 import { withAttribute } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 
-/** What a node is to the cluster, as the scheduler reads it (1-state D5, D6). */
+/** A node's status as the scheduler reads it from `node_state` (1-state D5, D6). */
 export type NodeStatus = "member" | "joining" | "lost" | "down";
 
 const STATUS_ATTRIBUTES: Readonly<Record<NodeStatus, Readonly<Record<string, string>>>> = {
@@ -34,7 +34,7 @@ export function nodeState(cib: Cib, node: NodeName): XmlElement | null {
   );
 }
 
-/** Changes one `node_state`, made when missing. `change` returns null to remove it. */
+/** Updates a `node_state`, creating it if needed. `change` returns null to remove it. */
 export function changeNodeState(
   cib: Cib,
   node: NodeName,
@@ -67,15 +67,12 @@ export function setNodeStatus(state: XmlElement, status: NodeStatus): XmlElement
   return { ...kept, attributes };
 }
 
-/** Why the node must be fenced; the scheduler tells it as the cause. Null: it need not be. */
+/** Sets the reason for fencing, which the scheduler reports as the cause. Null removes it. */
 export function withFenceReason(state: XmlElement, reason: string | null): XmlElement {
   return withAttribute(state, "fence-reason", reason);
 }
 
-/**
- * Forgets what ran on the node and its transient attributes: after fencing, or when it comes back
- * in a new life.
- */
+/** Clears the node's operation history and transient attributes, after fencing or a reboot. */
 export function clearHistory(state: XmlElement): XmlElement {
   return {
     ...state,
@@ -135,7 +132,7 @@ export function transientAttribute(cib: Cib, node: NodeName, name: string): stri
   return state === null ? null : (transientAttributes(state).get(name) ?? null);
 }
 
-/** An attribute of the node as it counts: a transient one wins. */
+/** Returns a node attribute. A transient value takes precedence over a configured one. */
 export function nodeAttribute(cib: Cib, node: NodeName, name: string): string | null {
   const state = nodeState(cib, node);
   const transient = state === null ? undefined : transientAttributes(state).get(name);
@@ -162,10 +159,7 @@ export function withTransientAttributes(
   return { ...state, children: [...rest, makeElement("transient_attributes", { id }, [set])] };
 }
 
-/**
- * Fills the nodes section: every configured node has an entry, as administrators of Heartbeat
- * expect.
- */
+/** Adds any missing nodes to the `nodes` section, as Heartbeat 2 did. */
 export function withConfiguredNodes(cib: Cib, names: readonly NodeName[]): Cib {
   const configuration = child(cib.root, "configuration") ?? makeElement("configuration");
   const nodes = child(configuration, "nodes") ?? makeElement("nodes");
@@ -184,7 +178,7 @@ export function withConfiguredNodes(cib: Cib, names: readonly NodeName[]): Cib {
   };
 }
 
-/** A node that is no more. */
+/** Removes a node from the `nodes` section. */
 export function withoutNode(cib: Cib, node: NodeName): Cib {
   const configuration = child(cib.root, "configuration") ?? makeElement("configuration");
   const nodes = child(configuration, "nodes") ?? makeElement("nodes");
@@ -195,7 +189,7 @@ export function withoutNode(cib: Cib, node: NodeName): Cib {
   };
 }
 
-/** Id of the node in the configuration; a node that is not configured yet goes by its name. */
+/** Returns the node's configured id, or its name if it is not configured yet. */
 export function nodeId(cib: Cib, node: NodeName): string {
   const found = configuredNode(cib, node);
   return (found === undefined ? null : attribute(found, "id")) ?? node;

@@ -4,12 +4,12 @@ import type { Replica } from "./replica.ts";
 
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 
-/** Types of the events that are the record. */
+/** The alarm types that add and remove a node from the record. */
 export const UNREACHED = "dc.unreached";
 
 export const REACHED = "dc.reached";
 
-/** Every applied alarm passes here. */
+/** Updates the record. Call for every applied alarm. */
 export function noteReach(replica: Replica, { type, node }: Alarm): void {
   if (node === null) return;
   if (type === UNREACHED && replica.nodes.get(node)?.condition === "member") {

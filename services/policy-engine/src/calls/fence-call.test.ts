@@ -185,7 +185,7 @@ test("a node that was fenced while this was on its way is not waited for", async
   bench.before = () => bench.done("other", "reboot");
   await expect(bench.fence("b", "off")).rejects.toMatchObject({
     code: "QUORATE_UNSAFE",
-    message: expect.stringContaining("b was fenced and has not joined again"),
+    message: expect.stringContaining("b was already fenced and has not rejoined"),
   });
 });
 
@@ -211,14 +211,14 @@ test("a node that was fenced and is not back is not fenced again", async () => {
   const bench = new Bench();
   bench.done("f1", "off");
   await expect(bench.fence("b", "reboot")).rejects.toMatchObject({
-    message: expect.stringContaining("b was fenced and has not joined again"),
+    message: expect.stringContaining("b was already fenced and has not rejoined"),
   });
 });
 
 test("who is content with the last fencing gets it, until the node joins again", async () => {
   const bench = new Bench();
   bench.done("f1", "reboot");
-  await expect(bench.fence("b", "off")).rejects.toThrow("was fenced and has not joined again");
+  await expect(bench.fence("b", "off")).rejects.toThrow("was already fenced and has not rejoined");
   const detail = "b was fenced before, and has not joined again";
   expect(await bench.fence("b", "off", true)).toEqual({
     outcome: "succeeded",

@@ -33,8 +33,8 @@ test.each([
   { name: "a member waits for nothing", of: source({}), awaited: "", isLong: false },
   {
     name: "the first start waits for the other nodes",
-    of: source({ clusterUuid: null, bootstrapWhy: "first start: not heard yet: b" }),
-    awaited: "first start: not heard yet: b",
+    of: source({ clusterUuid: null, bootstrapWhy: "first start: waiting for b" }),
+    awaited: "first start: waiting for b",
     isLong: true,
   },
   {

@@ -232,7 +232,7 @@ test("without quorum a node that is not heard is not online, and the status says
   expect(status.nodes[1]).toMatchObject({
     online: false,
     unclean: true,
-    reason: "not heard for 12 s",
+    reason: "no heartbeat for 12 s",
   });
   expect(status.warnings.join()).toContain("What runs on b, c is not known here");
 });
@@ -290,7 +290,7 @@ test("a problem of another node is a warning here; one of this node has its own"
 test("votes are those of the cluster, not of the list", () => {
   const { votes, warnings } = statusWith({ listed: ["a", "d"] });
   expect(votes).toEqual({ present: 3, expected: 3, needed: 2 });
-  expect(warnings.join("\n")).toContain("of a lacks b, c and has d, not of this cluster");
+  expect(warnings.join("\n")).toContain("of a lacks b, c and lists non-members (d)");
 });
 
 test.each([

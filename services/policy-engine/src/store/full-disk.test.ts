@@ -122,9 +122,9 @@ test.runIf(canMount)(
         "done",
       ]);
 
-      for (let count = 0; count < 40 && !log.includes("it begins again after a pause"); count += 1)
+      for (let count = 0; count < 40 && !log.includes("will restart after a pause"); count += 1)
         await note(700_000);
-      expect(log).toContain("it begins again after a pause");
+      expect(log).toContain("will restart after a pause");
       expect(node.exitCode, "the process with membership and executor lives").toBeNull();
 
       rmSync(file);

@@ -104,10 +104,14 @@ test.each([
   {
     name: "a part of the snapshot",
     key: "raft/snapshot/0000000000000004/000001",
-    want: "lacks part 2 of 3",
+    want: "is missing part 2 of 3",
   },
-  { name: "an entry after the snapshot", key: "raft/log/0000000000000005", want: "lacks entry 5" },
-  { name: "the snapshot itself", key: "raft/snapshot", want: "lacks entry 1" },
+  {
+    name: "an entry after the snapshot",
+    key: "raft/log/0000000000000005",
+    want: "is missing entry 5",
+  },
+  { name: "the snapshot itself", key: "raft/snapshot", want: "is missing entry 1" },
 ])("$name is missing: the store is damaged, and says so", async ({ key, want }) => {
   await log.save({ ...NOTHING, append: entries(1, 6) });
   await log.keep(snapshotOf(4));

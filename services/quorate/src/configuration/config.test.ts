@@ -107,7 +107,7 @@ test("warns about suspicious settings, and fails on them only with --strict", as
   const text = good().replace("name: n1, address: 127.0.0.1", "name: n1, address: 192.0.2.1");
   const { exit, errors } = await verify(text);
   expect(errors).toEqual([
-    expect.stringMatching(/^quorate.yaml:3: warning: nodes: .*lacks n3.* changes no vote/),
+    expect.stringMatching(/^quorate.yaml:3: warning: nodes: .*lacks n3.* Voting is not affected/),
     expect.stringMatching(/^quorate.yaml:4: warning: .*this machine does not have 192.0.2.1; is/),
   ]);
   expect([exit, (await verify(null, "--strict")).exit]).toEqual([0, 78]);

@@ -21,7 +21,7 @@ function device(id: string, parameters: string): string {
 }
 
 /**
- * A replica with these devices; `on` says where the device pdu is started. d is lost in life d1.
+ * A replica with these devices, in which boot d1 of d is lost. `on` lists the nodes that run pdu.
  */
 function known(devices: string, on: readonly string[] = []): Replica {
   const status = on.map(
@@ -48,15 +48,15 @@ interface Given {
   readonly devices?: string;
   readonly on?: readonly string[];
   readonly members?: string;
-  /** DC. */
+  /** The DC's node. */
   readonly node?: string;
 }
 
 /**
- * A script of what happens around a fencing, and the trace of what it asks for. Steps:
- * `ask[:ACTION-ID[:TARGET]]`, `go` (advance), `+MS`, `begun` (the last sentence is in the log),
- * `reply:OUTCOME`, `ended:OUTCOME` (the last outcome is in the log), `drop` (the walk is over),
- * `reborn` (d has a new life), `abandon`, `idle`. Fencings are numbered from #1.
+ * Runs a script against one `DcFencing` and returns a trace of its effects. Steps:
+ * `ask[:ACTION-ID[:TARGET]]`, `go` (advance), `+MS`, `begun` (the last intent is committed),
+ * `reply:OUTCOME`, `ended:OUTCOME` (the last outcome is committed), `drop` (the transition ends),
+ * `reborn` (d reboots), `abandon`, `idle`. Fencings are numbered from #1.
  */
 function trace(
   script: string,
@@ -310,7 +310,7 @@ describe("after a failure", () => {
     },
   );
 
-  test("the gateways take turns, and after each round the pause doubles, from 500 ms to 30 s", () => {
+  test("gateways are tried in turn, and the pause doubles after each round, from 500 ms to 30 s", () => {
     const pauses = [500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000].flatMap((ms) => [ms, ms, ms]);
     const script = `ask go ${FAIL}${pauses.map((ms) => ` ask +${ms - 1} go +1 go ${FAIL}`).join("")}`;
     const output = trace(script).split(" | ");
@@ -353,12 +353,12 @@ describe("the gateway", () => {
 test.each([
   { name: "another one on which the device is started", on: ["a", "b"], want: "a b" },
   { name: "the same where there is no other", on: ["a"], want: "a a" },
-])("two that are fenced at once go through two gateways: $name", ({ on, want }) => {
+])("two simultaneous fencings prefer different gateways: $name", ({ on, want }) => {
   const output = trace("ask:1 ask:2:c go", { devices: device("pdu", "pcmk_host_list=c,d"), on });
   expect([...output.matchAll(/via (\w)/g)].map(([, gateway]) => gateway).join(" ")).toBe(want);
 });
 
-test("a device with a time of its own is waited for as long as that", () => {
+test("a device's own timeout extends the wait", () => {
   const devices = device("pdu", "pcmk_host_list=d pcmk_off_timeout=120s");
   const script = "ask go begun +132000 go +1 go";
   expect(trace(script, { devices })).toBe(
@@ -366,7 +366,7 @@ test("a device with a time of its own is waited for as long as that", () => {
   );
 });
 
-test("the request carries what the gateway must obey", () => {
+test("the request carries the authority, the target's boot id and the timeouts", () => {
   const fencing = new DcFencing();
   const context: DcFencingContext = {
     replica: known(PDU),

@@ -34,7 +34,7 @@ interface Fencing {
 
 interface Waiting {
   readonly target: NodeName;
-  /** As it is known now. */
+  /** The target's boot id when the fencing was requested. */
   readonly bootId: BootId | null;
   readonly action: FenceAction;
   readonly actionId: number;
@@ -43,8 +43,7 @@ interface Waiting {
 }
 
 /**
- * A fencing or unfencing is over; `actionId`: the action of the walk that waited for it, if one
- * did.
+ * The end of a fencing or unfencing. `actionId` is the transition action waiting for it, if any.
  */
 export interface FenceCompletion {
   readonly target: NodeName;
@@ -60,14 +59,14 @@ export class DcFencing {
   readonly #gateways = new GatewaySelection();
   #counter = 0;
 
-  /** A former DC began it, and its gateway may go on. */
+  /** Records a fencing that a previous DC started, since its gateway may still be working on it. */
   inherit(fencing: Pick<FenceRecord, "target" | "bootId" | "gateway">): void {
     this.#gateways.inherit(fencing);
   }
 
   /**
-   * Asks for a node to be fenced on behalf of an action of the walk. A fencing under way will do:
-   * the same node is never fenced twice at once.
+   * Requests a fencing for a transition action. Reuses one in progress for the same boot, so that a
+   * node is never fenced twice at once.
    */
   request(waiting: Waiting): void {
     const same = this.#fencings.find(
@@ -79,20 +78,18 @@ export class DcFencing {
     } else this.#waiting.push(waiting);
   }
 
-  /**
-   * The walk is over. What was not yet sentenced is given up; what is under way goes on by itself.
-   */
+  /** Call when the transition ends. Drops queued fencings; those in progress continue. */
   detach(): void {
     this.#waiting = [];
     for (const fencing of this.#fencings) fencing.actionId = null;
   }
 
-  /** Whether the power of this node is being switched off. */
+  /** True if a fencing of this node is in progress. */
   isFencing(node: NodeName): boolean {
     return this.#fencings.some(({ operation }) => operation.intent.target === node);
   }
 
-  /** Ids of the devices that the fencings under way are using. */
+  /** Ids of the devices that fencings in progress are using. */
   get devicesInUse(): ReadonlySet<string> {
     const devices = this.#fencings.flatMap(({ operation }) => operation.level.flat());
     return new Set(devices.map(({ id }) => id));
@@ -103,7 +100,7 @@ export class DcFencing {
     return this.#fencings.some(({ operation }) => operation.awaits(id));
   }
 
-  /** This node is not the DC any more. */
+  /** Call when this node stops being the DC. */
   abandon(): void {
     this.#waiting = [];
     this.#fencings = [];
@@ -114,7 +111,7 @@ export class DcFencing {
     return this.#fencings.length === 0 && this.#waiting.length === 0;
   }
 
-  /** Sentences what is due and times out what was not answered. */
+  /** Proposes the fence intents that are due, and times out unanswered requests. */
   advance(
     context: DcFencingContext,
     time: Time,
@@ -165,7 +162,7 @@ export class DcFencing {
     return fencing.operation.onReply(reply, { authority, target }, time);
   }
 
-  /** The outcome is in the log: now the walk may rest on it. */
+  /** Call when the outcome is committed. Only then may the transition rely on it. */
   onFenceEnded(
     command: Extract<Command, { kind: "fenceEnded" }>,
     time: Time,
@@ -208,7 +205,7 @@ export class DcFencing {
     if (candidates.length === 0)
       return disproved.size === 0
         ? noDeviceText(replica, waiting)
-        : `${[...disproved].join(", ")} confirmed that ${waiting.target} is off, which it is not; no other fence device can switch it`;
+        : `${[...disproved].join(", ")} wrongly reported ${waiting.target} as off, and no other fence device covers it`;
     const busy = this.#fencings.map(({ operation }) => operation.gateway);
     const gateways = plan.map((level) =>
       level.flatMap(
@@ -252,8 +249,8 @@ function noDeviceText(replica: Replica, waiting: Waiting): string {
 }
 
 /**
- * Devices that said of the target's present life that it is off, when it was not (decision D5):
- * they switch something else.
+ * Returns the devices that reported the target's current boot as off while it kept running. They
+ * must control some other machine (decision D5).
  */
 function disprovedDevices(replica: Replica, target: NodeName): ReadonlySet<string> {
   const bootId = replica.nodes.get(target)?.bootId ?? null;

@@ -16,7 +16,7 @@ import {
 
 const FIRST_PAUSE_MS = 10_000;
 const PAUSE_MS_MAX = 300_000;
-/** After so long without a failure, the next retry comes after the first pause again. */
+/** The backoff resets after this long without a failure. */
 const RESET_MS = 600_000;
 const SCAN_MS = 1_000;
 const FAIL_COUNT = /^fail-count-(.+)#[^#]*$/;

@@ -28,13 +28,13 @@ function fencing(delay: string | null, more: Partial<Action> = {}): Action {
   };
 }
 
-/** One DC, whose monotonic clock shows 500 when the node is lost. */
+/** A DC whose monotonic clock reads 500 when the node is lost. */
 class Harness {
   readonly delays = new FenceDelays();
   readonly output: DcEffect[] = [];
   record: NodeRecord = { ...newNodeRecord(), condition: "lost", sinceMs: LOST_AT_MS };
 
-  /** `wallMs` differs from what has passed where a clock is wrong. */
+  /** Returns the remaining delay. Pass `wallMs` to simulate a wrong wall clock. */
   wait(passedMs: number, action = fencing("15"), wallMs = LOST_AT_MS + passedMs): number {
     const replica = { nodes: new Map([["b", this.record]]) };
     const time = { nowMs: 500 + passedMs, wallMs };
@@ -46,7 +46,7 @@ class Harness {
   }
 }
 
-test("a loss is waited for once, however often the decision is made again, and told once", () => {
+test("the delay runs and is logged once per loss, however often the scheduler runs", () => {
   const harness = new Harness();
   expect([0, 6_000, 14_999, 15_000, 40_000].map((ms) => harness.wait(ms))).toEqual([
     15_000, 9_000, 1, 0, 0,
@@ -54,7 +54,7 @@ test("a loss is waited for once, however often the decision is made again, and t
   expect(harness.output).toMatchObject([{ kind: "log", fields: { node: "b", waitMs: 15_000 } }]);
 });
 
-test("the next loss of the same node has a wait of its own", () => {
+test("a later loss of the same node gets its own delay", () => {
   const harness = new Harness();
   harness.wait(0);
   harness.record = { ...harness.record, sinceMs: LOST_AT_MS + 20_000 };
@@ -62,7 +62,7 @@ test("the next loss of the same node has a wait of its own", () => {
 });
 
 describe("a new DC", () => {
-  test("goes on with the wait", () => expect(new Harness().wait(6_000)).toBe(9_000));
+  test("continues the delay", () => expect(new Harness().wait(6_000)).toBe(9_000));
 
   test.each([
     { name: "an hour behind", skewMs: -3_600_000, want: [15_000, 0] },

@@ -1,9 +1,10 @@
 /**
- * `priority-fencing-delay`: a lost node that ran what matters most is fenced only after this time.
- * The scheduler says of which node that holds. The DC waits before the sentence, so a node that is
- * heard again by then goes on as before; the time budget of the fencing begins after the wait, and
- * so do the delays of its device. A loss is waited for once, however often the decision is made
- * anew; a new DC goes on with the wait. What somebody asked for is done at once.
+ * Implements `priority-fencing-delay`: a lost node that ran the highest-priority resources is
+ * fenced only after a delay. The scheduler marks the affected actions.
+ *
+ * The DC waits before it commits the fence intent, so a node that returns in time continues as
+ * before. Fencing timeouts and device delays start after the wait. The delay runs once per loss,
+ * across scheduler runs and DC changes. Manually requested fencing is not delayed.
  */
 import type { MonotonicMs, NodeName, Time, WallMs } from "@quorate/core";
 import type { Action } from "@quorate/transition";
@@ -11,7 +12,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { Replica } from "@quorate/replica";
 
 interface Wait {
-  /** Names the loss. */
+  /** Identifies the loss. */
   readonly lostAtMs: WallMs;
   readonly dueAtMs: MonotonicMs;
 }
@@ -25,12 +26,12 @@ interface DelayContext {
 export class FenceDelays {
   readonly #waits = new Map<NodeName, Wait>();
 
-  /** How long a fencing has still to wait; 0: it may begin. */
+  /** Returns the remaining delay of a fence action in ms, or 0 if it may start. */
   before({ kind, node, meta }: Action, { replica, time, emit }: DelayContext): number {
     const delayMs = 1_000 * Number(meta["priority_fencing_delay"] ?? "0");
     if (kind !== "fence" || node === null || !(delayMs > 0)) return 0;
     const record = replica.nodes.get(node);
-    // Sentenced before: the wait is over
+    // No delay once a fence intent exists, or if the fencing was requested manually
     if (record?.condition !== "lost" || record.order !== undefined) return 0;
     const lostAtMs = record.sinceMs;
     let wait = this.#waits.get(node);
@@ -38,13 +39,13 @@ export class FenceDelays {
       const leftMs = Math.max(0, Math.min(delayMs, lostAtMs + delayMs - time.wallMs));
       wait = { lostAtMs, dueAtMs: time.nowMs + leftMs };
       this.#waits.set(node, wait);
-      const message = "the fencing of a node waits for priority-fencing-delay";
+      const message = "delaying fencing because of priority-fencing-delay";
       emit({ kind: "log", level: "warn", message, fields: { node, waitMs: leftMs } });
     }
     return Math.max(0, wait.dueAtMs - time.nowMs);
   }
 
-  /** This node leads no more. */
+  /** Call when this node stops being the DC. */
   forget(): void {
     this.#waits.clear();
   }

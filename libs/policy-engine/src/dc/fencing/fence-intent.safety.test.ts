@@ -1,6 +1,6 @@
 /**
- * What a sentence means for ever, whatever order views, outcomes and administrators come in
- * (decision D5, invariant 3).
+ * A fence intent is permanent for its boot, in whatever order views, outcomes and manual
+ * confirmations arrive (decision D5, invariant 3).
  */
 import { attribute, parseCib } from "@quorate/cib";
 import { Prng } from "@quorate/core";
@@ -39,7 +39,7 @@ const START_OF_FS: OperationResult = {
 };
 const A = { node: "a", bootId: "a1" };
 
-/** `b1`: node b is a member in its first life and runs fs. */
+/** Node b is a member with boot id b1, and runs fs. */
 function withMember(): Replica {
   const text = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources><primitive id="fs" class="ocf" provider="heartbeat" type="Filesystem"/></resources><constraints/></configuration><status/></cib>`;
   const parsed = parseCib(text);
@@ -151,9 +151,8 @@ test.each([
   },
 ])("$name", ({ commands, want }) => expect(standing(apply(withMember(), ...commands))).toBe(want));
 
-// Goal: a sentenced life is a member of nothing, in whatever order entries come.
 test.each(Array.from({ length: 100 }, (_, seed) => seed))(
-  "no order of entries makes a sentenced life a member, seed %i",
+  "no order of entries readmits a boot with a fence intent, seed %i",
   (seed) => {
     const prng = new Prng(seed);
     const replica = withMember();

@@ -1,9 +1,10 @@
 /**
- * One fencing of one node, as a state machine:
+ * The state machine for one fencing of one node:
  *
- *     committingIntent -> awaitingGateway -> awaitingWatchdog -> committingResult
- *                          (once for each     (only if it is
- *                           request)           the plan's last level)
+ * 1. `committingIntent`
+ * 2. `awaitingGateway`, once for each request
+ * 3. `awaitingWatchdog`, only if the watchdog is the plan's last level
+ * 4. `committingResult`
  *
  * No device is touched before the intent is committed. Only `committingResult` carries an outcome,
  * and a timeout makes it `unknown`, never `succeeded`.
@@ -33,7 +34,7 @@ export interface DcFencingContext {
   readonly node: NodeName;
   /** The nodes of the view. Each can act as a gateway. */
   readonly members: readonly NodeName[];
-  /** When each node's last heartbeat arrived. Default: none did. */
+  /** When each node's last heartbeat arrived. By default, no heartbeats are known. */
   readonly heartbeats?: LastHeartbeats;
 }
 
@@ -170,7 +171,11 @@ export class FenceOperation {
 
   #resultOf({ outcome, powered, device, detail }: FenceReply): StepResult {
     if (this.#position.step === "verify" && outcome === "succeeded" && powered !== false)
-      return { outcome: "failed", device, detail: `${device ?? "a device"} has power again` };
+      return {
+        outcome: "failed",
+        device,
+        detail: `${device ?? "a device"} reports that the power is on again`,
+      };
     return { outcome: outcome === "refused" ? "failed" : outcome, device, detail };
   }
 
@@ -179,7 +184,7 @@ export class FenceOperation {
     const { target } = this.intent;
     const gateway = this.#selection.choose({ ...context, target, devices: this.#part, busy: [] });
     if (gateway === null) return [];
-    this.#details.push(`${this.gateway}, which was asked, is lost`);
+    this.#details.push(`the gateway node ${this.gateway} was lost`);
     this.#gateways[this.#position.level]![this.#position.part] = gateway;
     return this.#sendNext(committed, this.#position, time);
   }
@@ -263,7 +268,7 @@ export class FenceOperation {
   }
 
   #endAfterReboot(time: Time): DcEffect {
-    this.#details.push(`${this.intent.target} has restarted meanwhile`);
+    this.#details.push(`${this.intent.target} has rebooted in the meantime`);
     return this.#end(this.#failure, null, time);
   }
 

@@ -5,8 +5,8 @@ import { FencedNodeMonitor } from "./fenced-node-monitor.ts";
 import { type NodeRecord, createReplica } from "@quorate/replica";
 
 /**
- * Reports on d, which is fenced in life d1, from the moment of that on: `AT:STATE:SILENT[:BOOT-ID]`
- * in ms. Whether it is known to live, after each.
+ * Feeds reports about node d, fenced in boot d1, as `AT:STATE:SILENT[:BOOT-ID]` with times in ms.
+ * Returns after each report whether d counts as running.
  */
 function seen(script: string, record: Partial<NodeRecord> = {}): string {
   const replica = createReplica(["a", "d"], emptyCib());

@@ -1,8 +1,7 @@
 /**
- * Finds out that a node which was confirmed off goes on living: its fence device switched something
- * else (decision D5). What was heard of it just before it went off must not count, however late a
- * report comes and however long the dead time is: it counts when beats of the sentenced life go on
- * arriving.
+ * Detects a node that keeps running after it was confirmed off, which means that its fence device
+ * controls another machine (decision D5). Heartbeats from just before the power-off must not count,
+ * however late they are reported, so the fenced boot must keep sending them for a while.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -11,16 +10,16 @@ import { type Replica, hasFenceIntent } from "@quorate/replica";
 const STILL_RUNNING_MS = 3_000;
 
 export class FencedNodeMonitor {
-  /** When the node was first heard since it is fenced. */
+  /** When each node's first heartbeat after its fencing arrived. */
   readonly #firstHeartbeatMs = new Map<NodeName, MonotonicMs>();
   readonly #contradicted = new Set<NodeName>();
 
-  /** Nodes that are fenced by the log, and live. */
+  /** Nodes that the log records as fenced but that are still running. */
   get contradicted(): ReadonlySet<NodeName> {
     return this.#contradicted;
   }
 
-  /** `nowMs`: when the report came. */
+  /** `nowMs` is the time at which the report arrived. */
   onReport(report: MembershipReport, replica: Replica, nowMs: MonotonicMs): void {
     for (const { node, bootId, state, links } of report.peers) {
       const heartbeatAtMs =

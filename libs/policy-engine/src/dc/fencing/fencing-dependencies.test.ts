@@ -1,4 +1,4 @@
-/** Recovery that waits for one fencing, and not for all. */
+/** A start waits only for the fencings that it depends on. */
 import { parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
@@ -77,7 +77,7 @@ function waits(replica: Replica): string {
     .join(" ");
 }
 
-test("what ran on one lost node does not wait for the fencing of another", () => {
+test("a resource from one lost node does not wait for the fencing of another", () => {
   expect(waits(lostTwo())).toBe("free<n2,n3 n2< n3< r2<n2 r3<n3");
 });
 
@@ -86,12 +86,12 @@ test("fencings wait for each other when concurrent-fencing is off", () => {
   expect(waits(lostTwo({ option }))).toBe("free<n2,n3 n2< n3<n2 r2<n2 r3<n3");
 });
 
-test("what can migrate may live on both", () => {
+test("a resource that can migrate waits for both fencings", () => {
   const meta = `<meta_attributes id="ID-m"><nvpair id="ID-n" name="allow-migrate" value="true"/></meta_attributes>`;
   expect(waits(lostTwo({ meta }))).toBe("free<n2,n3 n2< n3< r2<n2,n3 r3<n2,n3");
 });
 
-test("a stop that is in the log ends the certainty: a start may have been ordered since", () => {
+test("after a committed stop, the resource may have been started on the lost node", () => {
   const replica = lostTwo();
   expect(replica.nodes.get("n2")?.absent).toEqual(["r3"]);
   const stopped = createReplica(NODES, replica.cib);

@@ -1,12 +1,12 @@
 /**
- * Fencings that an action need not wait for. As in Pacemaker, the scheduler lets every start wait
- * for every fencing, and by default one fencing for the next: a fence device that hangs for one
- * node would hold up the recovery of all others.
+ * Removes unnecessary dependencies on fencing. As in Pacemaker, the scheduler orders every start
+ * after every fencing, and by default runs fencings one at a time. A device that hangs for one node
+ * would then block the recovery of all others.
  *
- * A start may go on without a fencing when its resource cannot be active on that node. That is
- * certain when the log showed the resource active on another one at the moment the node was lost:
- * no DC ever starts a resource before the log has its stop, and nobody commands a node that is out
- * of the view. What can migrate is left out, since it lives in two places while it does.
+ * A start need not wait for a node's fencing if its resource cannot be active on that node. That is
+ * certain if the log showed the resource active elsewhere when the node was lost: no DC starts a
+ * resource before its stop is committed, and no DC commands a node outside the view. Resources that
+ * can migrate are excluded, because they run on two nodes during a migration.
  */
 import { clusterOption, parseBoolean } from "@quorate/cib";
 import type { Action, Graph } from "@quorate/transition";
@@ -16,7 +16,7 @@ const STARTING: ReadonlySet<string> = new Set(["start", "promote"]);
 
 export function withoutNeedlessFencing(graph: Graph, replica: Replica): Graph {
   if (!graph.actions.some(({ kind }) => kind === "fence")) return graph;
-  // Not by default, as in Pacemaker 2.1: only where somebody wrote it
+  // Serialise fencings only if the option is explicitly false, unlike the default of Pacemaker 2.1
   const oneByOne = parseBoolean(clusterOption(replica.cib, "concurrent-fencing")) === false;
   const isNeedless = (action: Action, fence: Action): boolean => {
     if (fence.kind !== "fence" || fence.task === "on" || fence.node === null) return false;

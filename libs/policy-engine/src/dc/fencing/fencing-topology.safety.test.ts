@@ -1,6 +1,6 @@
 /**
- * A node is off when everything that feeds it is: what a fencing is made of, and which devices are
- * not believed any more (decision D5).
+ * A node is off only when all its power supplies are. Tests the requests of a fencing, and the
+ * distrust of devices that reported wrongly (decision D5).
  */
 import { parseCib } from "@quorate/cib";
 import type { FenceAction } from "@quorate/fencing-gateway";
@@ -20,8 +20,8 @@ const BOTH = `<fencing-level id="f1" target="d" index="1" devices="left,right"/>
 const THEN_IPMI = `${BOTH}<fencing-level id="f2" target="d" index="2" devices="ipmi"/>`;
 
 /**
- * Devices left, right and ipmi can each switch d, which is lost in life d1. `fabric`: the one that
- * cuts off its storage only.
+ * Devices left, right and ipmi all cover d, whose boot d1 is lost. `fabric` names the device that
+ * only cuts off storage.
  */
 function known(topology: string, fabric = ""): Replica {
   const provides = (id: string): string =>
@@ -59,9 +59,9 @@ function known(topology: string, fabric = ""): Replica {
 }
 
 /**
- * Fences d; the gateway answers each request with the next of `answers` (`late`: never; `=off`,
- * `=on`: what the status says; `reborn`: it succeeds when d has restarted). The requests, and
- * what is recorded.
+ * Fences d and returns the requests and the recorded outcome. The gateway takes its replies from
+ * `answers`: `late` never replies, `=off` and `=on` are status results, and `reborn` succeeds after
+ * d has rebooted.
  */
 function fencing(replica: Replica, answers: string, action: FenceAction = "off"): string {
   const fencing = new DcFencing();
@@ -226,13 +226,13 @@ test.each<{ name: string; topology: string; answers: string; action?: FenceActio
   expect(fencing(known(topology), answers, action)).toBe(want),
 );
 
-test("after a reboot nobody lets the node in to its storage again but the unfencing", () => {
+test("a reboot does not switch a storage device back on; only unfencing does", () => {
   const off = "off left 80000 | off right 80000 | status left 60000";
   const want = `${off} | on right 80000 | succeeded by left,right`;
   expect(fencing(known(BOTH, "left"), "succeeded succeeded =off", "reboot")).toBe(want);
 });
 
-/** The device runs there. */
+/** Marks the device as started on the node. */
 function startOn(replica: Replica, device: string, node: string): void {
   const state = `<node_state id="${node}" uname="${node}"><lrm id="${node}"><lrm_resources><lrm_resource id="${device}" class="stonith" type="fence_x"><lrm_rsc_op id="${device}_last_0" operation="start" call-id="1" rc-code="0" interval="0"/></lrm_resource></lrm_resources></lrm></node_state>`;
   const parsed = parseCib(
@@ -244,7 +244,7 @@ function startOn(replica: Replica, device: string, node: string): void {
   replica.nodes.set(node, { ...replica.nodes.get("a")!, bootId: `${node}1` });
 }
 
-/** d was fenced by these devices, and is declared lost because it is still heard. */
+/** d was fenced by these devices, then declared lost because it still sends heartbeats. */
 function contradicted(topology: string, devices: string): Replica {
   const replica = known(topology);
   const apply = (command: Parameters<typeof applyCommand>[2]): readonly string[] =>
@@ -296,26 +296,26 @@ test.each([
     want: "off ipmi 80000 | succeeded by ipmi",
   },
 ])(
-  "a node that lives after its fencing succeeded is fenced again $name",
+  "a node that keeps running after a successful fencing is fenced again $name",
   ({ topology, devices, want }) =>
     expect(fencing(contradicted(topology, devices), "succeeded")).toBe(want),
 );
 
-test("when nobody else can switch it, it stays unfenced, and why is said", () => {
+test("the node stays unfenced if no trusted device is left, and the reason is logged", () => {
   expect(fencing(contradicted(BOTH, "left,right"), "succeeded")).toBe(
-    "left, right confirmed that d is off, which it is not; no other fence device can switch it",
+    "left, right wrongly reported d as off, and no other fence device covers it",
   );
 });
 
-test("its next life is fenced by all of them again", () => {
+test("all devices are trusted again for the node's next boot", () => {
   const replica = contradicted("", "left");
   replica.nodes.set("d", { ...replica.nodes.get("d")!, bootId: "d2" });
   expect(fencing(replica, "succeeded")).toBe("off left/right/ipmi 240000 | succeeded by left");
 });
 
 /**
- * Fences d by two supplies, of which each device is started on one node. Who is asked for what;
- * `lost` dies when it is.
+ * d has two power supplies, and each device runs on one node. The gateway `lost` dies when it is
+ * used.
  */
 test.each([
   {
@@ -383,11 +383,11 @@ test.each([
   expect(steps.join(" | ")).toBe(want);
 });
 
-/** A former DC began it through c, and that gateway may go on. */
+/** A previous DC started the fencing through c, which may still be working on it. */
 test.each([
   { name: "the same life", bootId: "d1", want: "c" },
   { name: "the next life", bootId: "d0", want: "a" },
-])("the next DC asks the gateway that is at work on $name", ({ bootId, want }) => {
+])("the next DC chooses the gateway for a fencing inherited for $name", ({ bootId, want }) => {
   const fencing = new DcFencing();
   fencing.inherit({ target: "d", bootId, gateway: "c" });
   fencing.request({

@@ -1,7 +1,7 @@
 /**
- * Holds back an order to cut power until its gateway has answered a probe. An order that waited for
- * a paused gateway would be carried out after the target was fenced by another one and has rejoined.
- * Source: decision D14.
+ * Holds back a power-off request until its gateway has answered a probe. A request queued at a
+ * paused gateway could otherwise run after the target was fenced through another gateway and has
+ * rejoined. Source: decision D14.
  */
 import type { Authority } from "@quorate/core";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
@@ -11,7 +11,7 @@ type Order = Extract<DcEffect, { readonly kind: "fenceRequest" }>;
 
 export type ProbeOutcome =
   | { readonly kind: "answered"; readonly order: Order }
-  /** `reply` stands for the answer to the order, which was never sent. */
+  /** `reply` is a synthetic failure for the held request, which was never sent. */
   | { readonly kind: "silent"; readonly reply: FenceReply };
 
 const PROBE_TIMEOUT_MS = 4_000;
@@ -34,7 +34,7 @@ export class GatewayProbes {
     return { ...order, request };
   }
 
-  /** Null if the reply is not that of a probe. */
+  /** Returns null if the reply does not belong to a probe. */
   onReply(reply: FenceReply): ProbeOutcome | null {
     const order = this.#held.get(reply.fenceId);
     if (order === undefined) return null;

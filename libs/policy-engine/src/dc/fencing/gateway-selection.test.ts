@@ -1,4 +1,4 @@
-/** Through which node a device is commanded after it came to nothing through others. */
+/** The choice of gateway after a device has failed through other gateways. */
 import { parseCib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { FenceDevice } from "@quorate/fencing-gateway";
@@ -20,7 +20,7 @@ const replica = replicaWith();
 const devices = [{ id: "pdu" }] as unknown as readonly FenceDevice[];
 const target = "d" as NodeName;
 
-test("nobody is asked again before all others, in whatever order they stand meanwhile", () => {
+test("every gateway is tried before any is retried, even if the member order changes", () => {
   const gateways = new GatewaySelection();
   const asked = ["abc", "bac", "cba", "cab"].map((order) => {
     const members = order.split("") as NodeName[];

@@ -1,7 +1,7 @@
 /**
- * Which node's fencing-gateway commands a device. Not every node has a way to every device, so each
- * request of a fencing has its own: a node where the device is started, else one where it may run,
- * else any.
+ * Chooses the node whose fencing-gateway drives a device. Not every node can reach every device, so
+ * each request is routed separately: to a node where the device is started, else to one where it
+ * may run, else to any member.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import { type FenceDevice, nodesAllowedFor } from "@quorate/fencing-gateway";
@@ -10,12 +10,12 @@ import { type FenceRecord, type Replica, isStartedOn } from "@quorate/replica";
 export interface GatewayQuery {
   readonly replica: Replica;
   readonly target: NodeName;
-  /** Any one of them will do. */
+  /** Alternatives: any one of these devices is enough. */
   readonly devices: readonly FenceDevice[];
-  /** This node: nothing need travel to it. */
+  /** The DC's own node, which is preferred because it needs no network hop. */
   readonly node: NodeName;
   readonly members: readonly NodeName[];
-  /** Gateways at work: a device gets one command after the other, and the one before may hang. */
+  /** Gateways that are already fencing. They are avoided, because an earlier command may hang. */
   readonly busy: readonly NodeName[];
 }
 
@@ -24,15 +24,14 @@ const FAILURES_MAX = 256;
 
 export class GatewaySelection {
   /**
-   * By target and devices: through which nodes it came to nothing, once for each time. All others
-   * have their turn before one of them is asked again; where devices are started may change
-   * meanwhile.
+   * The gateway of each failed attempt, by target and devices. Every other gateway is tried before
+   * one is retried, even if the devices move in the meantime.
    */
   readonly #failures = new Map<NodeName, Map<string, readonly NodeName[]>>();
-  /** Fencings that a former DC began. Its gateways may still work on them. */
+  /** Fencings that a previous DC started. Their gateways may still be working on them. */
   readonly #inherited = new Map<NodeName, { bootId: BootId | null; gateway: NodeName }>();
 
-  /** Null: no node is left but the target. */
+  /** Returns null if the target is the only member left. */
   choose({ replica, target, devices, node, members, busy }: GatewayQuery): NodeName | null {
     const able = members.filter((member) => member !== target);
     const ready = able.filter((one) => devices.some(({ id }) => isStartedOn(replica, id, one)));
@@ -60,7 +59,7 @@ export class GatewaySelection {
     this.#inherited.delete(target);
   }
 
-  /** The gateway that has it takes it on, so that no outlet is commanded by two at once. */
+  /** Keeps an in-flight fencing on its current gateway, so two gateways never drive one outlet. */
   inherit({ target, bootId, gateway }: Pick<FenceRecord, "target" | "bootId" | "gateway">): void {
     this.#inherited.set(target, { bootId, gateway });
   }

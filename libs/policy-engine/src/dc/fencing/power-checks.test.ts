@@ -66,7 +66,7 @@ test("a node with two supplies is off when both are, or when another level says 
   expect(second.answer(second.due(0)[2]!, false)).toBe("bmc");
 });
 
-test("checks of one silence get rarer", () => {
+test("checks become less frequent while a node stays silent", () => {
   const { due, answer } = bench();
   const times: number[] = [];
   for (let nowMs = 0; nowMs < 40_000; nowMs += 50) {
@@ -90,7 +90,7 @@ test("a node that keeps falling silent is checked twelve times a minute at most"
   expect(count).toBe(12);
 });
 
-test("the answer about an earlier silence is ignored", () => {
+test("a reply that belongs to an earlier silence is ignored", () => {
   const { due, answer } = bench();
   const [old] = due(0);
   due(5_000, { episode: 2 });
@@ -102,7 +102,7 @@ test("a check ends before the wait does", () => {
   expect(bench().due(0, { leftMs: 100 })).toEqual([]);
 });
 
-test("a device that a fencing needs is not asked, and a check under way is cancelled once", () => {
+test("a device in use for fencing is not checked, and a running check is cancelled once", () => {
   expect(bench().due(0, { inUse: ["pdu"] })).toEqual([]);
   const { due } = bench();
   due(0);
@@ -110,13 +110,13 @@ test("a device that a fencing needs is not asked, and a check under way is cance
   expect(due(20, { inUse: ["pdu"] })).toEqual([]);
 });
 
-test("nothing is asked without fencing, or of a device whose status is not about the node", () => {
+test("no check runs if fencing is disabled or the device cannot report the node's power", () => {
   const options = '<nvpair id="s" name="stonith-enabled" value="false"/>';
   expect(bench({ options }).due(0)).toEqual([]);
   expect(bench({ devices: device("ssh", "external/ssh") }).due(0)).toEqual([]);
 });
 
-test("a check that gave way to a fencing is repeated soon, but not at once", () => {
+test("a check that yielded to a fencing is retried after a short pause", () => {
   const { due, answer } = bench();
   answer(due(0)[0]!, null, 0, "refused");
   expect([due(100).length, due(300).length]).toEqual([0, 1]);

@@ -20,9 +20,9 @@ import { GatewaySelection } from "./gateway-selection.ts";
 
 /** Pauses between the checks of one device in one silence; the last one repeats. */
 const PAUSES_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, 10_000];
-/** For one node and device, also when the node keeps falling silent. Cloud APIs have rate limits. */
+/** The limit per node and device, across repeated silences. Cloud APIs have rate limits. */
 const CHECKS_PER_MINUTE_MAX = 12;
-/** After a check that gave way to a fencing. */
+/** The pause after a check that the gateway refused in favour of a fencing. */
 const REFUSED_PAUSE_MS = 300;
 const MINUTE_MS = 60_000;
 const TIMEOUT_MS_MAX = 20_000;
@@ -38,7 +38,7 @@ export interface PowerCheckContext {
   readonly devicesInUse: ReadonlySet<string>;
 }
 
-/** One request of a fencing level: any one of its devices answers for it. */
+/** One power supply of a node. Any one of its devices can report its status. */
 interface Supply {
   readonly devices: readonly FenceDevice[];
   /** Names the node and the devices. */
@@ -50,7 +50,7 @@ interface Supply {
   offBy: string | null;
 }
 
-/** By supply: when it was checked during the last minute. It outlives a leadership. */
+/** The times of each supply's checks in the last minute. Kept across leadership terms. */
 export type RecentChecks = Map<string, readonly MonotonicMs[]>;
 
 interface Watch {
@@ -165,7 +165,7 @@ export class PowerChecks {
   ): readonly DcEffect[] {
     const { authority, members } = context;
     const { devices, key, pending, dueAtMs } = supply;
-    // The answer of a gateway that has become unresponsive itself is not waited for
+    // Do not wait for a gateway that has itself become unresponsive
     const isAwaited = pending !== null && members.includes(pending.gateway);
     if (isAwaited || nowMs < dueAtMs || leftMs < TIMEOUT_MS_MIN) return [];
     const recent = (this.#checkedAtMs.get(key) ?? []).filter((atMs) => nowMs - atMs <= MINUTE_MS);
@@ -185,7 +185,7 @@ export class PowerChecks {
       target,
       targetBootId: replica.nodes.get(target)?.bootId ?? null,
       devices,
-      // It ends before the fencing begins, also on a gateway of a version that cannot abort it
+      // Time out before fencing begins, because older gateways cannot abort a check
       timeoutMs: Math.floor(Math.min(leftMs, TIMEOUT_MS_MAX)),
       isAdvisory: true,
     };

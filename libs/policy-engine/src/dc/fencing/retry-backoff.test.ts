@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { RetryBackoff } from "./retry-backoff.ts";
 
-/** Pauses after failures that follow each other at once. */
+/** Returns the pause after each of a series of immediate failures. */
 function pauses(turns: number, failures: number): readonly number[] {
   const retry = new RetryBackoff(16_000);
   let nowMs = 0;
@@ -17,6 +17,6 @@ test("each pause is twice as long as the one before, up to the longest", () => {
   expect(pauses(1, 7)).toEqual([500, 1_000, 2_000, 4_000, 8_000, 16_000, 16_000]);
 });
 
-test("pauses grow only when every gateway had its turn", () => {
+test("pauses grow only after every gateway has been tried", () => {
   expect(pauses(3, 7)).toEqual([500, 500, 500, 1_000, 1_000, 1_000, 2_000]);
 });

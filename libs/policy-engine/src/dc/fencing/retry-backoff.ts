@@ -1,6 +1,6 @@
 /**
- * Pauses before what failed for a node is tried again: each is twice as long as the one before.
- * Where several can try, they grow only when all of them had their turn.
+ * Exponential backoff per node. If several gateways can be tried, the pause doubles only after a
+ * full round of them.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 
@@ -19,7 +19,7 @@ export class RetryBackoff {
     this.#longestMs = longestMs;
   }
 
-  /** Failures in a row. */
+  /** Returns the number of consecutive failures. */
   count(node: NodeName): number {
     return this.#streaks.get(node)?.count ?? 0;
   }

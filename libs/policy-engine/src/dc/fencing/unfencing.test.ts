@@ -13,7 +13,7 @@ import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { Unfencing, type UnfencingContext } from "./unfencing.ts";
 
-/** After the command, until the status must say so. */
+/** The time allowed after the command for the status to confirm it. */
 const CONFIRM_MS = 20_000;
 const TIMEOUT_MS = 20_000;
 const BOTH = "scsi:fence_scsi:111,fabric:0:fence_brocade:222,";
@@ -24,7 +24,7 @@ function device(id: string, hosts: string): string {
   return `<primitive id="${id}" class="stonith" type="fence_x">${set}</primitive>`;
 }
 
-/** a and b are members; scsi and fabric feed both, pdu feeds b only. */
+/** a and b are members. scsi and fabric cover both, and pdu covers only b. */
 function known(): Replica {
   const devices = device("scsi", "a b") + device("fabric", "a b") + device("pdu", "b");
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
@@ -57,7 +57,7 @@ function letIn(digests: string | null): Action {
   };
 }
 
-/** One DC whose log takes everything at once, and what it asks for and hears. */
+/** A DC whose proposals commit at once. It records requests and completions. */
 class Harness {
   readonly replica = known();
   readonly unfencing = new Unfencing();
@@ -129,7 +129,7 @@ class Harness {
   }
 }
 
-test("each device lets the node in at the node itself; then it is recorded, and only then done", () => {
+test("each device is driven from the target node, and the action completes after the commit", () => {
   const harness = new Harness();
   harness.ask();
   harness.answer("succeeded");
@@ -145,13 +145,13 @@ test("each device lets the node in at the node itself; then it is recorded, and 
   expect(harness.attributes).toEqual({ ...digests, "#node-unfenced": "5000" });
 });
 
-test("where no device provides it, any that can switch the node will do", () => {
+test("if no device provides unfencing, any device that covers the node is used", () => {
   const harness = new Harness();
   harness.ask(null);
   expect(harness.output).toEqual(["on b by scsi/fabric/pdu at b"]);
 });
 
-describe("what is not confirmed is no success", () => {
+describe("an unconfirmed unfencing fails", () => {
   test.each(["failed", "unknown", "refused"] as const)("%s by the second device", (outcome) => {
     const harness = new Harness();
     harness.ask();
@@ -161,7 +161,7 @@ describe("what is not confirmed is no success", () => {
     expect(harness.attributes).toEqual({});
   });
 
-  test("no answer in time, and one that comes afterwards", () => {
+  test("on a timeout, even if a reply arrives later", () => {
     const harness = new Harness();
     harness.ask("scsi:fence_scsi:111,");
     harness.pass(TIMEOUT_MS + CONFIRM_MS + 2_000);
@@ -172,14 +172,14 @@ describe("what is not confirmed is no success", () => {
     expect(harness.attributes).toEqual({});
   });
 
-  test("no device that provides it can switch the node", () => {
+  test("if no device that provides unfencing covers the node", () => {
     const harness = new Harness();
     harness.ask("other:fence_scsi:111,");
     expect(harness.output).toEqual(["fencing.unfencing-failed", "failed 4"]);
   });
 });
 
-test("it is tried again after a growing pause, and told once", () => {
+test("a failure is retried with backoff and raises one event", () => {
   const harness = new Harness();
   const begun: number[] = [];
   for (let round = 0; round < 8; round += 1) {
@@ -201,7 +201,7 @@ test.each<{ name: string; change: (harness: Harness) => void }>([
     change: ({ replica }) =>
       void replica.nodes.set("b", { ...replica.nodes.get("b")!, bootId: "b2" }),
   },
-])("a node that is $name was not let in, whatever it answers", ({ change }) => {
+])("a node that is $name does not count as unfenced, whatever it replies", ({ change }) => {
   const harness = new Harness();
   harness.ask("scsi:fence_scsi:111,");
   change(harness);
@@ -211,7 +211,7 @@ test.each<{ name: string; change: (harness: Harness) => void }>([
   expect(harness.attributes).toEqual({});
 });
 
-test("a walk that ends leaves what is under way to the next one, if it wants the same", () => {
+test("the next transition adopts a running unfencing with the same parameters", () => {
   const harness = new Harness();
   harness.ask("scsi:fence_scsi:111,");
   harness.unfencing.detach();
@@ -227,7 +227,7 @@ test("a walk that ends leaves what is under way to the next one, if it wants the
   ]);
 });
 
-test("nobody is let in who is being switched off", () => {
+test("a node is not unfenced while it is being fenced", () => {
   const harness = new Harness();
   harness.isFencing = true;
   harness.ask();

@@ -1,14 +1,13 @@
 /**
- * Unfencing, as the DC drives it: fence devices that cut a node off from something else than its
- * power (a SCSI reservation, a port of a switch) let it in again by `on`, before anything starts
- * there that requires it. The scheduler says when, and with which devices; each of them must
+ * Drives unfencing on the DC. Devices that cut off something other than power, such as a SCSI
+ * reservation or a switch port, must readmit a node with `on` before resources that require
+ * unfencing start there. The scheduler decides when and with which devices, and each device must
  * confirm.
  *
- * It is asked of the node's own fencing-gateway: such a device may register the machine on which
- * its agent runs. What was done stands in the node's transient attributes, as in Pacemaker, and
- * goes with them when the node is fenced or restarts. One `on` that comes late does no harm: until
- * it is confirmed nothing that requires it runs there, and a node that was lost is never admitted
- * again in the life that was fenced.
+ * The request goes to the target's own fencing-gateway, because such a device may register the
+ * machine on which its agent runs. As in Pacemaker, the result is stored in transient attributes,
+ * which are cleared when the node is fenced or reboots. A late `on` is harmless: dependent
+ * resources do not start until it is confirmed, and a fenced boot is never readmitted.
  */
 import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
@@ -34,31 +33,33 @@ export interface UnfencingContext {
   readonly replica: Replica;
   readonly authority: Authority;
   readonly members: readonly NodeName[];
-  /** Begins the ids of what this DC proposes. */
+  /** The prefix of the request ids that this DC proposes. */
   readonly name: string;
-  /** Whether the power of the node is being switched off. */
+  /** True if a fencing of the node is in progress. */
   readonly isFencing: (node: NodeName) => boolean;
 }
 
-/** What one `on` is for. */
+/** One requested unfencing. */
 interface Order {
   readonly target: NodeName;
   readonly bootId: BootId | null;
-  /** Of the walk that waits for it; null: none does any more. */
+  /** The transition action that waits for this unfencing, or null if none does. */
   actionId: number | null;
   /** `stonith-timeout`. */
   readonly deviceTimeoutMs: number;
-  /** Node attributes that say with which parameters of the devices it was done. */
+  /** Node attributes that record the device parameters used. */
   readonly digests: Readonly<Record<string, string>>;
 }
 
 interface RunningOrder extends Order {
   readonly id: string;
   readonly devices: FenceLevel;
-  /** Which part of them is asked now. */
+  /** The index in `devices` of the current request. */
   at: number;
   deadlineMs: MonotonicMs;
-  /** Changes that are on their way into the log; null while devices are asked. */
+  /**
+   * Request ids of the attribute changes awaiting commit. Null until all devices have confirmed.
+   */
   notes: Set<string> | null;
 }
 
@@ -75,7 +76,7 @@ export class Unfencing {
   readonly #backoff = new RetryBackoff(PAUSE_MAX_MS);
   #counter = 0;
 
-  /** One under way for the same life and the same devices will do. */
+  /** Reuses an unfencing in progress for the same boot and the same devices. */
   request({ id, node, timeoutMs, meta }: Action, replica: Replica): void {
     const target = node!;
     const bootId = replica.nodes.get(target)?.bootId ?? null;
@@ -86,19 +87,19 @@ export class Unfencing {
     else this.#orders.push(order);
   }
 
-  /** The walk is over: what was not begun is given up, what is under way goes on by itself. */
+  /** Call when the transition ends. Drops queued unfencings; those in progress continue. */
   detach(): void {
     this.#orders = [];
     for (const running of this.#running) running.actionId = null;
   }
 
-  /** This node is not the DC any more. */
+  /** Call when this node stops being the DC. */
   abandon(): void {
     this.#orders = [];
     this.#running = [];
   }
 
-  /** Begins what is due, and gives up what was not answered or whose node is gone. */
+  /** Starts the unfencings that are due, and fails those that timed out or lost their node. */
   advance(context: UnfencingContext, time: Time): Step {
     const steps: Step[] = [];
     for (const running of this.#running) {
@@ -130,7 +131,7 @@ export class Unfencing {
     return this.#record(running, time);
   }
 
-  /** Null when the change is none of these. */
+  /** Returns null if the applied request does not belong to an unfencing. */
   onApplied(change: string): readonly FenceCompletion[] | null {
     const running = this.#running.find(({ notes }) => notes?.has(change) === true);
     if (running === undefined) return null;
@@ -150,7 +151,7 @@ export class Unfencing {
     const running: RunningOrder = { ...order, ...rest };
     this.#running.push(running);
     if (devices.length > 0) return this.#ask(running, context, time);
-    return this.#fail(running, `no fence device that can let in ${target}`, time);
+    return this.#fail(running, `no fence device can unfence ${target}`, time);
   }
 
   #ask(running: RunningOrder, { authority }: UnfencingContext, time: Time): Step {
@@ -170,7 +171,7 @@ export class Unfencing {
     return { effects: [{ kind: "fenceRequest", gateway: target, request }], completions: [] };
   }
 
-  /** Whoever reads that the node was let in must find with which devices: that comes last. */
+  /** Writes `#node-unfenced` last, so that a reader who sees it also finds the digests. */
   #record(running: RunningOrder, { wallMs: atMs }: Time): Step {
     const { id, target, digests, devices } = running;
     const values = { ...digests, "#node-unfenced": String(Math.floor(atMs / 1_000)) };
@@ -184,7 +185,7 @@ export class Unfencing {
     const by = devices.map((part) => part.map((device) => device.id).join(" or ")).join(", ");
     const event = alarm({ target, atMs, id: `${id}/event` }, "fencing.unfenced", {
       severity: "info",
-      message: `${target} is unfenced by ${by}: what requires that may start there`,
+      message: `${target} was unfenced by ${by}. Resources that require unfencing may now start there`,
     });
     const proposals = [...changes, event].map((command) => ({ kind: "propose", command }) as const);
     return { effects: proposals, completions: [] };
@@ -199,7 +200,7 @@ export class Unfencing {
     const log = { kind: "log", level: "error", message: "cannot unfence", fields } as const;
     const event = alarm({ target, atMs, id: `${id}/event` }, "fencing.unfencing-failed", {
       severity: "error",
-      message: `${target} is not unfenced: ${detail}. Nothing that requires it starts there`,
+      message: `Unfencing of ${target} failed: ${detail}. Resources that require unfencing cannot start there`,
     });
     const told = isFirst ? [{ kind: "propose", command: event } as const] : [];
     return { effects: [log, ...told], completions: [failureOf(running, detail)] };
@@ -210,7 +211,7 @@ export class Unfencing {
   }
 }
 
-/** Names of node attributes, and of what the scheduler gives for them. */
+/** Maps each node attribute to the scheduler's meta attribute that supplies its value. */
 const DIGESTS = { "#digests-all": "digests_all", "#digests-secure": "digests_secure" } as const;
 
 function digestsOf(meta: Action["meta"]): Readonly<Record<string, string>> {
@@ -222,8 +223,8 @@ function digestsOf(meta: Action["meta"]): Readonly<Record<string, string>> {
 }
 
 /**
- * The devices that provide unfencing, as the scheduler lists them (`id:agent:digest,`), and can
- * switch the node. Where none provides it, any that can switch the node.
+ * Returns the unfencing devices that the scheduler listed (`id:agent:digest,`) and that cover the
+ * node. If it listed none, any device that covers the node is enough.
  */
 function devicesOf({ target, digests }: Order, { cib }: Replica): FenceLevel {
   const able = fenceDevices(cib.root).filter(
@@ -250,7 +251,7 @@ function failureOf({ target, actionId }: RunningOrder, detail: string): FenceCom
 
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 
-/** An older program that applies it tells an event, and nothing else. */
+/** Uses an alarm entry, which older versions apply as a plain event. */
 function alarm(
   { target, atMs, id }: { readonly target: NodeName; readonly atMs: number; readonly id: string },
   type: "fencing.unfenced" | "fencing.unfencing-failed",

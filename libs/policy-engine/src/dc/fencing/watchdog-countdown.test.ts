@@ -9,7 +9,7 @@ import { LastHeartbeats } from "./watchdog-countdown.ts";
 
 interface Given {
   readonly option?: string;
-  /** What d said of its watchdog. */
+  /** The watchdog notice that d has published. */
   readonly notice?: string;
   readonly devices?: string;
 }
@@ -19,7 +19,7 @@ const PDU =
   '<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">' +
   '<nvpair id="l" name="pcmk_host_list" value="d"/></instance_attributes></primitive>';
 
-/** d is lost in life d1. */
+/** Boot d1 of node d is lost. */
 function replicaWith({ option = "-1", notice = NOTICE, devices = "" }: Given): Replica {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout"
@@ -34,7 +34,7 @@ function replicaWith({ option = "-1", notice = NOTICE, devices = "" }: Given): R
   return replica;
 }
 
-/** `d` was heard `silentMs` ago in life `bootId`. */
+/** A report in which boot `bootId` of d sent its last heartbeat `silentMs` ago. */
 function report(bootId: string, silentMs: number): MembershipReport {
   const links = [{ link: "nats", silentMs, up: true }];
   const peer = { node: "d", state: "alive", bootId, session: "s", links, heardBy: [] };
@@ -44,8 +44,9 @@ function report(bootId: string, silentMs: number): MembershipReport {
 }
 
 /**
- * Steps: `ask`, `begun` (the sentence is in the log), `+MS` passes time in one step, `withdrawn`
- * (the state holds no notice any more), `heard:LIFE:AGE`, `reply:OUTCOME` of a fence device.
+ * Steps: `ask`, `begun` (the fence intent is committed), `+MS` (time passes in one step),
+ * `withdrawn` (the notice is removed), `heard:BOOT:AGE` (a heartbeat), `reply:OUTCOME` (from a
+ * fence device).
  */
 function trace(script: string, given: Given = {}): string {
   const fencing = new DcFencing();
@@ -155,6 +156,6 @@ test.each<{ name: string; given: Given; want: RegExp }>([
   },
   { name: "too short a time", given: { option: "21s" }, want: /21000 ms, but .* up to 21200 ms/ },
   { name: "not wanted", given: { option: "0" }, want: /^no fence device can switch d$/ },
-])("nothing is counted on: $name", ({ given, want }) => {
+])("the watchdog is not relied on: $name", ({ given, want }) => {
   expect(trace("ask +100000", given).split(" | ")[0]).toMatch(want);
 });

@@ -1,6 +1,6 @@
 /**
- * The DC's side of self-fencing: a node whose watchdog is counted on is off when it was sentenced
- * long enough ago. Source: docs/adr/0024-watchdog.md.
+ * The DC's side of self-fencing. A node with a trusted watchdog counts as off once enough time has
+ * passed since its fence intent was committed. Source: docs/adr/0024-watchdog.md.
  */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import { configuredWait, watchdogWait } from "@quorate/cib";
@@ -10,7 +10,7 @@ import type { Replica } from "@quorate/replica";
 
 export interface FenceTarget {
   readonly target: NodeName;
-  /** The life that is to end. */
+  /** The boot that must end. */
   readonly bootId: BootId | null;
 }
 
@@ -20,10 +20,10 @@ export interface WatchdogOutcome {
   readonly detail: string;
 }
 
-/** A node that was reset has been silent for longer than this when its time is over. */
+/** A node that was reset has been silent for longer than this when the countdown ends. */
 const RECENT_HEARTBEAT_MS = 800;
 
-/** The plan with the watchdog as the last way, where it is counted on. */
+/** Appends the watchdog to the plan as its last level, if it can be relied on. */
 export function withWatchdog(
   plan: readonly FenceLevel[],
   replica: Replica,
@@ -35,7 +35,10 @@ export function withWatchdog(
   return counts ? [...plan, [[WATCHDOG_DEVICE]]] : plan;
 }
 
-/** Why the watchdog does not help where no device does; "" where nobody counts on watchdogs. */
+/**
+ * Returns a message suffix that says why the watchdog cannot fence the node. Empty if it can, or if
+ * watchdog fencing is disabled.
+ */
 export function watchdogGap(replica: Replica, { target: node, bootId }: FenceTarget): string {
   const { root } = replica.cib;
   const wait = watchdogWait(root, { node, bootId });
@@ -47,8 +50,8 @@ export function isWatchdog(level: FenceLevel | undefined): boolean {
 }
 
 /**
- * Made when the sentence is applied, by the state of that moment: the node can withdraw its notice,
- * and disarm its watchdog, only by an entry before the sentence.
+ * Created from the state at the moment the fence intent is applied. The node can withdraw its
+ * notice and disarm its watchdog only through an earlier entry.
  */
 export class WatchdogCountdown {
   readonly #fenceTarget: FenceTarget;
@@ -63,15 +66,15 @@ export class WatchdogCountdown {
   }
 
   /**
-   * The time of a step is read before its messages are: the first time that certainly lies after
-   * the sentence is that of a later step.
+   * Starts the countdown one step after the intent was applied. A step reads the clock before its
+   * messages, so only a later step's time is certain to follow the commit.
    */
   tick(nowMs: MonotonicMs): void {
     this.#appliedAtMs ??= nowMs;
     if (nowMs > this.#appliedAtMs) this.#sinceMs ??= nowMs;
   }
 
-  /** Null: it is not over yet. */
+  /** Returns null while the countdown is running. */
   outcome(nowMs: MonotonicMs, heartbeats: LastHeartbeats): WatchdogOutcome | null {
     const device = WATCHDOG_DEVICE.id;
     if (!this.#wait.ok) return { outcome: "failed", device, detail: this.#wait.why };
@@ -79,15 +82,15 @@ export class WatchdogCountdown {
     if (this.#sinceMs === null || nowMs - this.#sinceMs < waitMs) return null;
     const { target } = this.#fenceTarget;
     if (heartbeats.isRecent(this.#fenceTarget, nowMs)) {
-      const detail = `${target} is still heard: its watchdog did not reset it within ${waitMs} ms`;
+      const detail = `${target} still sends heartbeats: its watchdog did not reset it within ${waitMs} ms`;
       return { outcome: "unknown", device, detail };
     }
-    const detail = `${waitMs} ms have passed, within which the watchdog of ${target} resets it`;
+    const detail = `waited ${waitMs} ms for the watchdog of ${target} to reset it`;
     return { outcome: "succeeded", device, detail };
   }
 }
 
-/** When each life was heard last, by any link of this node. */
+/** Tracks when the last heartbeat from each node's current boot arrived, on any link. */
 export class LastHeartbeats {
   readonly #boots = new Map<NodeName, { readonly bootId: BootId; readonly atMs: MonotonicMs }>();
 

@@ -9,10 +9,10 @@ const NEXT: Authority = { term: 2, view: 6 };
 const START: CommandBody = { kind: "forget", resource: "r" };
 
 /**
- * A script of what happens to a link, and the trace of what it says. Steps: `send:T` `tick:MS`
- * `claim` `claim2` (a new view) `claimed:S` `accepted:N` `refused:REASON[:EXPECTED[:SESSION]]`,
- * `late:` before a reply: it answers the first request ever made. `ack:N`, `wait` (in flight
- * there).
+ * Runs a script against a link and returns a trace of its output. Steps: `send:T`, `tick:MS`,
+ * `claim`, `claim2` (a new view), `claimed:S`, `accepted:N`, `refused:REASON[:EXPECTED[:SESSION]]`,
+ * `ack:N`, `wait` (claim again later). The prefix `late:` makes a reply answer the very first
+ * request.
  */
 function trace(script: string, isPausable = false): string {
   let token = 0;
@@ -216,7 +216,7 @@ test.each([
   },
 ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 
-test("any answer, however old, ends the silence; asking does not", () => {
+test("any reply resets the silence, however late; sending a request does not", () => {
   let token = 0;
   const link = new ExecutorLink({ node: "n", authority: FIRST, nextToken: () => ++token }, 0);
   link.claim(FIRST, "dc", 0);

@@ -1,7 +1,7 @@
 /**
- * The DC's end of the conversation with one executor: claim, then numbered commands, each repeated
- * until it is taken. Go-back-N: the executor takes commands in order only, and says which one it
- * wants next. Source: decision D4.
+ * The DC's side of the protocol with one executor: a claim, then numbered commands, each repeated
+ * until it is accepted. It is go-back-N: the executor accepts commands only in order, and says
+ * which one it expects next. Source: decision D4.
  */
 import {
   type Authority,
@@ -14,21 +14,21 @@ import type { ExecutorReply, ExecutorRequest, Operation } from "@quorate/executo
 import type { OutgoingRequest } from "../../io/effects.ts";
 
 export type LinkEvent =
-  /** `restarted`: it is another session than before, so that what was under way may be lost. */
+  /** `restarted` is true if the executor is a new process, so running operations may be lost. */
   | {
       readonly kind: "claimed";
       readonly reply: Extract<ExecutorReply, { kind: "claimed" }>;
       readonly restarted: boolean;
     }
-  /** The commands with these tags were taken. */
+  /** The executor accepted the commands with these tags. */
   | { readonly kind: "taken"; readonly tags: readonly string[] }
-  /** The executor restarted: it must be claimed again; what was under way may be lost. */
+  /** The executor restarted and must be claimed again. Running operations may be lost. */
   | { readonly kind: "restarted" }
-  /** A newer authority exists: this DC is deposed as far as this executor goes. */
+  /** The executor has seen a newer authority, and no longer obeys this DC. */
   | { readonly kind: "deposed"; readonly authority: Authority }
-  /** Its gate is closed, durably, and nothing runs there any more. */
+  /** The executor has durably closed its gate and runs nothing. */
   | { readonly kind: "closed" }
-  /** The executor will not take this command; `tags` names it. */
+  /** The executor permanently rejected the commands with these tags. */
   | { readonly kind: "refused"; readonly tags: readonly string[]; readonly message: string };
 
 export type CommandBody =
@@ -67,7 +67,7 @@ export class ExecutorLink {
   readonly node: NodeName;
   #authority: Authority;
   #session: SessionId | null = null;
-  /** The session that took commands last; null when none has. */
+  /** The executor process that was last claimed, or null if none was. */
   #lastSession: SessionId | null = null;
   #nextSequence = 1;
   #pending: Pending[] = [];
@@ -75,21 +75,20 @@ export class ExecutorLink {
   #sentAtMs = Number.NEGATIVE_INFINITY;
   #receivedAtMs: MonotonicMs;
   readonly #nextToken: () => number;
-  /** Replies to requests before this one are of a session, or of a claim, that is over. */
+  /** Replies with a lower token belong to an earlier claim or process, and are ignored. */
   #firstToken = 0;
   /**
-   * The last going back: to which sequence and when. Every command after a gap is refused alike,
-   * and one answer is enough.
+   * The last retransmission. All commands after a gap are refused, but one resend covers them all.
    */
   #wentBack: { readonly to: number; readonly atMs: MonotonicMs } | null = null;
 
   readonly #mayBePaused: () => boolean;
   #repliedAtMs = Number.NEGATIVE_INFINITY;
-  /** The first command that is held back until the executor answers a ping; null: none is. */
+  /** The first command that is held until the executor answers a ping, or null if none is held. */
   #heldFrom: number | null = null;
 
   #isClosing = false;
-  /** Requests to close under the present authority: the answer to any of them will do. */
+  /** Tokens of the close requests under the current authority. A reply to any of them counts. */
   #closeTokens: readonly number[] = [];
 
   constructor(
@@ -120,14 +119,12 @@ export class ExecutorLink {
     return nowMs - this.#receivedAtMs;
   }
 
-  /** Nobody listened for that long: what was answered meanwhile is still to be read. */
+  /** Discounts `heldUpMs` of silence that was not the executor's fault. */
   excuse(heldUpMs: number, nowMs: MonotonicMs): void {
     this.#receivedAtMs = Math.min(this.#receivedAtMs + heldUpMs, nowMs);
   }
 
-  /**
-   * Starts over under a (new) authority; commands not taken yet are kept and sent after the claim.
-   */
+  /** Claims the executor under `authority`. Unaccepted commands are resent after the claim. */
   claim(authority: Authority, dc: NodeName, nowMs: MonotonicMs): OutgoingRequest {
     this.#authority = authority;
     this.#session = null;
@@ -138,7 +135,7 @@ export class ExecutorLink {
     return request;
   }
 
-  /** The executor's life ended: what it had not taken died with the transition. */
+  /** Drops the unaccepted commands after the executor has restarted. */
   forgetCommands(): void {
     this.#pending = [];
     this.#nextSequence = 1;
@@ -146,7 +143,7 @@ export class ExecutorLink {
     this.#lastSession = null;
   }
 
-  /** Asks again after a pause, because operations of an earlier DC are still under way there. */
+  /** Discards the current claim and repeats it after a pause. */
   reclaimLater(nowMs: MonotonicMs): void {
     this.#session = null;
     this.#sentAtMs = nowMs;
@@ -163,7 +160,7 @@ export class ExecutorLink {
     return this.#commandsFrom(pending.sequence, nowMs);
   }
 
-  /** The commands from this sequence on, or a ping whose answer releases them. */
+  /** Returns the commands from `first` on, or a ping whose reply will release them. */
   #commandsFrom(first: number, nowMs: MonotonicMs): OutgoingRequest[] {
     const from = Math.min(first, this.#heldFrom ?? first);
     const mustPing = nowMs > this.#repliedAtMs && this.#mayBePaused();
@@ -174,7 +171,9 @@ export class ExecutorLink {
       .map((pending) => this.#command(pending));
   }
 
-  /** The node leaves: nothing is to start there any more. Asked for until it is done. */
+  /**
+   * Asks a leaving node's executor to close its gate. The request repeats until it is confirmed.
+   */
   close(nowMs: MonotonicMs): OutgoingRequest[] {
     if (this.#isClosing) return [];
     this.#isClosing = true;
@@ -194,7 +193,7 @@ export class ExecutorLink {
     return [request];
   }
 
-  /** Tells the executor which reports are safe in the log. */
+  /** Acknowledges the executor's reports up to `reportSequence` as committed. */
   acknowledge(reportSequence: number): OutgoingRequest[] {
     this.#reportSequence = Math.max(this.#reportSequence, reportSequence);
     if (this.#session === null) return [];
@@ -208,13 +207,14 @@ export class ExecutorLink {
     ];
   }
 
-  /** Repeats what was not answered; asks for a sign of life when there is nothing else to say. */
+  /** Repeats unanswered requests, and pings an idle executor. */
   tick(dc: NodeName, nowMs: MonotonicMs): OutgoingRequest[] {
     const idle = nowMs - this.#sentAtMs;
     if (this.#session === null) {
       if (idle < RESEND_MS) return [];
       this.#sentAtMs = nowMs;
-      return [this.#out({ kind: "claim", authority: this.#authority, dc })]; // the answer to the first will do as well
+      // a reply to either claim counts
+      return [this.#out({ kind: "claim", authority: this.#authority, dc })];
     }
     if (this.#pending.length > 0 && idle >= RESEND_MS) {
       this.#sentAtMs = nowMs;
@@ -222,17 +222,13 @@ export class ExecutorLink {
     }
     if (this.#pending.length === 0 && idle >= (this.#isClosing ? RESEND_MS : PING_MS)) {
       this.#sentAtMs = nowMs;
-      // A request to close is answered when the last agent has ended: the other one shows that it
-      // lives
+      // A close is answered only after the last agent exits, so ping as well to check liveness
       return [...this.acknowledge(this.#reportSequence), ...this.#closing()];
     }
     return [];
   }
 
-  /**
-   * A reply to the request with this token. Late ones prove that the executor lives, and nothing
-   * more.
-   */
+  /** Handles the reply to the request with this token. A late reply only proves liveness. */
   receive(
     token: number,
     reply: ExecutorReply,
@@ -272,7 +268,8 @@ export class ExecutorLink {
       return { events: [], send: [] };
     const restarted = this.#lastSession !== null && this.#lastSession !== reply.session;
     if (restarted) this.#pending = [];
-    if (this.#lastSession !== reply.session) this.#reportSequence = 0; // reports are numbered again in every session
+    // each executor process numbers its reports from 1
+    if (this.#lastSession !== reply.session) this.#reportSequence = 0;
     this.#session = reply.session;
     this.#lastSession = reply.session;
     this.#firstToken = this.#nextToken();
@@ -306,7 +303,8 @@ export class ExecutorLink {
       case "no-quorum":
       case "overloaded":
         this.#wentBack = { to: reply.expected, atMs: nowMs };
-        return { events: [], send: [] }; // the tick repeats the command until it is taken or the node is lost
+        // `tick` repeats the command until it is accepted or the node is lost
+        return { events: [], send: [] };
       case "closed":
       case "fenced":
       case "invalid": {

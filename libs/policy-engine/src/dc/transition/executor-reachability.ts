@@ -1,6 +1,4 @@
-/**
- * Whether a silence is the fault of the executors, or of the DC that does not get through to them.
- */
+/** Decides whether silent executors have failed, or whether this DC cannot reach them. */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import type { ExecutorLink } from "./executor-link.ts";
@@ -9,7 +7,7 @@ import type { Replica } from "@quorate/replica";
 export interface ReachRules {
   readonly commandDeadTimeMs: number;
   readonly claimTimeoutMs: number;
-  /** Progress within this time shows that a part of a node works. */
+  /** A service counts as healthy if it has reported progress within this time. */
   readonly admitProgressMs: number;
 }
 
@@ -23,7 +21,7 @@ export interface Reach {
   readonly rules: ReachRules;
 }
 
-/** How long an executor may be silent. */
+/** Returns how long the executor may stay silent. */
 export function timeoutFor(
   link: ExecutorLink,
   { commandDeadTimeMs, claimTimeoutMs }: ReachRules,
@@ -32,10 +30,9 @@ export function timeoutFor(
 }
 
 /**
- * Members whose executors work, by what they tell themselves, but do not answer, if they are
- * several and most of the others: then it is this DC that does not get through, and to fence them
- * would end the cluster. Their silence is held against none of them, and counted again. Else
- * nobody.
+ * Returns the members whose executors report progress but do not answer, if they are at least two
+ * and a majority of the other members. The fault then lies with this DC, and fencing them would
+ * destroy the cluster, so their silence timers are reset. Otherwise returns an empty list.
  */
 export function excuseUnreached(
   { replica, report, leading, rules }: Reach,
@@ -52,7 +49,7 @@ export function excuseUnreached(
       !isBlocked &&
       age !== null &&
       age <= rules.admitProgressMs;
-    // Half the time counts, for what has one cause does not begin for all at once
+    // Use half the timeout, because one fault does not silence all links at the same moment
     return works && link !== undefined && 2 * link.silentMs(nowMs) > timeoutFor(link, rules)
       ? [link]
       : [];

@@ -1,6 +1,6 @@
 /**
- * The executors of the view, as one leadership talks with them: each is claimed, its history goes
- * into the log, commands go out, results come in. Source: decision D4.
+ * Manages the executors of the view for one leadership term: claims each one, commits its history,
+ * sends commands and receives results. Source: decision D4.
  */
 import {
   type Authority,
@@ -18,14 +18,14 @@ import type { TransitionController } from "./transition-controller.ts";
 
 export interface ExecutorsPorts {
   readonly emit: (effect: DcEffect) => void;
-  /** The scheduler must run. */
+  /** Requests a scheduler run. */
   readonly want: (why: string) => void;
-  /** Whose commands they are. */
+  /** Receives the outcome of each command. */
   readonly transitions: Pick<
     TransitionController,
     "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken"
   >;
-  /** Never the same twice, over all leaderships of this process. */
+  /** Returns a token that is unique across all leadership terms of this process. */
   readonly nextToken: () => number;
   /** Whether a paused node may resume as a member. */
   readonly allowsPauses: () => boolean;
@@ -50,14 +50,14 @@ interface SeenReport {
 
 export class Executors {
   readonly links: Map<NodeName, ExecutorLink> = new Map();
-  /** Nodes that cannot be commanded, with the words for it. */
+  /** Nodes whose executor has timed out, with the reason. */
   readonly uncommandable: Map<NodeName, string> = new Map();
-  /** Nodes that have closed their gate under the present authority: they may leave the view. */
+  /** Nodes that have closed their gate under the current authority and may leave the view. */
   readonly closed: Set<NodeName> = new Set();
   readonly #options: ExecutorsOptions;
-  /** The view that this leader committed itself; null until then. */
+  /** Null until this leader has committed a view of its own. */
   #authority: Authority | null = null;
-  /** Nodes whose history of this leadership is in the log. */
+  /** Nodes whose history has been committed in this term. */
   readonly #joined = new Set<NodeName>();
   readonly #joining = new Set<NodeName>();
   readonly #reportsProposed = new Map<NodeName, SeenReport>();
@@ -70,15 +70,15 @@ export class Executors {
     return this.#authority;
   }
 
-  /** A node is to be fenced and recovered. */
+  /** True if any node is waiting to be fenced. */
   get isUrgent(): boolean {
     const { nodes } = this.#options.replica;
     return [...nodes.values()].some(({ condition }) => TO_FENCE.has(condition));
   }
 
   /**
-   * Whose history is not known, which a decision needs of each member that may run something. One
-   * that was never told anything holds up nobody while it is urgent.
+   * The members whose history the scheduler still needs. A node that has never been claimed in its
+   * current boot does not delay scheduling while a fencing is pending.
    */
   get missing(): readonly NodeName[] {
     const { replica, ports } = this.#options;
@@ -90,7 +90,7 @@ export class Executors {
     return replica.view.members.map(({ node }) => node).filter(isMissing);
   }
 
-  /** A view of this leadership was committed: who is in it is claimed under it. */
+  /** Claims every member under a view that this leader has just committed. */
   onView(index: LogIndex, view: readonly ViewMember[], time: Time): void {
     const { replica, term, node: dc } = this.#options;
     const authority: Authority = { term, view: index };
@@ -98,7 +98,7 @@ export class Executors {
     const members = new Set(view.map(({ node }) => node));
     for (const node of this.links.keys()) if (!members.has(node)) this.#drop(node, time);
     for (const { node } of view) {
-      // A new life: what the old one was told is void
+      // The node has rebooted, so commands for its previous boot are void
       if (replica.nodes.get(node)?.session === null) this.#drop(node, time);
       const link = this.links.get(node) ?? this.#newLink(node, authority, time);
       this.links.set(node, link);
@@ -107,15 +107,15 @@ export class Executors {
     }
   }
 
-  /** The members whose history this leadership does not have. */
+  /** The members whose history has not been committed in this term. */
   get unclaimed(): readonly NodeName[] {
     const { members } = this.#options.replica.view;
     return members.filter(({ node }) => !this.#joined.has(node)).map(({ node }) => node);
   }
 
   /**
-   * Repeats what was not answered. `excusedMs`: the part of the time since the last tick that does
-   * not count against a node's executor.
+   * Repeats unanswered requests and detects timeouts. `excusedMs` returns how much of the time
+   * since the last tick does not count against a node's executor.
    */
   tick(excusedMs: (node: NodeName) => number, time: Time): void {
     const { node, rules } = this.#options;
@@ -138,7 +138,7 @@ export class Executors {
     this.#options.ports.transitions.onRefused(tag, `${node} is not in the view`, time);
   }
 
-  /** All that ran there is elsewhere: nothing may start there any more. */
+  /** Closes the gate of a leaving node once its resources have moved away. */
   close(node: NodeName, time: Time): void {
     const link = this.links.get(node);
     if (link !== undefined) this.#request(link.close(time.nowMs));
@@ -155,13 +155,13 @@ export class Executors {
     for (const item of events) this.#onLinkEvent(link, item, time);
   }
 
-  /** Results on their way into the log. */
+  /** Proposes the new results in an executor's report. */
   onReport(report: ExecutorReport, time: Time): void {
     const { replica, ports } = this.#options;
     const { node, session, sequence } = report;
     const link = this.links.get(node);
     if (link === undefined || !link.claimed) return;
-    // Late, or the executor restarted: its answer tells
+    // The report is late, or the executor has restarted. A ping shows which
     if (link.session !== session) return this.#request(link.acknowledge(0));
     if (!this.#joined.has(node) && !this.#joining.has(node)) return;
     const record = replica.nodes.get(node);
@@ -171,19 +171,19 @@ export class Executors {
     if (sequence <= known) this.#request(link.acknowledge(known));
     if (sequence <= highest || report.results.length === 0) return;
     this.#reportsProposed.set(node, { session, sequence });
-    // The rest is in the log or on its way
+    // Earlier results are already committed or proposed
     const results = report.results.slice(-Math.min(report.results.length, sequence - highest));
     const command = { atMs: time.wallMs, node, session, reportSequence: sequence, results };
     ports.emit({ kind: "propose", command: { kind: "results", ...command } });
   }
 
-  /** Results are in the log: the executor need not repeat them. */
+  /** Acknowledges committed results, so that the executor stops repeating them. */
   acknowledge({ node, session, sequence }: SeenReport & { readonly node: NodeName }): void {
     const link = this.links.get(node);
     if (link?.session === session) this.#request(link.acknowledge(sequence));
   }
 
-  /** A history was applied, or refused. */
+  /** Call when a `joined` entry was applied or rejected. */
   onJoined(node: NodeName, accepted: boolean): void {
     this.#joining.delete(node);
     if (!accepted) return;
@@ -232,16 +232,18 @@ export class Executors {
       case "deposed": {
         const { term, view } = events.authority;
         const fields = { node: link.node, term, view };
-        ports.emit({ kind: "log", level: "warn", message: "an executor obeys a newer DC", fields });
+        ports.emit({
+          kind: "log",
+          level: "warn",
+          message: "an executor has been claimed by a newer DC",
+          fields,
+        });
         return;
       }
     }
   }
 
-  /**
-   * What the executor was told before may be lost with its life: the run goes on without it, and
-   * its history is read again.
-   */
+  /** Commands sent before the restart may be lost. Fails them, and reads the history again. */
   #onRestarted({ node }: ExecutorLink, time: Time): void {
     const { ports } = this.#options;
     const message = "executor restarted: claiming it again";
@@ -253,8 +255,7 @@ export class Executors {
   }
 
   /**
-   * A first claim brings the history into the log; a repeated one (new view, same DC and session)
-   * finds it there already.
+   * Proposes the executor's history, unless this term has already committed it for that process.
    */
   #onClaimed(link: ExecutorLink, reply: Claimed, time: Time): void {
     const { replica, ports } = this.#options;
@@ -264,7 +265,7 @@ export class Executors {
     if (replica.view.members.find((member) => member.node === node)?.bootId !== bootId) return;
     const known = replica.nodes.get(node)?.session === session;
     if (known && this.#joined.has(node)) return;
-    // The device switches off whatever life it finds: nothing is begun there before that is over
+    // The device may still power off the new boot, so start nothing there until the fencing ends
     if (ports.transitions.isFencing(node)) return link.reclaimLater(time.nowMs);
     ports.transitions.onFound(node, reply.inFlight);
     this.#joined.delete(node);

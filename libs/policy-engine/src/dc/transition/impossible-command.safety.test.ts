@@ -1,7 +1,4 @@
-/**
- * A command that no executor can carry out, for example by a slip in the CIB, must not keep later
- * ones from their node.
- */
+/** An invalid command, for example from a mistake in the CIB, must not block later commands. */
 import { type ExecutorRequest, type Operation, createExecutorCore } from "@quorate/executor";
 import type { Action } from "@quorate/transition";
 import { expect, test } from "vitest";
@@ -29,10 +26,7 @@ const ACTION: Action = {
   reason: "",
 };
 
-/**
- * What an executor does with these actions, sent one after the other: what it runs, and what it
- * says of the others.
- */
+/** Sends the actions to a real executor core. Returns what it runs and what it rejects. */
 function carriedOut(actions: readonly Partial<Action>[]): string {
   const executor = createExecutorCore({
     node: "n",
@@ -99,6 +93,6 @@ test.each<{ name: string; first: Partial<Action>; want: string }>([
     first: { timeoutMs: 0 },
     want: "runs start r (20000 ms)",
   },
-])("$name: said once, and what comes after it is done", ({ first, want }) => {
+])("$name: reported once, and later commands still run", ({ first, want }) => {
   expect(carriedOut([first, { resource: "q" }])).toBe(`${want} | runs start q (20000 ms)`);
 });

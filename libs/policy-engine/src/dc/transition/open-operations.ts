@@ -1,6 +1,6 @@
 /**
- * Operations that executors were told and have not answered. A decision that is made meanwhile must
- * know of them: a resource that is being started counts as active where it starts.
+ * Operations that were sent to executors and have no result yet. The scheduler must know of them: a
+ * resource that is starting counts as active on that node.
  */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
@@ -10,16 +10,16 @@ import { changeNodeState, changeResourceHistory, recordResult } from "@quorate/r
 export interface OpenOperation {
   readonly node: NodeName;
   readonly operation: Operation;
-  /** Names its command; null: an earlier DC gave it. */
+  /** The tag of its command, or null if a previous DC sent it. */
   readonly tag: string | null;
 }
 
-/** As Pacemaker writes them. */
+/** The values that Pacemaker records for a pending operation. */
 const PENDING = { status: "-1", rc: "193", callId: "-1" } as const;
 
 /**
- * The document with starts under way as pending operations, as of now, for a failure-timeout counts
- * from then. It is for the scheduler only.
+ * Returns the scheduler's input with running starts added as pending operations. They are dated
+ * now, because `failure-timeout` counts from that time.
  */
 export function withPending(cib: Cib, open: readonly OpenOperation[], nowMs: WallMs): Cib {
   return open

@@ -52,10 +52,10 @@ function actionOf(text: string, id: number): Action {
 }
 
 interface Harness {
-  /** What is ordered, in words. */
+  /** Starts a transition and returns the commands that it sends. */
   decide(graph: string): string;
   abort(): void;
-  /** The operation that was ordered so ended. */
+  /** Completes the named operation and returns the commands that follow. */
   ended(order: string, rc?: number): string;
 }
 
@@ -116,7 +116,7 @@ function untilPromotion(): Harness {
   return cluster;
 }
 
-test("a promotion that ends after its transition is told to all, before anything depends on it", () => {
+test("a promotion that outlasts its transition is notified before dependent actions run", () => {
   const cluster = untilPromotion();
   cluster.abort();
   cluster.ended("promote.db@a");
@@ -127,21 +127,21 @@ test("a promotion that ends after its transition is told to all, before anything
   expect(cluster.decide("")).toBe("");
 });
 
-test("who is being told when the transition ends is not told again", () => {
+test("a notification in flight when the transition ends is not repeated", () => {
   const cluster = untilPromotion();
   expect(cluster.ended("promote.db@a")).toBe("post.db@a post.db@b");
   cluster.abort();
   expect(cluster.decide("")).toBe("");
 });
 
-test("a promotion that failed is not told", () => {
+test("a failed promotion gets no post-notification", () => {
   const cluster = untilPromotion();
   cluster.abort();
   cluster.ended("promote.db@a", 1);
   expect(cluster.decide("start.address@a")).toBe("start.address@a");
 });
 
-test("a promotion under way is not announced again", () => {
+test("a promotion in progress gets no second pre-notification", () => {
   const cluster = untilPromotion();
   cluster.abort();
   expect(cluster.decide(PROMOTION)).toBe("");

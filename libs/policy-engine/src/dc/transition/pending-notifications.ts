@@ -1,7 +1,7 @@
 /**
- * The instances of a clone with `notify` are told of a change before and after it. A transition
- * that ends early must not keep the second from them: a replica that never hears of a promotion
- * follows nobody. What is left to tell goes first in the next transition.
+ * Carries post-notifications of clones with `notify` over to the next transition. An aborted
+ * transition must not drop them: a database replica that misses a promotion would follow no
+ * primary.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
@@ -15,23 +15,23 @@ interface PendingChange {
   readonly clone: ResourceId;
   /** start, stop, promote or demote. */
   readonly change: string;
-  /** Where it was done, or is being done. */
+  /** The nodes on which the change has run or is running. */
   readonly nodes: readonly NodeName[];
-  /** As they were to be sent. */
+  /** The unsent notify actions, as originally planned. */
   readonly notifications: readonly Action[];
 }
 
 /** A transition that ended. */
 export interface EndedRun {
   readonly graph: Graph;
-  /** Whether it was ordered, and did not fail. */
+  /** True if the action was started and has not failed. */
   hasBegun(id: ActionId): boolean;
 }
 
 export class PendingNotifications {
   readonly #replica: Replica;
   #pending: readonly PendingChange[] = [];
-  /** Notifications of earlier changes in the present transition. */
+  /** The carried-over notifications in the current transition, by action id. */
   #sent: ReadonlyMap<ActionId, PendingChange> = new Map();
 
   constructor(replica: Replica) {
@@ -43,7 +43,7 @@ export class PendingNotifications {
     this.#sent = new Map();
   }
 
-  /** Keeps what it did not come to tell. */
+  /** Saves the post-notifications that the transition did not send. */
   onEnd(run: EndedRun): void {
     const { actions } = run.graph;
     const late = actions.filter(
@@ -75,7 +75,7 @@ export class PendingNotifications {
     this.#sent = new Map();
   }
 
-  /** There is nothing to tell of what failed. */
+  /** Drops the notifications for a change that failed. */
   onFailure(node: NodeName, { operation }: OperationResult): void {
     this.#pending = this.#pending
       .map((one) =>
@@ -84,13 +84,15 @@ export class PendingNotifications {
       .filter(({ nodes }) => nodes.length > 0);
   }
 
-  /** The new transition begins with what is untold; what is tied to the clone waits for it. */
+  /**
+   * Adds the pending notifications to a new transition. Actions related to the clone wait for them.
+   */
   addTo({ graph, adopted, left }: Reconciled): Graph {
     const isAmong = (one: PendingChange, open: Iterable<OpenOperation>): boolean =>
       [...open].some(
         ({ node, operation }) => this.#isOf(one, operation) && one.nodes.includes(node),
       );
-    // Who adopted the change tells of it, too
+    // A transition that adopts the change already includes its notifications
     const mine = this.#pending.filter((one) => !isAmong(one, adopted.values()));
     this.#pending = mine.filter((one) => isAmong(one, left));
     const members = new Set(this.#replica.view.members.map(({ node }) => node));
@@ -126,8 +128,8 @@ export class PendingNotifications {
 }
 
 /**
- * Leaves out the notices before changes that are under way already: an agent would take them for
- * those of another change.
+ * Removes pre-notifications for changes that are already running, because an agent would mistake
+ * them for a new change.
  */
 export function withoutLateNotices(
   { graph, adopted }: Pick<Reconciled, "graph" | "adopted">,

@@ -10,7 +10,7 @@ const NOTHING_TO_DO: DecisionInBrief = {
   warnings: [],
 };
 
-/** What the scheduler is asked, with the time; each question is answered at once. */
+/** Records each scheduler request with its time, and answers it at once. */
 class Harness {
   readonly asked: string[] = [];
   readonly #planner: Planner;
@@ -25,7 +25,7 @@ class Harness {
     this.#planner = new Planner({ session: "s", emit, nextToken: () => ++this.#token });
   }
 
-  /** Until then a tick every 50 ms, and what happens at its time. */
+  /** Ticks every 50 ms until `untilMs`, and runs each callback in `happens` at its time. */
   run(untilMs: number, happens: Readonly<Record<number, (planner: Planner) => void>> = {}): void {
     for (; this.#nowMs <= untilMs; this.#nowMs += 10) {
       const time = { nowMs: this.#nowMs, wallMs: this.#nowMs };
@@ -42,7 +42,7 @@ function changeAt(nowMs: number, why: string): (planner: Planner) => void {
   return (planner) => planner.onChange(why, false, { nowMs, wallMs: nowMs });
 }
 
-test("a change of the configuration is looked at once, those that follow soon together", () => {
+test("the first configuration change is scheduled at once, and rapid later ones are batched", () => {
   const harness = new Harness();
   const times = [1_000, 1_010, 1_100, 1_200, 2_000];
   harness.run(3_000, Object.fromEntries(times.map((ms) => [ms, changeAt(ms, `change ${ms}`)])));
@@ -54,7 +54,7 @@ test("a change of the configuration is looked at once, those that follow soon to
   ]);
 });
 
-test("what else happens does not wait for that", () => {
+test("other triggers do not wait for the batch", () => {
   const harness = new Harness();
   harness.run(2_000, {
     1_000: changeAt(1_000, "a change"),
@@ -64,7 +64,7 @@ test("what else happens does not wait for that", () => {
   expect(harness.asked).toEqual(["0 a new DC takes over", "1000 a change", "1020 node2 was lost"]);
 });
 
-test("a change while the scheduler thinks makes its answer old at once", () => {
+test("a change during a scheduler run invalidates its decision at once", () => {
   const planner = new Planner({ session: "s", emit: () => {}, nextToken: () => 1 });
   const time = { nowMs: 1_000, wallMs: 1_000 };
   planner.ask({ cib: emptyCib(), transition: 1 }, time);

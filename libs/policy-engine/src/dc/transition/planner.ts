@@ -1,4 +1,4 @@
-/** When the scheduler is asked, and what becomes of its answer. */
+/** Decides when to run the scheduler, and handles its decision or failure. */
 import type { Cib } from "@quorate/cib";
 import type { SessionId, Time } from "@quorate/core";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
@@ -6,15 +6,15 @@ import { ownAlarm } from "@quorate/replica";
 
 const UNDECIDED_PAUSE_MS = 10_000;
 /**
- * While nothing is under way, changes of the configuration are looked at so often at most: many in
- * a row, of which most need nothing done, would otherwise keep a processor busy.
+ * While no transition is running, configuration changes trigger the scheduler at most this often. A
+ * burst of changes would otherwise keep a processor busy.
  */
 const CHANGES_EVERY_MS = 250;
 
 export interface PlannerOptions {
   readonly session: SessionId;
   readonly emit: (effect: DcEffect) => void;
-  /** Never the same twice, over all leaderships of this process. */
+  /** Returns a token that is unique across all leadership terms of this process. */
   readonly nextToken: () => number;
 }
 
@@ -22,10 +22,10 @@ export class Planner {
   readonly #options: PlannerOptions;
   #wanted: string | null = "a new DC takes over";
   #asked: { readonly token: number; readonly trigger: string } | null = null;
-  /** The scheduler failed last time, and is asked again then; null: it decided. */
+  /** The time of the next attempt after a scheduler failure, or null if the last run succeeded. */
   #undecidedUntilMs: number | null = null;
   #recheckAtMs: number | null = null;
-  /** The first change since the scheduler was asked; null: none, or it is wanted already. */
+  /** The first rate-limited configuration change since the last run, or null. */
   #changed: string | null = null;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -38,14 +38,14 @@ export class Planner {
     return this.#wanted;
   }
 
-  /** The first reason stands until the scheduler is asked. */
+  /** Requests a scheduler run. The first reason is kept as the trigger. */
   want(why: string): void {
     this.#wanted ??= why;
   }
 
   /**
-   * The configuration was changed. `isActing`: a transition is under way. Nothing more that was
-   * decided before the change may begin after it, so the change is wanted at once then.
+   * Handles a configuration change. It is not rate-limited while a transition is running
+   * (`isActing`), because actions planned before the change must not start after it.
    */
   onChange(why: string, isActing: boolean, { nowMs }: Time): void {
     const mustWait = !isActing && this.#asked === null;
@@ -60,15 +60,15 @@ export class Planner {
     }
     if (this.#recheckAtMs === null || wallMs < this.#recheckAtMs) return;
     this.#recheckAtMs = null;
-    this.want("a rule changes with time");
+    this.want("a time-based rule is due");
   }
 
-  /** Whether the scheduler can be asked now, if anything is to be decided. */
+  /** True if a scheduler run is wanted and may start now. */
   isDue({ nowMs }: Time): boolean {
     return this.#wanted !== null && this.#asked === null && nowMs >= (this.#undecidedUntilMs ?? 0);
   }
 
-  /** `transition`: the number that it will have. */
+  /** Starts a scheduler run. `transition` is the number that its transition will get. */
   ask({ cib, transition }: { cib: Cib; transition: number }, { nowMs, wallMs }: Time): void {
     const { emit, nextToken } = this.#options;
     const trigger = this.#wanted ?? "";
@@ -80,7 +80,7 @@ export class Planner {
     emit({ kind: "schedule", token, cib, wallMs, about: { trigger, transition } });
   }
 
-  /** What made the DC ask; null when nobody waits for this answer any more. */
+  /** Returns the trigger of the run, or null if the decision is no longer awaited. */
   onDecision(token: number, decision: DecisionInBrief): string | null {
     const trigger = this.#takeAnswer(token);
     if (trigger === null) return null;
@@ -94,19 +94,19 @@ export class Planner {
   }
 
   /**
-   * Without a decision nothing is done. Asked again after a pause; administrators are told once.
+   * Retries the scheduler after a pause. Only the first of a series of failures raises an event.
    */
   onFailure(token: number, why: string, time: Time): void {
     const trigger = this.#takeAnswer(token);
     if (trigger === null) return;
     this.want(trigger);
     const { emit, session } = this.#options;
-    const message = "the scheduler gave no decision: nothing is changed until it does";
+    const message = "the scheduler failed; resources stay as they are until it succeeds";
     emit({ kind: "log", level: "error", message, fields: { why } });
     if (this.#undecidedUntilMs === null) {
       const text =
-        `No decision about "${trigger}": the policy failed (${why}). ` +
-        "Nothing is started, stopped or moved until it can decide.";
+        `The scheduler failed (${why}) while handling "${trigger}". No resource is started, ` +
+        "stopped or moved until it succeeds. Check the configuration: `quorate cib verify --live`";
       emit({
         kind: "propose",
         command: {

@@ -22,7 +22,7 @@ function known(constraints: string): Replica {
   return createReplica(["n1", "n2"], parsed.value.cib);
 }
 
-/** `start.a@n1<0,1`: numbered from 0, after 0 and 1; `.a=5` has other parameters. */
+/** Parses `start.a@n1<0,1`: start a on n1 after actions 0 and 1. `.a=5` sets a parameter. */
 function actionOf(text: string, id: number): Action {
   const [, task = "", resource = "", value, node = "", after] =
     /^(\w+)\.(\w+)(?:=(\d))?@(\w+)(?:<([\d,]+))?$/.exec(text) ?? [];
@@ -72,7 +72,7 @@ function trace(graph: string, open: string, constraints = ""): string {
 
 const ORDER = `<rsc_order id="o" first="a" then="b"/>`;
 
-describe("what is under way when a new decision comes", () => {
+describe("an operation in progress when a new decision arrives", () => {
   test.each([
     {
       name: "is adopted when the decision asks for it, and what comes after it waits",

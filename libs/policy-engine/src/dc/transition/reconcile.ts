@@ -1,11 +1,10 @@
 /**
- * Fits a new decision to the operations that are still under way from before it.
+ * Adapts a new transition graph to operations that are still running from earlier transitions.
  *
- * - What the decision asks for and is being done already is adopted: what comes after it waits for
- *   it.
- * - What is being done otherwise is left alone until it ends, and so is every resource that a
- *   constraint ties to it: the decision about them rests on a state that is about to change.
- * - Everything else goes on at once.
+ * - A running operation that the graph also contains is adopted, and its successors wait for it.
+ * - Any other running operation is left to finish. Its resource and all resources tied to it by
+ *   constraints are held, because their state is about to change.
+ * - All other actions proceed at once.
  */
 import type { ResourceId } from "@quorate/core";
 import { type Operation, changesState } from "@quorate/executor";
@@ -17,9 +16,9 @@ import { tiedTo, topOf } from "./related-resources.ts";
 export interface Reconciled {
   readonly graph: Graph;
   readonly adopted: ReadonlyMap<ActionId, OpenOperation>;
-  /** Under way, and no part of the graph. */
+  /** Running operations that are not part of the graph. */
   readonly left: readonly OpenOperation[];
-  /** Top-level resources that nothing is done with until what is left has ended. */
+  /** Top-level resources that get no actions until the leftover operations have finished. */
   readonly held: ReadonlySet<ResourceId>;
 }
 
@@ -81,7 +80,7 @@ function sameValues(
   return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
 }
 
-/** A start that comes after a stop of the same resource is another start than the one under way. */
+/** A start that follows a stop of the same resource is not the start that is already running. */
 function comesAfterChange(graph: Graph, action: Action): boolean {
   const seen = new Set<ActionId>();
   const isChanged = (id: ActionId): boolean => {

@@ -1,17 +1,17 @@
-/** Which resources a constraint ties together, directly or through others. */
+/** Finds the resources that constraints tie together, directly or transitively. */
 import { type XmlElement, attribute, child, readTags } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 import { type Replica, configuredId, resourceIndex } from "@quorate/replica";
 
 const TYING: ReadonlySet<string> = new Set(["rsc_order", "rsc_colocation"]);
 
-/** The top-level resource; of what is not configured any more, the resource itself. */
+/** Returns the top-level resource that contains `id`, or `id` itself for an orphan. */
 export function topOf(replica: Replica, id: ResourceId): ResourceId {
   const configured = configuredId(id);
   return resourceIndex(replica).topOf.get(configured) ?? configured;
 }
 
-/** These and all that orders and colocations tie to them, by their top-level ids. */
+/** Returns the top-level ids of `ids` and of all resources tied to them by order or colocation. */
 export function tiedTo(replica: Replica, ids: Iterable<ResourceId>): ReadonlySet<ResourceId> {
   const tied = new Set(Array.from(ids, (id) => topOf(replica, id)));
   if (tied.size === 0) return tied;

@@ -1,7 +1,4 @@
-/**
- * An executor leaves out results that later ones make void: the cluster must believe the same
- * without them.
- */
+/** An executor omits superseded results from its history. The CIB must come out the same. */
 import { type Cib, attribute, emptyCib } from "@quorate/cib";
 import { Prng } from "@quorate/core";
 import { type OperationResult, type StoredRecord, createExecutorCore } from "@quorate/executor";
@@ -11,7 +8,7 @@ import { applyCommand, createReplica, historyOf, nodeState } from "@quorate/repl
 const TIME = { nowMs: 0, wallMs: 0 };
 const TASKS = ["start", "stop", "monitor", "promote", "demote", "migrate_to", "migrate_from"];
 
-/** What a disk may hold: the last result of each operation. */
+/** Returns a random stored history: the last result of each operation. */
 function someResults(prng: Prng): OperationResult[] {
   const results = new Map<string, OperationResult>();
   for (let callId = 1; callId <= 25; callId += 1) {
@@ -83,7 +80,7 @@ function entriesOf(cib: Cib): string[] {
     .toSorted();
 }
 
-test("whatever a node has done, what is left out changes nothing", () => {
+test("omitting superseded results never changes the CIB", () => {
   let leftOut = 0;
   for (let seed = 0; seed < 300; seed += 1) {
     const all = someResults(new Prng(seed));

@@ -24,7 +24,7 @@ function action(key: string, delay: string | null, more: Partial<Action> = {}): 
   };
 }
 
-test("a wait that the next decision repeats goes on; one that it leaves out is forgotten", () => {
+test("a delay continues if the next decision repeats the action, and is dropped otherwise", () => {
   const delays = new StartDelays();
   const start = action("r_start_0", "10000");
   expect(delays.waitMs(start, 0)).toBe(10_000);
@@ -35,7 +35,7 @@ test("a wait that the next decision repeats goes on; one that it leaves out is f
   expect(delays.waitMs(start, 5_000)).toBe(10_000);
 });
 
-test("after its wait an operation is due, and the next one of its name waits again", () => {
+test("an operation is due after its delay, and the next one with the same key waits again", () => {
   const delays = new StartDelays();
   const start = action("r_start_0", "10000");
   expect([0, 10_000, 10_001].map((nowMs) => delays.waitMs(start, nowMs))).toEqual([
@@ -43,7 +43,7 @@ test("after its wait an operation is due, and the next one of its name waits aga
   ]);
 });
 
-test("each node has its own; what has no delay, or recurs, does not wait here", () => {
+test("delays are per node, and do not apply to recurring operations", () => {
   const delays = new StartDelays();
   delays.waitMs(action("r_start_0", "10000"), 0);
   expect(delays.waitMs(action("r_start_0", "10000", { node: "b" }), 5_000)).toBe(10_000);

@@ -1,24 +1,24 @@
 /**
- * `start-delay` of single operations (a start, say): the DC waits before it orders them, so that
- * nothing else waits. A decision that is made again because of something else repeats the same
- * operation: its wait goes on then, and does not begin again.
+ * Implements `start-delay` for non-recurring operations. The DC waits before it sends the command,
+ * so that other actions are not blocked. If a new decision repeats the operation, its delay
+ * continues instead of restarting.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { startDelayMs } from "@quorate/executor";
 import type { Action } from "@quorate/transition";
 
 export class StartDelays {
-  /** Due times by key and node, of the decision before and of this one. */
+  /** Due times by action key and node, for the previous and the current decision. */
   #before: ReadonlyMap<string, MonotonicMs> = new Map();
   #now = new Map<string, MonotonicMs>();
 
-  /** There is a new decision: what it does not repeat is forgotten. */
+  /** Call for each new decision. Delays that it does not repeat are dropped. */
   renew(): void {
     this.#before = this.#now;
     this.#now = new Map();
   }
 
-  /** How long an action has still to wait; 0: it may be ordered. */
+  /** Returns the action's remaining delay, or 0 if it may be sent. */
   waitMs(action: Action, nowMs: MonotonicMs): number {
     const delayMs = action.intervalMs > 0 ? 0 : startDelayMs(action);
     if (delayMs === 0) return 0;

@@ -6,7 +6,7 @@ import { TransitionController } from "./transition-controller.ts";
 
 const TIME = { nowMs: 0, wallMs: 1_000 };
 
-test("a monitor that the executor put off is ordered again by the next decision", () => {
+test("a monitor that the executor has delayed is sent again by the next decision", () => {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );

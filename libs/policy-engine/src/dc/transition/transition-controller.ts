@@ -1,6 +1,6 @@
 /**
- * The transition under way, the operations that are left of earlier ones, and the fencings.
- * A new decision does not wait for them: see reconcile.ts.
+ * Owns the current transition, the operations left over from earlier ones, and the fencings. A new
+ * transition does not wait for leftover operations: see reconcile.ts.
  */
 import type { Cib } from "@quorate/cib";
 import type { Authority, NodeName, SessionId, Time } from "@quorate/core";
@@ -35,18 +35,18 @@ import type { LastHeartbeats } from "../fencing/watchdog-countdown.ts";
 
 export interface TransitionControllerPorts {
   readonly emit: (effect: DcEffect) => void;
-  /** The scheduler must run. */
+  /** Requests a scheduler run. */
   readonly want: (why: string) => void;
   readonly command: (node: NodeName, tag: string, body: CommandBody, time: Time) => void;
-  /** What ran on the node is elsewhere: it may leave. */
+  /** Lets a node leave once its resources have moved away. */
   readonly leave: (node: NodeName, time: Time) => void;
 }
 
 export interface TransitionControllerOptions {
   readonly node: NodeName;
-  /** Life of this policy-engine; stands in transition keys, with the term. */
+  /** Identifies this policy-engine process. It appears in transition keys, with the term. */
   readonly session: SessionId;
-  /** Operations at once on one node when the CIB says nothing of it. */
+  /** The limit of concurrent operations per node, unless the CIB sets one. */
   readonly nodeActionLimit: number;
   readonly replica: Replica;
   readonly ports: TransitionControllerPorts;
@@ -64,7 +64,7 @@ export interface NewRun {
   readonly decision: DecisionInBrief;
   readonly trigger: string;
   readonly term: number;
-  /** Takes out of a plan what must wait for unresponsive nodes. Default: nothing must. */
+  /** Removes the actions that must wait for unresponsive nodes. By default none are removed. */
   readonly restrict?: (graph: Graph) => HeldPlan;
 }
 
@@ -77,11 +77,11 @@ export class TransitionController {
   readonly #fenceDelays = new FenceDelays();
   readonly #pendingNotifications: PendingNotifications;
   #run: TransitionRun | null = null;
-  /** Under way, and no part of the present transition. */
+  /** Running operations that are not part of the current transition. */
   #leftover: readonly OpenOperation[] = [];
-  /** Ended well since the scheduler was asked: the decision takes them to be under way. */
+  /** Operations that ended during the scheduler run. Its decision assumes that they still run. */
   #ended: OpenOperation[] = [];
-  /** A decision is awaited. */
+  /** True while the scheduler is running. */
   #asked = false;
   #transition = 0;
 
@@ -94,7 +94,7 @@ export class TransitionController {
     return this.#run !== null;
   }
 
-  /** Whether no fencing is under way. */
+  /** True if no fencing is queued or in progress. */
   get fencingIdle(): boolean {
     return this.#fencing.idle;
   }
@@ -104,7 +104,7 @@ export class TransitionController {
     return 1 + Math.max(this.#transition, this.#options.replica.transition);
   }
 
-  /** Whether the power of this node is being switched off. */
+  /** True if a fencing of this node is in progress. */
   isFencing(node: NodeName): boolean {
     return this.#fencing.isFencing(node);
   }
@@ -119,12 +119,12 @@ export class TransitionController {
     return this.#fencing.awaits(fenceId);
   }
 
-  /** Whether it is about to leave the cluster, with nothing left to run there. */
+  /** True if the node has stopped its resources and is about to leave the cluster. */
   isLeaving(node: NodeName): boolean {
     return this.#run?.isLeaving(node) ?? false;
   }
 
-  /** This node leads no more. */
+  /** Call when this node stops being the DC. */
   abandon(): void {
     this.#run = null;
     this.#leftover = [];
@@ -137,7 +137,7 @@ export class TransitionController {
     this.#pendingNotifications.forget();
   }
 
-  /** What the scheduler is to decide about: the replica's document with what is under way. */
+  /** Returns the CIB for the scheduler, with running operations added as pending. */
   schedulerInput({ wallMs }: Time): Cib {
     this.#asked = true;
     this.#ended = [];
@@ -146,14 +146,14 @@ export class TransitionController {
     return withPending(known, this.#leftover, wallMs);
   }
 
-  /** A new decision came, whether or not it is followed. */
+  /** Call for every new decision, even one that is discarded. */
   renewDelays(): void {
     this.#delays.renew();
   }
 
   /**
-   * Names what is ordered. Of one leadership only: the next may count from the same transition,
-   * when this one's are lost with its entries.
+   * Returns the session name for transition keys. It includes the term, because a later term may
+   * reuse transition numbers whose entries were never committed.
    */
   nameOf(term: number): string {
     return `${this.#options.session}-${term}`;
@@ -172,7 +172,7 @@ export class TransitionController {
     const missed = parts.left.find(
       (one) => ended.includes(one) && changesState(one.operation.task),
     );
-    // The decision counted on its going on
+    // The decision assumed that this operation was still running, so schedule again
     if (missed !== undefined) return ports.want(`${textOf(missed.operation)} ended`);
     const noticed = { ...parts, graph: withoutLateNotices(parts, replica) };
     const graph = this.#pendingNotifications.addTo(noticed);
@@ -204,7 +204,9 @@ export class TransitionController {
     for (const [id, one] of parts.adopted) if (ended.includes(one)) run.actionSucceeded(id, time);
   }
 
-  /** Takes everything on; what a transition ended with goes into the log. */
+  /**
+   * Advances the transition, fencing and unfencing. Proposes the outcome of a finished transition.
+   */
   advance(context: RunContext, time: Time): void {
     const { ports } = this.#options;
     this.#run?.tick(time);
@@ -217,7 +219,7 @@ export class TransitionController {
     if (end.outcome === "failed") ports.want(end.detail);
   }
 
-  /** The transition begins nothing more. What executors and gateways were told goes on. */
+  /** Aborts the transition. Commands already sent to executors and gateways keep running. */
   abort(why: string, time: Time): void {
     if (this.#run === null) return;
     this.#leftover = [...this.#leftover, ...this.#run.open];
@@ -226,7 +228,7 @@ export class TransitionController {
     this.#close({ outcome: "aborted", detail: why }, time);
   }
 
-  /** Operations of an earlier DC go on there. */
+  /** Records the operations that a newly claimed executor is still running. */
   onFound(node: NodeName, operations: readonly Operation[]): void {
     const known = [...this.#leftover, ...(this.#run?.open ?? [])];
     const found = operations.map((operation) => ({ node, operation, tag: null }));
@@ -234,13 +236,13 @@ export class TransitionController {
     this.#leftover = [...this.#leftover, ...completions];
   }
 
-  /** A result is in the log: the transition goes on with it, or a new decision is due. */
+  /** Handles a committed result: continues the transition, or requests a new decision. */
   onResult(node: NodeName, result: OperationResult, time: Time): void {
     const { want } = this.#options.ports;
     const what = `${textOf(result.operation)} on ${node}`;
-    // The graph was made for a world in which a probe finds what it expects
+    // The graph assumed that every probe finds the expected state
     if (isUnexpectedProbeResult(result)) {
-      const why = `a probe of ${result.operation.resource} on ${node} found what was not known`;
+      const why = `a probe of ${result.operation.resource} on ${node} found an unexpected state`;
       want(why);
       this.abort(why, time);
     }
@@ -250,7 +252,8 @@ export class TransitionController {
     }
     if (this.#run?.onResult(result, time) === true) return;
     const one = this.#takeLeftover(node, result);
-    if (one === null) return result.status === "cancelled" ? undefined : want(`${what} came late`);
+    if (one === null)
+      return result.status === "cancelled" ? undefined : want(`${what} returned a late result`);
     if (!changesState(one.operation.task)) return;
     if (this.#asked && result.status !== "cancelled") this.#ended.push(one);
     else want(`${what} ended`);
@@ -265,7 +268,7 @@ export class TransitionController {
 
   onTaken(tag: string, time: Time): void {
     this.#run?.onTaken(tag, time);
-    // Nobody waits for a monitor that comes only after its start-delay, and it may never come
+    // Do not track a monitor with a start-delay: its first result may never arrive
     this.#leftover = this.#leftover.filter((one) => one.tag !== tag || !isPutOff(one.operation));
   }
 
@@ -277,16 +280,14 @@ export class TransitionController {
     this.#options.ports.want(`${textOf(refused.operation)} was refused`);
   }
 
-  /**
-   * The node is out of the view, or its executor began again: nothing will be heard of what it did.
-   */
+  /** Call when the node leaves the view or its executor restarts. No more results will arrive. */
   onNodeGone(node: NodeName, time: Time): void {
     this.#leftover = this.#leftover.filter((one) => one.node !== node);
     this.#run?.onNodeGone(node, time);
   }
 
   /**
-   * A change that this DC proposed is in the log. True when the present transition waited for it.
+   * Call when one of this DC's proposals is applied. Returns true if an action was waiting for it.
    */
   onProposalApplied(requestId: string, time: Time): boolean {
     const unfenced = this.#unfencing.onApplied(requestId);
@@ -316,12 +317,12 @@ export class TransitionController {
   }
 
   /**
-   * A fencing that an earlier DC began has an unknown result here: it is closed as such, and the
-   * scheduler asks for a new one.
+   * Ends the fencings that a previous DC left pending with the outcome `unknown`. The scheduler
+   * then plans them again.
    */
   closeOpenFences({ wallMs }: Time): void {
     const { replica, ports } = this.#options;
-    const detail = "the DC that asked for it is gone";
+    const detail = "the DC changed before the result arrived";
     for (const fencing of replica.fences) {
       const { fenceId, outcome } = fencing;
       if (outcome !== "pending") continue;
@@ -390,7 +391,7 @@ export class TransitionController {
   }
 }
 
-/** What was decided before, and goes on, is not told again; nor what is held. */
+/** Returns the reasons to record, without those for adopted operations or held resources. */
 function newReasons(
   decision: DecisionInBrief,
   { adopted, held }: Reconciled,

@@ -7,7 +7,7 @@ import { TransitionRun } from "./transition-run.ts";
 
 const TIME = { nowMs: 0, wallMs: 1_000 };
 
-/** a and b are members; `fails`: fail counts that stand on b. */
+/** a and b are members. `fails` lists the attributes to set on b. */
 function known(fails: readonly string[] = []): Replica {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
@@ -38,8 +38,8 @@ function known(fails: readonly string[] = []): Replica {
 }
 
 /**
- * `start.r@b`, with `<0,1` what must come before, `!` at the end when it may fail; `fence@b`, `*`
- * (pseudo). Numbered from 0.
+ * Parses `start.r@b`, `fence@b` or `*` (a pseudo action). `<0,1` lists the predecessors, and a
+ * final `!` allows failure.
  */
 function actionOf(text: string, id: number): Action {
   const [, task = "", resource, node, after, canFail] =
@@ -256,7 +256,7 @@ describe("operations", () => {
     },
   ])("$name", ({ graph, script, want }) => expect(trace(graph, script)).toBe(want));
 
-  test("carry key, agent and a budget of a second at least", () => {
+  test("carry the transition key, the agent and a budget of at least one second", () => {
     const bodies: unknown[] = [];
     const ports = {
       command: (_node: string, _tag: string, body: unknown): void => void bodies.push(body),
@@ -291,8 +291,7 @@ describe("operations", () => {
 
 describe("start-delay", () => {
   /**
-   * The monitor recurs and is put off by the executor; the start waits here. Each step says what
-   * was ordered.
+   * The executor delays recurring monitors, and the DC delays starts. Records the commands sent.
    */
   function begin(graph: string): { run: TransitionRun; output: string[] } {
     const output: string[] = [];
@@ -324,14 +323,14 @@ describe("start-delay", () => {
     return { run, output };
   }
 
-  test("of a monitor that recurs: the transition is over when the executor has taken it", () => {
+  test("of a recurring monitor: the transition ends once the executor accepts the command", () => {
     const { run, output } = begin("monitor.slow@a");
     expect([output, run.end]).toEqual([["monitor slow"], null]);
     run.onTaken("7/0", TIME);
     expect(run.end).toMatchObject({ outcome: "complete" });
   });
 
-  test("of a start: what comes after it waits, all else goes on", () => {
+  test("of a start: its successors wait, and other actions proceed", () => {
     const { run, output } = begin("start.slow@a start.r@a<0 start.q@a");
     expect(output).toEqual(["start q"]);
     run.tick({ nowMs: 4_999, wallMs: 0 });
@@ -380,7 +379,7 @@ describe("fencing", () => {
     },
   ])("$name", ({ graph, script, want }) => expect(trace(graph, script)).toBe(want));
 
-  test("that is to wait keeps only what comes after it, and is ordered once", () => {
+  test("with a delay blocks only its successors, and is requested once", () => {
     const output: string[] = [];
     const ports = {
       command: (): void => void output.push("start"),
@@ -403,7 +402,7 @@ describe("fencing", () => {
   });
 });
 
-describe("what is done without an agent", () => {
+describe("actions that need no agent", () => {
   const FAILS = ["fail-count-r#start_0", "last-failure-r#start_0", "fail-count-r2#start_0", "x"];
   const [FIRST, SECOND] = [
     "attribute(b fail-count-r#start_0=null S/7/0/0)",

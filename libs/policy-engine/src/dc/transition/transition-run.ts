@@ -1,6 +1,6 @@
 /**
- * One transition under way: the walk, and what each of its actions became. Holds no policy: it
- * turns actions into commands, fencings and proposals, and results back into steps of the walk.
+ * Executes one transition graph. It holds no policy: it turns actions into commands, fence requests
+ * and proposals, and feeds their results back into the graph walk.
  */
 import { attribute } from "@quorate/cib";
 import { type NodeName, type Time, assert } from "@quorate/core";
@@ -12,16 +12,14 @@ import type { CommandBody } from "./executor-link.ts";
 import { actionIdOf, operationOf } from "../../io/action-to-operation.ts";
 import type { OpenOperation } from "./open-operations.ts";
 
-/** What the run needs done; the DC knows how. */
+/** The effects that a transition needs. The DC implements them. */
 export interface RunPorts {
   command(node: NodeName, tag: string, body: CommandBody, time: Time): void;
   fence(action: Action): void;
   emit(effect: DcEffect): void;
   /** Lets a node leave; the action is done when the node is out of the view. */
   leave(node: NodeName, time: Time): void;
-  /**
-   * How long an operation or fencing has still to wait before it is ordered. If absent, none waits.
-   */
+  /** Returns an action's remaining delay. If this port is absent, no action is delayed. */
   waitMs?(action: Action, time: Time): number;
 }
 
@@ -30,10 +28,10 @@ export interface RunEnd {
   readonly detail: string;
 }
 
-/** Done with when the executor has taken them. */
+/** Tasks that produce no result, and complete when the executor accepts them. */
 const WITHOUT_RESULT: ReadonlySet<string> = new Set(["cancel", "delete"]);
 
-/** All that ran on the node has stopped there. */
+/** The action that lets a node leave once its resources have stopped. */
 const LEAVE = "do_shutdown";
 
 export class TransitionRun {
@@ -45,9 +43,9 @@ export class TransitionRun {
   readonly #ports: RunPorts;
   /** Proposals that stand for an action: request id -> action id. */
   readonly #proposals = new Map<string, number>();
-  /** Operations and fencings that wait for their time, and when it comes. */
+  /** The due time of each delayed action, by action id. */
   readonly #waiting = new Map<number, number>();
-  /** Actions that were under way before this transition. */
+  /** Operations that were already running when this transition began, by action id. */
   readonly #adopted: ReadonlyMap<number, OpenOperation>;
   #end: RunEnd | null = null;
 
@@ -78,12 +76,12 @@ export class TransitionRun {
     return this.#walk.graph;
   }
 
-  /** Whether the action was ordered, and did not fail. */
+  /** True if the action was started and has not failed. */
   hasBegun(id: number): boolean {
     return this.#walk.hasBegun(id);
   }
 
-  /** Operations that executors were told and have not answered. */
+  /** Operations that were sent to executors and have no result yet. */
   get open(): readonly OpenOperation[] {
     return this.#walk.inFlight().flatMap((action) => {
       const adopted = this.#adopted.get(action.id);
@@ -103,7 +101,7 @@ export class TransitionRun {
     this.#perform(this.#walk.begin(), time);
   }
 
-  /** Orders what has waited long enough. */
+  /** Starts the actions whose delay has ended. */
   tick(time: Time): void {
     for (const [id, dueAtMs] of this.#waiting) {
       if (dueAtMs > time.nowMs) continue;
@@ -112,7 +110,7 @@ export class TransitionRun {
     }
   }
 
-  /** True when the result belongs to this transition (and so is no surprise). */
+  /** Returns true if the result belongs to this transition. */
   onResult(result: OperationResult, time: Time): boolean {
     const id = this.#actionOfResult(result);
     if (id === null || !this.#walk.inFlight().some((action) => action.id === id)) return false;
@@ -131,8 +129,8 @@ export class TransitionRun {
   }
 
   /**
-   * A command was taken: cancel and forget are done with that, and so is a monitor that comes only
-   * after its start-delay, which nobody waits for. Other operations answer later.
+   * Call when the executor accepts a command. That completes a cancel, a delete, or a monitor with
+   * a start-delay. Other operations complete when their result is committed.
    */
   onTaken(tag: string, time: Time): void {
     const id = this.#actionOfTag(tag);
@@ -147,12 +145,12 @@ export class TransitionRun {
     if (id !== null) this.actionFailed(id, detail, time);
   }
 
-  /** What ran on the node is elsewhere, and it has not left yet. */
+  /** True if the node's resources have stopped and it has not left the view yet. */
   isLeaving(node: NodeName): boolean {
     return this.#walk.inFlight().some((action) => action.task === LEAVE && action.node === node);
   }
 
-  /** False when the proposal is none of this transition. */
+  /** Returns false if the proposal does not belong to this transition. */
   onProposalApplied(requestId: string, time: Time): boolean {
     const id = this.#proposals.get(requestId);
     if (id === undefined) return false;
@@ -161,7 +159,10 @@ export class TransitionRun {
     return true;
   }
 
-  /** The node is out of the view: nothing it was doing will be heard of. */
+  /**
+   * Fails the node's running operations, since their results will never arrive, and completes its
+   * leave.
+   */
   onNodeGone(node: NodeName, time: Time): void {
     for (const action of this.#walk.inFlight()) {
       if (action.node !== node) continue;
@@ -243,10 +244,7 @@ export class TransitionRun {
     });
   }
 
-  /**
-   * Actions the DC does itself. Clearing a fail count removes its transient attributes; others need
-   * nothing here.
-   */
+  /** Runs an action on the DC itself. Only a leave and clearing a fail count need any work. */
   #startClusterAction(action: Action, time: Time): void {
     if (action.task === LEAVE && action.node !== null) return this.#ports.leave(action.node, time);
     const names =

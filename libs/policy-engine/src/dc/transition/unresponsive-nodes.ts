@@ -1,12 +1,12 @@
 /**
- * Lets the cluster keep working while some members are waited for. Source: decision D14.
+ * Keeps the cluster working while it waits for unresponsive members. Source: decision D14.
  *
- * - Resources that do not run on such a node are not placed there.
- * - A part of the plan that needs such a node is held back as a whole, with everything that
- *   constraints tie to it. Nothing is stopped for a start that cannot follow.
- * - If this DC has not claimed the node's executor, that executor may still obey a start from the
- *   previous DC. The previous DC can only have ordered a start of a resource that was not running
- *   elsewhere by the committed state. So only resources that were running are started again.
+ * - Resources that do not already run on such a node are not placed there.
+ * - Any part of the plan that needs such a node is held back, with all resources tied to it by
+ *   constraints. Nothing is stopped for a start that cannot follow.
+ * - An executor that this DC has not claimed may still obey a start from the previous DC. That DC
+ *   can only have started resources that were not running elsewhere in the committed state, so only
+ *   resources that were running may be started again.
  */
 import { type Cib, attribute, child, makeElement, withChild } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
@@ -21,7 +21,7 @@ import {
 } from "@quorate/replica";
 import { tiedTo, topOf } from "./related-resources.ts";
 
-/** The committed state at the moment from which an executor's commands were unknown. */
+/** The committed state at the moment when this DC first saw the executor as unclaimed. */
 interface Baseline {
   readonly cib: Cib;
   readonly members: readonly NodeName[];
@@ -122,7 +122,7 @@ export class UnresponsiveNodes {
     const running = baselines.map((baseline) => this.#runningElsewhere(baseline));
     const { elementOf } = resourceIndex(this.#replica);
     const isSafe = (resource: ResourceId): boolean =>
-      // That one instance of a clone runs does not exclude a start or promotion of another
+      // A running clone instance does not rule out a start or promotion of another instance
       MOVABLE.has(elementOf.get(topOf(this.#replica, resource))?.name ?? "") &&
       running.every((resources) => resources.has(resource));
     return starts.filter(({ resource }) => resource === null || !isSafe(resource));

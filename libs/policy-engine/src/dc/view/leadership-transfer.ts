@@ -1,14 +1,14 @@
 /**
- * When a DC lets somebody else lead, who can do what it cannot.
+ * Decides when the DC transfers leadership to a better-placed node. A DC never removes itself from
+ * the view, so it hands over in these cases:
  *
- * - No view of its own making leaves a DC out. So one that cannot command its own node, or most of
- *   the others, or whose fencing came to nothing, asks another to lead; asked for again, and of
- *   another, for as long as nobody has taken over.
- * - One that does not reach a single node which others hear: see unreachable-executors.ts.
- * - One that is to fence a node, and would wait for what a third one tells, whom others hear.
- * - One that is to leave the cluster, if a node stays: nobody is let out of the view by itself.
+ * - It cannot command its own executor or most of the others, or it must itself be fenced. It tries
+ *   the peers in turn until one takes over.
+ * - It cannot reach one node that other nodes can reach: see unreachable-executors.ts.
+ * - A fencing is waiting for the history of a third node that only other nodes can reach.
+ * - It is leaving the cluster, and another node stays.
  *
- * A node whose services are just starting is waited for: nobody can command it yet.
+ * A node whose services are still starting causes no transfer, because no DC could command it yet.
  */
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -25,13 +25,13 @@ import {
 
 /** Time for the next leader to take over, and for a record to be applied. */
 const TRANSFER_TIMEOUT_MS = 3_000;
-/** As long as that one node is spared. */
+/** How long an unreachable node is spared from being declared lost. */
 const SPARED_MS = 3 * TRANSFER_TIMEOUT_MS;
-/** Longer than membership may be away for a restart that it announced. */
+/** Longer than an announced restart of the membership service may take. */
 const STARTING_MS = 20_000;
 
 export interface LeadershipTransferOptions {
-  /** Life of this policy-engine. */
+  /** Identifies this policy-engine process. */
   readonly session: SessionId;
   readonly replica: Replica;
   readonly rules: {
@@ -43,30 +43,30 @@ export interface LeadershipTransferOptions {
 
 export interface LeadershipTransferInput {
   readonly report: MembershipReport;
-  /** This node was condemned: it must be fenced by somebody else. */
+  /** True if this node has a fence intent, so another DC must fence it. */
   readonly mustBeFenced: boolean;
-  /** This node is to leave, and nothing runs there any more. */
+  /** True if this node is leaving and has stopped its resources. */
   readonly leaves: boolean;
   /** Nodes that this DC cannot command. */
   readonly uncommandable: ReadonlyMap<NodeName, string>;
-  /** Nodes that work, and are not reached from here: most of all. */
+  /** Healthy nodes that this DC cannot reach. Empty unless they are most of the members. */
   readonly unreached: readonly NodeName[];
-  /** Nodes whose history this DC lacks, while a lost one waits to be fenced. */
+  /** Nodes whose history this DC lacks while a fencing is pending. */
   readonly missing: readonly NodeName[];
 }
 
 interface Silence {
   readonly sinceMs: number;
   notedAtMs: number;
-  /** When its services were last seen to be starting: the executor answers a moment later. */
+  /** When the node's services were last seen starting. Its executor answers shortly afterwards. */
   startingAtMs: number;
 }
 
 export class LeadershipTransfer {
   readonly #options: LeadershipTransferOptions;
-  /** When somebody else was last asked to lead, and how often. */
+  /** The time of the last transfer attempt, and the number of earlier attempts. */
   #asked: { readonly atMs: number; readonly times: number } | null = null;
-  /** Nodes that are spared while somebody else is to take over. */
+  /** Unreachable nodes that are not declared lost while a transfer is attempted. */
   readonly #silences = new Map<NodeName, Silence>();
   /** When this DC first had a reason to let another node lead. */
   #unableSinceMs: number | null = null;
@@ -76,7 +76,7 @@ export class LeadershipTransfer {
     this.#options = options;
   }
 
-  /** Returns the nodes that cannot be commanded and are to be taken for lost. */
+  /** Returns the unresponsive nodes that should be declared lost. */
   consider(input: LeadershipTransferInput, time: Time): ReadonlyMap<NodeName, string> {
     const { report, mustBeFenced, leaves, uncommandable, unreached } = input;
     const isUnable =
@@ -107,13 +107,15 @@ export class LeadershipTransfer {
     );
     if (!asked || unreached.length === 0) return;
     const message =
-      "executors that work do not answer this DC: " +
-      "nobody is taken for lost, and another node is to lead";
+      "this DC cannot reach most of the healthy executors; " +
+      "transferring leadership instead of fencing their nodes";
     const fields = { nodes: unreached.join(" ") };
     this.#options.emit({ kind: "log", level: "error", message, fields });
   }
 
-  /** Its executor may still answer in time: what must not wait is the fencing. */
+  /**
+   * Hands over to a node that reaches a missing member, so that the fencing need not wait for it.
+   */
   #transferToConnectedPeer(
     { report, uncommandable, missing }: LeadershipTransferInput,
     time: Time,
@@ -128,7 +130,7 @@ export class LeadershipTransfer {
     }
   }
 
-  /** Who has left, or is about to, would lead only to hand over again. */
+  /** False for a node that has left or is leaving, since it would only hand over again. */
   #stays(node: NodeName): boolean {
     const { view, cib } = this.#options.replica;
     return view.members.some((member) => member.node === node) && !isAskedToLeave(cib, node);
@@ -138,7 +140,7 @@ export class LeadershipTransfer {
     return bootId !== null && hasFenceIntent(this.#options.replica, { node, bootId });
   }
 
-  /** False when there is nobody to ask, or somebody was asked just now. */
+  /** Requests a transfer. Returns false if there is no candidate or a transfer is in progress. */
   #ask(able: readonly NodeName[], { nowMs }: Time): boolean {
     if (able.length === 0) return false;
     if (this.#asked !== null && nowMs - this.#asked.atMs < TRANSFER_TIMEOUT_MS) return false;
@@ -171,7 +173,7 @@ export class LeadershipTransfer {
     if (silentMs > SPARED_MS) return false;
     if (!mayBeReached(peer, rules)) return false;
     const able = successorsFor(report, peer, uncommandable);
-    // Another DC did not reach it either, or nobody can do better
+    // A previous DC could not reach it either, or no other node is better placed
     if (able.length === 0 || (known === undefined && replica.unreached.has(node))) return false;
     this.#silences.set(node, silence);
     const staying = able.filter((name) => this.#stays(name));
@@ -180,7 +182,9 @@ export class LeadershipTransfer {
     return true;
   }
 
-  /** The log says that a node is not reached, and it is: the next silence is another one. */
+  /**
+   * Clears the `unreached` record of nodes that answer again, so that a later outage starts afresh.
+   */
   #noteReached({ report, uncommandable }: LeadershipTransferInput, time: Time): void {
     for (const [node, silence] of this.#silences) {
       if (uncommandable.has(node)) continue;

@@ -1,11 +1,11 @@
-/** Since when this node hears each other one in its present life, and since when it knows of it. */
+/** Tracks since when each peer's current boot has been reachable, and when each peer was added. */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 
 export class PeerContactTimes {
   readonly #boots = new Map<NodeName, { readonly bootId: BootId; readonly sinceMs: MonotonicMs }>();
 
-  /** Null: the first report is still to come. */
+  /** When each node was added. Null before the first report. */
   #known: Map<NodeName, MonotonicMs> | null = null;
 
   onReport(
@@ -15,7 +15,7 @@ export class PeerContactTimes {
   ): void {
     const sinceMs = this.#known === null ? Number.NEGATIVE_INFINITY : nowMs;
     this.#known ??= new Map();
-    // One that is removed, and added again, is new again
+    // A node that is removed and added again counts as new
     for (const node of this.#known.keys()) if (!nodes.has(node)) this.#known.delete(node);
     for (const node of nodes.keys()) if (!this.#known.has(node)) this.#known.set(node, sinceMs);
     for (const { node, bootId, state } of peers) {
@@ -26,10 +26,7 @@ export class PeerContactTimes {
     }
   }
 
-  /**
-   * When this process learned that a node was added to the cluster; long ago, if that was at its
-   * start.
-   */
+  /** Returns when this process learned of the node, or -Infinity if it was known at startup. */
   addedAt(node: NodeName): MonotonicMs {
     return this.#known?.get(node) ?? Number.NEGATIVE_INFINITY;
   }

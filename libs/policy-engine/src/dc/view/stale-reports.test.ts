@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import { StaleReports } from "./stale-reports.ts";
 
-/** Steps at these times, `r` with a report; gives the times at which there is nothing to go by. */
+/**
+ * Steps at these times, with a report where marked `r`. Returns the times with only stale reports.
+ */
 function staleTimes(steps: string): string {
   const reports = new StaleReports();
   return steps
@@ -27,7 +29,7 @@ test.each([
   expect(staleTimes(steps)).toBe(want);
 });
 
-test("a process that is late for ever decides in the end", () => {
+test("a process that stalls constantly still acts eventually", () => {
   const steps = Array.from({ length: 12 }, (_, at) => `${at * 2_500}r`);
   expect(staleTimes(steps.join(" ")).split(" ")).toEqual(steps.slice(1, 9));
 });

@@ -1,15 +1,15 @@
 /**
- * After this process stood still, as a whole machine does while it is saved or moved, reports of
- * membership have waited for it. They say who was silent then, and no node is judged by them.
+ * Detects membership reports that queued up while this process was paused, for example during a
+ * snapshot or migration of the machine. They describe the past, so no node is judged by them.
  */
 import type { MonotonicMs } from "@quorate/core";
 
-/** Longer than a busy process takes for one step, also as it takes over a large cluster. */
+/** Longer than any step of a busy process, including the takeover of a large cluster. */
 const GAP_MS = 2_000;
-/** By then everything that waited has been read. */
+/** All queued reports have been read after this time. */
 const SETTLE_MS = 100;
 /**
- * After so many gaps in a row news counts at once: a process that is late for ever must decide too.
+ * After this many consecutive gaps, reports are trusted again, so that a slow process still acts.
  */
 const GAPS_MAX = 8;
 
@@ -19,7 +19,7 @@ export class StaleReports {
   #reportedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #gaps = 0;
 
-  /** Before anything else that happens. */
+  /** Call before handling any input. */
   step(nowMs: MonotonicMs): void {
     const gapMs = nowMs - (this.#steppedAtMs ?? nowMs);
     this.#steppedAtMs = nowMs;
@@ -33,7 +33,7 @@ export class StaleReports {
     this.#reportedAtMs = nowMs;
   }
 
-  /** The newest report may be from before. */
+  /** True if the newest report may predate the last pause. */
   get isLatestStale(): boolean {
     return this.#reportedAtMs < this.#countsFromMs;
   }

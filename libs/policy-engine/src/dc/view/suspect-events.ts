@@ -73,7 +73,7 @@ export class SuspectEvents {
       ...this.#head(node, time),
       ...ownAlarm("node.suspect", { leftMs: String(Math.round(leftMs)) }),
       message:
-        `${node} does not respond. Its resources stay where they are for up to ` +
+        `${node} is not responding. Its resources stay in place for up to ` +
         `${secondsText(leftMs)}, unless its fence device reports that it is off`,
     };
   }

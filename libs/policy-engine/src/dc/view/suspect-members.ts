@@ -1,7 +1,7 @@
 /**
- * The DC's dealings with members that do not respond and are not lost yet: it asks their fence
- * devices, records events, and tells the planning which nodes to work around. How long each is
- * waited for is decided in pause-allowances.ts. One instance lasts for one leadership.
+ * Handles members that are unresponsive but not yet lost: checks their power, raises events, and
+ * tells the scheduler which nodes to avoid. pause-allowances.ts decides how long each one is waited
+ * for. One instance lasts for one leadership term.
  */
 import type { Authority, NodeName, Time } from "@quorate/core";
 import type { FenceReply } from "@quorate/fencing-gateway";
@@ -47,7 +47,10 @@ export class SuspectMembers {
     return members.filter((node) => !this.unresponsive.has(node));
   }
 
-  /** The unresponsive executors that another DC might reach: a stalled disk is no broken path. */
+  /**
+   * The unresponsive executors that another DC might reach. Excludes stalled disks and silent
+   * nodes.
+   */
   get unreachable(): Reasons {
     const { node: self, executors, allowances } = this.#options;
     const { uncommandable } = executors;
@@ -58,8 +61,8 @@ export class SuspectMembers {
   }
 
   /**
-   * Returns the nodes to declare lost because their executors do not answer. `givenUp`: those of
-   * `unreachable` for which no other DC is to be tried.
+   * Returns the nodes to declare lost because their executors do not answer. `givenUp` is the
+   * subset of `unreachable` that a leadership transfer would not help.
    */
   lostExecutors(givenUp: Reasons, report: MembershipReport, { nowMs }: Time): Reasons {
     const { executors, allowances } = this.#options;

@@ -1,7 +1,8 @@
 /**
- * A node that the others hear, and whose executor does not answer this DC: most likely the path
- * between the two is broken. Before it is taken for lost another node leads, once for each silence.
- * That it was tried stands in the log: when the next DC cannot command the node either, it is lost.
+ * Handles a node that is reachable for its peers but whose executor does not answer this DC. The
+ * path between the two is probably broken, so leadership is transferred once per outage before the
+ * node is declared lost. The attempt is recorded in the log: if the next DC cannot command the node
+ * either, it is lost.
  */
 import type { NodeName, WallMs } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
@@ -12,44 +13,42 @@ type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 export interface ReachNote {
   readonly dc: NodeName;
   readonly node: NodeName;
-  /** Begins with the session of the policy-engine, so that it is the DC's own. */
+  /** Starts with this policy-engine's session id, which marks the request as the DC's own. */
   readonly requestId: string;
   readonly atMs: WallMs;
 }
 
-/**
- * The command that records it. An older program that applies it tells an event, and nothing else.
- */
+/** Returns the entry that records an unreachable node. Older versions apply it as a plain event. */
 export function unreachedNote({ dc, node, requestId, atMs }: ReachNote): Alarm {
-  const message = `${dc} does not reach ${node}, which others hear: another node is to lead`;
+  const message = `${dc} cannot reach ${node}, but other nodes can: transferring leadership`;
   const head = { kind: "alarm", atMs, requestId, severity: "warning" } as const;
   return { ...head, ...ownAlarm(UNREACHED, { dc }), node, resource: null, message };
 }
 
-/** The silence is over. */
+/** Returns the entry that records that the node is reachable again. */
 export function reachedNote({ dc, node, requestId, atMs }: ReachNote): Alarm {
-  const message = `${dc} reaches ${node} again`;
+  const message = `${dc} can reach ${node} again`;
   const head = { kind: "alarm", atMs, requestId, severity: "info" } as const;
   return { ...head, ...ownAlarm(REACHED, { dc }), node, resource: null, message };
 }
 
-/** Whether others would get through to it, as far as this node can know. */
+/** True if another node could probably reach the peer's executor. */
 export function mayBeReached(
   { majoritySuspects, state, progress, heardBy = [] }: PeerReport,
   { admitProgressMs }: { readonly admitProgressMs: number },
 ): boolean {
   if (majoritySuspects) return false;
-  // Never heard here: the path may have been broken before the node was added
+  // No heartbeat has ever arrived here: the path may have been broken before the node was added
   if (state === "pending") return heardBy.length > 0;
-  // What a node that is not heard said last of its executor is of before the silence
+  // The executor progress of a silent node is outdated, so ignore it
   if (state === "suspected") return true;
   const age = progress?.executorAgeMs ?? null;
   return state === "alive" && age !== null && age <= admitProgressMs;
 }
 
 /**
- * The services of a node are being restarted: its membership said so before it fell silent, or
- * beats again and has not heard of the executor yet.
+ * True if the node's services are restarting: its membership service announced a pause, or is back
+ * but has no report from the executor yet.
  */
 export function isStarting({ state, majoritySuspects, progress, links }: PeerReport): boolean {
   if (state !== "alive" || majoritySuspects) return false;
@@ -57,13 +56,13 @@ export function isStarting({ state, majoritySuspects, progress, links }: PeerRep
   return isAway || progress?.executorAgeMs === null;
 }
 
-/** Who could lead instead: nodes that are heard both ways, and hear the unreached one. */
+/** Returns the candidates for DC: peers with a two-way connection that also reach `unreached`. */
 export function successorsFor(
   report: MembershipReport,
   unreached: PeerReport,
   uncommandable: ReadonlyMap<NodeName, string>,
 ): readonly NodeName[] {
-  // Version 0.1.0 of membership does not say who hears a node
+  // Version 0.1.0 does not report `heardBy`
   const { heardBy = [] } = unreached;
   return report.peers
     .filter(({ state, mutual }) => state === "alive" && mutual)

@@ -7,7 +7,7 @@ import { proposeView, viewDiffers } from "./view-policy.ts";
 const RULES = { commandDeadTimeMs: 5_000, admitProgressMs: 2_000, initialDeadTimeMs: 60_000 };
 const ME = "a";
 
-/** Known as `a` (this node) and `b`; `b` is a member in life b1 unless said otherwise. */
+/** A replica with `a` (this node) and `b`. By default b is a member with boot id b1. */
 function known(b: Partial<NodeRecord> = {}, inView = true): Replica {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
@@ -53,7 +53,7 @@ interface Given {
   readonly peers?: readonly PeerReport[];
   readonly nowMs?: number;
   readonly uncommandable?: Readonly<Record<string, string>>;
-  /** The committed view is this DC's own (default: it is of another). */
+  /** True if this DC committed the current view. Default: false. */
   readonly ownView?: boolean;
   readonly leadingSinceMs?: number;
   readonly reachableSinceMs?: (node: string) => number;
@@ -61,7 +61,7 @@ interface Given {
   readonly storeOf?: () => "known" | "other" | null;
 }
 
-/** "member b1" | "gone: reason" | "awaited" | "out": what becomes of b. */
+/** Returns the verdict for b: "member BOOT", "lost: REASON", "awaited" or "out". */
 function verdict({
   replica = known(),
   peers = [peer()],
@@ -114,12 +114,12 @@ describe("a member of the view", () => {
     {
       name: "that a majority does not hear is lost, though the DC hears it, and that is said",
       given: { peers: [peer({ majoritySuspects: true, suspectedBy: ["c", "d"], links: HEARD })] },
-      want: "lost: not heard by c, d, which are most of the nodes; a heard it 3 ms ago on udp:san",
+      want: "lost: not heard by a majority (c, d); a received a heartbeat 3 ms ago on udp:san",
     },
     {
       name: "that was never heard since the DC listens is lost with these words",
       given: { peers: [peer({ ...SILENT, links: [{ link: "nats", silentMs: null, up: false }] })] },
-      want: "lost: silent on nats since a listens; suspected by a, c",
+      want: "lost: silent on nats since a started listening; suspected by a, c",
     },
     {
       name: "that this node alone suspects stays",
@@ -250,13 +250,13 @@ describe("a member of the view", () => {
     },
   ])("$name", ({ given, want }) => expect(verdict(given)).toBe(want));
 
-  test("is not sentenced with another node of the same machine, which has the same boot id", () => {
+  test("is not affected by a fence intent for another node with the same boot id", () => {
     const replica = known();
     replica.fencedBootIds.add("b1 c");
     expect(verdict({ replica })).toBe("member b1");
   });
 
-  test("whose life is sentenced is out at once, and stays out", () => {
+  test("is removed at once after a fence intent, and stays out", () => {
     const replica = known();
     replica.fencedBootIds.add("b1 b");
     expect(verdict({ replica })).toBe("lost: it is being fenced");
@@ -268,7 +268,7 @@ describe("a member of the view", () => {
     { name: "stays", change: { suspectedBy: ["a"] }, want: "member b2" },
     { name: "is lost when a majority suspects it", change: SILENT, want: SILENCE },
   ])(
-    "in a new life, of which this DC knows only the sentenced one before, $name",
+    "with a new boot, while this DC has seen only the previous fenced boot, $name",
     ({ change, want }) => {
       const replica = known({ bootId: "b2" });
       replica.fencedBootIds.add("b1 b");
@@ -415,7 +415,7 @@ test.each([
     boot: "c2",
     want: "lost: not seen within 60000 ms of the start (initial-dead-time)",
   },
-])("a member that does not reach a new DC, and that another one hears $name", ({ boot, want }) => {
+])("a member that cannot reach a new DC, but reaches a peer that is $name", ({ boot, want }) => {
   const replica = known();
   replica.nodes.set("c", { ...replica.nodes.get("b")!, bootId: "c1" });
   const members = [...replica.view.members, { node: "c", bootId: "c1" }];
@@ -434,7 +434,7 @@ test.each([
   {
     name: "comes in yet another life does not hold up the start for ever",
     leadingSinceMs: 34_000,
-    want: "lost: it was heard, but could not be commanded within 65000 ms of the start (initial-dead-time and command-dead-time)",
+    want: "lost: it sent heartbeats, but was not ready for commands within 65000 ms of the start (initial-dead-time plus command-dead-time)",
   },
 ])("a node that $name", ({ leadingSinceMs, want }) => {
   const peers = [peer({ bootId: "b2", progress: null })];
@@ -443,7 +443,7 @@ test.each([
   expect(verdict({ replica, peers, nowMs: 100_000, leadingSinceMs, reachableSinceMs })).toBe(want);
 });
 
-describe("a node that was lost, and is heard in a new life", () => {
+describe("a lost node that returns with a new boot id", () => {
   const lostNode = (): Replica => known({ condition: "lost" }, false);
   test.each<{ name: string; store: "known" | "other" | null; want: string }>([
     {

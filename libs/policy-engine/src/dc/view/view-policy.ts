@@ -1,7 +1,7 @@
 /**
- * Who should be in the view, by what this DC knows now. Pure; called at every step of the DC.
- * Source: decisions D3 (removal needs suspicion by a majority of voters), D4 (silence to a claim),
- * D5 (boot ids, cold start).
+ * Computes the next view from this DC's current knowledge. Pure; called at every step of the DC.
+ * Source: decisions D3 (removal needs suspicion by a majority of voters), D4 (unanswered claims)
+ * and D5 (boot ids, cold start).
  */
 import { DOCUMENTS_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
@@ -24,27 +24,23 @@ export interface ViewInput {
   readonly report: MembershipReport;
   readonly nowMs: MonotonicMs;
   /**
-   * Since when this node listens: the start of its policy-engine or of its membership process,
-   * whichever was later.
+   * When this node started listening: the later start of its policy-engine and membership service.
    */
   readonly startedAtMs: MonotonicMs;
-  /** Since when this node leads, and hears another one. Default: always. */
+  /** Since when this node has led, and since when a peer has been reachable. Default: always. */
   readonly leadingSinceMs?: MonotonicMs;
   readonly reachableSinceMs?: (node: NodeName) => MonotonicMs;
-  /** When a node was added while this policy-engine ran. Default: none was. */
+  /** Returns when a node was added, if that happened while this process ran. Default: never. */
   readonly addedAtMs?: (node: NodeName) => MonotonicMs;
-  /**
-   * Which store speaks for a node that is heard; null: none has yet. Default: the one that the
-   * cluster knows.
-   */
+  /** Returns which store a peer uses, or null if it has sent no packet yet. Default: `known`. */
   readonly storeOf?: (node: NodeName) => "known" | "other" | null;
-  /** The committed view is one that this DC made: its members were heard and claimed by it. */
+  /** True if this DC committed the current view, and so has seen and claimed its members. */
   readonly ownView: boolean;
-  /** Nodes whose executor did not answer a claim or command in time, with the words for it. */
+  /** Nodes whose executor did not answer a claim or command in time, with the reason. */
   readonly uncommandable: ReadonlyMap<NodeName, string>;
-  /** Nodes that are heard although their fencing succeeded. */
+  /** Nodes that still send heartbeats although their fencing succeeded. */
   readonly contradicted?: ReadonlySet<NodeName>;
-  /** Nodes that were asked to leave, and whose executors start nothing any more. */
+  /** Nodes that were asked to leave and whose executors have closed their gates. */
   readonly closed?: ReadonlySet<NodeName>;
   /** Which unresponsive nodes are still waited for. Default: none is. */
   readonly allowances?: Pick<PauseAllowances, "suspect" | "endedBy" | "toleratesExecutor">;
@@ -55,8 +51,7 @@ export interface ViewProposal {
   readonly members: readonly ViewMember[];
   readonly gone: readonly LostNode[];
   /**
-   * Configured nodes that were not seen since the cold start: nothing is scheduled while there are
-   * any.
+   * Configured nodes not seen since the cold start. Nothing is scheduled until the list is empty.
    */
   readonly awaited: readonly NodeName[];
 }
@@ -139,13 +134,13 @@ function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): 
       return judgeSilent(input, peer!, unchanged);
     case "leftAsWitness":
       if (record.condition === "left") return { kind: "out" };
-      return left(node, "it is a witness, and runs nothing");
+      return left(node, "it is a witness and runs no resources");
     case "leftOnRequest":
       return left(node, "it was stopped");
     case "lostBeingFenced":
       return lost(node, "it is being fenced");
     case "lostStillRunning":
-      return lost(node, "it is still heard although it was confirmed to be off");
+      return lost(node, "it still sends heartbeats although it was confirmed off");
     case "lostNoAnswer":
       return lost(node, input.uncommandable.get(node)!);
     case "lostHung":
@@ -191,12 +186,13 @@ function healthOf(input: ViewInput, { node, peer }: Subject): NodeFacts["health"
 }
 
 /**
- * A node that is not in the view in this life: admitted when heard both ways and ready to be
- * commanded, and when its last life is certainly over. Who was heard but cannot be commanded is not
- * waited for longer than who was never heard, or one broken executor would keep a whole cluster
- * from starting. But a node that boots so late that it makes the quorum has its time too, once: its
- * services may begin one after the other. A member in a new life stays as the old one meanwhile,
- * but at a cold start, when all are in new lives, it is waited for.
+ * Judges a boot that is not in the view. It is admitted if it is connected both ways, is ready for
+ * commands, and the node's previous boot has certainly ended.
+ *
+ * A node that is reachable but not ready is awaited only for a limited time, so that one broken
+ * executor cannot block the cluster's start. A node that boots late and completes the quorum gets
+ * that time once more, because its services may start one by one. A rebooted member keeps its old
+ * view entry in the meantime, except at a cold start, when it is awaited.
  */
 function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
   const {
@@ -211,7 +207,7 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
   const ready = (age: number | null | undefined): boolean =>
     age !== null && age !== undefined && age <= rules.admitProgressMs;
   const isReady = ready(peer.progress?.executorAgeMs) && ready(peer.progress?.policyEngineAgeMs);
-  // Whom most of the others do not hear would be lost again at the next step
+  // A node that a majority suspects is not admitted, because it would be lost again at once
   const isOver = !mayStillRun(replica, peer) || storeOf(peer.node) === "known";
   if (isOver && peer.state === "alive" && peer.mutual && !peer.majoritySuspects && isReady) {
     return { kind: "member", member: { node: peer.node, bootId: peer.bootId! } };
@@ -228,13 +224,13 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
     ? { kind: "awaited" }
     : lost(
         peer.node,
-        `it was heard, but could not be commanded within ${limitMs} ms of the start (initial-dead-time and command-dead-time)`,
+        `it sent heartbeats, but was not ready for commands within ${limitMs} ms of the start (initial-dead-time plus command-dead-time)`,
       );
 }
 
 /**
- * A member of the view hears it, in the same life in which the view has that member: so this is no
- * cold start, and the node is there, though no way leads from it to here.
+ * True if the peer is reachable from a member that has not rebooted since the view was committed.
+ * This is then no cold start: the peer is up, but has no path to this node.
  */
 function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefined): boolean {
   const boots = new Map(report.peers.map(({ node, bootId }) => [node, bootId]));
@@ -245,9 +241,8 @@ function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefin
 }
 
 /**
- * The last DC heard it and took it in; this one has hardly had time to, however long it has
- * listened to others. Not at a start, when it may read in its log of a node that was added long
- * ago.
+ * True if the node was added so recently that this DC may not have seen a heartbeat yet. Always
+ * false just after startup, when replaying the log makes old additions look new.
  */
 function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeName): boolean {
   const sinceMs = addedAtMs?.(node) ?? Number.NEGATIVE_INFINITY;
@@ -257,9 +252,9 @@ function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeNa
 }
 
 /**
- * Not heard since this process started: awaited at a cold start, lost when the time for that is
- * over. For a node that another one hears, that time starts with this leadership: the election may
- * have been quicker than the node's first heartbeat on a link that has just come back.
+ * Judges a node with no heartbeat since this process started: it is awaited for the initial dead
+ * time, then lost. If another node reaches it, that time starts with this leadership, because the
+ * election may have been faster than the first heartbeat on a restored link.
  */
 function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
   const { replica, nowMs, startedAtMs, leadingSinceMs = startedAtMs, rules } = input;
@@ -283,7 +278,7 @@ function lost(node: NodeName, reason: string): Verdict {
   return { kind: "gone", gone: { node, reason, how: "lost" } };
 }
 
-/** A node that a majority suspects. `meanwhile`: the verdict for as long as it is waited for. */
+/** Judges a node that a majority suspects. `meanwhile` is the verdict while it is waited for. */
 function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Verdict {
   const { allowances, replica } = input;
   const isMember = replica.nodes.get(peer.node)?.condition === "member";
@@ -291,12 +286,13 @@ function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Ve
   const endedBy = allowances?.endedBy(peer.node) ?? null;
   const reason = `${silence(input, peer)}${endedBy === null ? "" : `; ${endedBy}`}`;
   const times = peer.links.flatMap(({ silentMs }) => silentMs ?? []);
-  const isKnown = times.length > 0 && input.replica.featureLevel >= DOCUMENTS_LEVEL; // older programs would not note it
+  // older versions would not store it
+  const isKnown = times.length > 0 && input.replica.featureLevel >= DOCUMENTS_LEVEL;
   const more = isKnown ? { silentMs: Math.round(Math.min(...times)) } : {};
   return { kind: "gone", gone: { node: peer.node, reason, how: "lost", ...more } };
 }
 
-/** Who misses it, and since when. The DC may still hear what most of the others do not. */
+/** Describes who suspects the node, and for how long. The DC itself may still reach it. */
 function silence({ report }: ViewInput, { links, state, suspectedBy }: PeerReport): string {
   const self = report.node;
   const suspecting = suspectedBy.join(", ");
@@ -308,11 +304,13 @@ function silence({ report }: ViewInput, { links, state, suspectedBy }: PeerRepor
     const own =
       last === undefined
         ? ""
-        : `; ${self} heard it ${Math.round(last.silentMs)} ms ago on ${last.link}`;
-    return `not heard by ${suspecting}, which are most of the nodes${own}`;
+        : `; ${self} received a heartbeat ${Math.round(last.silentMs)} ms ago on ${last.link}`;
+    return `not heard by a majority (${suspecting})${own}`;
   }
   const silent = links.map(({ link, silentMs }) =>
-    silentMs === null ? `${link} since ${self} listens` : `${link} for ${Math.round(silentMs)} ms`,
+    silentMs === null
+      ? `${link} since ${self} started listening`
+      : `${link} for ${Math.round(silentMs)} ms`,
   );
   return `silent on ${silent.join(", ")}; suspected by ${suspecting}`;
 }

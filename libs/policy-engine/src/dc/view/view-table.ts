@@ -73,7 +73,7 @@ const ORDINARY_NODES: readonly Row[] = [
   { boot: INTENT,           view: ["sameBoot"],                        rule: "lostBeingFenced" },
   { boot: ["contradicted"], view: OUTSIDE,                             rule: "lostStillRunning" },
   { boot: ["fenceIntent"],  view: OUTSIDE,                             rule: "ignore" },
-  // The previous DC admitted a later boot, which this node has not heard yet
+  // The previous DC admitted a later boot, from which this node has had no heartbeat yet
   { boot: INTENT,           view: ["otherBoot"], health: ["suspected"], rule: "awaitPause" },
   { boot: INTENT,           view: ["otherBoot"], health: ["noAnswer"],  rule: "lostNoAnswer" },
   { boot: INTENT,           view: ["otherBoot"], health: RESPONDS,      rule: "keep" },
