@@ -258,9 +258,9 @@ export class Engine {
 
   /** Nodes whose name a new machine may have taken while the old one may still run resources. */
   get possiblyReplaced(): readonly NodeName[] {
-    const heard = (this.report?.peers ?? []).filter(({ state }) => state === "alive");
+    const reachable = (this.report?.peers ?? []).filter(({ state }) => state === "alive");
     const { tickedAtMs } = this.#observations;
-    return heard
+    return reachable
       .filter((peer) => peer.bootId !== null && mayStillRun(this.replica, peer))
       .map(({ node }) => node)
       .filter((node) => this.#stores.of(node, tickedAtMs) === "other");

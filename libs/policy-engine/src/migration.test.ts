@@ -60,22 +60,22 @@ describe("the history of a migration", () => {
     readonly want: readonly string[];
   }>([
     {
-      name: "says where from and where to",
+      name: "records the source and target",
       results: [resultOf({ task: "migrate_to" })],
       want: ["last_0=migrate_to a>b"],
     },
     {
-      name: "a stop says neither",
+      name: "is replaced by a stop",
       results: [resultOf({ task: "migrate_to" }), resultOf({ task: "stop" })],
       want: ["last_0=stop"],
     },
     {
-      name: "a failure stands once",
+      name: "records a failure only once",
       results: [resultOf({ task: "migrate_from" }, FAILED)],
       want: ["last_failure_0=migrate_from a>b"],
     },
     {
-      name: "and leaves what was before",
+      name: "keeps the previous operation after a failure",
       results: [
         resultOf({ task: "start" }),
         resultOf({ task: "migrate_to" }, { status: "timeout", rc: 1 }),
@@ -83,12 +83,12 @@ describe("the history of a migration", () => {
       want: ["last_0=start", "last_failure_0=migrate_to a>b"],
     },
     {
-      name: "until one of its kind works",
+      name: "drops the failure when the same task succeeds",
       results: [resultOf({ task: "migrate_from" }, FAILED), resultOf({ task: "migrate_from" })],
       want: ["last_0=migrate_from a>b"],
     },
     {
-      name: "but no other",
+      name: "keeps the failure when another task succeeds",
       results: [resultOf({ task: "migrate_to" }, FAILED), resultOf({ task: "migrate_from" })],
       want: ["last_failure_0=migrate_to a>b", "last_0=migrate_from a>b"],
     },

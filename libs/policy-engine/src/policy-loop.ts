@@ -55,7 +55,7 @@ export interface PolicyPorts {
   /** Sends an operation to this node's executor. */
   readonly executeLocal: (operation: Operation) => void;
   /** Answered by input `scheduled` or `scheduleFailed`. */
-  readonly schedule: (question: Of<"schedule">) => void;
+  readonly schedule: (query: Of<"schedule">) => void;
   /** Reboots this machine, for self-fencing. */
   readonly reboot: (why: string) => void;
   /** Called when the Raft role, term or leader changes. */
@@ -266,10 +266,10 @@ export class PolicyLoop {
   }
 
   #askGateway(gateway: NodeName, request: FenceRequest): void {
-    const tell = (reply: FenceReply): void => this.post({ kind: "fenceReply", reply });
+    const postReply = (reply: FenceReply): void => this.post({ kind: "fenceReply", reply });
     this.#ports.nodes.askGateway(gateway, request, {
-      onReply: tell,
-      onSilence: (why) => tell(unanswered(gateway, request, why)),
+      onReply: postReply,
+      onSilence: (why) => postReply(unanswered(gateway, request, why)),
     });
   }
 

@@ -190,7 +190,7 @@ describe("membership changes", () => {
 
   test.each([
     { name: "a node that starts again", isNew: false },
-    { name: "a founder that had not begun when the cluster was made", isNew: true },
+    { name: "an initial node that missed the bootstrap", isNew: true },
   ])("$name replays the log with the member list from bootstrap", ({ isNew }) => {
     const cluster = new Cluster();
     const [node = ""] = cluster.followers;

@@ -33,8 +33,8 @@ export class WatchdogQueries {
    * Answers once, after a linearizable read. While reads are late, a majority of the voters can
    * confirm the lease instead (lease-quorum.ts).
    */
-  answer(question: WatchdogQuery, onAnswer: OnAnswer): void {
-    const { requestId, boot, session, noticeRequest, wallMs } = question;
+  answer(query: WatchdogQuery, onAnswer: OnAnswer): void {
+    const { requestId, boot, session, noticeRequest, wallMs } = query;
     const loop = this.#loop;
     const { replica } = loop.engine;
     let isAnswered = false;

@@ -87,7 +87,7 @@ class Cluster {
   constructor(decision: Decision = NOTHING) {
     this.decision = decision;
     const parsed = parseCib(CIB);
-    if (!parsed.ok) throw new Error("the document is valid");
+    if (!parsed.ok) throw new Error("the test CIB is invalid");
     const config = {
       cluster: "c",
       voters: NAMES,
@@ -670,7 +670,7 @@ describe("a manual fence confirmation", () => {
 
 test("an older version also rejects a refused confirmation", () => {
   const parsed = parseCib(CIB);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const command = {
     kind: "fenceConfirmed",
     atMs: 1,

@@ -58,32 +58,32 @@ const ARMED = "member armed:5";
 describe("a lease", () => {
   test.each([
     {
-      name: "arms the device, which is then told to the cluster",
+      name: "arms the device, and the notice is then published",
       script: `tick ${ARMED} +1000 tick member:20000 +1000 tick`,
       want: "ask(0:null) | arm(5000) | pet | pet ask(1:20000) | pet ask(1:20000)",
     },
     {
-      name: "ends 10 s after the question, not after its answer",
+      name: "ends 10 s after the query, not after its answer",
       script: `${ARMED} member:20000:4000 +9999 tick +1 tick`,
       want: "arm(5000) | pet | pet ask(1:20000)",
     },
     {
-      name: "of a question that was put later is longer, whatever order the answers have",
+      name: "from a later query wins, in whatever order the answers arrive",
       script: `${ARMED} +5000 member:20000 member:20000:4000 +9999 tick +1 tick`,
       want: "arm(5000) | pet | pet ask(1:20000)",
     },
     {
-      name: "that has ended is renewed, if the device waited so long",
+      name: "that has expired is renewed if the machine has not been reset yet",
       script: `${ARMED} +10000 tick +1000 member:20000 tick`,
       want: "arm(5000) | pet | ask(1:20000) | pet ask(1:20000)",
     },
     {
-      name: "is not renewed for a node that is no member",
+      name: "is not renewed for a non-member",
       script: `${ARMED} +5000 out:20000 +5000 tick`,
       want: "arm(5000) | pet | ask(1:20000)",
     },
     {
-      name: "ends at once with a sentence, and no later answer brings it back",
+      name: "ends at once and permanently after a fence intent",
       script: `${ARMED} +1000 tick sentenced:20000 tick member:20000 tick`,
       want: "arm(5000) | pet | pet ask(1:20000)",
     },
@@ -98,7 +98,7 @@ describe("a lease", () => {
 describe("the device", () => {
   test.each([
     {
-      name: "is not armed before the cluster has the node for a member",
+      name: "is not armed before the node is a member",
       script: "tick out tick",
       want: "ask(0:null)",
     },
@@ -113,17 +113,17 @@ describe("the device", () => {
       want: "arm(5000) | arm(5000)",
     },
     {
-      name: "counts with the time-out that it has",
+      name: "determines the notice by its actual timeout",
       script: "member armed:30 +1000 tick",
       want: "arm(5000) | pet | pet ask(1:70000)",
     },
     {
-      name: "that an earlier process left running keeps the promise of that one",
+      name: "that a previous process left running keeps that process's notice",
       script: "member:16000 armed:5 +5999 tick +1 tick",
       want: "arm(as it is) | pet | pet ask(1:16000)",
     },
     {
-      name: "is left alone when the promise cannot be kept",
+      name: "is not fed if the previous notice cannot be honoured",
       script: "member:16000 armed:8 tick",
       want: "arm(as it is)",
     },
@@ -143,17 +143,17 @@ describe("a node that leaves", () => {
       want: "arm(5000) | pet | pet ask(1:20000) | pet ask(2:null) | disarm",
     },
     {
-      name: "does not disarm once it is sentenced",
+      name: "does not disarm after a fence intent",
       script: `${ARMED} member:20000 left:20000 sentenced left +1000 tick`,
       want: "arm(5000) | pet",
     },
     {
-      name: "and comes back arms again, and says so again",
+      name: "and rejoins arms the device and publishes a new notice",
       script: `${ARMED} member:20000 left:20000 left member armed:5 +1000 tick`,
       want: "arm(5000) | pet | disarm | arm(5000) | pet | pet ask(3:20000)",
     },
     {
-      name: "and comes back before that says so again",
+      name: "and rejoins before disarming publishes a new notice",
       script: `${ARMED} member:20000 left:20000 member +1000 tick`,
       want: "arm(5000) | pet | pet ask(3:20000)",
     },

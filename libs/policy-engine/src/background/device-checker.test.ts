@@ -14,7 +14,7 @@ const SETTLED_MS = 20_000;
 /** Node a of a two-node cluster whose DC is `dc`. */
 function bench(dc: string, intervalMs = 60_000) {
   const parsed = parseCib(CIB);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
   replica.view = { id: 1, dc, members, atMs: 0 };

@@ -28,7 +28,7 @@ function cluster() {
     <crm_config/><nodes/><resources><primitive id="db" class="ocf" provider="x" type="y"/>
     <group id="site"><primitive id="app" class="ocf" provider="x" type="y"/></group></resources>
     <constraints/></configuration><status/></cib>`);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(NAMES, parsed.value.cib);
   const events: string[] = [];
   const clock = { nowMs: 0 };

@@ -85,7 +85,7 @@ test("a running cluster rejects a wiped store, even if other empty stores are re
 });
 
 test("an unlisted peer matters only if it belongs to a cluster; a running node ignores hellos", () => {
-  const stranger: Hello = {
+  const unknownPeer: Hello = {
     node: "x",
     storeId: "store-x",
     initialised: true,
@@ -94,19 +94,19 @@ test("an unlisted peer matters only if it belongs to a cluster; a running node i
     roster: { a: "store-a" },
   };
   expect(
-    starting("a").receive({ ...stranger, initialised: false, clusterUuid: null, roster: null })
+    starting("a").receive({ ...unknownPeer, initialised: false, clusterUuid: null, roster: null })
       .kind,
   ).toBe("waiting");
-  expect(starting("a").receive({ ...stranger, roster: { a: "another" } })).toMatchObject({
+  expect(starting("a").receive({ ...unknownPeer, roster: { a: "another" } })).toMatchObject({
     kind: "refused",
     why: expect.stringContaining("quorate node replace a"),
   });
-  expect(starting("a").receive(stranger), "it knows this very store").toMatchObject({
+  expect(starting("a").receive(unknownPeer), "the cluster lists this store").toMatchObject({
     kind: "initialise",
     identity: { clusterUuid: "#9" },
   });
   const running = starting("a", { storeId: "store-a", clusterUuid: "#1", roster: {} });
-  expect(running.receive({ ...stranger, node: "b" })).toEqual({
+  expect(running.receive({ ...unknownPeer, node: "b" })).toEqual({
     kind: "waiting",
     why: "the cluster is already running",
   });
@@ -114,20 +114,20 @@ test("an unlisted peer matters only if it belongs to a cluster; a running node i
 });
 
 test("an empty store with a shortened node list does not bootstrap while other nodes are reachable", () => {
-  const alone = new Bootstrap({
+  const single = new Bootstrap({
     node: "c",
     voters: ["c"],
     configHash: "x",
     identity: EMPTY("c"),
     hash,
   });
-  expect(alone.step({ strangers: [], listened: false })).toMatchObject({ kind: "waiting" });
-  const step = alone.step({ strangers: ["a", "b"], listened: true });
+  expect(single.step({ unknownPeers: [], listened: false })).toMatchObject({ kind: "waiting" });
+  const step = single.step({ unknownPeers: ["a", "b"], listened: true });
   expect(step).toMatchObject({
     kind: "waiting",
     why: expect.stringContaining("found a, b on the network"),
   });
-  expect(alone.step({ strangers: [], listened: true }).kind).toBe("initialise");
+  expect(single.step({ unknownPeers: [], listened: true }).kind).toBe("initialise");
 });
 
 test("a node that missed the bootstrap adopts the member list despite a different configuration", () => {

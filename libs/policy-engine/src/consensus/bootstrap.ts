@@ -20,12 +20,12 @@ export type BootstrapStep =
 /** The peers that this node has discovered before it belongs to a cluster. */
 export interface DiscoveredPeers {
   /** Reachable nodes that use the same cluster name but are not in the configured list. */
-  readonly strangers: readonly NodeName[];
+  readonly unknownPeers: readonly NodeName[];
   /** True once this node has listened long enough to have seen every running peer. */
   readonly listened: boolean;
 }
 
-const NO_OTHER_PEERS: DiscoveredPeers = { strangers: [], listened: true };
+const NO_OTHER_PEERS: DiscoveredPeers = { unknownPeers: [], listened: true };
 
 export class Bootstrap {
   readonly #node: NodeName;
@@ -95,7 +95,7 @@ export class Bootstrap {
     return this.step();
   }
 
-  step({ strangers, listened }: DiscoveredPeers = NO_OTHER_PEERS): BootstrapStep {
+  step({ unknownPeers, listened }: DiscoveredPeers = NO_OTHER_PEERS): BootstrapStep {
     if (this.#identity.clusterUuid !== null)
       return { kind: "waiting", why: "the cluster is already running" };
     const running = [...this.#hellos.values()].filter(({ initialised }) => initialised);
@@ -113,7 +113,7 @@ export class Bootstrap {
         why: `first start: the node list or cluster name differs on ${other.sort().join(", ")}; make quorate.yaml agree on all nodes`,
       };
     // An empty store with a shortened node list would create a second cluster beside the real one
-    if (strangers.length > 0) return { kind: "waiting", why: unlisted(strangers) };
+    if (unknownPeers.length > 0) return { kind: "waiting", why: unlisted(unknownPeers) };
     if (!listened) return { kind: "waiting", why: "first start: listening for other nodes" };
     const roster: Record<NodeName, string> = {};
     for (const node of this.#voters)
@@ -172,8 +172,8 @@ function refusal(node: NodeName): string {
   ].join(" ");
 }
 
-function unlisted(strangers: readonly NodeName[]): string {
-  const names = strangers.join(", ");
+function unlisted(unknownPeers: readonly NodeName[]): string {
+  const names = unknownPeers.join(", ");
   return (
     `first start: found ${names} on the network, but not under \`nodes\` in quorate.yaml. ` +
     "Refusing to create a second cluster. List the same nodes in quorate.yaml everywhere, " +

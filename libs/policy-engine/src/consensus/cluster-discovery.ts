@@ -68,7 +68,10 @@ export class ClusterDiscovery {
     const { config, store } = this.#options;
     if (nowMs - this.#helloAtMs < config.helloIntervalMs) return;
     this.#helloAtMs = nowMs;
-    const others = new Set<NodeName>([...config.voters, ...this.#discoveredPeers(nowMs).strangers]);
+    const others = new Set<NodeName>([
+      ...config.voters,
+      ...this.#discoveredPeers(nowMs).unknownPeers,
+    ]);
     others.delete(config.node);
     for (const to of others) store.sendHello(to);
   }
@@ -76,7 +79,7 @@ export class ClusterDiscovery {
   #discoveredPeers(nowMs: MonotonicMs): DiscoveredPeers {
     const { observations, config } = this.#options;
     return {
-      strangers: unlistedNodes(observations.report, config.voters),
+      unknownPeers: unlistedNodes(observations.report, config.voters),
       listened: this.hasListened(nowMs),
     };
   }

@@ -8,23 +8,31 @@ const NOW_MS = 120_000;
 
 /** Each case classifies the store of a boot that was first seen 20 s earlier. */
 test.each<{ name: string; seen: Partial<Record<SenderStore, number>>; want: string | null }>([
-  { name: "nobody has spoken", seen: {}, want: null },
-  { name: "only in the last life", seen: { known: BOOT_MS - 1 }, want: null },
-  { name: "in this life", seen: { known: BOOT_MS }, want: "known" },
+  { name: "no packet yet", seen: {}, want: null },
+  { name: "a packet only from the previous boot", seen: { known: BOOT_MS - 1 }, want: null },
+  { name: "a packet from this boot", seen: { known: BOOT_MS }, want: "known" },
   {
-    name: "another store speaks too",
+    name: "another store is also sending",
     seen: { known: NOW_MS, other: NOW_MS - 2_999 },
     want: "other",
   },
-  { name: "another one did once", seen: { known: NOW_MS, other: NOW_MS - 3_000 }, want: "known" },
-  { name: "it said that it is a copy", seen: { known: NOW_MS, copy: BOOT_MS + 1 }, want: "other" },
   {
-    name: "and that before its first beat",
+    name: "another store has stopped sending",
+    seen: { known: NOW_MS, other: NOW_MS - 3_000 },
+    want: "known",
+  },
+  {
+    name: "the store reported that it is a copy",
+    seen: { known: NOW_MS, copy: BOOT_MS + 1 },
+    want: "other",
+  },
+  {
+    name: "it reported being a copy before its first heartbeat",
     seen: { known: NOW_MS, copy: BOOT_MS - 5_000 },
     want: "other",
   },
   {
-    name: "the last life was one of a copy",
+    name: "only the previous boot used a copy",
     seen: { known: NOW_MS, copy: BOOT_MS - 5_001 },
     want: "known",
   },
@@ -56,7 +64,7 @@ test.each<{ condition: NodeCondition; heard: string | null; fencing?: false; wan
   "$condition, with heartbeats from $heard: may still run: $want",
   ({ condition, heard, fencing, want }) => {
     const parsed = parseCib(UNFENCED);
-    if (!parsed.ok) throw new Error("the document is valid");
+    if (!parsed.ok) throw new Error("the test CIB is invalid");
     const replica = createReplica(["b"], fencing === false ? parsed.value.cib : emptyCib());
     replica.nodes.set("b", { ...newNodeRecord(), condition, bootId: "b1" });
     expect(mayStillRun(replica, { node: "b", bootId: heard })).toBe(want);

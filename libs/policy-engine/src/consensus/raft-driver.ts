@@ -114,9 +114,9 @@ export class RaftDriver {
     if (leader === null || role === "leader" || store.clusterUuid === null) return false;
     const peer = report.peers.find(({ node }) => node === leader);
     if (peer === undefined || !peer.majoritySuspects || this.#campaignAtMs !== null) return false;
-    const heard = report.peers.filter(({ state }) => state === "alive").map(({ node }) => node);
+    const reachable = report.peers.filter(({ state }) => state === "alive").map(({ node }) => node);
     const { witnesses = [], campaignStaggerMs } = config;
-    const alive = byRank([report.node, ...heard], { replica, witnesses });
+    const alive = byRank([report.node, ...reachable], { replica, witnesses });
     this.#campaignAtMs = nowMs + alive.indexOf(report.node) * campaignStaggerMs;
     out.raft({ kind: "peerDead", node: leader });
     return true;

@@ -108,8 +108,8 @@ function cutOff(replica: Replica, name: NodeName, { atMs }: Recovery): void {
  * Normally a new boot id proves that a node's previous boot has ended. For a node that was cut off
  * by a recovery, it may instead come from another machine with the same name.
  */
-export function mayBeAnother({ isCutOff, bootId }: NodeRecord, heard: BootId): boolean {
-  return isCutOff === true && bootId !== heard;
+export function mayBeAnother({ isCutOff, bootId }: NodeRecord, currentBootId: BootId): boolean {
+  return isCutOff === true && bootId !== currentBootId;
 }
 
 /** Returns the time of the newest change in this store. */

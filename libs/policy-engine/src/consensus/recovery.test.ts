@@ -215,91 +215,96 @@ class TestCluster {
 }
 
 const note = { kind: "alarm", type: "a.b", severity: "info", node: null, resource: null, data: {} };
-const conditions = (room: TestCluster, node: string): string[] =>
-  [...room.engines.get(node)!.replica.nodes].map(([name, { condition }]) => `${name} ${condition}`);
-const viewOf = (room: TestCluster, node: string): string[] =>
-  room.engines.get(node)!.replica.view.members.map((member) => member.node);
-const votersOf = (room: TestCluster, node: string): string => {
-  const { voters, learners } = room.engines.get(node)!.electorate;
+const conditions = (cluster: TestCluster, node: string): string[] =>
+  [...cluster.engines.get(node)!.replica.nodes].map(
+    ([name, { condition }]) => `${name} ${condition}`,
+  );
+const viewOf = (cluster: TestCluster, node: string): string[] =>
+  cluster.engines.get(node)!.replica.view.members.map((member) => member.node);
+const votersOf = (cluster: TestCluster, node: string): string => {
+  const { voters, learners } = cluster.engines.get(node)!.electorate;
   return [...voters, ...learners.map((name) => `(${name})`)].join(" ");
 };
 
 /** n1 and n2 are destroyed, and n3 has listened long enough to recover. */
 function afterLoss(): TestCluster {
-  const room = new TestCluster("n1", "n2", "n3");
-  expect(room.ask("n3", { ...note, message: "before" })).toBe("ok");
-  room.destroy("n1", "n2");
-  room.run(60);
-  return room;
+  const cluster = new TestCluster("n1", "n2", "n3");
+  expect(cluster.ask("n3", { ...note, message: "before" })).toBe("ok");
+  cluster.destroy("n1", "n2");
+  cluster.run(60);
+  return cluster;
 }
 
 describe("recovery from one node's store", () => {
   test("keeps the state, and needs only one vote afterwards", () => {
-    const room = afterLoss();
-    const before = room.engines.get("n3")!;
+    const cluster = afterLoss();
+    const before = cluster.engines.get("n3")!;
     const { term } = before.raftStatus;
     const { applied } = before.replica;
-    expect(room.recover("n3")).toBe("ok");
-    room.run(100);
-    const after = room.engines.get("n3")!;
-    expect([room.leaders, votersOf(room, "n3")]).toEqual([["n3"], "n3 (n1) (n2)"]);
+    expect(cluster.recover("n3")).toBe("ok");
+    cluster.run(100);
+    const after = cluster.engines.get("n3")!;
+    expect([cluster.leaders, votersOf(cluster, "n3")]).toEqual([["n3"], "n3 (n1) (n2)"]);
     expect([after.clusterUuid, after.bootstrapWhy]).toEqual(["new-n3", ""]);
     expect(after.replica.outbox.map(({ message }) => message)).toContain("before");
-    expect(room.ask("n3", { ...note, message: "after" })).toBe("ok");
+    expect(cluster.ask("n3", { ...note, message: "after" })).toBe("ok");
     const event = after.replica.outbox.find(({ type }) => type === "cluster.recovered");
     expect(event).toMatchObject({ index: applied + LEAP, data: { by: "root", cutOff: "n1 n2" } });
-    expect(room.claims.at(-1)!.term).toBeGreaterThan(term + LEAP);
-    room.start("n3"); // restart from disk
-    room.run(100);
-    expect(room.ask("n3", { ...note, message: "later" })).toBe("ok");
+    expect(cluster.claims.at(-1)!.term).toBeGreaterThan(term + LEAP);
+    cluster.start("n3"); // restart from disk
+    cluster.run(100);
+    expect(cluster.ask("n3", { ...note, message: "later" })).toBe("ok");
   });
 
   test("treats all other nodes as lost until they are confirmed off", () => {
-    const room = afterLoss();
-    const { replica: old } = room.engines.get("n3")!;
+    const cluster = afterLoss();
+    const { replica: old } = cluster.engines.get("n3")!;
     old.nodes.set("n1", { ...old.nodes.get("n1")!, condition: "fenced" });
-    room.recover("n3");
-    room.run(100);
-    expect(conditions(room, "n3")).toEqual(["n1 lost", "n2 lost", "n3 member"]);
-    const { replica } = room.engines.get("n3")!;
+    cluster.recover("n3");
+    cluster.run(100);
+    expect(conditions(cluster, "n3")).toEqual(["n1 lost", "n2 lost", "n3 member"]);
+    const { replica } = cluster.engines.get("n3")!;
     const standing = nodeState(replica.cib, "n1")!;
     expect([attribute(standing, "in_ccm"), attribute(standing, "expected")]).toEqual([
       "false",
       "member",
     ]);
-    expect(room.ask("n3", { kind: "fenceConfirmed", target: "n1" })).toBe("ok");
-    expect(conditions(room, "n3")).toEqual(["n1 fenced", "n2 lost", "n3 member"]);
+    expect(cluster.ask("n3", { kind: "fenceConfirmed", target: "n1" })).toBe("ok");
+    expect(conditions(cluster, "n3")).toEqual(["n1 fenced", "n2 lost", "n3 member"]);
   });
 
   test("admits a new machine with a lost node's name only after that node is confirmed off", () => {
-    const room = afterLoss();
-    room.recover("n3");
-    room.run(100);
-    room.startEmpty("n1");
-    room.run(100);
-    expect(room.engines.get("n1")!.bootstrapWhy).toContain("quorate node replace n1");
-    expect([viewOf(room, "n3"), conditions(room, "n3")[0]]).toEqual([["n3"], "n1 lost"]);
-    room.destroy("n1");
-    room.run(100);
-    expect(room.ask("n3", { kind: "fenceConfirmed", target: "n1" })).toBe("ok");
-    room.boot("n1");
-    room.run(100);
-    expect(viewOf(room, "n3")).toEqual(["n1", "n3"]);
-    expect(room.ask("n3", { kind: "members", change: "replace", node: "n1" })).toBe("ok");
-    room.run(100);
-    expect([votersOf(room, "n3"), votersOf(room, "n1")]).toEqual(["n1 n3 (n2)", "n1 n3 (n2)"]);
+    const cluster = afterLoss();
+    cluster.recover("n3");
+    cluster.run(100);
+    cluster.startEmpty("n1");
+    cluster.run(100);
+    expect(cluster.engines.get("n1")!.bootstrapWhy).toContain("quorate node replace n1");
+    expect([viewOf(cluster, "n3"), conditions(cluster, "n3")[0]]).toEqual([["n3"], "n1 lost"]);
+    cluster.destroy("n1");
+    cluster.run(100);
+    expect(cluster.ask("n3", { kind: "fenceConfirmed", target: "n1" })).toBe("ok");
+    cluster.boot("n1");
+    cluster.run(100);
+    expect(viewOf(cluster, "n3")).toEqual(["n1", "n3"]);
+    expect(cluster.ask("n3", { kind: "members", change: "replace", node: "n1" })).toBe("ok");
+    cluster.run(100);
+    expect([votersOf(cluster, "n3"), votersOf(cluster, "n1")]).toEqual([
+      "n1 n3 (n2)",
+      "n1 n3 (n2)",
+    ]);
   });
 
   test("keeps entries that were not known to be committed", () => {
-    const room = new TestCluster("n1", "n2", "n3");
-    const [leader = ""] = room.leaders;
-    for (const name of ["n1", "n2", "n3"]) if (name !== leader) room.destroy(name);
-    expect(room.ask(leader, { ...note, message: "the last" })).toBeUndefined();
-    const { replica } = room.engines.get(leader)!;
+    const cluster = new TestCluster("n1", "n2", "n3");
+    const [leader = ""] = cluster.leaders;
+    for (const name of ["n1", "n2", "n3"]) if (name !== leader) cluster.destroy(name);
+    expect(cluster.ask(leader, { ...note, message: "the last" })).toBeUndefined();
+    const { replica } = cluster.engines.get(leader)!;
     expect(replica.outbox.map(({ message }) => message)).not.toContain("the last");
-    room.run(60);
-    expect(room.recover(leader)).toBe("ok");
-    const after = room.engines.get(leader)!.replica.outbox.map(({ message }) => message);
+    cluster.run(60);
+    expect(cluster.recover(leader)).toBe("ok");
+    const after = cluster.engines.get(leader)!.replica.outbox.map(({ message }) => message);
     expect(after.slice(-2)).toEqual(["the last", expect.stringContaining("recovered the cluster")]);
   });
 });
@@ -307,146 +312,146 @@ describe("recovery from one node's store", () => {
 describe("recovery is refused without changes", () => {
   const refusals: readonly (readonly [string, () => readonly [TestCluster, string?], RegExp])[] = [
     [
-      "while a majority is there",
+      "while a majority is reachable",
       () => [new TestCluster("n1", "n2", "n3")],
       /^the cluster is working: n\d is the leader/,
     ],
     ["for another cluster's name", () => [afterLoss(), "d"], /^n3 belongs to cluster c, not d$/],
     [
-      "while another store is heard",
+      "while another store is reachable",
       () => {
-        const room = new TestCluster("n1", "n2", "n3", "n4", "n5");
-        room.destroy("n1", "n2", "n4");
-        room.run(60);
-        return [room];
+        const cluster = new TestCluster("n1", "n2", "n3", "n4", "n5");
+        cluster.destroy("n1", "n2", "n4");
+        cluster.run(60);
+        return [cluster];
       },
       /^n5 can be reached and may have newer data than n3/,
     ],
     [
       "by a node that has just started",
       () => {
-        const room = afterLoss();
-        room.start("n3");
-        room.run(60);
-        return [room];
+        const cluster = afterLoss();
+        cluster.start("n3");
+        cluster.run(60);
+        return [cluster];
       },
       /^n3 is still listening for other nodes: try again in 8 s$/,
     ],
     [
       "by a witness",
       () => {
-        const room = afterLoss();
-        room.witnesses.push("n3");
-        room.start("n3");
-        room.run(60);
-        return [room];
+        const cluster = afterLoss();
+        cluster.witnesses.push("n3");
+        cluster.start("n3");
+        cluster.run(60);
+        return [cluster];
       },
       /^n3 is a witness and cannot lead/,
     ],
     [
       "by a node that was to be fenced",
       () => {
-        const room = afterLoss();
-        room.engines.get("n3")!.replica.fencedBootIds.add(`${room.bootIdOf("n3")} n3`);
-        return [room];
+        const cluster = afterLoss();
+        cluster.engines.get("n3")!.replica.fencedBootIds.add(`${cluster.bootIdOf("n3")} n3`);
+        return [cluster];
       },
       /^n3 was to be fenced/,
     ],
   ];
   test.each(refusals)("%s", (_, make, why) => {
-    const [room, name] = make();
-    const before = JSON.stringify(room.disks.get("n3"));
-    expect(room.recover("n3", name)).toMatch(why);
-    expect(JSON.stringify(room.disks.get("n3"))).toBe(before);
+    const [cluster, name] = make();
+    const before = JSON.stringify(cluster.disks.get("n3"));
+    expect(cluster.recover("n3", name)).toMatch(why);
+    expect(JSON.stringify(cluster.disks.get("n3"))).toBe(before);
   });
 
   test("by a store that belongs to no cluster", () => {
-    const room = new TestCluster("n1", "n2", "n3");
-    room.startEmpty("n3");
-    room.run(20);
-    expect(room.recover("n3")).toMatch(/^there is no cluster to recover here: n3 cannot vote/);
+    const cluster = new TestCluster("n1", "n2", "n3");
+    cluster.startEmpty("n3");
+    cluster.run(20);
+    expect(cluster.recover("n3")).toMatch(/^there is no cluster to recover here: n3 cannot vote/);
   });
 });
 
 test("a survivor with an empty store does not block recovery", () => {
-  const room = new TestCluster("n1", "n2", "n3", "n4", "n5");
-  room.destroy("n1", "n2", "n4");
-  room.run(60);
-  const before = room.disks.get("n5")!;
+  const cluster = new TestCluster("n1", "n2", "n3", "n4", "n5");
+  cluster.destroy("n1", "n2", "n4");
+  cluster.run(60);
+  const before = cluster.disks.get("n5")!;
   const identity = { storeId: "empty", clusterUuid: null, roster: null };
-  room.disks.set("n5", {
+  cluster.disks.set("n5", {
     hardState: { term: 0, votedFor: null, commit: 0 },
     entries: [],
     identity,
   });
-  room.start("n5"); // same boot
-  room.run(100);
-  expect(room.recover("n3")).toBe("ok");
-  room.run(100);
-  expect(viewOf(room, "n3")).toEqual(["n3", "n5"]); // n5 has its known boot id, so it is admitted
+  cluster.start("n5"); // same boot
+  cluster.run(100);
+  expect(cluster.recover("n3")).toBe("ok");
+  cluster.run(100);
+  expect(viewOf(cluster, "n3")).toEqual(["n3", "n5"]); // n5 has its known boot id, so it is admitted
   expect(before.identity.clusterUuid).not.toBeNull();
 });
 
 test("two separately recovered survivors detect each other when they reconnect", () => {
-  const room = new TestCluster("n1", "n2", "n3");
-  room.destroy("n2");
-  room.away.add("n3");
-  room.run(400);
+  const cluster = new TestCluster("n1", "n2", "n3");
+  cluster.destroy("n2");
+  cluster.away.add("n3");
+  cluster.run(400);
   const inOtherCluster = (): unknown =>
-    ["n1", "n3"].map((node) => room.engines.get(node)!.inOtherCluster);
-  for (const node of ["n1", "n3"]) expect(room.recover(node)).toBe("ok");
-  room.run(100);
+    ["n1", "n3"].map((node) => cluster.engines.get(node)!.inOtherCluster);
+  for (const node of ["n1", "n3"]) expect(cluster.recover(node)).toBe("ok");
+  cluster.run(100);
   expect(inOtherCluster()).toEqual([[], []]);
-  room.away.clear();
-  room.run(20);
+  cluster.away.clear();
+  cluster.run(20);
   expect(inOtherCluster()).toEqual([["n3"], ["n1"]]);
 });
 
 describe("the old majority returns", () => {
   /** n1 and n2 kept running in another partition while n3 was recovered. */
   function parted(): TestCluster {
-    const room = new TestCluster("n1", "n2", "n3");
-    room.away.add("n3");
-    room.run(400);
-    expect(room.recover("n3")).toBe("ok");
-    room.run(100);
-    expect(room.leaders).toHaveLength(2);
-    return room;
+    const cluster = new TestCluster("n1", "n2", "n3");
+    cluster.away.add("n3");
+    cluster.run(400);
+    expect(cluster.recover("n3")).toBe("ok");
+    cluster.run(100);
+    expect(cluster.leaders).toHaveLength(2);
+    return cluster;
   }
 
   test("and steps down at once, leaving one leader", () => {
-    const room = parted();
-    room.away.clear();
-    room.run(100);
-    expect(room.leaders).toEqual(["n3"]);
+    const cluster = parted();
+    cluster.away.clear();
+    cluster.run(100);
+    expect(cluster.leaders).toEqual(["n3"]);
     for (const node of ["n1", "n2"]) {
-      const { bootstrapWhy, inOtherCluster } = room.engines.get(node)!;
+      const { bootstrapWhy, inOtherCluster } = cluster.engines.get(node)!;
       expect([bootstrapWhy.includes("was removed from the cluster"), inOtherCluster]).toEqual([
         true,
         [],
       ]);
     }
-    expect(viewOf(room, "n3")).toEqual(["n1", "n2", "n3"]);
+    expect(viewOf(cluster, "n3")).toEqual(["n1", "n2", "n3"]);
   });
 
   test("and does not offer its old member list to empty stores", () => {
-    const room = parted();
-    room.away.clear();
-    room.run(100);
+    const cluster = parted();
+    cluster.away.clear();
+    cluster.run(100);
     for (const empty of ["n1", "n2"]) {
-      room.startEmpty(empty);
-      room.run(20);
-      expect(room.engines.get(empty)!.bootstrapWhy).toContain(`quorate node replace ${empty}`);
+      cluster.startEmpty(empty);
+      cluster.run(20);
+      expect(cluster.engines.get(empty)!.bootstrapWhy).toContain(`quorate node replace ${empty}`);
     }
   });
 
   test("and stays down even while the new cluster is unreachable", () => {
-    const room = parted();
-    room.away.clear();
-    room.run(100);
-    room.destroy("n3");
-    for (const node of ["n1", "n2"]) room.boot(node);
-    room.run(400);
-    expect(room.leaders).toEqual([]);
+    const cluster = parted();
+    cluster.away.clear();
+    cluster.run(100);
+    cluster.destroy("n3");
+    for (const node of ["n1", "n2"]) cluster.boot(node);
+    cluster.run(400);
+    expect(cluster.leaders).toEqual([]);
   });
 });

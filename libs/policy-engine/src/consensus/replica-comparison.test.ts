@@ -58,13 +58,13 @@ test.each([
     found: { nodes: ["b"], healthy: ["a", "c"] },
   },
   {
-    name: "this one differs",
+    name: "the leader differs",
     known: { a: 1, b: 2, c: 2 },
     found: { nodes: ["a"], healthy: ["b", "c"] },
   },
-  { name: "nobody can say yet who is right", known: { a: 1, b: 2 }, found: null },
+  { name: "no majority yet", known: { a: 1, b: 2 }, found: null },
   {
-    name: "each has its own: the leader's holds",
+    name: "all differ, so the leader's state wins",
     known: { a: 1, b: 2, c: 3 },
     found: { nodes: ["b", "c"], healthy: ["a"] },
   },

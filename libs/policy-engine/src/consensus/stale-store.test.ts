@@ -17,7 +17,7 @@ function expectEqualReplicas(cluster: Cluster): void {
 
 test.each([
   { name: "a copy of the files", isCopy: true },
-  { name: "the whole machine went back, and others remember", isCopy: false },
+  { name: "a reverted machine snapshot", isCopy: false },
 ])("$name: the node catches up before it votes, and all nodes get the events", ({ isCopy }) => {
   const cluster = new Cluster();
   const { leader } = cluster;
@@ -102,14 +102,14 @@ test("a stale store sends no replies to an old version that would count them", (
 });
 
 test("a store from when the cluster had one node does not lead if other nodes are known", () => {
-  const alone = { members: ["a"], listed: ["a"], hasListened: true };
+  const single = { members: ["a"], listed: ["a"], hasListened: true };
   const beat = { node: "b", state: "alive" };
   const report = { node: "a", peers: [beat] } as never;
-  expect(whyNotCampaign({ ...alone, report: null })).toBe(null);
-  expect(whyNotCampaign({ ...alone, report: null, hasListened: false })).toContain(
+  expect(whyNotCampaign({ ...single, report: null })).toBe(null);
+  expect(whyNotCampaign({ ...single, report: null, hasListened: false })).toContain(
     "still listening",
   );
-  expect(whyNotCampaign({ ...alone, report })).toContain("lacks b and may be outdated");
-  expect(whyNotCampaign({ ...alone, listed: ["a", "c"], report })).toContain("lacks b, c");
-  expect(whyNotCampaign({ ...alone, members: ["a", "b"], report })).toBe(null);
+  expect(whyNotCampaign({ ...single, report })).toContain("lacks b and may be outdated");
+  expect(whyNotCampaign({ ...single, listed: ["a", "c"], report })).toContain("lacks b, c");
+  expect(whyNotCampaign({ ...single, members: ["a", "b"], report })).toBe(null);
 });

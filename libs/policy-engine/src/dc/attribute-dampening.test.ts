@@ -15,7 +15,7 @@ class Log {
     const empty = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
       <resources/><constraints/></configuration><status/></cib>`;
     const parsed = parseCib(empty);
-    if (!parsed.ok) throw new Error("the document is valid");
+    if (!parsed.ok) throw new Error("the test CIB is invalid");
     this.replica = createReplica(["a", "b", "c"], parsed.value.cib);
     const members = ["a", "b", "c"].map((node) => ({ node, bootId: node }));
     applyCommand(this.replica, 1, { kind: "view", atMs: 0, dc: "a", members, gone: [] });
@@ -50,7 +50,7 @@ test("the scheduler sees the previous values of all nodes until the delay ends",
   expect(log.dampening.settled(8_999)).toEqual([]);
   expect(log.dampening.settled(9_000)).toEqual(["pingd"]);
   expect(log.values()).toBe("0,0,100 | 0,0,100");
-  expect(log.dampening.settled(60_000), "told once").toEqual([]);
+  expect(log.dampening.settled(60_000), "reported once").toEqual([]);
 });
 
 test("an attribute that changes constantly is eventually seen", () => {

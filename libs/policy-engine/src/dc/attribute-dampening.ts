@@ -41,8 +41,8 @@ export class AttributeDampening {
   readonly #unsettled = new Map<string, Unsettled>();
 
   /** `cib` is the document before the change. Returns true if the change is dampened. */
-  note(told: AttributeChange, cib: Cib, nowMs: MonotonicMs): boolean {
-    const { node, name, value, dampenMs } = told;
+  note(change: AttributeChange, cib: Cib, nowMs: MonotonicMs): boolean {
+    const { node, name, value, dampenMs } = change;
     const known = this.#unsettled.get(name);
     if (dampenMs <= 0) {
       known?.values.delete(node);

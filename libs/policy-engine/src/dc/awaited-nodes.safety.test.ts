@@ -13,7 +13,7 @@ function verdict(change: Partial<PeerReport>, nowMs: number): string {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const peer: PeerReport = {
     node: "b",
     state: "alive",
@@ -55,12 +55,12 @@ test.each<{ name: string; peer: Partial<PeerReport> }>([
     name: "whose executor never starts",
     peer: { progress: { policyEngineAgeMs: 1, executorAgeMs: null } },
   },
-  { name: "that is heard one way only", peer: { mutual: false } },
+  { name: "that is reachable in one direction only", peer: { mutual: false } },
   {
-    name: "that was heard for a moment and died before it was admitted",
+    name: "that was briefly reachable and died before it was admitted",
     peer: { state: "suspected", mutual: false, majoritySuspects: true, suspectedBy: ["a", "c"] },
   },
-  { name: "that says it leaves", peer: { state: "leaving" } },
+  { name: "that is shutting down", peer: { state: "leaving" } },
 ])(
   "a node that was never admitted, $name, is awaited until the deadline and then lost",
   ({ peer }) => {

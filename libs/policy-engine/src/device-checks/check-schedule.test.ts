@@ -21,7 +21,7 @@ function cibOf(resources: string): Replica["cib"] {
     parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/>
     <nodes/><resources>${resources}</resources><constraints/></configuration>
     <status>${states.join("")}</status></cib>`);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   return parsed.value.cib;
 }
 

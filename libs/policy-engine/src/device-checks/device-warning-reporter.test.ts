@@ -26,7 +26,7 @@ const utf8 = {
 
 function engineWith(initialCib: string): Engine {
   const parsed = parseCib(documentOf(""));
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   return new Engine({
     config: {
       cluster: "c",

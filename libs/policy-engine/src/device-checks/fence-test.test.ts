@@ -12,7 +12,7 @@ function cluster(resources: string, members = ["a", "b"]): Replica {
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/><nodes/>
     <resources>${resources}</resources><constraints/></configuration><status/></cib>`);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   const view = members.map((node) => ({ node, bootId: `${node}1` }));
   replica.view = { id: 1, dc: "a", members: view, atMs: 0 };

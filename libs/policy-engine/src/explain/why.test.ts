@@ -20,7 +20,7 @@ function fresh(): Replica {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources>${resources}</resources><constraints/></configuration><status/></cib>`,
   );
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   return after(
     createReplica(["a", "b", "c"], parsed.value.cib),
     view("a b c"),

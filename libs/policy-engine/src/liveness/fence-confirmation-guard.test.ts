@@ -21,34 +21,49 @@ function report(peer: Partial<PeerReport>, connectedQuorum = true): MembershipRe
 const heardOnlyByB = { heardBy: ["b"] };
 
 test.each<{ name: string; report: MembershipReport | null; leads: boolean; want: RegExp | null }>([
-  { name: "nobody hears it", report: report({ heardBy: [] }), leads: true, want: null },
-  { name: "never heard here", report: report({ state: "pending" }), leads: true, want: null },
+  { name: "no node reaches it", report: report({ heardBy: [] }), leads: true, want: null },
   {
-    name: "heard here",
+    name: "never seen by this node",
+    report: report({ state: "pending" }),
+    leads: true,
+    want: null,
+  },
+  {
+    name: "reachable from this node",
     report: report({ state: "alive" }),
     leads: true,
     want: /^c is still reachable from a,/,
   },
   {
-    name: "it says that it leaves",
+    name: "it is shutting down",
     report: report({ state: "leaving" }),
     leads: true,
     want: /from a,/,
   },
   {
-    name: "heard elsewhere",
+    name: "reachable from a peer",
     report: report(heardOnlyByB),
     leads: true,
     want: /^c is still reachable from b,/,
   },
-  { name: "a follower hears so too", report: report(heardOnlyByB), leads: false, want: /from b,/ },
   {
-    name: "a DC that hears few",
+    name: "reachable from a peer, checked on a follower",
+    report: report(heardOnlyByB),
+    leads: false,
+    want: /from b,/,
+  },
+  {
+    name: "the DC has no quorum",
     report: report({}, false),
     leads: true,
     want: /^the DC has no quorum/,
   },
-  { name: "a DC that hears nothing yet", report: null, leads: true, want: /^the DC has no quorum/ },
+  {
+    name: "the DC has no membership report yet",
+    report: null,
+    leads: true,
+    want: /^the DC has no quorum/,
+  },
   { name: "a follower leaves it to the DC", report: null, leads: false, want: null },
 ])("objection to confirming that c is off: $name", ({ report: known, leads, want }) => {
   const claim = { target: "c", askedOn: "a" };

@@ -149,7 +149,7 @@ class IsolatedNode {
 
   #feed(input: Parameters<ExecutorCore["step"]>[0]): void {
     for (const effect of this.#executor.step(input, this.#time())) {
-      if (effect.kind === "result") this.#told(effect.result);
+      if (effect.kind === "result") this.#onResult(effect.result);
       if (effect.kind !== "spawn") continue;
       const { callId, operation } = effect;
       this.#due.push({ atMs: this.nowMs + this.#agentMs, act: () => this.#end(callId, operation) });
@@ -169,7 +169,7 @@ class IsolatedNode {
     });
   }
 
-  #told(result: OperationResult): void {
+  #onResult(result: OperationResult): void {
     if (this.lostResults-- > 0) return;
     this.#noQuorum.onResult(result, this.#time());
     this.#performEffects();
@@ -179,7 +179,7 @@ class IsolatedNode {
 test.each<{ name: string; prepare: (node: IsolatedNode) => void }>([
   { name: "when all goes well", prepare: () => {} },
   {
-    name: "when its executor hears of the loss later than its policy-engine, and refuses at first",
+    name: "when the executor notices the loss later and refuses at first",
     prepare: (node) => void (node.executorKnowsAtMs = 400),
   },
   {

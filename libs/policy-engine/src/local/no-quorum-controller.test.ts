@@ -126,57 +126,57 @@ const ASKED = " | schedule -1 quorum=0";
 describe("a node without quorum", () => {
   test.each([
     {
-      name: "that had it asks at once, with a document that says it has none",
+      name: "that had quorum runs the scheduler at once with have-quorum=0",
       script: LOST,
       want: ASKED,
     },
     {
-      name: "that never had it waits for the grace to pass",
+      name: "that never had quorum waits for the grace period",
       script: "tick +1000 tick +1 tick",
       want: " |  |  |  | schedule -1 quorum=0",
     },
     {
-      name: "a report that there is still none shortens nothing",
+      name: "does not shorten the grace period on a report without quorum",
       script: "silence tick",
       want: " | ",
     },
     {
-      name: "asks once until it is answered",
+      name: "calls the scheduler only once until it answers",
       script: `${LOST} tick +9999 tick`,
       want: `${ASKED} |  |  | `,
     },
     {
-      name: "stops and demotes its own, in order, and nothing else",
+      name: "stops and demotes only its own resources, in order",
       script: `${LOST} plan:-1:demote.r@a,stop.r@a<0,start.q@a,stop.r@b,monitor.q@a 0:1=0 1:1=0`,
       want: `${ASKED} | demote(r 0:1) | stop(r 1:1) | `,
     },
     {
-      name: "keeps the order through what others would do",
+      name: "keeps orderings that pass through other nodes' actions",
       script: `${LOST} plan:-1:stop.x@a,stop.y@b<0,stop.z@a<1 0:1=0`,
       want: `${ASKED} | stop(x 0:1) | stop(z 1:1)`,
     },
     {
-      name: "has nothing to cancel: the stop does it",
+      name: "skips cancels, because the stop cancels monitors",
       script: `${LOST} plan:-1:cancel.r@a,stop.r@a<0`,
       want: `${ASKED} | stop(r 1:1)`,
     },
     {
-      name: "an answer to another question is not heard",
+      name: "ignores a decision with another token",
       script: `${LOST} plan:-2:stop.r@a plan:-1:stop.r@a`,
       want: `${ASKED} |  | stop(r 0:1)`,
     },
     {
-      name: "having stopped all, rests",
+      name: "is idle after stopping everything",
       script: `${LOST} plan:-1:stop.r@a 0:1=0 +9999 tick`,
       want: `${ASKED} | stop(r 0:1) |  |  | `,
     },
     {
-      name: "with nothing to stop, rests too",
+      name: "is idle if there is nothing to stop",
       script: `${LOST} plan:-1:start.r@a +9999 tick`,
       want: `${ASKED} |  |  | `,
     },
     {
-      name: "does not ask again while a stop runs",
+      name: "does not call the scheduler again while a stop runs",
       script: `${LOST} plan:-1:stop.r@a +600 tick`,
       want: `${ASKED} | stop(r 0:1) |  | `,
     },
@@ -197,10 +197,10 @@ describe("a node without quorum", () => {
 
 describe("a result is ignored", () => {
   test.each([
-    { name: "a DC's transition of the same number says nothing", key: "0:1:0:S" },
-    { name: "nor another policy-engine's", key: "0:1:0:alone-T" },
-    { name: "nor an earlier round", key: "0:0" },
-    { name: "nor an action that was not asked for", key: "1:1" },
+    { name: "if it belongs to a DC's transition with the same number", key: "0:1:0:S" },
+    { name: "if it belongs to another policy-engine process", key: "0:1:0:alone-T" },
+    { name: "if it belongs to an earlier round", key: "0:0" },
+    { name: "if its action has not been sent", key: "1:1" },
   ])("$name", ({ key }) =>
     expect(trace(`${LOST} plan:-1:stop.r@a,stop.q@a<0 ${key}=0 0:1=0`)).toBe(
       `${ASKED} | stop(r 0:1) |  | stop(q 1:1)`,
@@ -211,27 +211,27 @@ describe("a result is ignored", () => {
 describe("regaining quorum", () => {
   test.each([
     {
-      name: "drops the walk: a late result starts nothing",
+      name: "drops the transition, so a late result starts nothing",
       script: `${LOST} plan:-1:stop.r@a,stop.q@a<0 quorum 0:1=0`,
       want: `${ASKED} | stop(r 0:1) |  | `,
     },
     {
-      name: "drops the question: a late answer starts nothing",
+      name: "drops the scheduler run, so a late decision starts nothing",
       script: `${LOST} quorum plan:-1:stop.r@a`,
       want: `${ASKED} |  | `,
     },
     {
-      name: "and lost again: all begins again, and results of the time before are not taken for new ones",
+      name: "and losing it again starts afresh, ignoring earlier results",
       script: `${LOST} plan:-1:stop.r@a quorum tick plan:-2:stop.r@a,stop.q@a<0 0:1=0 0:2=0`,
       want: `${ASKED} | stop(r 0:1) |  | schedule -2 quorum=0 | stop(r 0:2) |  | stop(q 1:2)`,
     },
     {
-      name: "and lost again after all was stopped: it looks again",
+      name: "and losing it again after all stops runs the scheduler again",
       script: `${LOST} plan:-1:stop.r@a 0:1=0 quorum +1 tick`,
       want: `${ASKED} | stop(r 0:1) |  |  |  | schedule -2 quorum=0`,
     },
     {
-      name: "no report of it: the rest goes on",
+      name: "is not implied by a report without quorum",
       script: `${LOST} plan:-1:stop.r@a 0:1=0 silence +9999 tick`,
       want: `${ASKED} | stop(r 0:1) |  |  |  | `,
     },

@@ -16,7 +16,7 @@ function document(policy: string, fencing = "true"): Cib {
   const set = `<cluster_property_set id="o">${options.join("")}</cluster_property_set>`;
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config>${set}</crm_config><nodes/><resources/><constraints/></configuration><status/></cib>`);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   return parsed.value.cib;
 }
 
@@ -113,7 +113,7 @@ describe.each(["suicide", "fence", "Suicide"])("no-quorum-policy=%s", (policy) =
 
 test.each<{ name: string; node: () => IsolatedNode; act?: (node: IsolatedNode) => void }>([
   {
-    name: "all has stopped",
+    name: "all resources have stopped",
     node: () => new IsolatedNode(document("suicide")),
     act: (node) => node.stopped("done", 0),
   },
@@ -130,7 +130,7 @@ test.each<{ name: string; node: () => IsolatedNode; act?: (node: IsolatedNode) =
     },
   },
   {
-    name: "what the document says is of another life: it was rebooted before",
+    name: "the CIB describes a previous boot",
     node: () => new IsolatedNode(document("suicide"), { isThisBoot: false }),
     act: (node) => node.stopped("done", 1),
   },

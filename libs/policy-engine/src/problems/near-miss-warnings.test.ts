@@ -14,7 +14,7 @@ function cluster(tolerance: string | null = "10s") {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="0" num_updates="0"><configuration>
     <crm_config>${tolerance === null ? "" : property}</crm_config>
     <nodes/><resources/><constraints/></configuration><status/></cib>`);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b", "c", "d"], parsed.value.cib);
   const apply = (command: Command): void =>
     void applyCommand(replica, replica.applied + 1, command);

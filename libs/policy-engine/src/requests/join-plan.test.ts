@@ -43,14 +43,18 @@ test.each([
     asks: { links: { "udp:san": "10.1.0.3" } },
     want: "node3 10.0.0.3 10.0.0.3 10.1.0.3",
   },
-  { what: "one without a card in the second network", asks: {}, want: "node3 10.0.0.3 10.0.0.3 -" },
   {
-    what: "one with the address of another",
+    what: "a machine without an interface in the second network",
+    asks: {},
+    want: "node3 10.0.0.3 10.0.0.3 -",
+  },
+  {
+    what: "a machine with another node's address",
     asks: { address: "10.0.0.2" },
     want: /10\.0\.0\.2 is the address of node2/,
   },
   {
-    what: "a second machine of one name",
+    what: "a machine with another node's name",
     asks: { node: "NODE2" },
     want: /already has a node node2, at 10\.0\.0\.2\. Each machine needs a name of its own/,
   },

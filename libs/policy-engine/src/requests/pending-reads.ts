@@ -11,7 +11,7 @@ interface Reader {
   readonly requestId: string;
   readonly untilMs: MonotonicMs;
   /** The first query sent after this read arrived. A reply to it, or to a later one, counts. */
-  question: number | null;
+  queryId: number | null;
   /** The read may proceed once this entry is applied. */
   index: LogIndex | null;
 }
@@ -19,38 +19,38 @@ interface Reader {
 export class PendingReads {
   readonly #timeoutMs: number;
   #readers: Reader[] = [];
-  #question: number;
+  #queryId: number;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * `firstQuestion` must differ after each restart. The leader may still answer a query from the
+   * `firstQueryId` must differ after each restart. The leader may still answer a query from the
    * previous process, and that reply could miss later commits.
    */
-  constructor(timeoutMs: number, firstQuestion = 0) {
+  constructor(timeoutMs: number, firstQueryId = 0) {
     this.#timeoutMs = timeoutMs;
-    this.#question = firstQuestion;
+    this.#queryId = firstQueryId;
   }
 
   add(requestId: string, nowMs: MonotonicMs): void {
     const untilMs = nowMs + this.#timeoutMs;
-    this.#readers.push({ requestId, untilMs, question: null, index: null });
+    this.#readers.push({ requestId, untilMs, queryId: null, index: null });
   }
 
   /** Returns the id of a query to send, or null if none is needed yet. */
   due(nowMs: MonotonicMs): number | null {
     const waiting = this.#readers.filter(({ index }) => index === null);
-    const isAsked = waiting.some(({ question }) => question !== null);
+    const isAsked = waiting.some(({ queryId }) => queryId !== null);
     if (waiting.length === 0 || (isAsked && nowMs - this.#askedAtMs < ASKED_AGAIN_MS)) return null;
-    this.#question += 1;
+    this.#queryId += 1;
     this.#askedAtMs = nowMs;
-    for (const reader of waiting) reader.question ??= this.#question;
-    return this.#question;
+    for (const reader of waiting) reader.queryId ??= this.#queryId;
+    return this.#queryId;
   }
 
   answered({ id, index }: ReadIndex): void {
-    if (id > this.#question) return; // from a previous process
+    if (id > this.#queryId) return; // from a previous process
     for (const reader of this.#readers) {
-      if (reader.question !== null && reader.question <= id) reader.index ??= index;
+      if (reader.queryId !== null && reader.queryId <= id) reader.index ??= index;
     }
   }
 

@@ -37,13 +37,13 @@ test.each([
   },
   { name: "another leader gets it at once", script: "add:1 due:a due:b due:b", want: "|1|1|" },
   {
-    name: "what was applied is not sent again, and is answered once",
+    name: "an applied request is not resent, and is answered once",
     script: "add:1 due:a done:1 done:1 +1000 due:a",
     want: "|1|true|false||",
   },
-  { name: "in the order they came", script: "add:2 add:1 due:a", want: "||2,1" },
+  { name: "requests are sent in arrival order", script: "add:2 add:1 due:a", want: "||2,1" },
   {
-    name: "given up after its time, and not before",
+    name: "a request expires after its timeout, and not before",
     script: "add:1 +10000 expire +1 expire +1000 due:a",
     want: "||||1||",
   },

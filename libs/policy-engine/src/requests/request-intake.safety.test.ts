@@ -131,7 +131,7 @@ function answers(command: RequestCommand): string[] {
 
 test.each<{ name: string; command: RequestCommand; want: string[] }>([
   {
-    name: "with a field that no reader would take",
+    name: "with an invalid field",
     command: { ...CLEANUP, resource: "" },
     want: ["QUORATE_WIRE_INVALID: CleanupHistory.resource: is missing or empty"],
   },
@@ -154,5 +154,5 @@ test.each<{ name: string; command: RequestCommand; want: string[] }>([
       "QUORATE_CIB_INVALID: the change is too large: 9000000 bytes, and the limit is 786432. Split it into smaller changes",
     ],
   },
-  { name: "that is in order waits for a leader", command: CLEANUP, want: [] },
+  { name: "that is valid waits for a leader", command: CLEANUP, want: [] },
 ])("a change $name", ({ command, want }) => expect(answers(command)).toEqual(want));

@@ -13,8 +13,8 @@ const replace = (version: string): CibOperation => ({
 
 test.each([
   { name: "only the status has changed since", epoch: 4, updates: 2, want: "9" },
-  { name: "nothing has", epoch: 4, updates: 9, want: "9" },
-  { name: "the configuration has", epoch: 3, updates: 2, want: "2" },
+  { name: "nothing has changed", epoch: 4, updates: 9, want: "9" },
+  { name: "the configuration has changed", epoch: 3, updates: 2, want: "2" },
   { name: "it is newer", epoch: 5, updates: 0, want: "0" },
 ])("a document read earlier: $name", ({ epoch, updates, want }) => {
   const asked = replace(`admin_epoch="1" epoch="${epoch}" num_updates="${updates}"`);

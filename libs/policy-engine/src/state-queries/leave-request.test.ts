@@ -16,7 +16,7 @@ test.each([
   { name: "is still leaving", how: null, isSilent: false, want: "online" },
 ] as const)("a node that $name is $want", ({ how, isSilent, want }) => {
   const parsed = parseCib(CIB);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   const gone: LostNode[] = how === null ? [] : [{ node: "b", reason: "", how }];
   const members = how === null ? ["a", "b"] : ["a"];

@@ -73,7 +73,7 @@ function result(task: string, callId: number, rc: number): OperationResult {
 
 function clusterAfter(...commands: readonly Command[]): Replica {
   const parsed = parseCib(CIB);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b", "c"], parsed.value.cib);
   const joins = ["a", "b", "c"].map((node): Command => ({
     kind: "joined",
@@ -110,38 +110,38 @@ function intentOf(replica: Replica): { action: string; reason: string } {
   const context = { replica, authority: { term: 1, view: 1 }, node: "a", members: ["a", "c"] };
   const [effect] = fencing.advance(context, { nowMs: 0, wallMs: 0 }, 1).effects;
   if (effect?.kind !== "propose" || effect.command.kind !== "fenceStarted")
-    throw new Error("no sentence");
+    throw new Error("no fence intent");
   return { action: effect.command.action, reason: effect.command.reason };
 }
 
 test.each([
   {
-    name: "a lost node: who misses it, and since when",
+    name: "a lost node: the reason gives the silence and the suspecting nodes",
     commands: [LOSS],
     want: { action: "reboot", reason: "b is lost: silent on nats for 612 ms; suspected by a, c" },
   },
   {
-    name: "a lost node in standby: it stays off, for somebody may have it open",
+    name: "a lost node in standby is powered off, not rebooted",
     commands: [STANDBY, LOSS],
     want: { action: "off", reason: "b is lost: silent on nats for 612 ms; suspected by a, c" },
   },
   {
-    name: "an administrator asks: as it was asked for, and by whom",
+    name: "a manual request: its action is used, and the reason names the user",
     commands: [ASK],
     want: { action: "off", reason: "b is unclean: fencing was asked for by root@a" },
   },
   {
-    name: "asked for and lost since: the request is the cause, and still says how",
+    name: "requested, then lost: the request is the reason and sets the action",
     commands: [ASK, LOSS],
     want: { action: "off", reason: "b is lost: fencing was asked for by root@a" },
   },
   {
-    name: "lost before somebody asks: the loss is the cause",
+    name: "lost, then requested: the loss is the reason",
     commands: [LOSS, ASK],
     want: { action: "off", reason: "b is lost: silent on nats for 612 ms; suspected by a, c" },
   },
   {
-    name: "a failed stop: of which resource, and what its agent said",
+    name: "a failed stop: the reason names the resource and the agent's error",
     commands: [
       {
         kind: "results",

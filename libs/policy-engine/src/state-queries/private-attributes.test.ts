@@ -6,7 +6,7 @@ import { isPrivateNote, privateName, withoutPrivateAttributes } from "./private-
 function cibWith(...names: readonly string[]): Cib {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   const members = ["a", "b"].map((node) => ({ node, bootId: node }));
   applyCommand(replica, 1, { kind: "view", atMs: 0, dc: "a", members, gone: [] });

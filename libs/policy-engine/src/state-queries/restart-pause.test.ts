@@ -35,7 +35,7 @@ class Log {
 
   constructor() {
     const parsed = parseCib(cibText());
-    if (!parsed.ok) throw new Error("the document is valid");
+    if (!parsed.ok) throw new Error("the test CIB is invalid");
     this.replica = createReplica(["a", "b"], parsed.value.cib);
     this.#apply({
       kind: "cib",
@@ -186,51 +186,61 @@ describe("a start after failures", () => {
       want: 2,
     },
     {
-      name: "more news of one failure does not count",
+      name: "repeated reports of one failure count once",
       script: "1000:start 1000:monitor! 1000:monitor! 1000:monitor!",
       at: 1000,
       want: 0,
     },
-    { name: "once started it waits for nothing", script: `${THREE} 1003:start`, at: 1003, want: 0 },
     {
-      name: "nothing waits after the resource ran well for a while",
+      name: "no pause remains after a successful start",
+      script: `${THREE} 1003:start`,
+      at: 1003,
+      want: 0,
+    },
+    {
+      name: "the count resets after the resource ran well for a while",
       script: `${THREE} 1003:start 1043:monitor!`,
       at: 1043,
       want: 0,
     },
     {
-      name: "the interval of the monitor is no proof that it ran well",
+      name: "the last monitor interval does not count as running well",
       script: `${THREE} 1003:start 1042:monitor!`,
       at: 1042,
       want: 4,
     },
     {
-      name: "nothing waits long after the last failure",
+      name: "the count resets long after the last failure",
       script: `${THREE} 1700:start!`,
       at: 1700,
       want: 0,
     },
-    { name: "nothing waits after a clean-up", script: `${THREE} 1001:cleanup`, at: 1001, want: 0 },
     {
-      name: "nothing waits when the resource was configured otherwise",
+      name: "the count resets after a cleanup",
+      script: `${THREE} 1001:cleanup`,
+      at: 1001,
+      want: 0,
+    },
+    {
+      name: "the count resets when the resource is reconfigured",
       script: `${THREE} 1001:configure`,
       at: 1001,
       want: 0,
     },
     {
-      name: "a failure after that is the first",
+      name: "a failure after a reconfiguration counts as the first",
       script: `${THREE} 1001:configure 1001:start 1001:monitor!`,
       at: 1001,
       want: 0,
     },
     {
-      name: "a change of something else changes nothing",
+      name: "a change to another resource keeps the pause",
       script: `${THREE} 1001:other`,
       at: 1001,
       want: 2,
     },
     {
-      name: "nothing waits on a node that has a new life",
+      name: "the count resets when the node reboots",
       script: `${THREE} 1001:reboot`,
       at: 1001,
       want: 0,

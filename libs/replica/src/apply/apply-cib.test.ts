@@ -13,7 +13,7 @@ const primitive = (id: string): string =>
 
 function fresh(): Replica {
   const parsed = parseCib(document(""));
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   return createReplica(["a", "b"], parsed.value.cib);
 }
 
@@ -82,7 +82,7 @@ describe("changes of the CIB", () => {
       want: "ok[r] ok[r x] ok[r x]",
     },
     {
-      name: "an initial document that is not valid may be mended",
+      name: "an invalid initial document may be fixed and proposed again",
       commands: [cib(INITIAL_CIB_REQUEST, whole("<primitive/>")), INITIAL],
       want: "QUORATE_CIB_INVALID[] ok[r]",
     },
@@ -108,12 +108,12 @@ describe("changes of the CIB", () => {
       want: "ok[r] QUORATE_CIB_STALE[r]",
     },
     {
-      name: "what is not there cannot be deleted",
+      name: "a missing element cannot be deleted",
       commands: [INITIAL, cib("1", { kind: "delete", section: "resources", xml: primitive("x") })],
       want: "ok[r] QUORATE_NOT_FOUND[r]",
     },
     {
-      name: "all or nothing",
+      name: "an invalid change is rejected as a whole",
       commands: [
         INITIAL,
         cib("1", {
@@ -291,20 +291,30 @@ describe("the outbox", () => {
       cursors: {},
       want: "1-3999",
     },
-    { name: "then the newest 2000 stay", count: 4_000, cursors: {}, want: "2001-4000" },
     {
-      name: "and more only for who has not confirmed them",
+      name: "at twice the minimum the newest 2000 are kept",
+      count: 4_000,
+      cursors: {},
+      want: "2001-4000",
+    },
+    {
+      name: "older events are kept for a recipient that has not received them",
       count: 4_000,
       cursors: { mail: 1_500, hook: 3_000 },
       want: "1500-4000",
     },
     {
-      name: "nothing that nobody confirmed is dropped",
+      name: "undelivered events are not dropped",
       count: 5_000,
       cursors: { mail: 1 },
       want: "1-5000",
     },
-    { name: "but no more than the bound", count: 20_050, cursors: { mail: 1 }, want: "51-20050" },
+    {
+      name: "undelivered events are dropped beyond the maximum",
+      count: 20_050,
+      cursors: { mail: 1 },
+      want: "51-20050",
+    },
     {
       name: "a recipient that is up to date holds nothing back",
       count: 4_000,
@@ -342,7 +352,7 @@ describe("the outbox", () => {
     const waiting = replica.outbox.filter(
       ({ index, type }) => index > 100 && type !== "notifier.events-dropped",
     ).length;
-    expect(missed + waiting, "each is kept or told of").toBe(44_900);
+    expect(missed + waiting, "each is kept or reported").toBe(44_900);
     expect(new Set(output.map((one) => one.split(" ")[0]))).toEqual(new Set(["ops/ada@x"]));
   });
 

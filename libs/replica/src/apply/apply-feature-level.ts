@@ -30,9 +30,9 @@ export class KnownLevels {
     if (older.length > 0) {
       return `${older.join(", ")}: the installed version does not support feature level ${level}. Upgrade first`;
     }
-    const unheard = others.filter((node) => this.of(node) === null);
-    if (unheard.length === 0) return null;
-    return `${unheard.join(", ")}: not reached yet, so the installed version is unknown. Try again when all nodes are up`;
+    const unseen = others.filter((node) => this.of(node) === null);
+    if (unseen.length === 0) return null;
+    return `${unseen.join(", ")}: not reached yet, so the installed version is unknown. Try again when all nodes are up`;
   }
 }
 

@@ -1,4 +1,4 @@
-/** Operation results, fail counts, clean-up and transient attributes. */
+/** Operation results, fail counts, cleanup and transient attributes. */
 import { type XmlElement, attribute, failCountAfter } from "@quorate/cib";
 import {
   CLEANED_HISTORY_LEVEL,

@@ -227,11 +227,15 @@ describe("views and joins", () => {
       want: "node.up(a) node.up(b) dc.elected(a) quorum.view | member b1 -#0 joining | node.joined(b) | member b1 S#0 online",
     },
     {
-      name: "a member that stays is no news",
+      name: "a member that stays raises no event",
       script: `${UP} view:a1,b1 ?b`,
       want: "quorum.view | member b1 S#0 online",
     },
-    { name: "a new DC is told", script: `${UP} view:b1,a1`, want: "dc.elected(b) quorum.view" },
+    {
+      name: "a new DC raises an event",
+      script: `${UP} view:b1,a1`,
+      want: "dc.elected(b) quorum.view",
+    },
     {
       name: "a node never seen and lost is marked for fencing",
       script: "view:a1,-c ?c",
@@ -243,12 +247,12 @@ describe("views and joins", () => {
       want: "node.lost(b) quorum.view | lost b1 S#0 lost r{last_0=start/0}",
     },
     {
-      name: "lost twice is told once",
+      name: "a node lost twice raises one event",
       script: `${UP} .view:a1,-b view:a1,-b`,
       want: "quorum.view",
     },
     {
-      name: "a node that left in good order is down, not lost",
+      name: "a node that left cleanly is down, not lost",
       script: `${UP} view:a1,~b ?b`,
       want: "node.left(b) quorum.view | left b1 S#0 down",
     },
@@ -258,27 +262,27 @@ describe("views and joins", () => {
       want: "quorum.view | left b1 S#0 down",
     },
     {
-      name: "a lost node that is heard again in the same life keeps history and joins again",
+      name: "a lost node that returns with the same boot id keeps its history and rejoins",
       script: `${UP}:r.start=0 .view:a1,-b view:a1,b1 ?b join:b1:S ?b`,
       want: "node.up(b) quorum.view | member b1 S#0 joining r{last_0=start/0} | node.joined(b) | member b1 S#0 online",
     },
     {
-      name: "a new life clears history, attributes and session",
+      name: "a new boot id clears history, attributes and session",
       script: `${UP}:r.start=0 .res:b:S:1:r.stop=1 .attr:b:x=1 view:a1,b2 ?b`,
       want: "node.up(b) quorum.view | member b2 -#0 joining",
     },
     {
-      name: "joined in another life than the view's is refused",
+      name: "a join with another boot id than the view's is rejected",
       script: `${UP} join:b2:T ?b`,
       want: "!QUORATE_UNSAFE | member b1 S#0 online",
     },
     {
-      name: "joined by who is not a member is refused",
+      name: "a join by a non-member is rejected",
       script: `${UP} .view:a1,-b join:b1:T join:c1:S join:x1:S ?b`,
       want: "!QUORATE_UNSAFE | !QUORATE_UNSAFE | !QUORATE_UNSAFE | lost b1 S#0 lost",
     },
     {
-      name: "a restarted executor's word replaces the history, its reports count from 1",
+      name: "a restarted executor replaces the history, and its reports count from 1",
       script: `${UP}:r.start=0 .res:b:S:4:r.stop=0 join:b1:T:g1.start=0 ?b`,
       want: " | member b1 T#0 online g1{last_0=start/0}",
     },
@@ -288,7 +292,7 @@ describe("views and joins", () => {
       want: "member b1 S#0 online r{last_0=start/0}",
     },
     {
-      name: "the same executor claimed again goes on counting its reports",
+      name: "an executor that is claimed again keeps its report number",
       script: `${UP} .res:b:S:4:r.start=0 .join:b1:S:r.start=0 ?b`,
       want: "member b1 S#4 online r{last_0=start/0}",
     },
@@ -310,7 +314,7 @@ describe("views and joins", () => {
 describe("results", () => {
   test.each([
     {
-      name: "are told and kept",
+      name: "raise events and are stored",
       script: `${UP} res:b:S:1:r.start=0 res:b:S:2:r.monitor10=0 ?b`,
       want: "resource.started(b,r) |  | member b1 S#2 online r{last_0=start/0,monitor_10=monitor/0}",
     },
@@ -320,7 +324,7 @@ describe("results", () => {
       want: "!QUORATE_UNSAFE | member b1 T#0 online",
     },
     {
-      name: "of a life that is over are refused",
+      name: "of a previous boot are refused",
       script: `${UP} .view:a1,b2 res:b:S:1:r.start=0 ?b`,
       want: "!QUORATE_UNSAFE | member b2 -#0 joining",
     },
@@ -340,7 +344,7 @@ describe("results", () => {
       want: "resource.promoted(b,r)",
     },
     {
-      name: "of a lost node that is not fenced are still heard",
+      name: "of a lost node that is not fenced are still applied",
       script: `${UP} .view:a1,-b res:b:S:1:r.stop=0`,
       want: "resource.stopped(b,r)",
     },
@@ -350,7 +354,7 @@ describe("results", () => {
       want: "resource.failed(b,r) | member b1 S#1 online r{last_0=start/1,last_failure_0=start/1} r#start_0=INFINITY@3",
     },
     {
-      name: "an instance that is told apart has its own count",
+      name: "an instance of a unique clone has its own count",
       script: `${UP} res:b:S:1:ki/0.monitor10=1 ?b`,
       want: "resource.failed(b,ki:0) | member b1 S#1 online ki:0{monitor_10=monitor/1,last_failure_0=monitor/1} ki:0#monitor_10=1@3",
     },
@@ -368,10 +372,10 @@ describe("results", () => {
 
   test.each([
     { name: "INFINITY stays", before: "INFINITY", want: "INFINITY" },
-    { name: "what is no number counts as none", before: "abc", want: "1" },
-    { name: "a million is not passed", before: "1000000", want: "1000000" },
-    { name: "and is reached", before: "999999", want: "1000000" },
-    { name: "else one more", before: "41", want: "42" },
+    { name: "a value that is not a number counts as 0", before: "abc", want: "1" },
+    { name: "a million is not exceeded", before: "1000000", want: "1000000" },
+    { name: "a million can be reached", before: "999999", want: "1000000" },
+    { name: "other values increase by one", before: "41", want: "42" },
   ])("fail counts saturate: $name", ({ before, want }) => {
     expect(
       trace(`${UP} .attr:b:fail-count-r#monitor_10=${before} .res:b:S:1:r.monitor10=1 ?b`),
@@ -393,7 +397,7 @@ describe("results", () => {
       want: "",
     },
     {
-      name: "a probe that cannot tell is",
+      name: "a probe that returns an error is a failure",
       script: `${UP} res:b:S:1:r.monitor=1`,
       want: "resource.failed(b,r)",
     },
@@ -413,12 +417,12 @@ describe("results", () => {
       want: " | member b1 S#4 online r{last_0=start/0,monitor_20=monitor/0}",
     },
     {
-      name: "being told of something changes nothing",
+      name: "a successful notify changes nothing",
       script: `${UP} .res:b:S:1:r.start=0 res:b:S:2:r.notify=0 ?b`,
       want: " | member b1 S#2 online r{last_0=start/0}",
     },
     {
-      name: "a notification that failed is told, and does not count",
+      name: "a failed notify raises an event but does not count as a failure",
       script: `${UP} .res:b:S:1:r.start=0 res:b:S:3:r.notify=1,r.notify=timeout ?b`,
       want: "resource.failed(b,r) resource.failed(b,r) | member b1 S#3 online r{last_0=start/0}",
     },
@@ -428,7 +432,7 @@ describe("results", () => {
       want: "member b1 S#3 online r{last_0=stop/0}",
     },
     {
-      name: "a stop that failed does not",
+      name: "a failed stop keeps recurring operations",
       script: `${UP} .res:b:S:1:r.monitor10=0 .res:b:S:2:r.stop=1 ?b`,
       want: "member b1 S#2 online r{monitor_10=monitor/0,last_0=stop/1,last_failure_0=stop/1} r#stop_0=INFINITY@4",
     },
@@ -479,32 +483,32 @@ describe("clean-up and node attributes", () => {
       want: "resource.cleaned-up(r) | member b1 S#2 online g1{monitor_10=monitor/1,last_failure_0=monitor/1} g1#monitor_10=1@3",
     },
     {
-      name: "a group means its members",
+      name: "cleaning up a group covers its members",
       script: `${FAILED} clean:g ?b`,
       want: "resource.cleaned-up(g) | member b1 S#2 online r{last_0=start/1,last_failure_0=start/1} r#start_0=INFINITY@3",
     },
     {
-      name: "on one node only that one",
+      name: "a cleanup for one node affects only that node",
       script: `${FAILED} .join:a1:A:r.start=0 clean:r:a ?a ?b`,
       want: "resource.cleaned-up(a,r) | member a1 A#0 online | member b1 S#2 online r{last_0=start/1,last_failure_0=start/1} g1{monitor_10=monitor/1,last_failure_0=monitor/1} r#start_0=INFINITY@3 g1#monitor_10=1@3",
     },
     {
-      name: "an orphan that only history knows",
+      name: "an orphan can be cleaned up",
       script: `${UP}:old.start=0 clean:old ?b`,
       want: "resource.cleaned-up(old) | member b1 S#0 online",
     },
     {
-      name: "of what nobody knows is refused",
+      name: "an unknown resource is rejected",
       script: `${UP} clean:r2`,
       want: "!QUORATE_NOT_FOUND",
     },
     {
-      name: "a clone whose instances are told apart means all of them",
+      name: "cleaning up a unique clone covers all its instances",
       script: `${UP} .res:b:S:1:ki/0.monitor10=1 .res:b:S:2:ki/1.monitor10=0 clean:k ?b`,
       want: "resource.cleaned-up(k) | member b1 S#2 online",
     },
     {
-      name: "one of its instances means that one",
+      name: "cleaning up one instance affects only that instance",
       script: `${UP} .res:b:S:1:ki/0.monitor10=1 .res:b:S:2:ki/1.monitor10=1 .clean:ki/0 ?b`,
       want: "member b1 S#2 online ki:1{monitor_10=monitor/1,last_failure_0=monitor/1} ki:1#monitor_10=1@4",
     },
@@ -543,7 +547,7 @@ const RAN = "r{last_0=start/0} g1{last_0=start/0} g2{last_0=start/0}";
 describe("the fencing ledger", () => {
   test.each([
     {
-      name: "a sentence settles nothing, its success does",
+      name: "a fence intent keeps the history, and a successful fencing clears it",
       script: `${LOST} fence:1:b1 ?b ended:1:succeeded ?b`,
       want: `fencing.started(b) | fencing b1 S#0 lost ${RAN} | fencing.succeeded(b) | fenced b1 -#0 down`,
     },
@@ -568,51 +572,55 @@ describe("the fencing ledger", () => {
       want: "fenced b1 -#0 down",
     },
     {
-      name: "a node sentenced while it was a member is not told lost again",
+      name: "a member with a fence intent leaves the view without a node.lost event",
       script: `${UP} .fence:1:b1 view:a1,-b ?b`,
       want: "quorum.view | fencing b1 S#0 lost",
     },
     {
-      name: "a new life that is a member is not settled by the old one's fencing",
+      name: "fencing a previous boot does not affect the rejoined node",
       script: `${LOST} .fence:1:b1 .view:a1,b2 .join:b2:T:r.start=0 ended:1:succeeded ?b`,
       want: "fencing.succeeded(b) | member b2 T#0 online r{last_0=start/0}",
     },
     {
-      name: "nor is a new life that was lost in its turn",
+      name: "fencing a previous boot does not settle a later boot that is lost",
       script: `${LOST} .fence:1:b1 .view:a1,b2 .join:b2:T:r.start=0 .view:a1,-b .ended:1:succeeded ?b`,
       want: "lost b2 T#0 lost r{last_0=start/0}",
     },
     {
-      name: "nor is one that was not known when it was sentenced",
+      name: "a fencing without a boot id does not affect a node that has joined",
       script: ".view:a1,-b .fence:1:b .view:a1,b1 .ended:1:succeeded ?b",
       want: "member b1 -#0 joining",
     },
     {
-      name: "a fenced node comes back in a new life",
+      name: "a fenced node returns after a reboot",
       script: `${LOST} .fence:1:b1 .ended:1:succeeded .view:a1,b2 ?b`,
       want: "member b2 -#0 joining",
     },
     {
-      name: "results of the fenced life are refused",
+      name: "results from the fenced boot are refused",
       script: `${LOST} .fence:1:b1 .ended:1:succeeded res:b:S:1:r.start=0`,
       want: "!QUORATE_UNSAFE",
     },
     {
-      name: "switching on is no sentence and settles nothing",
+      name: "powering on creates no fence intent and settles nothing",
       script: `${LOST} fence:1:b1:on ?b ended:1:succeeded ?b`,
       want: `fencing.started(b) | lost b1 S#0 lost ${RAN} | fencing.succeeded(b) | lost b1 S#0 lost ${RAN}`,
     },
     {
-      name: "an administrator's word settles a lost node",
+      name: "a manual confirmation marks a lost node as fenced",
       script: `${LOST} confirm:b ?b`,
       want: "fencing.confirmed(b) | fenced b1 -#0 down",
     },
     {
-      name: "but not a member",
+      name: "a member cannot be confirmed off",
       script: `${UP} confirm:b ?b`,
       want: "!QUORATE_UNSAFE | member b1 S#0 online",
     },
-    { name: "nor a node nobody configured", script: "confirm:x", want: "!QUORATE_NOT_FOUND" },
+    {
+      name: "an unknown node cannot be confirmed off",
+      script: "confirm:x",
+      want: "!QUORATE_NOT_FOUND",
+    },
   ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 
   test("a fence intent is permanent whatever its outcome, and powering on creates none", () => {
@@ -645,12 +653,12 @@ describe("failover", () => {
   const MOVED = `${LOST} .fence:1:b1 .ended:1:succeeded .join:a1:A`;
   test.each([
     {
-      name: "of a group is complete when all of it runs on one node, and told once",
+      name: "of a group is reported once, when all members run on one node",
       script: `${MOVED} res:a:A:1:g1.start=0 res:a:A:2:g2.start=0 res:a:A:3:g2.start=0`,
       want: "resource.started(a,g1) | resource.started(a,g2) group.failover-completed(a,g) | resource.started(a,g2)",
     },
     {
-      name: "half of it is not enough, nor halves on two nodes",
+      name: "is incomplete while a group is split across nodes",
       script: `${MOVED} .view:a1,c1 .join:c1:C res:a:A:1:g1.start=0 res:c:C:1:g2.start=0`,
       want: "resource.started(a,g1) | resource.started(c,g2)",
     },
@@ -660,12 +668,12 @@ describe("failover", () => {
       want: "resource.failed(a,g2)",
     },
     {
-      name: "of a primitive",
+      name: "of a primitive is reported",
       script: `${MOVED} res:a:A:1:r.start=0`,
       want: "resource.started(a,r) group.failover-completed(a,r)",
     },
     {
-      name: "what did not run there was not displaced",
+      name: "is not reported for a resource that did not run on the lost node",
       script: `${UP}:r.start=0,r.stop=0 .view:a1,-b .join:a1:A res:a:A:1:r.start=0`,
       want: "resource.started(a,r)",
     },
@@ -675,12 +683,12 @@ describe("failover", () => {
       want: "resource.started(a,ki) resource.started(a,f)",
     },
     {
-      name: "a node that left moved nothing",
+      name: "is not reported for a node that left cleanly",
       script: `${UP}:r.start=0 .view:a1,~b .join:a1:A res:a:A:1:r.start=0`,
       want: "resource.started(a,r)",
     },
     {
-      name: "lost twice on the way, told once, from the first",
+      name: "is reported once if a second node is lost on the way",
       script: `${MOVED} .view:a1,c1 .join:c1:C .res:c:C:1:g1.start=0 .view:a1,-c .res:a:A:2:g1.start=0,g2.start=0 res:a:A:3:g2.start=0`,
       want: "resource.started(a,g2)",
     },

@@ -29,14 +29,14 @@ function output(select: string, changes: readonly string[], featureLevel = 4): r
 const CHANGES = ["pingd=1", "pingd=1", "pingd=0", "load=3", "#problems=x", "pingd"];
 
 test.each([
-  { name: "nobody asks", select: "", want: [] },
+  { name: "no alert selects them", select: "", want: [] },
   {
-    name: "an alert asks for one",
+    name: "an alert selects one attribute",
     select: SOME,
     want: ["pingd of a is 1", "pingd of a is 0", "attribute pingd of a was removed"],
   },
   {
-    name: "an alert asks for all",
+    name: "an alert selects all attributes",
     select: ALL,
     want: [
       "pingd of a is 1",

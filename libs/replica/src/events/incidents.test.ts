@@ -62,12 +62,12 @@ test.each([
     want: "1.0 2.0 1.0 2.0",
   },
   {
-    name: "a resource that fails, until all is done",
+    name: "a resource failure and its recovery",
     lines: ["resource.failed a/ip", "resource.stopped a/ip", "resource.started a/ip"],
     want: "1.0 1.0 1.0",
   },
   {
-    name: "its next failure",
+    name: "a later failure of the same resource",
     lines: ["resource.failed a/ip", "transition.completed", "resource.failed a/ip"],
     want: "1.0 - 3.0",
   },

@@ -77,7 +77,7 @@ function trace(
   const effectText = (effect: DcEffect): string => {
     if (effect.kind === "propose" && effect.command.kind === "fenceStarted") {
       ids.push(effect.command.fenceId);
-      return `sentence(${effect.command.target} via ${effect.command.gateway})`;
+      return `intent(${effect.command.target} via ${effect.command.gateway})`;
     }
     if (effect.kind === "propose" && effect.command.kind === "fenceEnded")
       return `record(${number(effect.command.fenceId)} ${effect.command.outcome})`;
@@ -164,109 +164,109 @@ const FAIL = "begun reply:failed ended:failed";
 describe("a fencing", () => {
   test.each<{ name: string; script: string; given?: Given; want: string }>([
     {
-      name: "sentence, gateway, outcome, and only then the walk",
+      name: "commits the intent, calls the gateway, commits the outcome, then completes",
       script: "ask idle go begun reply:succeeded idle ended:succeeded idle",
-      want: " | false | sentence(d via a) | request(#1 off d1 at a) | record(#1 succeeded) | false | done(7) | true",
+      want: " | false | intent(d via a) | request(#1 off d1 at a) | record(#1 succeeded) | false | done(7) | true",
     },
     {
-      name: "no gateway is asked before the sentence is in the log",
+      name: "calls no gateway before the intent is committed",
       script: "ask go go +60000 go reply:succeeded",
-      want: " | sentence(d via a) |  |  |  | ",
+      want: " | intent(d via a) |  |  |  | ",
     },
     {
-      name: "a sentence applied twice asks once",
+      name: "sends one request if the intent is applied twice",
       script: "ask go begun begun",
-      want: " | sentence(d via a) | request(#1 off d1 at a) | ",
+      want: " | intent(d via a) | request(#1 off d1 at a) | ",
     },
     {
-      name: "an answer that repeats is recorded once",
+      name: "records a repeated reply once",
       script: "ask go begun reply:failed reply:succeeded",
-      want: " | sentence(d via a) | request(#1 off d1 at a) | record(#1 failed) | ",
+      want: " | intent(d via a) | request(#1 off d1 at a) | record(#1 failed) | ",
     },
     {
-      name: "an outcome in the log tells the walk once",
+      name: "completes the action only once",
       script: `ask go ${FAIL} ended:succeeded`,
-      want: " | sentence(d via a) | request(#1 off d1 at a) | record(#1 failed) | failed(7) | ",
+      want: " | intent(d via a) | request(#1 off d1 at a) | record(#1 failed) | failed(7) | ",
     },
     {
-      name: "refused is failed",
+      name: "counts a refusal as a failure",
       script: "ask go begun reply:refused ended:failed",
-      want: " | sentence(d via a) | request(#1 off d1 at a) | record(#1 failed) | failed(7)",
+      want: " | intent(d via a) | request(#1 off d1 at a) | record(#1 failed) | failed(7)",
     },
     {
-      name: "unknown stays unknown, and is no success",
+      name: "does not count an unknown outcome as a success",
       script: "ask go begun reply:unknown ended:unknown",
-      want: " | sentence(d via a) | request(#1 off d1 at a) | record(#1 unknown) | failed(7)",
+      want: " | intent(d via a) | request(#1 off d1 at a) | record(#1 unknown) | failed(7)",
     },
     {
-      name: "no answer within its time and 2 s more is unknown",
+      name: "has an unknown outcome 2 s after its timeout",
       script: "ask go begun +22000 go +1 go go",
-      want: " | sentence(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 unknown) | ",
+      want: " | intent(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 unknown) | ",
     },
     {
-      name: "an answer after that is not heard",
+      name: "ignores a reply after the timeout",
       script: "ask go begun +22001 go reply:succeeded",
-      want: " | sentence(d via a) | request(#1 off d1 at a) |  | record(#1 unknown) | ",
+      want: " | intent(d via a) | request(#1 off d1 at a) |  | record(#1 unknown) | ",
     },
     {
-      name: "two at once keep apart",
+      name: "runs independently of another node's fencing",
       script: "ask:1 ask:2:c go begun reply:succeeded ended:succeeded idle",
       given: { devices: device("pdu", "pcmk_host_list=c,d") },
-      want: " |  | sentence(d via a) sentence(c via a) | request(#2 off null at a) | record(#2 succeeded) | done(2) | false",
+      want: " |  | intent(d via a) intent(c via a) | request(#2 off null at a) | record(#2 succeeded) | done(2) | false",
     },
     {
-      name: "no device for it: failed, and said",
+      name: "fails with a log line if no device covers the target",
       script: "ask go idle",
       given: { devices: device("pdu", "pcmk_host_list=c") },
       want: " | log failed(7) | true",
     },
     {
-      name: "no device at all",
+      name: "fails if there is no device",
       script: "ask go",
       given: { devices: "" },
       want: " | log failed(7)",
     },
     {
-      name: "no node left to ask",
+      name: "fails if there is no gateway",
       script: "ask go",
       given: { members: "d" },
       want: " | log failed(7)",
     },
     {
-      name: "a device that must be asked what it switches is tried when none is known to",
+      name: "falls back to a device with a dynamic host list",
       script: "ask go",
       given: { devices: device("pdu", "pcmk_host_check=dynamic-list") },
-      want: " | sentence(d via a)",
+      want: " | intent(d via a)",
     },
     {
-      name: "a walk that is over takes back what is not sentenced",
+      name: "is dropped if its transition ends before the intent is proposed",
       script: "ask:1 go ask:2:c drop drop go idle",
-      want: " | sentence(d via a) |  |  |  |  | false",
+      want: " | intent(d via a) |  |  |  |  | false",
     },
     {
-      name: "the next walk waits for the fencing under way",
+      name: "is adopted by the next transition",
       script: "ask:1 go begun drop ask:2 go reply:succeeded ended:succeeded idle",
-      want: " | sentence(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 succeeded) | done(2) | true",
+      want: " | intent(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 succeeded) | done(2) | true",
     },
     {
-      name: "a fencing on its former life does not count for the next one",
+      name: "of a previous boot does not count for the next boot",
       script: "ask:1 go begun drop reborn go reply:succeeded ask:2 go ended:succeeded go",
-      want: " | sentence(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 succeeded) |  |  | done(null) | sentence(d via a)",
+      want: " | intent(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 succeeded) |  |  | done(null) | intent(d via a)",
     },
     {
-      name: "nor does the next one wait for its answer",
+      name: "of a previous boot is superseded without waiting for its reply",
       script: "ask:1 go begun drop reborn go ask:2 go go reply:succeeded ended:failed +500 go",
-      want: " | sentence(d via a) | request(#1 off d1 at a) |  |  |  |  | record(#1 failed) |  |  | failed(null) |  | sentence(d via b)",
+      want: " | intent(d via a) | request(#1 off d1 at a) |  |  |  |  | record(#1 failed) |  |  | failed(null) |  | intent(d via b)",
     },
     {
-      name: "a fencing that nobody waits for ends by itself",
+      name: "finishes even if no action waits for it",
       script: "ask:1 go begun drop reply:succeeded ended:succeeded idle",
-      want: " | sentence(d via a) | request(#1 off d1 at a) |  | record(#1 succeeded) | done(null) | true",
+      want: " | intent(d via a) | request(#1 off d1 at a) |  | record(#1 succeeded) | done(null) | true",
     },
     {
-      name: "a DC that steps down forgets both",
+      name: "is forgotten when the DC steps down",
       script: "ask:1 go ask:2 abandon idle begun reply:succeeded ended:succeeded",
-      want: " | sentence(d via a) |  |  | true |  |  | ",
+      want: " | intent(d via a) |  |  | true |  |  | ",
     },
   ])("$name", ({ script, given = {}, want }) => expect(trace(script, given)).toBe(want));
 });
@@ -274,22 +274,22 @@ describe("a fencing", () => {
 describe("after a failure", () => {
   test.each([
     {
-      name: "it waits 500 ms before the next",
+      name: "the next attempt waits 500 ms",
       script: `ask go ${FAIL} ask go +499 go +1 go`,
-      want: "|  |  |  |  | sentence(d via b)",
+      want: "|  |  |  |  | intent(d via b)",
     },
     {
       name: "another target need not wait",
       script: `ask go ${FAIL} ask:8:c go`,
-      want: "| sentence(c via a)",
+      want: "| intent(c via a)",
     },
     {
-      name: "a success ends the pause and begins with the first gateway again",
+      name: "a success resets the backoff and the gateway order",
       script: `ask go ${FAIL} ask +500 go begun reply:succeeded ended:succeeded ask go`,
-      want: "| sentence(d via a)",
+      want: "| intent(d via a)",
     },
     {
-      name: "a fencing that could not be made counts too",
+      name: "an attempt without a gateway also causes a pause",
       script: "ask go ask go +499 go +1 go",
       given: { members: "" },
       want: "|  |  |  |  | log failed(7)",
@@ -316,7 +316,7 @@ describe("after a failure", () => {
     const output = trace(script).split(" | ");
     expect(
       output
-        .filter((words) => words.startsWith("sentence"))
+        .filter((words) => words.startsWith("intent"))
         .map((words) => words.at(-2))
         .join(""),
     ).toBe("abcabcabcabcabcabcabca");
@@ -335,11 +335,11 @@ describe("the gateway", () => {
       want: "b a c",
     },
     {
-      name: "else a node on which it is started, then the others",
+      name: "is otherwise a node where the device is started, then any other",
       given: { on: ["c"] },
       want: "c a b",
     },
-    { name: "else any member, in their order", given: {}, want: "a b c" },
+    { name: "is otherwise any member, in order", given: {}, want: "a b c" },
     { name: "is never the target", given: { members: "d c" }, want: "c c c" },
   ])("$name", ({ given, want }) => {
     const script = `ask go ${FAIL} ask +500 go ${FAIL} ask +1000 go`;
@@ -351,8 +351,8 @@ describe("the gateway", () => {
 });
 
 test.each([
-  { name: "another one on which the device is started", on: ["a", "b"], want: "a b" },
-  { name: "the same where there is no other", on: ["a"], want: "a a" },
+  { name: "a second node where the device is started", on: ["a", "b"], want: "a b" },
+  { name: "the same node if the device runs only there", on: ["a"], want: "a a" },
 ])("two simultaneous fencings prefer different gateways: $name", ({ on, want }) => {
   const output = trace("ask:1 ask:2:c go", { devices: device("pdu", "pcmk_host_list=c,d"), on });
   expect([...output.matchAll(/via (\w)/g)].map(([, gateway]) => gateway).join(" ")).toBe(want);
@@ -362,7 +362,7 @@ test("a device's own timeout extends the wait", () => {
   const devices = device("pdu", "pcmk_host_list=d pcmk_off_timeout=120s");
   const script = "ask go begun +132000 go +1 go";
   expect(trace(script, { devices })).toBe(
-    " | sentence(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 unknown)",
+    " | intent(d via a) | request(#1 off d1 at a) |  |  |  | record(#1 unknown)",
   );
 });
 
@@ -384,7 +384,7 @@ test("the request carries the authority, the target's boot id and the timeouts",
   });
   const [intent] = fencing.advance(context, { nowMs: 50, wallMs: 77 }, 4).effects;
   if (intent?.kind !== "propose" || intent.command.kind !== "fenceStarted")
-    throw new Error("the sentence comes first");
+    throw new Error("expected a fence intent");
   const { fenceId } = intent.command;
   expect(intent.command).toEqual({
     kind: "fenceStarted",

@@ -75,12 +75,12 @@ describe("a new DC", () => {
 });
 
 test.each<{ name: string; action?: Action; record?: Partial<NodeRecord> }>([
-  { name: "the other side", action: fencing("0") },
+  { name: "a delay of 0", action: fencing("0") },
   { name: "any fencing without the option", action: fencing(null) },
-  { name: "what cannot be read", action: fencing("soon") },
-  { name: "no fencing at all", action: fencing("15", { kind: "rsc" }) },
-  { name: "a node that was sentenced before", record: { condition: "fencing" } },
-  { name: "what somebody asked for", record: { order: { action: "off", by: "ann" } } },
+  { name: "an invalid delay", action: fencing("soon") },
+  { name: "an action other than fencing", action: fencing("15", { kind: "rsc" }) },
+  { name: "a node that already has a fence intent", record: { condition: "fencing" } },
+  { name: "a manual request", record: { order: { action: "off", by: "ann" } } },
 ])("no wait: $name", ({ action, record = {} }) => {
   const harness = new Harness();
   harness.record = { ...harness.record, ...record };

@@ -43,7 +43,7 @@ const A = { node: "a", bootId: "a1" };
 function withMember(): Replica {
   const text = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources><primitive id="fs" class="ocf" provider="heartbeat" type="Filesystem"/></resources><constraints/></configuration><status/></cib>`;
   const parsed = parseCib(text);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   apply(replica, view("b1"), joined("b1"));
   return replica;
@@ -118,22 +118,22 @@ function standing(replica: Replica): string {
 
 test.each([
   {
-    name: "a member that is sentenced leaves the view as unclean, so that losing the reason does not make it clean",
+    name: "a member with a fence intent leaves the view as unclean",
     commands: [fence("b1"), view("-b"), ended("b1", "unknown")],
     want: "fencing, in_ccm false, fs on b",
   },
   {
-    name: "a view that was proposed before the sentence does not readmit the sentenced life",
+    name: "a view proposed before the intent does not readmit the boot",
     commands: [fence("b1"), view("b1")],
     want: "fencing, in_ccm true, fs on b",
   },
   {
-    name: "nor does a lost life come back after its sentence",
+    name: "a lost boot does not return after its fence intent",
     commands: [view("-b"), fence("b1"), view("b1")],
     want: "fencing, in_ccm false, fs on b",
   },
   {
-    name: "the fencing of one life says nothing of the next, which is lost too",
+    name: "fencing one boot does not settle the next boot that is lost",
     commands: [
       view("-b"),
       fence("b1"),
@@ -145,7 +145,7 @@ test.each([
     want: "lost, in_ccm false, fs on b",
   },
   {
-    name: "an administrator's word is a sentence too: the life does not come back",
+    name: "a manually confirmed boot does not return either",
     commands: [view("-b"), CONFIRMED, view("b1")],
     want: "fenced, in_ccm false, fs on ",
   },

@@ -51,32 +51,32 @@ function seen(script: string, record: Partial<NodeRecord> = {}): string {
 
 test.each<{ name: string; script: string; record?: Partial<NodeRecord>; want: string }>([
   {
-    name: "heard on and on",
+    name: "that keeps sending heartbeats",
     script: "100:alive:50 1100:alive:50 2100:alive:50 3200:alive:50",
     want: "off off off lives",
   },
   {
-    name: "silent since, with a dead time of half a minute",
+    name: "that is silent, with a dead time of half a minute",
     script: "100:alive:100 10000:alive:10000 29000:alive:29000 31000:suspected:31000",
     want: "off off off off",
   },
   {
-    name: "old reports that come late and all at once",
+    name: "whose old reports arrive late and all at once",
     script: "9000:alive:50 9000:alive:500 9000:suspected:650",
     want: "off off off",
   },
   {
-    name: "back in a new life",
+    name: "that has rebooted",
     script: "100:alive:50 4000:alive:50:d2 9000:alive:50:d2",
     want: "off off off",
   },
   {
-    name: "heard again only much later",
+    name: "that sends heartbeats again much later",
     script: "100:alive:50 700:suspected:650 60000:alive:50 62000:alive:50 63100:alive:50",
     want: "off off off off lives",
   },
   {
-    name: "fenced once more",
+    name: "that is being fenced again",
     script: "100:alive:50 4000:alive:50",
     record: { condition: "fencing" },
     want: "off off",

@@ -130,94 +130,94 @@ test.each<{ name: string; topology: string; answers: string; action?: FenceActio
     want: "off left/right/ipmi 240000 | succeeded by left",
   },
   {
-    name: "a level of two is done when both are, and the first still is",
+    name: "a level of two devices succeeds if both are off and the first stays off",
     topology: BOTH,
     answers: "succeeded succeeded =off",
     want: "off left 80000 | off right 80000 | status left 60000 | succeeded by left,right",
   },
   {
-    name: "somebody switched the first on again while the second went off",
+    name: "the level fails if the first supply is back on",
     topology: THEN_IPMI,
     answers: "succeeded succeeded =on succeeded",
     want: "off left 80000 | off right 80000 | status left 60000 | off ipmi 80000 | succeeded by ipmi",
   },
   {
-    name: "whether the first still is cannot be read",
+    name: "the outcome is unknown if the first supply cannot be verified",
     topology: BOTH,
     answers: "succeeded succeeded unknown",
     want: "off left 80000 | off right 80000 | status left 60000 | unknown by left",
   },
   {
-    name: "one of two is not",
+    name: "the level fails if the second device fails",
     topology: BOTH,
     answers: "succeeded failed",
     want: "off left 80000 | off right 80000 | failed by right",
   },
   {
-    name: "nor when the other one is not known",
+    name: "the outcome is unknown if that of the second device is",
     topology: BOTH,
     answers: "succeeded unknown",
     want: "off left 80000 | off right 80000 | unknown by right",
   },
   {
-    name: "the other one is left alone when the target has restarted",
+    name: "the second device is skipped if the target has rebooted",
     topology: THEN_IPMI,
     answers: "reborn succeeded",
     want: "off left 80000 | failed by none",
   },
   {
-    name: "and the first one is switched on again, if the node was to run",
+    name: "a reboot restores power if the target has already rebooted",
     topology: THEN_IPMI,
     action: "reboot",
     answers: "reborn succeeded succeeded",
     want: "off left 80000 | on left 80000 | on right 80000 | failed by none",
   },
   {
-    name: "nor when it does not answer",
+    name: "the outcome is unknown if the second device does not answer",
     topology: BOTH,
     answers: "succeeded late",
     want: "off left 80000 | off right 80000 | unknown by none",
   },
   {
-    name: "the next level is tried after the first, and is enough alone",
+    name: "the next level is tried after a failure, and is enough by itself",
     topology: THEN_IPMI,
     answers: "succeeded failed succeeded",
     want: "off left 80000 | off right 80000 | off ipmi 80000 | succeeded by ipmi",
   },
   {
-    name: "what was not known in one level leaves the whole unknown",
+    name: "an unknown outcome in one level makes a later failure unknown",
     topology: THEN_IPMI,
     answers: "unknown failed",
     want: "off left 80000 | off ipmi 80000 | unknown by ipmi",
   },
   {
-    name: "a reboot by two is both off, then both on",
+    name: "a reboot through two devices switches both off, then both on",
     topology: BOTH,
     action: "reboot",
     answers: "succeeded succeeded =off",
     want: "off left 80000 | off right 80000 | status left 60000 | on left 80000 | on right 80000 | succeeded by left,right",
   },
   {
-    name: "a reboot by one is its gateway's",
+    name: "a reboot through one device is a single request",
     topology: `<fencing-level id="f1" target="d" index="1" devices="ipmi"/>`,
     action: "reboot",
     answers: "succeeded",
     want: "reboot ipmi 80000 | succeeded by ipmi",
   },
   {
-    name: "levels of one index are one",
+    name: "levels with the same index are merged",
     topology: `<fencing-level id="f1" target-pattern="^D$" index="1" devices="left"/><fencing-level id="f2" target-pattern="^D$" index="1" devices="right"/>`,
     answers: "succeeded succeeded =off",
     want: "off left 80000 | off right 80000 | status left 60000 | succeeded by left,right",
   },
   {
-    name: "a node may be meant by an attribute",
+    name: "a level can select a node by attribute",
     topology: `<fencing-level id="f1" target-attribute="rack" target-value="7" index="1" devices="right"/>`,
     answers: "succeeded",
     want: "off right 80000 | succeeded by right",
   },
   {
-    name: "its name counts first",
+    name: "a level that names the node takes precedence over a pattern",
     topology: `<fencing-level id="f1" target-pattern="." index="1" devices="left"/><fencing-level id="f2" target="d" index="1" devices="ipmi"/>`,
     answers: "succeeded",
     want: "off ipmi 80000 | succeeded by ipmi",
@@ -284,13 +284,13 @@ function contradicted(topology: string, devices: string): Replica {
 
 test.each([
   {
-    name: "by the others",
+    name: "by the other devices",
     topology: "",
     devices: "left",
     want: "off right/ipmi 160000 | succeeded by right",
   },
   {
-    name: "by the next level: one without a device that is not believed is none",
+    name: "by the next level, skipping a level with a distrusted device",
     topology: THEN_IPMI,
     devices: "left",
     want: "off ipmi 80000 | succeeded by ipmi",
@@ -319,7 +319,7 @@ test("all devices are trusted again for the node's next boot", () => {
  */
 test.each([
   {
-    name: "each device is commanded from where it is reached",
+    name: "each device is driven from a node where it is started",
     on: { left: "a", right: "b" },
     lost: "",
     want: "left at a | right at b | left at a",
@@ -385,8 +385,8 @@ test.each([
 
 /** A previous DC started the fencing through c, which may still be working on it. */
 test.each([
-  { name: "the same life", bootId: "d1", want: "c" },
-  { name: "the next life", bootId: "d0", want: "a" },
+  { name: "the same boot", bootId: "d1", want: "c" },
+  { name: "an earlier boot", bootId: "d0", want: "a" },
 ])("the next DC chooses the gateway for a fencing inherited for $name", ({ bootId, want }) => {
   const fencing = new DcFencing();
   fencing.inherit({ target: "d", bootId, gateway: "c" });

@@ -29,7 +29,7 @@ function known(): Replica {
   const devices = device("scsi", "a b") + device("fabric", "a b") + device("pdu", "b");
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config/><nodes/><resources>${devices}</resources><constraints/></configuration><status/></cib>`);
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   const members = ["a", "b"].map((node) => ({ node, bootId: `${node}1` }));
   applyCommand(replica, 1, { kind: "view", atMs: 0, dc: "a", members, gone: [] });
@@ -117,12 +117,12 @@ class Harness {
       applyCommand(this.replica, this.replica.applied + 1, command);
       if (command.kind === "alarm") this.output.push(command.type);
       if (command.kind !== "attribute") continue;
-      this.#tell(this.unfencing.onApplied(command.requestId) ?? []);
+      this.#record(this.unfencing.onApplied(command.requestId) ?? []);
     }
-    this.#tell(completions);
+    this.#record(completions);
   }
 
-  #tell(completions: readonly FenceCompletion[]): void {
+  #record(completions: readonly FenceCompletion[]): void {
     for (const { actionId, succeeded } of completions) {
       this.output.push(`${succeeded ? "done" : "failed"} ${actionId}`);
     }
@@ -197,7 +197,7 @@ test("a failure is retried with backoff and raises one event", () => {
 test.each<{ name: string; change: (harness: Harness) => void }>([
   { name: "out of the view", change: (harness) => void (harness.members = ["a"]) },
   {
-    name: "in a new life",
+    name: "rebooted",
     change: ({ replica }) =>
       void replica.nodes.set("b", { ...replica.nodes.get("b")!, bootId: "b2" }),
   },

@@ -202,8 +202,8 @@ export class Unfencing {
       severity: "error",
       message: `Unfencing of ${target} failed: ${detail}. Resources that require unfencing cannot start there`,
     });
-    const told = isFirst ? [{ kind: "propose", command: event } as const] : [];
-    return { effects: [log, ...told], completions: [failureOf(running, detail)] };
+    const alarms = isFirst ? [{ kind: "propose", command: event } as const] : [];
+    return { effects: [log, ...alarms], completions: [failureOf(running, detail)] };
   }
 
   #forget(running: RunningOrder): void {

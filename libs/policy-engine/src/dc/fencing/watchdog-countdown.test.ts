@@ -62,7 +62,7 @@ function trace(script: string, given: Given = {}): string {
       const command = effect.kind === "propose" ? effect.command : null;
       if (command?.kind === "fenceStarted") {
         fenceId = command.fenceId;
-        texts.push(`sentence(${command.devices.join(" ")})`);
+        texts.push(`intent(${command.devices.join(" ")})`);
       } else if (command?.kind === "fenceEnded") {
         texts.push(`${command.outcome}(${command.device} at ${nowMs})`);
       } else texts.push(effect.kind === "log" ? String(effect.fields["why"]) : effect.kind);
@@ -93,59 +93,59 @@ function trace(script: string, given: Given = {}): string {
 describe("a node with a watchdog", () => {
   test.each<{ name: string; script: string; given?: Given; want: string }>([
     {
-      name: "is off when it had the time that it needs, from the step after the sentence",
+      name: "counts as off after its reset time, from the step after the intent",
       script: "ask +1000 begun +50 +21199 +1",
-      want: "sentence(watchdog) | succeeded(watchdog at 22250)",
+      want: "intent(watchdog) | succeeded(watchdog at 22250)",
     },
     {
       name: "is waited for as long as the option says",
       script: "ask begun +50 +29999 +1",
       given: { option: "30s" },
-      want: "sentence(watchdog) | succeeded(watchdog at 30050)",
+      want: "intent(watchdog) | succeeded(watchdog at 30050)",
     },
     {
-      name: "is not off before the sentence is in the log",
+      name: "does not count as off before the intent is committed",
       script: "ask +50 +100000",
-      want: "sentence(watchdog)",
+      want: "intent(watchdog)",
     },
     {
       name: "is switched by its fence device first",
       script: "ask begun +50 reply:succeeded",
       given: { devices: PDU },
-      want: "sentence(pdu watchdog) | fenceRequest | succeeded(pdu at 50)",
+      want: "intent(pdu watchdog) | fenceRequest | succeeded(pdu at 50)",
     },
     {
-      name: "is waited for when the device fails, from the sentence on",
+      name: "falls back to the watchdog if the device fails, counting from the intent",
       script: "ask begun +50 +5000 reply:failed +16199 +1",
       given: { devices: PDU },
-      want: "sentence(pdu watchdog) | fenceRequest | succeeded(watchdog at 21250)",
+      want: "intent(pdu watchdog) | fenceRequest | succeeded(watchdog at 21250)",
     },
     {
-      name: "that is still heard is not off",
+      name: "does not count as off while it sends heartbeats",
       script: "ask begun +50 +21190 heard:d1:100 +10",
-      want: "sentence(watchdog) | unknown(watchdog at 21250)",
+      want: "intent(watchdog) | unknown(watchdog at 21250)",
     },
     {
-      name: "that was heard before its reset, or after it, is off",
+      name: "counts as off despite heartbeats from before or after its reset",
       script: "ask begun +50 +21190 heard:d1:900 heard:d2 +10",
-      want: "sentence(watchdog) | succeeded(watchdog at 21250)",
+      want: "intent(watchdog) | succeeded(watchdog at 21250)",
     },
     {
-      name: "that withdrew its notice before the sentence is not waited for",
+      name: "is not waited for if it withdrew its notice before the intent",
       script: "ask withdrawn begun +50 +100000",
-      want: "sentence(watchdog) | failed(watchdog at 0)",
+      want: "intent(watchdog) | failed(watchdog at 0)",
     },
     {
-      name: "that withdraws it afterwards is: it cannot disarm its watchdog any more",
+      name: "is waited for if it withdraws its notice after the intent",
       script: "ask begun withdrawn +50 +21200",
-      want: "sentence(watchdog) | succeeded(watchdog at 21250)",
+      want: "intent(watchdog) | succeeded(watchdog at 21250)",
     },
   ])("$name", ({ script, given = {}, want }) => expect(trace(script, given)).toBe(want));
 });
 
 test.each<{ name: string; given: Given; want: RegExp }>([
   {
-    name: "another life",
+    name: "a notice from another boot",
     given: { notice: "20000ms/d0" },
     want: /switch d; d has not announced a watchdog/,
   },
@@ -154,8 +154,16 @@ test.each<{ name: string; given: Given; want: RegExp }>([
     given: { notice: "" },
     want: /switch d; d has not announced a watchdog since it last booted/,
   },
-  { name: "too short a time", given: { option: "21s" }, want: /21000 ms, but .* up to 21200 ms/ },
-  { name: "not wanted", given: { option: "0" }, want: /^no fence device can switch d$/ },
+  {
+    name: "too short a timeout",
+    given: { option: "21s" },
+    want: /21000 ms, but .* up to 21200 ms/,
+  },
+  {
+    name: "watchdog fencing is disabled",
+    given: { option: "0" },
+    want: /^no fence device can switch d$/,
+  },
 ])("the watchdog is not relied on: $name", ({ given, want }) => {
   expect(trace("ask +100000", given).split(" | ")[0]).toMatch(want);
 });

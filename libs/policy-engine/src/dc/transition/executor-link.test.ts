@@ -97,7 +97,7 @@ test.each([
     want: "claim(5) | claimed | forget#1 | forget#2 | taken(x,y)",
   },
   {
-    name: "an unanswered claim is repeated, and the answer to the first will do",
+    name: "an unanswered claim is repeated, and a reply to the first counts",
     script: "claim tick:299 tick:1 late:claimed:S",
     want: "claim(5) |  | claim(5) | claimed",
   },
@@ -107,12 +107,12 @@ test.each([
     want: "claim(5) | claimed | forget#1 |  | forget#1",
   },
   {
-    name: "silence is broken by a sign of life each second",
+    name: "an idle executor is pinged every second",
     script: "claim claimed:S tick:999 tick:1 tick:999",
     want: "claim(5) | claimed |  | acknowledge(0,S) | ",
   },
   {
-    name: "a gap sends everything from there again, once for all the refusals it causes",
+    name: "a gap causes one resend, however many refusals follow",
     script:
       "claim claimed:S send:x send:y send:z accepted:1 refused:out-of-order:2 refused:out-of-order:2 tick:300 refused:out-of-order:2",
     want: "claim(5) | claimed | forget#1 | forget#2 | forget#3 | taken(x) | forget#2 forget#3 |  | forget#2 forget#3 | forget#2 forget#3",
@@ -124,7 +124,7 @@ test.each([
     want: "claim(5) | claimed | forget#1 | forget#2 | forget#1 forget#2 | taken(x) | forget#2",
   },
   {
-    name: "without quorum there, the tick repeats and nothing else does",
+    name: "after a no-quorum refusal, only the tick resends",
     script:
       "claim claimed:S send:x send:y refused:no-quorum:1 refused:out-of-order:1 refused:out-of-order:1 tick:300",
     want: "claim(5) | claimed | forget#1 | forget#2 |  |  |  | forget#1 forget#2",
@@ -135,52 +135,52 @@ test.each([
     want: "claim(5) | claimed | forget#1 |  | forget#1",
   },
   {
-    name: "a command that cannot be is refused for good",
+    name: "an invalid command is rejected permanently",
     script: "claim claimed:S send:x send:y refused:invalid:2",
     want: "claim(5) | claimed | forget#1 | forget#2 | refused(y)",
   },
   {
-    name: "so is one for a node that leaves",
+    name: "a command for a closed gate is rejected permanently",
     script: "claim claimed:S send:x refused:closed:1",
     want: "claim(5) | claimed | forget#1 | refused(x)",
   },
   {
-    name: "another session: it restarted",
+    name: "a different session means that the executor restarted",
     script: "claim claimed:S send:x refused:wrong-session:1:T",
     want: "claim(5) | claimed | forget#1 | restarted",
   },
   {
-    name: "a refusal that names our session is no restart",
+    name: "a refusal that names the current session is not a restart",
     script: "claim claimed:S send:x refused:wrong-session:1:S",
     want: "claim(5) | claimed | forget#1 | ",
   },
   {
-    name: "a newer authority deposes",
+    name: "a newer authority deposes this DC",
     script: "claim claimed:S send:x refused:stale-authority",
     want: "claim(5) | claimed | forget#1 | deposed",
   },
   {
-    name: "a new view claims again, and what was not taken follows",
+    name: "a new view claims again and resends unaccepted commands",
     script: "claim claimed:S send:x send:y accepted:1 claim2 claimed:S",
     want: "claim(5) | claimed | forget#1 | forget#2 | taken(x) | claim(6) | claimed forget#1",
   },
   {
-    name: "a restart seen by the claim of a new view: what was not taken is forgotten",
+    name: "unaccepted commands are dropped if a new claim finds a restart",
     script: "claim claimed:S send:x claim2 claimed:T send:y",
     want: "claim(5) | claimed | forget#1 | claim(6) | claimed-restarted | forget#1",
   },
   {
-    name: "a late answer of the session before takes nothing for done",
+    name: "a late reply from before the claim accepts no command",
     script: "claim claimed:S send:x claim2 claimed:S late:accepted:4 accepted:1",
     want: "claim(5) | claimed | forget#1 | claim(6) | claimed forget#1 |  | taken(x)",
   },
   {
-    name: "a late refusal of the session before proves nothing",
+    name: "a late refusal from the previous session is ignored",
     script: "claim claimed:S claim2 claimed:T late:refused:wrong-session:1:S",
     want: "claim(5) | claimed | claim(6) | claimed-restarted | ",
   },
   {
-    name: "an old answer to a claim says nothing of what is in flight now",
+    name: "a late reply to a discarded claim is ignored",
     script: "claim claimed:S wait late:claimed:S tick:300 claimed:S",
     want: "claim(5) | claimed |  |  | claim(5) | claimed",
   },
@@ -195,12 +195,12 @@ test.each([
     want: " | claim(5) | claimed | acknowledge(5,S) | acknowledge(5,S)",
   },
   {
-    name: "reports are numbered again in a session, and nothing of the last one acknowledges them",
+    name: "acknowledgements restart from 0 in a new session",
     script: "claim claimed:S ack:7 claim claimed:T tick:1000 ack:2",
     want: "claim(5) | claimed | acknowledge(7,S) | claim(5) | claimed-restarted | acknowledge(0,T) | acknowledge(2,T)",
   },
   {
-    name: "a node that leaves is asked to close until it has, and shows meanwhile that it lives",
+    name: "a close request repeats, with pings, until it is confirmed",
     script: "claim claimed:S close tick:299 tick:1 accepted:0",
     want: "claim(5) | claimed | close |  | acknowledge(0,S) close | closed",
   },
@@ -210,7 +210,7 @@ test.each([
     want: "claim(5) | claimed | close | claim(6) |  | claimed close | closed",
   },
   {
-    name: "whoever is asked before the claim is asked after it, once",
+    name: "a close requested before the claim is sent once after it",
     script: "close claim claimed:S close",
     want: " | claim(5) | claimed close | ",
   },
@@ -233,7 +233,7 @@ test.each([
     want: "claim(5) | claimed |  | acknowledge(0,S) |  | forget#1 forget#2",
   },
   {
-    name: "a command that was not taken is repeated only after another answer",
+    name: "an unaccepted command is resent only after another reply",
     script: "claim claimed:S send:a tick:300 tick:300 accepted:0",
     want: "claim(5) | claimed | forget#1 | acknowledge(0,S) | acknowledge(0,S) | forget#1",
   },

@@ -89,7 +89,7 @@ test.each<{ name: string; first: Partial<Action>; want: string }>([
     want: "error of start r (20000 ms): start cannot be a recurring operation",
   },
   {
-    name: "a time-out of 0, which is the default instead",
+    name: "a timeout of 0, which is replaced by the default",
     first: { timeoutMs: 0 },
     want: "runs start r (20000 ms)",
   },

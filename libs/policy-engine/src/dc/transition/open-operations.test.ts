@@ -18,7 +18,7 @@ test("a resource that is being started counts as active there, however long its 
       `<meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults>` +
       `</configuration><status/></cib>`,
   );
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["n1", "n2"], parsed.value.cib);
   const members = ["n1", "n2"].map((node) => ({ node, bootId: node }));
   applyCommand(replica, 1, { kind: "view", atMs: 0, dc: "n1", members, gone: [] });

@@ -19,7 +19,7 @@ function known(): ReturnType<typeof createReplica> {
       `<clone id="db-clone">${primitive("db")}</clone>${primitive("address")}</resources>` +
       `<constraints>${order}</constraints></configuration><status/></cib>`,
   );
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   const members = ["a", "b"].map((node) => ({ node, bootId: node }));
   applyCommand(replica, 1, { kind: "view", atMs: 0, dc: "a", members, gone: [] });

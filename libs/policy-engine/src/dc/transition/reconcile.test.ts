@@ -75,26 +75,26 @@ const ORDER = `<rsc_order id="o" first="a" then="b"/>`;
 describe("an operation in progress when a new decision arrives", () => {
   test.each([
     {
-      name: "is adopted when the decision asks for it, and what comes after it waits",
+      name: "is adopted if the decision includes it, and its successors wait",
       graph: "start.a@n1 start.b@n2<0 start.c@n2",
       open: "start.a@n1",
       want: "*start.a@n1 start.b@n2<0 start.c@n2",
     },
     {
-      name: "is left alone when the decision wants something else; all others go on",
+      name: "is left to finish if the decision differs, while other resources proceed",
       graph: "stop.a@n1 start.a@n2<0 start.c@n2",
       open: "start.a@n1",
       want: "start.c@n2 left(start.a@n1)",
     },
     {
-      name: "holds what a constraint ties to it, which may count on it",
+      name: "holds the resources that a constraint ties to it",
       graph: "start.b@n2 start.c@n2",
       open: "stop.a@n1",
       constraints: ORDER,
       want: "start.c@n2 left(stop.a@n1)",
     },
     {
-      name: "holds what is tied by a tag, a set, and through others",
+      name: "holds resources tied to it by a tag or a set, and transitively",
       graph: "start.b@n2 start.y@n2 start.c@n2",
       open: "stop.a@n1",
       constraints:
@@ -109,19 +109,19 @@ describe("an operation in progress when a new decision arrives", () => {
       want: "start.c@n2 left(stop.x@n1)",
     },
     {
-      name: "is not the start of after a restart",
+      name: "is not mistaken for the start that follows a stop",
       graph: "stop.a@n1 start.a@n1<0",
       open: "start.a@n1",
       want: "left(start.a@n1)",
     },
     {
-      name: "is another operation when its parameters changed meanwhile",
+      name: "is not adopted if its parameters have changed",
       graph: "start.a=2@n1 start.c@n2",
       open: "start.a=1@n1",
       want: "start.c@n2 left(start.a=1@n1)",
     },
     {
-      name: "holds nothing when it only looks",
+      name: "holds nothing if it is only a monitor",
       graph: "start.a@n2 start.b@n2",
       open: "monitor.a@n1",
       constraints: ORDER,

@@ -10,7 +10,7 @@ test("a monitor that the executor has delayed is sent again by the next decision
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const tags: string[] = [];
   const transitions = new TransitionController({
     node: "a",

@@ -12,7 +12,7 @@ function known(fails: readonly string[] = []): Replica {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   applyCommand(replica, 1, {
     kind: "view",
@@ -189,7 +189,7 @@ describe("operations", () => {
   const BEGUN = "stop(r on a as 7/0)";
   test.each([
     {
-      name: "follow each other by their results",
+      name: "start when their predecessors succeed",
       graph: TWO,
       script: "0=0 1=0",
       want: `${BEGUN} | start(r on b as 7/1) | complete: 2 actions`,
@@ -201,25 +201,25 @@ describe("operations", () => {
       want: "complete: 0 actions",
     },
     {
-      name: "being taken says nothing of the outcome",
+      name: "do not complete when they are merely accepted",
       graph: TWO,
       script: "taken:0 0=0",
       want: `${BEGUN} |  | start(r on b as 7/1)`,
     },
     {
-      name: "a result that repeats or comes early is not ours",
+      name: "ignore a repeated or early result",
       graph: TWO,
       script: "1=0 0=0 0=0",
       want: `${BEGUN} | not ours | start(r on b as 7/1) | not ours`,
     },
     {
-      name: "results of other transitions and other lives of the DC are not ours",
+      name: "ignore results from other transitions and DC processes",
       graph: TWO,
       script: "6S:0=0 7T:0=0 6S:0=1",
       want: `${BEGUN} | not ours | not ours | not ours`,
     },
     {
-      name: "a failure ends it when the rest has answered",
+      name: "a failure ends the transition once the other operations finish",
       graph: "stop.r@a stop.q@b start.r@b<0,1",
       script: "0=1 1=0",
       want: `${BEGUN} stop(q on b as 7/1) |  | failed: stop.r@a on a: done, rc 1`,
@@ -231,7 +231,7 @@ describe("operations", () => {
       want: `${BEGUN} | failed: stop.r@a on a: ${outcome}, rc 1`,
     })),
     {
-      name: "what may fail holds nothing up",
+      name: "an allowed failure blocks nothing",
       graph: "stop.r@a! start.r@b<0",
       script: "0=1 1=0",
       want: `${BEGUN} | start(r on b as 7/1) | complete: 2 actions`,
@@ -243,13 +243,13 @@ describe("operations", () => {
       want: `${BEGUN} | failed: stop.r@a on a: closed`,
     },
     {
-      name: "a refusal of another transition says nothing",
+      name: "a refusal from another transition is ignored",
       graph: TWO,
       script: "refused6:0 taken6:0",
       want: `${BEGUN} |  | `,
     },
     {
-      name: "points in the order only are passed",
+      name: "pseudo actions complete at once",
       graph: "stop.r@a *<0 start.r@b<1",
       script: "0=0",
       want: `${BEGUN} | start(r on b as 7/2)`,
@@ -343,19 +343,19 @@ describe("start-delay", () => {
 describe("a node that is out of the view", () => {
   test.each([
     {
-      name: "fails what is in flight there, and only that",
+      name: "fails only its own running operations",
       graph: "stop.r@a stop.q@b",
       script: "gone:b 0=0",
       want: "stop(r on a as 7/0) stop(q on b as 7/1) |  | failed: stop.q@b on b: b is out of the view",
     },
     {
-      name: "a result that still comes is not ours",
+      name: "has its late results ignored",
       graph: "stop.q@b stop.r@a",
       script: "gone:b 0=0",
       want: "stop(q on b as 7/0) stop(r on a as 7/1) |  | not ours",
     },
     {
-      name: "its own fencing goes on",
+      name: "is still fenced",
       graph: "fence@b start.q@a<0",
       script: "gone:b fenced:0 1=0",
       want: "fence(b) |  | start(q on a as 7/1) | complete: 2 actions",
@@ -366,13 +366,13 @@ describe("a node that is out of the view", () => {
 describe("fencing", () => {
   test.each([
     {
-      name: "comes before what waits for it",
+      name: "runs before its successors",
       graph: "fence@b start.q@a<0",
       script: "fenced:0",
       want: "fence(b) | start(q on a as 7/1)",
     },
     {
-      name: "that did not succeed ends the transition: nothing is started",
+      name: "that fails ends the transition without starting anything",
       graph: "fence@b start.q@a<0",
       script: "unfenced:0",
       want: "fence(b) | failed: fence@b on b: no answer",
@@ -416,13 +416,13 @@ describe("actions that need no agent", () => {
     want: string;
   }>([
     {
-      name: "a recurring run is cancelled once the command is taken",
+      name: "a cancel completes once the command is accepted",
       graph: "cancel.r@b start.q@a<0",
       script: "taken:0 1=0",
       want: "cancel(r monitor 20 on b as 7/0) | start(q on a as 7/1) | complete: 2 actions",
     },
     {
-      name: "a deletion is taken, then cleaned up in the log, and only then done",
+      name: "a delete completes after it is accepted and its cleanup is committed",
       graph: "delete.r@b",
       script: "taken:0 applied:S/7/9 applied:S/7/0",
       want: "forget(r on b as 7/0) | cleanup(r b S/7/0) |  | complete: 1 actions",
@@ -434,14 +434,14 @@ describe("actions that need no agent", () => {
       want: "forget(r on b as 7/0) | failed: delete.r@b on b: closed",
     },
     {
-      name: "fail counts are cleared by name, and done when the last is",
+      name: "clearing fail counts completes after the last attribute is removed",
       graph: "clear_failcount.r@b start.r@b<0",
       script: "applied:S/7/0/1 applied:S/7/0/1 applied:S/7/0/0",
       fails: FAILS,
       want: `${FIRST} ${SECOND} |  |  | start(r on b as 7/1)`,
     },
     {
-      name: "an instance that is told apart has its own",
+      name: "an instance of a unique clone has its own fail count",
       graph: "clear_failcount.r:0@b",
       script: "",
       fails: [...FAILS, "fail-count-r:0#start_0"],
@@ -455,13 +455,13 @@ describe("actions that need no agent", () => {
       want: "start(r on b as 7/1)",
     },
     {
-      name: "a node never seen has none",
+      name: "an unknown node has no fail count to clear",
       graph: "clear_failcount.r@c",
       script: "",
       want: "complete: 1 actions",
     },
     {
-      name: "other work of the DC is done at once",
+      name: "other cluster actions complete at once",
       graph: "lrm_delete@b start.r@a<0",
       script: "",
       want: "start(r on a as 7/1)",

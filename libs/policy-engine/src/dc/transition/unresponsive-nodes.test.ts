@@ -69,7 +69,7 @@ function plan({ constraints = "", resources, running, isClaimed, cleanedUp }: Ca
 
 test.each([
   {
-    name: "what runs on the node stays, although it should move",
+    name: "a resource on the node stays, although it should move",
     given: { constraints: prefers("a", "n1", 100), running: { a: "n3", b: "n2" } },
     claimed: "",
     unclaimed: "",

@@ -20,7 +20,7 @@ function staleTimes(steps: string): string {
 test.each([
   { name: "a process on time", steps: "0r 50 100 150r 300 700", want: "" },
   {
-    name: "after a pause, until a report of now",
+    name: "after a pause, until a fresh report arrives",
     steps: "0r 9000 9000r 9050 9120r 9200",
     want: "9000 9000r 9050",
   },

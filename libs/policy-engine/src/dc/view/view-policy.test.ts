@@ -12,7 +12,7 @@ function known(b: Partial<NodeRecord> = {}, inView = true): Replica {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="0" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,
   );
-  if (!parsed.ok) throw new Error("the document is valid");
+  if (!parsed.ok) throw new Error("the test CIB is invalid");
   const replica = createReplica(["a", "b"], parsed.value.cib);
   const record = (bootId: string): NodeRecord => ({
     condition: "member",
@@ -105,34 +105,34 @@ const SILENCE = "lost: silent on nats for 612 ms; suspected by a, c";
 
 describe("a member of the view", () => {
   test.each<{ name: string; given: Given; want: string }>([
-    { name: "that is heard stays", given: {}, want: "member b1" },
+    { name: "that is reachable stays", given: {}, want: "member b1" },
     {
       name: "that a majority suspects is lost, with the evidence",
       given: { peers: [peer(SILENT)] },
       want: SILENCE,
     },
     {
-      name: "that a majority does not hear is lost, though the DC hears it, and that is said",
+      name: "that a majority cannot reach is lost, even if the DC can",
       given: { peers: [peer({ majoritySuspects: true, suspectedBy: ["c", "d"], links: HEARD })] },
       want: "lost: not heard by a majority (c, d); a received a heartbeat 3 ms ago on udp:san",
     },
     {
-      name: "that was never heard since the DC listens is lost with these words",
+      name: "that never sent this DC a heartbeat is lost when a majority suspects it",
       given: { peers: [peer({ ...SILENT, links: [{ link: "nats", silentMs: null, up: false }] })] },
       want: "lost: silent on nats since a started listening; suspected by a, c",
     },
     {
-      name: "that this node alone suspects stays",
+      name: "that only this node suspects stays",
       given: { peers: [peer({ state: "suspected", suspectedBy: ["a"] })] },
       want: "member b1",
     },
     {
-      name: "that is heard one way only stays until a majority suspects it",
+      name: "that is reachable one way only stays until a majority suspects it",
       given: { peers: [peer({ mutual: false })] },
       want: "member b1",
     },
     {
-      name: "whose executor does not answer is lost, in the words of the claim",
+      name: "whose executor does not answer is lost, with the given reason",
       given: { uncommandable: { b: "no answer for 5001 ms" } },
       want: "lost: no answer for 5001 ms",
     },
@@ -152,7 +152,7 @@ describe("a member of the view", () => {
       want: "member b1",
     },
     {
-      name: "whose executor was not heard of yet stays",
+      name: "whose executor has not reported yet stays",
       given: { peers: [peer({ progress: { policyEngineAgeMs: 1, executorAgeMs: null } })] },
       want: "member b1",
     },
@@ -162,52 +162,52 @@ describe("a member of the view", () => {
       want: "member b1",
     },
     {
-      name: "in a new life that is ready is admitted in it",
+      name: "that has rebooted and is ready is admitted with its new boot id",
       given: { peers: [peer({ bootId: "b2" })] },
       want: "member b2",
     },
     {
-      name: "in a new life that is not ready is still the old one",
+      name: "that has rebooted and is not ready keeps its old entry",
       given: { ownView: true, peers: [peer({ bootId: "b2", mutual: false })] },
       want: "member b1",
     },
     {
-      name: "in a new life that is not ready at a cold start is awaited",
+      name: "that has rebooted and is not ready is awaited at a cold start",
       given: { peers: [peer({ bootId: "b2", progress: null })], nowMs: 64_999 },
       want: "awaited",
     },
     {
-      name: "in a new life that is not ready is still the old one for a DC that listens for long",
+      name: "that has rebooted and is not ready keeps its old entry after the cold start",
       given: { peers: [peer({ bootId: "b2", mutual: false })], nowMs: 65_000 },
       want: "member b1",
     },
     {
-      name: "of its own view, not heard since its membership process restarted, stays",
+      name: "of this DC, unseen since the membership service restarted, stays",
       given: { ownView: true, peers: [peer({ state: "pending", bootId: null })], nowMs: 60_000 },
       want: "member b1",
     },
     {
-      name: "of its own view, that membership forgot, stays",
+      name: "of this DC, missing from the membership report, stays",
       given: { ownView: true, peers: [], nowMs: 60_000 },
       want: "member b1",
     },
     {
-      name: "of its own view, not heard since, that a majority suspects is lost",
+      name: "of this DC, unseen and suspected by a majority, is lost",
       given: { ownView: true, peers: [peer({ ...SILENT, state: "pending", bootId: null })] },
       want: SILENCE,
     },
     {
-      name: "of its own view, not heard since, whose executor does not answer is lost",
+      name: "of this DC, unseen and with a silent executor, is lost",
       given: { ownView: true, peers: [], uncommandable: { b: "no answer for 5001 ms" } },
       want: "lost: no answer for 5001 ms",
     },
     {
-      name: "not heard since this process started is awaited",
+      name: "unseen since this process started is awaited",
       given: { peers: [peer({ state: "pending", bootId: null })], nowMs: 59_999 },
       want: "awaited",
     },
     {
-      name: "not heard within initial-dead-time is lost",
+      name: "unseen within initial-dead-time is lost",
       given: { peers: [peer({ state: "pending", bootId: null })], nowMs: 60_000 },
       want: "lost: not seen within 60000 ms of the start (initial-dead-time)",
     },
@@ -226,12 +226,12 @@ describe("a member of the view", () => {
     })),
     { name: "that membership does not know is awaited", given: { peers: [] }, want: "awaited" },
     {
-      name: "that was added a moment ago, and is not heard yet, stays",
+      name: "that was just added and has sent no heartbeat yet stays",
       given: { peers: [], nowMs: 90_000, addedAtMs: () => 89_600 },
       want: "member b1",
     },
     {
-      name: "that was added, as the log tells at a cold start, is awaited",
+      name: "whose addition is replayed at a cold start is awaited",
       given: {
         peers: [peer({ state: "pending", bootId: null })],
         nowMs: 5_000,
@@ -287,17 +287,17 @@ describe("a member of the view", () => {
 describe("a node that is not in the view", () => {
   test.each<{ name: string; given: Given; want: string }>([
     {
-      name: "lost, and heard again in the same life, is admitted",
+      name: "lost, and reachable again with the same boot id, is admitted",
       given: { replica: known({ condition: "lost" }, false) },
       want: "member b1",
     },
     {
-      name: "fenced, in a new life, is admitted",
+      name: "fenced and rebooted is admitted",
       given: { replica: known({ condition: "fenced" }, false), peers: [peer({ bootId: "b2" })] },
       want: "member b2",
     },
     {
-      name: "lost, that the DC hears and most of the others do not, is not",
+      name: "lost, and reachable for the DC but not for a majority, stays out",
       given: {
         replica: known({ condition: "lost" }, false),
         peers: [peer({ majoritySuspects: true, suspectedBy: ["c", "d"], links: HEARD })],
@@ -305,12 +305,12 @@ describe("a node that is not in the view", () => {
       want: "out",
     },
     {
-      name: "heard one way only is not",
+      name: "reachable one way only stays out",
       given: { replica: known({ condition: "fenced" }, false), peers: [peer({ mutual: false })] },
       want: "out",
     },
     {
-      name: "without progress of its executor is not",
+      name: "without progress of its executor stays out",
       given: {
         replica: known({ condition: "fenced" }, false),
         peers: [peer({ progress: { policyEngineAgeMs: 1, executorAgeMs: 2_001 } })],
@@ -318,7 +318,7 @@ describe("a node that is not in the view", () => {
       want: "out",
     },
     {
-      name: "without progress of its policy-engine is not",
+      name: "without progress of its policy-engine stays out",
       given: {
         replica: known({ condition: "fenced" }, false),
         peers: [peer({ progress: { policyEngineAgeMs: null, executorAgeMs: 1 } })],
@@ -326,7 +326,7 @@ describe("a node that is not in the view", () => {
       want: "out",
     },
     {
-      name: "without any word of progress is not",
+      name: "without any progress report stays out",
       given: { replica: known({ condition: "left" }, false), peers: [peer({ progress: null })] },
       want: "out",
     },
@@ -386,8 +386,8 @@ test.each([
     want: false,
   },
   { name: "another DC", members: "a:a1 b:b1", dc: "b", gone: false, want: true },
-  { name: "a member less", members: "a:a1", dc: "a", gone: false, want: true },
-  { name: "a new life", members: "a:a1 b:b2", dc: "a", gone: false, want: true },
+  { name: "one member fewer", members: "a:a1", dc: "a", gone: false, want: true },
+  { name: "a new boot id", members: "a:a1 b:b2", dc: "a", gone: false, want: true },
   {
     name: "a node to be declared lost that is out already",
     members: "a:a1 b:b1",
@@ -409,9 +409,9 @@ test.each([
 });
 
 test.each([
-  { name: "in the life that the view knows", boot: "c1", want: "member b1" },
+  { name: "in the boot that the view records", boot: "c1", want: "member b1" },
   {
-    name: "in a new life, as at a cold start",
+    name: "rebooted, as at a cold start",
     boot: "c2",
     want: "lost: not seen within 60000 ms of the start (initial-dead-time)",
   },
@@ -420,19 +420,19 @@ test.each([
   replica.nodes.set("c", { ...replica.nodes.get("b")!, bootId: "c1" });
   const members = [...replica.view.members, { node: "c", bootId: "c1" }];
   replica.view = { ...replica.view, members };
-  const unheard = peer({ state: "suspected", bootId: null, suspectedBy: ["a"], heardBy: ["c"] });
-  const peers = [unheard, peer({ node: "c", bootId: boot })];
+  const unseen = peer({ state: "suspected", bootId: null, suspectedBy: ["a"], heardBy: ["c"] });
+  const peers = [unseen, peer({ node: "c", bootId: boot })];
   expect(verdict({ replica, peers, nowMs: 60_000 })).toBe(want);
 });
 
 test.each([
   {
-    name: "came when this node had listened for long, and makes the quorum, has time to begin",
+    name: "arrives late and completes the quorum gets time to start",
     leadingSinceMs: 99_500,
     want: "awaited",
   },
   {
-    name: "comes in yet another life does not hold up the start for ever",
+    name: "keeps rebooting does not block the start forever",
     leadingSinceMs: 34_000,
     want: "lost: it sent heartbeats, but was not ready for commands within 65000 ms of the start (initial-dead-time plus command-dead-time)",
   },
@@ -452,7 +452,7 @@ describe("a lost node that returns with a new boot id", () => {
       want: "member b2",
     },
     { name: "with another store may be another machine", store: "other", want: "out" },
-    { name: "waits until its store has spoken", store: null, want: "out" },
+    { name: "waits until its store is identified", store: null, want: "out" },
   ])("$name", ({ store, want }) =>
     expect(
       verdict({ replica: lostNode(), peers: [peer({ bootId: "b2" })], storeOf: () => store }),

@@ -234,9 +234,9 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
  */
 function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefined): boolean {
   const boots = new Map(report.peers.map(({ node, bootId }) => [node, bootId]));
-  const hearers = peer?.heardBy ?? [];
+  const reachedBy = peer?.heardBy ?? [];
   return replica.view.members.some(
-    ({ node, bootId }) => hearers.includes(node) && boots.get(node) === bootId,
+    ({ node, bootId }) => reachedBy.includes(node) && boots.get(node) === bootId,
   );
 }
 
@@ -297,10 +297,10 @@ function silence({ report }: ViewInput, { links, state, suspectedBy }: PeerRepor
   const self = report.node;
   const suspecting = suspectedBy.join(", ");
   if (state !== "suspected" && state !== "pending") {
-    const heard = links.flatMap(({ link, silentMs }) =>
+    const reachable = links.flatMap(({ link, silentMs }) =>
       silentMs === null ? [] : [{ link, silentMs }],
     );
-    const last = heard.toSorted((a, b) => a.silentMs - b.silentMs)[0];
+    const last = reachable.toSorted((a, b) => a.silentMs - b.silentMs)[0];
     const own =
       last === undefined
         ? ""
