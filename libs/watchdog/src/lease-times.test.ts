@@ -15,11 +15,11 @@ function document(option: string | null, notice: string | null): Parameters<type
   const pair = (name: string, value: string): string =>
     `<nvpair id="${name}" name="${name}" value="${value}"/>`;
   const options = option === null ? "" : pair("stonith-watchdog-timeout", option);
-  const said = notice === null ? "" : pair("quorate-watchdog", notice);
+  const noticePair = notice === null ? "" : pair("quorate-watchdog", notice);
   const parsed = parseXml(`<cib><configuration><crm_config>
     <cluster_property_set id="o">${options}</cluster_property_set></crm_config></configuration>
     <status><node_state id="1" uname="node1"><transient_attributes id="1">
-    <instance_attributes id="s">${said}</instance_attributes></transient_attributes></node_state>
+    <instance_attributes id="s">${noticePair}</instance_attributes></transient_attributes></node_state>
     </status></cib>`);
   if (!parsed.ok) throw new Error("not XML");
   return parsed.value;
@@ -52,7 +52,7 @@ test.each([
   { option: "30s", notice: "20000ms/b1", want: 30_000 },
   { option: "-1", notice: "20000ms/b1", want: 21_200 },
   { option: "21200ms", notice: "20000ms/b1", want: 21_200 },
-  { option: "21199ms", notice: "20000ms/b1", want: /is 21199 ms, and .* up to 21200 ms/ },
+  { option: "21199ms", notice: "20000ms/b1", want: /is 21199 ms, but .* up to 21200 ms/ },
   { option: "0", notice: "20000ms/b1", want: /is 0/ },
   { option: "30s", notice: null, want: /has not announced a watchdog since it last booted/ },
   {

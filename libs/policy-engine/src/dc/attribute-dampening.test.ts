@@ -25,12 +25,17 @@ class Log {
   /** Applies the change. Returns true if it is dampened. */
   set(change: string, nowMs: number, dampenMs = DAMPEN_MS): boolean {
     const [node = "", text = ""] = change.split("=");
-    const told = { node, name: "pingd", value: text === "" ? null : text, dampenMs };
+    const attribute = { node, name: "pingd", value: text === "" ? null : text, dampenMs };
     const before = this.replica.cib;
     this.#index += 1;
     const requestId = String(this.#index);
-    applyCommand(this.replica, this.#index, { kind: "attribute", atMs: 0, requestId, ...told });
-    return this.dampening.note(told, before, nowMs);
+    applyCommand(this.replica, this.#index, {
+      kind: "attribute",
+      atMs: 0,
+      requestId,
+      ...attribute,
+    });
+    return this.dampening.note(attribute, before, nowMs);
   }
 
   /** Returns the values that the scheduler sees, then the stored values. */

@@ -112,11 +112,11 @@ class IsolatedNode {
 
   /** Runs without quorum until `untilMs`. */
   run(untilMs: number): void {
-    let told = false;
+    let isNotified = false;
     for (; this.nowMs < untilMs; this.nowMs += 50) {
-      if (!told && this.nowMs >= this.executorKnowsAtMs)
+      if (!isNotified && this.nowMs >= this.executorKnowsAtMs)
         this.#executor.noteQuorum(false, this.nowMs);
-      told ||= this.nowMs >= this.executorKnowsAtMs;
+      isNotified ||= this.nowMs >= this.executorKnowsAtMs;
       for (const due of this.#due.filter(({ atMs }) => atMs <= this.nowMs)) due.act();
       this.#due = this.#due.filter(({ atMs }) => atMs > this.nowMs);
       if (this.#noQuorum.tick(this.#cib, this.#token, this.#time())) this.#token -= 1;

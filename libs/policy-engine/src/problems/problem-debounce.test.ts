@@ -22,9 +22,9 @@ function eventsOf(seconds: string): string {
     .flatMap((found, second) => {
       const time = { nowMs: second * 1_000, wallMs: second * 1_000 };
       const now = hold.update(FINDINGS[found] ?? [], time);
-      const news = problemEvents(reported, now, time.wallMs);
+      const events = problemEvents(reported, now, time.wallMs);
       reported = now;
-      return news.map(({ type, severity }) => {
+      return events.map(({ type, severity }) => {
         return `${second}: ${type === "cluster.problem" ? severity : "over"}`;
       });
     })

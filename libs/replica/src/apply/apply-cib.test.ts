@@ -50,7 +50,7 @@ const alarm = (requestId: string): Command => ({
 });
 
 /** Returns `ok` or the error code, followed by the configured resources as `[id id]`. */
-function said(replica: Replica, { error }: CommandOutcome): string {
+function summaryOf(replica: Replica, { error }: CommandOutcome): string {
   const resources = replica.cib.root.children
     .find(({ name }) => name === "configuration")!
     .children.find(({ name }) => name === "resources")!;
@@ -59,7 +59,7 @@ function said(replica: Replica, { error }: CommandOutcome): string {
 
 function trace(commands: readonly Command[], replica = fresh()): string {
   return commands
-    .map((command, at) => said(replica, applyCommand(replica, at + 1, command)))
+    .map((command, at) => summaryOf(replica, applyCommand(replica, at + 1, command)))
     .join(" ");
 }
 
@@ -262,8 +262,10 @@ describe("requests", () => {
   });
 
   test("an alarm type that is now reserved still replays from an old log", () => {
-    const said = { ...alarm("1"), type: "fencing.succeeded" } as Command;
-    expect(applyCommand(fresh(), 9, said).events).toMatchObject([{ type: "fencing.succeeded" }]);
+    const reserved = { ...alarm("1"), type: "fencing.succeeded" } as Command;
+    expect(applyCommand(fresh(), 9, reserved).events).toMatchObject([
+      { type: "fencing.succeeded" },
+    ]);
   });
 });
 

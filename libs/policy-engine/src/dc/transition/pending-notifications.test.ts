@@ -80,14 +80,14 @@ function harness(): Harness {
       },
     },
   });
-  const news = (): string => output.splice(0).join(" ");
+  const takeOutput = (): string => output.splice(0).join(" ");
   return {
     decide(text) {
       const actions = text.split(" ").filter(Boolean).map(actionOf);
       const graph = { actions, batchLimit: 0, recheckAtMs: null };
       const decision = { graph, assignments: [], actions: [], warnings: [] } as unknown;
       transitions.start({ decision: decision as DecisionInBrief, trigger: "", term: 1 }, TIME);
-      return news();
+      return takeOutput();
     },
     abort: () => transitions.abort("something changed", TIME),
     ended(order, rc = 0) {
@@ -101,7 +101,7 @@ function harness(): Harness {
         ...times,
       } as const;
       transitions.onResult(order.split("@")[1]!, result, TIME);
-      return news();
+      return takeOutput();
     },
   };
 }
