@@ -103,7 +103,7 @@ test("reports a node that is off, and still checks the others", async () => {
     check: "answers",
     node: "node3",
     level: "error",
-    text: "could not be checked: it is not heard",
+    text: "could not be checked: it is unreachable",
     remedy: "start the node with the same version as the others, then run: quorate preflight",
   });
 });

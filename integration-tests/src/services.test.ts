@@ -257,7 +257,9 @@ test("a node that loses its nats-server is degraded, not dead", async () => {
     cluster
       .status(node)
       .then(({ warnings }) =>
-        warnings.some((text) => /^node2: its nats-server .* does not answer$/.test(text)),
+        warnings.some((text) =>
+          /^node2: its nats-server .* does not answer\. Run `systemctl restart/.test(text),
+        ),
       );
   await cluster.until(
     "the others to know",

@@ -720,7 +720,7 @@ export const EVENT_CATALOGUE = {
     meaning: "A user requested a test notification. Only the chosen recipient receives it, once.",
     facts: { recipient: "as in `notifier.delivery-failing`", by: "who requested it" },
     example: {
-      message: "This is a test of the alerts for tickets, which root asked for",
+      message: "This is a test of the alerts for tickets, requested by root",
       data: { recipient: "tickets", by: "root" },
     },
   },

@@ -1,4 +1,4 @@
-/** The pure engine with what a node's configuration says of it, and its source of chance. */
+/** Creates the pure engine from the node's configuration and a random seed. */
 import { createHash, randomBytes, randomInt } from "node:crypto";
 import { availableParallelism } from "node:os";
 import { emptyCib } from "@quorate/cib";
@@ -6,7 +6,7 @@ import { Engine, type EngineConfig, type EngineStored } from "@quorate/policy-en
 import { type Clock, type QuorateConfig, configHash, witnessesOf } from "@quorate/runtime";
 import { logCodec } from "./store/log-codec.ts";
 
-/** Times that no operator needs to tune. */
+/** Timings that are not configurable. */
 const FIXED = {
   campaignStaggerMs: 60,
   helloIntervalMs: 200,

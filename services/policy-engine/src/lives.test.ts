@@ -7,7 +7,7 @@ import { type Life, createLives } from "./lives.ts";
 const FULL = new QuorateError("QUORATE_STORE_FAILED", "the disk is full");
 const PAUSE_MS = { first: 1, max: 4 };
 
-/** Lives that write down what happens to them; `failures` says which starts fail, and how. */
+/** Creates fake instances that record their calls. `failures` has the error of each start. */
 function rehearse(failures: readonly (Error | null)[] = []): {
   readonly lives: Life;
   readonly story: string[];
@@ -43,7 +43,7 @@ function rehearse(failures: readonly (Error | null)[] = []): {
   return { lives, story, fail: (error) => tell.at(-1)!(error), renew: () => renewals.at(-1)!() };
 }
 
-test("after a write that failed it ends as a whole, and begins again until it can", async () => {
+test("shuts down after a failed write, and restarts until a start succeeds", async () => {
   const { lives, story, fail } = rehearse([null, FULL, FULL]);
   await lives.start();
   fail(FULL);
@@ -58,7 +58,7 @@ test("after a write that failed it ends as a whole, and begins again until it ca
   expect(story).toEqual([1, 2, 3, 4].flatMap(ends));
 });
 
-test("a store that was made another one is opened at once, and again when that fails", async () => {
+test("restarts immediately after the store was replaced, and retries on failure", async () => {
   const { lives, story, renew } = rehearse([null, FULL, null]);
   await lives.start();
   renew();
@@ -70,7 +70,7 @@ test("a store that was made another one is opened at once, and again when that f
   expect(story.slice(0, 4)).toEqual(["start 1", "stop 1", "close 1", "start 2"]);
 });
 
-test("any other failure ends the process, and so does a first start that fails", async () => {
+test("crashes on any other failure, and rejects if the first start fails", async () => {
   const { lives, story, fail } = rehearse();
   await lives.start();
   fail(new Error("a defect"));
@@ -79,7 +79,7 @@ test("any other failure ends the process, and so does a first start that fails",
   await lives.close();
 });
 
-test("who is asked to stop while it waits for its disk does not begin again", async () => {
+test("does not restart if stopped while it waits to retry", async () => {
   const { lives, story, fail } = rehearse();
   await lives.start();
   fail(FULL);

@@ -1,6 +1,6 @@
 /**
- * The lives of the policy-engine (@quorate/policy-engine), each with its store, connections and
- * calls.
+ * Restarts the policy-engine within its process, for example after a failed write. Each instance
+ * has its own store, connections and listeners.
  */
 import { type EngineInstance, type InstanceHooks, EngineSupervisor } from "@quorate/policy-engine";
 import { type Clock, type Logger, systemTimers } from "@quorate/runtime";
@@ -15,7 +15,7 @@ export interface EngineSupervisorOptions {
   readonly log: Logger;
   readonly clock: Clock;
   readonly begin: (ends: InstanceHooks) => Life;
-  /** Ends the process. */
+  /** Exits the process. */
   readonly crash: (error: unknown) => void;
   readonly pauseMs?: { readonly first: number; readonly max: number };
 }
@@ -29,7 +29,7 @@ export function createLives({ begin, clock, ...options }: EngineSupervisorOption
   const bury = async (life: Life): Promise<void> => {
     for (const step of [() => life.stopIntake(), () => life.close()]) {
       await step().catch((error: unknown) =>
-        log.warn({ error }, "a part of the policy-engine did not end well"),
+        log.warn({ error }, "part of the policy-engine did not shut down cleanly"),
       );
     }
   };

@@ -1,6 +1,6 @@
 /**
- * Policy-engine: consensus, the CIB, the outbox, and the DC where it leads. Read next: service.ts,
- * then @quorate/policy-engine.
+ * Entry point of the policy-engine, which runs Raft, the CIB, the outbox and, on the leader, the
+ * DC. Read next: service.ts, then @quorate/policy-engine.
  */
 import { rebootThisMachine, runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createPolicyEngine } from "./service.ts";
@@ -17,7 +17,8 @@ await runUntilSignal({
   start: () => policyEngine.start(),
   take: (plan) => policyEngine.useNetwork(plan.config),
   stop: [
-    ["stop intake", () => policyEngine.stopIntake()], // no new calls; the entry under way reaches the disk
-    ["close", () => policyEngine.close()], // bus and store last: answers leave through them
+    // Refuse new calls, and finish the log write in progress
+    ["stop intake", () => policyEngine.stopIntake()],
+    ["close", () => policyEngine.close()], // bus and store last, as replies still need them
   ],
 });

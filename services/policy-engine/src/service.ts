@@ -11,16 +11,16 @@ import { startPolicyEngine } from "./startup/start-policy-engine.ts";
 
 export interface PolicyEngine {
   start(): Promise<void>;
-  /** Takes other addresses, nodes and servers. */
+  /** Applies changed addresses, nodes and servers. */
   useNetwork(config: QuorateConfig): Promise<void>;
-  /** No new calls and no new steps; what is under way is finished. */
+  /** Refuses new calls, and finishes the work in progress. */
   stopIntake(): Promise<void>;
   close(): Promise<void>;
 }
 
 /**
- * The lock first: two processes that vote from one store would make two leaders. It is held from
- * life to life.
+ * Takes the service lock first, because two processes voting from one store could elect two
+ * leaders. The lock is held across in-process restarts.
  */
 export function createPolicyEngine(options: PolicyEngineOptions): PolicyEngine {
   const { config, log, locked } = options;
@@ -54,8 +54,8 @@ export function createPolicyEngine(options: PolicyEngineOptions): PolicyEngine {
   };
 }
 
-/** A crash stays a crash: peers must see it. */
+/** Exits without a clean shutdown, so that peers see a failure. */
 function crash(log: Logger, error: unknown): never {
-  log.fatal({ error }, "policy-engine cannot go on");
+  log.fatal({ error }, "fatal error; the policy-engine is exiting");
   process.exit(1);
 }

@@ -1,6 +1,4 @@
-/**
- * What nats-server is given when keys, addresses and settings change, and when it must begin again.
- */
+/** Tests when nats-server is reloaded or restarted after keys, addresses or settings change. */
 import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -79,7 +77,7 @@ const users = (): number => text().match(/user: "executor-/g)?.length ?? 0;
 const authorities = (): number =>
   readFileSync(join(folder, "data/tls/ca.pem"), "utf8").match(/BEGIN/g)?.length ?? 0;
 
-test("a nats-server from before `init --adopt` is left alone until all nodes are ready", async () => {
+test("keeps the nats-server from before `init --adopt` running until all nodes are ready", async () => {
   const node = { name: "n1", address: "10.0.0.1", witness: false };
   const network = { nodes: [node], links: [], ports: DEFAULT_PORTS };
   const paths = { data: join(folder, "data") };
@@ -92,7 +90,7 @@ test("a nats-server from before `init --adopt` is left alone until all nodes are
   await writeNetwork(paths, network);
   await keeper.look();
   expect([changes, existsSync(old)]).toEqual([[], true]);
-  nowMs += 3_000; // by now the others know it too
+  nowMs += 3_000; // by now the other nodes know that all are ready
   isDeaf = true;
   await keeper.look();
   expect(await readPreviousBus(paths)).not.toBeNull();
@@ -104,7 +102,7 @@ test("a nats-server from before `init --adopt` is left alone until all nodes are
   expect(await readPreviousBus(paths)).toBeNull();
 });
 
-test("a former key counts while there is one, and half a minute longer", async () => {
+test("accepts the previous key until 30 s after the rotation ends", async () => {
   await keeper.look();
   expect([users(), authorities(), changes]).toEqual([1, 1, ["restart"]]);
   const steps: { atMs: number; ring: KeyRing; want: number; change: BusChange[] }[] = [
@@ -124,7 +122,7 @@ test("a former key counts while there is one, and half a minute longer", async (
   }
 });
 
-test("a nats-server that could not be told is told again", async () => {
+test("retries a failed restart request", async () => {
   isDeaf = true;
   await keeper.look();
   isDeaf = false;
@@ -138,7 +136,7 @@ test("a nats-server that could not be told is told again", async () => {
   expect(errors).toHaveLength(1);
 });
 
-test("certificates are renewed in time, and only the first other node costs a restart", async () => {
+test("renews certificates in time, and restarts only when the first peer is added", async () => {
   await keeper.look();
   changes = [];
   nowMs = 200 * 86_400_000;
@@ -154,7 +152,7 @@ test("certificates are renewed in time, and only the first other node costs a re
   expect(changes).toEqual(["reload", "restart", "reload"]);
 });
 
-test("settings that nats-server would not take are named, and the last good ones stay", async () => {
+test("reports invalid extra settings and keeps the last valid ones", async () => {
   const file = join(folder, "nats-server-more.conf");
   const path = dirname(await findNatsServer(join(import.meta.dirname, "../../../../.cache")));
   const paths = { data: join(folder, "data") };
@@ -171,8 +169,8 @@ test("settings that nats-server would not take are named, and the last good ones
   expect(await read("max_conections: 5")).toBe(good);
   expect(await read("accounts { A {} }")).toBe(good);
   expect(errors).toEqual([
-    `${file} was not taken: nats-server goes on as it was`,
-    `${file} was not taken: nats-server goes on as it was`,
+    `${file} is invalid; nats-server keeps its previous settings`,
+    `${file} is invalid; nats-server keeps its previous settings`,
   ]);
   expect(more.problem).toContain("is invalid and ignored");
   writeFileSync(join(folder, "data/nats-server.conf"), `listen: 1\n${good}`);
@@ -182,7 +180,7 @@ test("settings that nats-server would not take are named, and the last good ones
 
 async function pass(seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
-    await keeper.look(); // joins a poll that the keeper's own timer began
+    await keeper.look(); // joins a poll that the background timer started
     nowMs += 1_000;
     await keeper.look();
   }
@@ -209,7 +207,7 @@ test("adding, changing or removing a setting that cannot be reloaded restarts", 
   expect(changes).toEqual(["reload", "restart", "reload", "restart", "restart"]);
 });
 
-test("a server with an old configuration is reloaded, restarted once, then reported", async () => {
+test("reloads a server with a stale configuration, restarts it once, then reports it", async () => {
   await pass(10);
   expect(probes, "a verified server is left alone").toBe(1);
   changes = [];

@@ -1,7 +1,7 @@
 /**
- * Keeps what this node's nats-server reads in a cluster with `secure: true`: users and certificates
- * follow the cluster key, routes the cluster's network. nats-server reloads them while it runs,
- * and each reload is verified (reload-check.ts).
+ * Maintains the configuration files of the local nats-server in a cluster with `secure: true`.
+ * Users and certificates derive from the cluster key, and routes from the cluster's network.
+ * nats-server reloads the files while it runs, and reload-check.ts verifies each reload.
  */
 import { dirname, join } from "node:path";
 import { DEFAULT_PORTS, reasonOf } from "@quorate/core";
@@ -24,21 +24,21 @@ import { createBusTakeover } from "./bus-takeover.ts";
 import { createMoreSettings } from "./more-settings.ts";
 import { ReloadCheck, type ReloadCheckOptions } from "./reload-check.ts";
 
-/** How far the local nats-server has followed the cluster key. */
+/** Which cluster keys the local nats-server accepts. */
 export interface BusKeyStatus {
-  /** It was seen to accept the current key. */
+  /** True if a probe has confirmed that the server accepts the current key. */
   readonly isLoaded: boolean;
-  /** It accepts a former key, or was not yet seen to refuse it. */
+  /** True if the server accepts a previous key, or no probe has confirmed that it refuses it. */
   readonly acceptsFormer: boolean;
-  /** Why waiting will not help; null if it may. */
+  /** A fault that needs an administrator, or null if waiting may be enough. */
   readonly fault: string | null;
 }
 
 export interface BusKeeper {
-  /** Looks now. Never rejects. */
+  /** Updates the files now if they are out of date. Never rejects. */
   look(): Promise<void>;
   keyStatus(): BusKeyStatus;
-  /** What an administrator has to fix, as sentences about this node. */
+  /** Problems on this node that an administrator has to fix. */
   problems(): readonly string[];
   close(): Promise<void>;
 }
@@ -48,23 +48,26 @@ export interface BusKeeperOptions {
     QuorateConfig,
     "cluster" | "node" | "nodes" | "nats" | "membership" | "initialNetwork" | "paths"
   >;
-  /** Of quorate.yaml: the administrator's settings for nats-server are beside it. */
+  /** The path of quorate.yaml. Extra nats-server settings are in the same directory. */
   readonly configFile: string;
   readonly ring: Pick<LiveRing, "ring">;
   readonly server: BusServer;
-  /** Null: the services use a nats-server of the administrator's own, which is not checked. */
+  /** Null if the administrator runs a separate nats-server, which is not checked. */
   readonly probe: ReloadCheckOptions["probe"] | null;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
 const LOOK_MS = 500;
-/** Certificates are renewed at half their time: there is no hurry. */
+/** Certificates are renewed at half their lifetime, so an hourly check is enough. */
 const RENEW_MS = 3_600_000;
 const RETRY_MS = 10_000;
 /** A larger step of the wall clock may have expired the certificate. */
 const CLOCK_STEP_MS = 60_000;
-/** Other nodes learn within seconds that a former key has ended, and use it until then. */
+/**
+ * How long the previous key stays valid after a rotation. Other nodes learn within seconds that the
+ * rotation has ended, and use the previous key until then.
+ */
 const RETIRED_MS = 30_000;
 const MORE_FILE = "nats-server-more.conf";
 const FORMER_FILE = "nats-server.conf";
@@ -92,14 +95,14 @@ export function createBusKeeper(options: BusKeeperOptions): BusKeeper {
   let clockOffsetMs = 0;
   let former: string | null = null;
   let retired: { readonly key: string; readonly untilMs: number } | null = null;
-  /** What the files were last written from. */
+  /** The serialized state from which the files were last written. */
   let seen = "";
   let againAtMs = 0;
-  /** What nats-server has not taken yet. */
+  /** The reload or restart that still has to be requested. */
   let untold: BusChange = "none";
   let looking: Promise<void> | null = null;
 
-  /** The key that has ended, as long as others may use it. */
+  /** Returns the previous key during its grace period after a rotation, otherwise null. */
   function retiredKey(now: KeyRing): string | null {
     if (former !== null && now.former === null && former !== now.key) {
       retired = { key: former, untilMs: clock.nowMs() + RETIRED_MS };
@@ -157,7 +160,7 @@ export function createBusKeeper(options: BusKeeperOptions): BusKeeper {
       .catch((error: unknown) => {
         log.error(
           { why: reasonOf(error) },
-          "nats-server's configuration cannot be renewed; retrying",
+          "cannot update the nats-server configuration; retrying",
         );
       })
       .finally(() => {

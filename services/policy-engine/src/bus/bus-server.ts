@@ -1,15 +1,15 @@
-/** Makes the nats-server of this node take another configuration. */
+/** Reloads or restarts the local nats-server. */
 import { existsSync, readFileSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { QuorateError } from "@quorate/core";
 import { type BusChange, type Logger, type QuorateConfig, runProcess } from "@quorate/runtime";
 
 export interface BusServer {
-  /** @throws QuorateError QUORATE_SPAWN_FAILED when it cannot be told. */
+  /** @throws QuorateError QUORATE_SPAWN_FAILED if systemctl fails. */
   take(change: Exclude<BusChange, "none">): Promise<void>;
 }
 
 const UNIT = "quorate-nats-server.service";
-/** There where systemd runs: sd_booted(3). */
+/** This directory exists only if systemd is running; see sd_booted(3). */
 const BOOTED_MARK = "/run/systemd/system";
 const TIMEOUT_MS = 10_000;
 
@@ -22,16 +22,16 @@ export function createBusServer(options: {
     async take(change) {
       const pid = ownServer(paths.data);
       if (pid === null) return askSystemd(change);
-      log.info({ pid }, "nats-server reads its configuration again");
+      log.info({ pid }, "reloading nats-server");
       process.kill(pid, "SIGHUP");
       if (change === "restart") {
-        log.warn({ pid }, "restart nats-server: some of its settings are read at the start only");
+        log.warn({ pid }, "restart nats-server: some changed settings cannot be reloaded");
       }
     },
   };
 }
 
-/** One that somebody started in our directory, without the unit. */
+/** Returns the pid of a nats-server started without the systemd unit in the data directory. */
 function ownServer(data: string): number | null {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   const found = pids.find((pid) => {
@@ -39,15 +39,15 @@ function ownServer(data: string): number | null {
       const isServer = readFileSync(`/proc/${pid}/comm`, "utf8").startsWith("nats-server");
       return isServer && readlinkSync(`/proc/${pid}/cwd`) === realpathSync(data);
     } catch {
-      return false; // it has ended, or is another user's
+      return false; // the process has exited, or belongs to another user
     }
   });
   return found === undefined ? null : Number(found);
 }
 
 /**
- * Nothing happens while the unit does not run: its start reads the files. In a container whoever
- * runs nats-server looks at them too.
+ * Does nothing if the unit is not running, because it reads the files when it starts. In a
+ * container without systemd, the script that runs nats-server watches the files itself.
  */
 async function askSystemd(change: Exclude<BusChange, "none">): Promise<void> {
   if (!existsSync(BOOTED_MARK)) return;

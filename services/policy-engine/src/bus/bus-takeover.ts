@@ -1,7 +1,7 @@
 /**
- * The end of `quorate init --adopt`: once all nodes are ready, each gives its nats-server the
- * configuration that the cluster makes. Servers with the old one and with the new one do not talk
- * to each other, so all change at one time.
+ * The last step of `quorate init --adopt`: once all nodes are ready, each switches its nats-server
+ * to the generated configuration. Servers with the old and the new configuration cannot talk to
+ * each other, so all nodes switch at the same time.
  */
 import { rename } from "node:fs/promises";
 import {
@@ -13,7 +13,11 @@ import {
   writePreviousBus,
 } from "@quorate/runtime";
 
-/** `former`: it goes on as it is. `leaving`: it is to restart, and then `end` is called. */
+/**
+ * - `former`: nats-server keeps its old configuration.
+ * - `leaving`: the caller must restart nats-server, then call `end`.
+ * - `own`: nats-server uses the generated configuration.
+ */
 export type BusStage = "former" | "leaving" | "own";
 
 export interface BusTakeover {
@@ -26,14 +30,15 @@ export interface BusTakeoverOptions {
   /** The administrator's nats-server.conf, which the unit prefers. */
   readonly configFile: string;
   /**
-   * Whether another node has left the former bus: a node that was off meanwhile hears nobody there.
+   * Returns true if another node has already switched. A node that was down during the switch would
+   * otherwise wait on the old bus forever.
    */
   readonly haveOthersLeft: () => Promise<boolean>;
   readonly clock: Pick<Clock, "nowMs">;
   readonly log: Logger;
 }
 
-/** By then all nodes know that all are ready. */
+/** Time for every node to learn that all nodes are ready. */
 const SETTLE_MS = 2_000;
 const ASK_MS = 2_000;
 
@@ -68,7 +73,7 @@ export function createBusTakeover(options: BusTakeoverOptions): BusTakeover {
     },
     async end() {
       await writePreviousBus(paths, null);
-      log.info({}, "all nodes are ready for the cluster's own bus: nats-server restarts");
+      log.info({}, "all nodes are ready for the encrypted bus; restarting nats-server");
     },
   };
 }

@@ -11,7 +11,7 @@ function peer(node: string, state: PeerReport["state"], links: string): PeerRepo
   return { node, state, links: reports } as unknown as PeerReport;
 }
 
-test("only a node that lives and is not heard over the bus needs a way around", () => {
+test("only a live node that is unreachable over the bus needs a fallback route", () => {
   const peers = [
     peer("a", "alive", "udp:lan=up nats=up"),
     peer("b", "alive", "udp:lan=up nats=down"),
@@ -26,7 +26,7 @@ test.each([
   ["by address", "nats://10.0.0.2:4222", "nats://10.0.0.2:4222"],
   ["by name", "tls://n2:4222", "tls://n2:4222"],
   ["not at all", "nats://bus.example:4222", null],
-])("the server of a node is found %s", (_, server, want) => {
+])("finds the nats-server of a node %s", (_, server, want) => {
   const config = {
     nodes: [{ name: "n2", address: "10.0.0.2" }],
     nats: { servers: ["nats://10.0.0.1:4222", server] },

@@ -1,9 +1,10 @@
 /**
- * Ways around a broken route between two nats-servers. A route that a restarted switch has cut
- * looks alive to both servers for up to half a minute, and a server passes nothing on for others.
- * The nodes hear each other on another link meanwhile, and could not decide together. So each of
- * the two connects to the server of the other one, too: it listens there, and sends its requests
- * there.
+ * Fallback routes for a broken route between two nats-servers.
+ *
+ * After a switch restarts, a dead route can look alive to both servers for up to 30 s, and no third
+ * server forwards messages between them. The two nodes still exchange heartbeats on another link,
+ * but cannot run Raft. So each node also connects directly to the other's nats-server, subscribes
+ * there, and sends its requests there.
  */
 import type { NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -17,9 +18,9 @@ import {
 
 export interface Detours {
   onReport(report: MembershipReport): void;
-  /** Where requests to the services of this node go. */
+  /** Returns the connection to use for requests to the given node. */
   busTo(node: NodeName): Pick<Bus, "request">;
-  /** Takes other addresses. */
+  /** Applies changed node and server addresses. */
   useNetwork(config: QuorateConfig): void;
   close(): Promise<void>;
 }
@@ -28,24 +29,24 @@ export interface DetoursOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly clock: Clock;
-  /** The connection that all else uses. */
+  /** The normal bus connection. */
   readonly bus: Bus;
-  /** Subscribes to what is meant for this node. */
+  /** Subscribes to this node's subjects on the given connection. */
   readonly listen: (bus: Bus) => void;
 }
 
 interface Detour {
   readonly bus: Promise<Bus | null>;
-  /** Null while it connects. */
+  /** Null until the connection is established. */
   ready: Bus | null;
   neededAtMs: number;
 }
 
 const NATS_LINK = "nats";
-/** The route must have held for so long. */
+/** A fallback route is closed after the normal route has worked for this long. */
 const KEPT_MS = 10_000;
 
-/** Nodes that live, by what another link says, and that the bus does not reach. */
+/** Returns the nodes that are alive on another link but unreachable over the bus. */
 export function unroutedNodes({ peers }: MembershipReport): readonly NodeName[] {
   return peers
     .filter(({ state }) => state === "alive")
@@ -61,7 +62,7 @@ export function createDetours(options: DetoursOptions): Detours {
   function open(node: NodeName, server: string): Detour {
     log.warn(
       { node, server },
-      "the bus does not reach a node that lives: connecting to its server",
+      "node is alive but unreachable over the bus; connecting to its nats-server directly",
     );
     const detour: Detour = { bus: connect(server), ready: null, neededAtMs: clock.nowMs() };
     void detour.bus.then((made) => {
@@ -80,7 +81,7 @@ export function createDetours(options: DetoursOptions): Detours {
         log,
       });
     } catch (error) {
-      log.warn({ server, error }, "no way around the route"); // the file of the password is gone
+      log.warn({ server, error }, "cannot open a fallback route"); // e.g. no password file
       return null;
     }
   }
@@ -122,9 +123,7 @@ async function closeDetour({ bus }: Detour): Promise<void> {
   await (await bus)?.close();
 }
 
-/**
- * The nats-server that runs on the node; null: the configuration names none by the node's address.
- */
+/** Returns the URL of the node's nats-server, or null if none has the node's address or name. */
 export function serverOf({ nats, nodes }: QuorateConfig, node: NodeName): string | null {
   const place = nodes.find(({ name }) => name === node);
   if (place === undefined) return null;

@@ -1,4 +1,4 @@
-/** Three nodes with real key files; membership of each is played: it uses what the file holds. */
+/** Three nodes with real key files. A fake membership reports the key that is in the file. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ const LOADED: BusKeyStatus = { isLoaded: true, acceptsFormer: false, fault: null
 class Nodes {
   readonly buses = new Map<string, BusKeyStatus>();
   readonly away = new Set<string>();
-  /** All that a listener on the bus could read. */
+  /** Every payload that an eavesdropper on the bus could read. */
   readonly heard: Uint8Array[] = [];
   readonly #dir: string;
   readonly #rings = new Map<string, LiveRing>();
@@ -86,7 +86,7 @@ class Nodes {
     return this.#exchanges.get(node)!.rotate(begin);
   }
 
-  /** What membership does when it hears everybody with the new key. */
+  /** Ends the rotation, as membership does once all nodes send heartbeats with the new key. */
   async settle(): Promise<void> {
     for (const [node, ring] of this.#rings) {
       await keepCommonKey(this.pathsOf(node), this.keyOf(node));
@@ -99,7 +99,7 @@ function standings({ nodes }: KeyProgress): string {
   return nodes.map(({ node, standing }) => `${node} ${standing}`).join(", ");
 }
 
-test("all nodes get one new key, which nobody can read on the way, and then the old one ends", async () => {
+test("sends one new key to all nodes encrypted, then retires the old key", async () => {
   const nodes = new Nodes("all");
   await nodes.start();
   expect(standings(await nodes.rotate("a", true))).toBe("a ready, b ready, c ready");
@@ -109,23 +109,23 @@ test("all nodes get one new key, which nobody can read on the way, and then the 
   for (const bytes of nodes.heard) expect(Buffer.from(bytes).toString("latin1")).not.toContain(key);
   await nodes.settle();
   expect(await nodes.rotate("a", false)).toMatchObject({ done: true });
-  expect(nodes.keyOf("a"), "asked how far it is, it makes no other key").toBe(key);
+  expect(nodes.keyOf("a"), "a progress query generates no new key").toBe(key);
 });
 
-test("interrupted while a node was away, it goes on from any node with the same key", async () => {
+test("any node resumes a rotation that missed a node, with the same key", async () => {
   const nodes = new Nodes("away");
   await nodes.start();
   nodes.away.add("c");
   const first = await nodes.rotate("a", true);
   expect(standings(first)).toBe("a ready, b ready, c away");
-  expect(first.nodes[2]?.detail).toContain("The former key stays valid until it has the new one");
+  expect(first.nodes[2]?.detail).toContain("The previous key stays valid until it has the new one");
   const key = nodes.keyOf("a");
   nodes.away.clear();
   expect(standings(await nodes.rotate("c", true))).toBe("a ready, b ready, c ready");
   expect(NAMES.map((name) => nodes.keyOf(name))).toEqual([key, key, key]);
 });
 
-test("a key that was copied to one node by hand goes to all", async () => {
+test("distributes a key that was copied to one node by hand", async () => {
   const nodes = new Nodes("hand");
   await nodes.start();
   const key = "copied to b by an administrator";
@@ -135,7 +135,7 @@ test("a key that was copied to one node by hand goes to all", async () => {
   expect(NAMES.map((name) => nodes.keyOf(name))).toEqual([key, key, key]);
 });
 
-test("a node that never had the key of the others is named, and keeps its own", async () => {
+test("reports a node with an unrelated key, and leaves that key in place", async () => {
   const nodes = new Nodes("foreign");
   await nodes.start({ c: "another key from the beginning" });
   const { nodes: holders } = await nodes.rotate("a", true);
@@ -146,7 +146,7 @@ test("a node that never had the key of the others is named, and keeps its own", 
   expect(nodes.keyOf("c")).toBe("another key from the beginning");
 });
 
-test("a rotation is not done until every nats-server refuses the former key", async () => {
+test("a rotation is not done until every nats-server refuses the previous key", async () => {
   const nodes = new Nodes("bus");
   await nodes.start();
   await nodes.rotate("a", true);

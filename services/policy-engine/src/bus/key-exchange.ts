@@ -1,8 +1,8 @@
 /**
- * Gives all nodes the same new cluster key. Between policy-engines it travels in boxes that only
- * holders of the present key open (secret-box.ts of @quorate/runtime). One node after the other
- * puts it into its key file; the former key stays valid meanwhile (key-ring.ts), so the order does
- * not matter, and whoever asks again goes on where it was interrupted.
+ * Rotates the cluster key. The new key travels between policy-engines encrypted with the current
+ * key (secret-box.ts of @quorate/runtime), and each node writes it to its key file. The previous
+ * key stays valid meanwhile (key-ring.ts), so the order of nodes does not matter and an interrupted
+ * rotation can be resumed.
  */
 import { randomBytes } from "node:crypto";
 import type { Engine } from "@quorate/policy-engine";
@@ -39,9 +39,9 @@ import type { BusKeeper } from "./bus-keeper.ts";
 import type { Detours } from "./detours.ts";
 
 export interface KeyExchange {
-  /** One step on. `begin`: with a new key, if no change is under way. */
+  /** Advances the rotation by one step. With `begin`, starts a new one if none is in progress. */
   rotate(begin: boolean): Promise<KeyProgress>;
-  /** What another policy-engine asks. An empty answer: it has none of the keys of this node. */
+  /** Answers another policy-engine. The answer is empty if the two nodes share no key. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
 
@@ -60,7 +60,7 @@ const NAME = "cluster.key";
 const KEY_BYTES = 32;
 const ASK_TIMEOUT_MS = 3_000;
 
-/** Nobody answered for the node; the text says why. */
+/** A node's rotation status with an explanation. Also stands for a node that did not answer. */
 type Silence = Pick<KeyHolder, "standing" | "detail">;
 type Answer = KeyAnswerProto | Silence;
 
@@ -76,7 +76,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
       const answer = known.get(node);
       return answer !== undefined && isAnswer(answer) && answer.key !== target;
     });
-    // This node first: from then on the new key is kept, whatever becomes of this call
+    // Write the key on this node first, so that it survives if this call is interrupted
     const [own, others] = [lacking.filter(isSelf), lacking.filter((node) => !isSelf(node))];
     const taken = new Map(known);
     for (const some of [own, others]) {
@@ -94,12 +94,12 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
 
   const isSelf = (node: NodeName): boolean => node === config.node;
 
-  /** Whoever asks on whichever node comes to the same key. */
+  /** Chooses the key to distribute. A rotation in progress gives the same key on every node. */
   function targetOf(answers: readonly KeyAnswerProto[], begin: boolean): string {
     const keys = [...new Set(answers.map(({ key }) => key))];
     const isSettled = keys.length === 1 && answers.every(({ hasFormer }) => !hasFormer);
     if (isSettled && begin) {
-      log.info({}, "a new cluster key is made");
+      log.info({}, "generating a new cluster key");
       return randomBytes(KEY_BYTES).toString("hex");
     }
     const changed = answers.filter(({ hasFormer }) => hasFormer).map(({ key }) => key);
@@ -132,7 +132,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
       }
       return { standing: "failed", detail: FOREIGN };
     } catch (error) {
-      log.debug({ node, why: reasonOf(error) }, "no answer about keys");
+      log.debug({ node, why: reasonOf(error) }, "key request was not answered");
       return { standing: "away", detail: silenceOf(node) };
     }
   }
@@ -140,27 +140,27 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
   function silenceOf(node: NodeName): string {
     const peer = engine.report?.peers.find((one) => one.node === node);
     return peer?.state === "alive"
-      ? "its policy-engine does not answer: it is being restarted, or has an older version"
-      : "it is away. The former key stays valid until it has the new one";
+      ? "its policy-engine does not answer: it is restarting, or runs an older version"
+      : "it is unreachable. The previous key stays valid until it has the new one";
   }
 
   async function carryOut({ take }: KeyOrderProto): Promise<KeyAnswerProto> {
     let problem: string | undefined;
-    await ring.reload(); // somebody may have copied another one just now
+    await ring.reload(); // an administrator may have just replaced the key file
     if (take !== undefined && take !== null && take !== ring.ring.key) {
       try {
         if (engine.report?.key === undefined) throw new QuorateError("QUORATE_UNSAFE", OLD);
-        // Else this key would be unknown from here on
+        // Save the current key first, or it would be lost when the file is replaced
         if (ring.ring.former === null) await keepCommonKey(config.paths, ring.ring.key);
         await replaceKey(config.paths, take);
-        log.info({}, "this node has a new cluster key");
+        log.info({}, "installed the new cluster key");
       } catch (error) {
         problem = isQuorateError(error) ? error.message : "the key file cannot be written";
-        log.error({ why: problem }, "this node does not take the new cluster key");
+        log.error({ why: problem }, "cannot install the new cluster key");
       }
     }
     const { key, former } = await ring.reload();
-    // Membership is a process of its own, and sends the beats
+    // Membership signs the heartbeats in another process, so check which key it reports
     const inUse = engine.report?.key?.id === keyId(key);
     const bus = parts.busKeeper?.keyStatus();
     return {
@@ -184,13 +184,13 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
           return closeBox(one, answerContext(context, box), encodeKeyAnswer(answer));
         }
       }
-      log.warn({}, "somebody with another cluster key asks about keys");
+      log.warn({}, "refused a key request that was encrypted with an unknown cluster key");
       return new Uint8Array();
     },
   };
 }
 
-const OLD = "its membership does not report, or has an older version: restart it first";
+const OLD = "its membership service is down or runs an older version: restart it first";
 const FOREIGN = "it uses another cluster key: copy cluster.key from here to that node by hand";
 
 function hasProblem(answer: Answer): boolean {
@@ -214,7 +214,7 @@ function orderContext(cluster: string, node: NodeName): string {
   return `keys of ${cluster}, to ${node}`;
 }
 
-/** An answer belongs to one order: a recorded one opens nowhere. */
+/** Binds an answer to its request, so that a replayed answer cannot be decrypted. */
 function answerContext(context: string, order: Uint8Array): string {
   return `${context}, answer to ${Buffer.from(order.subarray(0, 28)).toString("hex")}`;
 }

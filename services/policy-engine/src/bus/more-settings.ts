@@ -1,4 +1,4 @@
-/** Settings for nats-server of the administrator's own, which Quorate adds to what it writes. */
+/** The administrator's extra nats-server settings, appended to the generated configuration. */
 import { join } from "node:path";
 import {
   type Logger,
@@ -11,15 +11,15 @@ import {
 import { ownNatsSettings } from "@quorate/setup";
 
 export interface MoreSettings {
-  /** What belongs at the end of nats-server.conf; "" for nothing. */
+  /** Returns the text to append to nats-server.conf, or "" if there is none. */
   read(): Promise<string>;
-  /** Why the file is not in use; null if it is. Quotes nothing of it: it may hold passwords. */
+  /** Why the file is ignored, or null. Never quotes the file, which may hold passwords. */
   readonly problem: string | null;
-  /** nats-server runs with what `read` returned last. */
+  /** Records that nats-server is running with the settings that `read` last returned. */
   confirm(): void;
   /**
-   * nats-server does not answer. Goes back to the last settings that it ran with, until the file
-   * changes again.
+   * Reverts to the last confirmed settings until the file changes again. Called when nats-server
+   * does not answer.
    */
   withdraw(): void;
 }
@@ -27,10 +27,7 @@ export interface MoreSettings {
 const TIMEOUT_MS = 10_000;
 const PATH = "/usr/local/sbin:/usr/sbin:/usr/local/bin:/usr/bin:/sbin:/bin";
 
-/**
- * With a file that nats-server would not take, its last good text stays: a restart must not fail
- * for it.
- */
+/** If the file is invalid, its last valid text is kept, so that nats-server can still restart. */
 export function createMoreSettings({
   file,
   paths,
@@ -40,14 +37,14 @@ export function createMoreSettings({
   readonly file: string;
   readonly paths: Pick<QuorateConfig["paths"], "data">;
   readonly log: Pick<Logger, "error" | "info">;
-  /** Where nats-server is searched. */
+  /** The PATH in which to find nats-server. */
   readonly path?: string;
 }): MoreSettings {
   const head = `\n# From ${file}\n`;
-  /** Null: not looked at yet. */
+  /** The text last read from the file, or null before the first read. */
   let seen: string | null = null;
   let good = "";
-  /** What nats-server was last seen running with, or what it had when this service started. */
+  /** The last settings that nats-server ran with; initially those found at startup. */
   let confirmed = "";
   let problem: string | null = null;
 
@@ -57,10 +54,10 @@ export function createMoreSettings({
     return at === -1 ? "" : text.slice(at);
   }
 
-  /** Null: nats-server takes it, or is not there to be asked. */
+  /** Returns the validation error, or null if the text is valid or nats-server cannot be run. */
   async function flawOf(text: string): Promise<string | null> {
     const own = ownNatsSettings(text);
-    if (own.length > 0) return `${own.join(", ")}: set by Quorate; remove it there`;
+    if (own.length > 0) return `${own.join(", ")}: managed by Quorate; remove from the file`;
     const trial = join(paths.data, "nats-server-more.trial");
     await writeDurable(trial, text, 0o600);
     const args = ["-t", "-c", trial];
@@ -81,9 +78,11 @@ export function createMoreSettings({
       seen = text;
       const flaw = text === "" ? null : await flawOf(text);
       if (flaw === null) good = text === "" ? "" : `${head}${text}\n`;
-      else log.error({ why: flaw }, `${file} was not taken: nats-server goes on as it was`);
+      else log.error({ why: flaw }, `${file} is invalid; nats-server keeps its previous settings`);
       problem =
-        flaw === null ? null : `${file} is invalid and ignored; the policy-engine's log says why`;
+        flaw === null
+          ? null
+          : `${file} is invalid and ignored. For the cause, see \`journalctl -u 'quorate-*'\` there`;
       return good;
     },
     get problem() {
@@ -95,7 +94,9 @@ export function createMoreSettings({
     withdraw() {
       if (confirmed === good) return;
       good = confirmed;
-      problem = `nats-server did not start with ${file}, which is ignored until it changes. The log of nats-server says why`;
+      problem =
+        `nats-server did not start with ${file}, which is ignored until it changes. ` +
+        "See `journalctl -u quorate-nats-server` there";
       log.error({}, problem);
     },
   };

@@ -14,7 +14,7 @@ const REQUEST = {
 } as const;
 
 test.each(["QUORATE_DISCONNECTED", "QUORATE_TIMEOUT"] as const)(
-  "a fencing whose request ended with %s has an unknown outcome: it may have reached its gateway",
+  "a fence request that fails with %s has an unknown outcome, as it may have been delivered",
   async (code) => {
     const bus = { request: () => Promise.reject(new QuorateError(code, "the connection broke")) };
     const detours = { busTo: () => bus };

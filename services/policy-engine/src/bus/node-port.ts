@@ -1,7 +1,4 @@
-/**
- * The other nodes as the loop of the policy-engine (@quorate/policy-engine) sees them: over the
- * bus.
- */
+/** Implements the policy loop's port to other nodes on top of the bus. */
 import { type OutgoingRequest, type PolicyPorts, unanswered } from "@quorate/policy-engine";
 import { type BusSubjects, type NodeName, reasonOf } from "@quorate/core";
 import type { ExecutorReply } from "@quorate/executor";
@@ -23,7 +20,7 @@ export interface NodePortOptions {
   readonly log: Logger;
 }
 
-/** Beyond the gateway's own budget, before the request itself counts as lost. */
+/** Added to the gateway's own timeout before the request counts as lost. */
 const FENCE_SLACK_MS = 1_000;
 
 export function createNodePort(options: NodePortOptions): PolicyPorts["nodes"] {
@@ -31,7 +28,7 @@ export function createNodePort(options: NodePortOptions): PolicyPorts["nodes"] {
   return {
     send: (to, packet) => bus.publish(subjects.raft(to), encodeRaftPacket(packet)),
     askExecutor(request, onReply) {
-      // Also when the answer cannot be taken now: the DC asks again
+      // Also handles an error thrown by `onReply`. In both cases the DC retries.
       const failed = (error: unknown): void => {
         const fields = { node: request.node, request: request.request.kind, why: reasonOf(error) };
         log.debug(fields, "executor did not answer");
@@ -46,7 +43,7 @@ export function createNodePort(options: NodePortOptions): PolicyPorts["nodes"] {
   };
 }
 
-/** Never rejects. */
+/** Sends a fence request. Never rejects: without an answer, the outcome is `unknown`. */
 export async function askGateway(
   options: NodePortOptions,
   gateway: NodeName,

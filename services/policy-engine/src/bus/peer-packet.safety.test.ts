@@ -31,7 +31,7 @@ function handedOver(...data: readonly Uint8Array[]): Uint8Array {
   return encodeRaftPacket({ clusterId: "uuid", kind: "propose", from: "n2", data });
 }
 
-test("a change that a client asked for is taken", () => {
+test("accepts a forwarded client request", () => {
   const packet: Packet = readPeerPacket(handedOver(encodeCommand(CLEANUP)));
   expect(packet).toEqual({
     clusterId: "uuid",
@@ -41,8 +41,8 @@ test("a change that a client asked for is taken", () => {
   });
 });
 
-test("a piece of a large packet is no packet to a program that knows no pieces", async () => {
-  // What version 0.1.0 does with a message of this kind
+test("a version without fragmentation rejects a fragment of a large packet", async () => {
+  // Version 0.1.0 passes such a fragment straight to these decoders
   const piece = new Uint8Array([
     7,
     ...new TextEncoder().encode("quorate"),
@@ -77,14 +77,14 @@ test("a piece of a large packet is no packet to a program that knows no pieces",
 });
 
 test.each([
-  { name: "an empty proposal, the mark of a new leader's first entry", data: [new Uint8Array()] },
-  { name: "one that no replica can read", data: [new Uint8Array([1, 2, 3])] },
+  { name: "an empty proposal, reserved for a new leader", data: [new Uint8Array()] },
+  { name: "an undecodable proposal", data: [new Uint8Array([1, 2, 3])] },
   {
-    name: "one of them after good ones",
+    name: "an undecodable proposal after a valid one",
     data: [encodeCommand(CLEANUP), new Uint8Array([255, 255])],
   },
-  { name: "an outcome of a fencing, which is the DC's to write", data: [encodeCommand(FENCED)] },
-])("$name is refused as a whole", ({ data }) => {
+  { name: "a fencing result, which only the DC may write", data: [encodeCommand(FENCED)] },
+])("rejects the whole packet: $name", ({ data }) => {
   expect(() => readPeerPacket(handedOver(...data))).toThrow(
     expect.objectContaining({ code: "QUORATE_WIRE_INVALID" }),
   );

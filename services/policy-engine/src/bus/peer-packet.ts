@@ -1,12 +1,13 @@
-/** What other policy-engines send, read and checked. */
+/** Decodes and validates packets from other policy-engines. */
 import { type Packet, isRequestCommand } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
 import { decodeCommand, decodeRaftPacket } from "@quorate/wire";
 
 /**
- * What a follower hands over becomes an entry here. One that cannot be read would end every replica
- * that comes to apply it, now and at each start; one that only the DC may write would be taken for
- * the DC's. @throws QuorateError QUORATE_WIRE_INVALID
+ * Validates the commands that a follower forwards, because they become log entries. An undecodable
+ * entry would crash every replica that applies it, now and at each restart. A command reserved for
+ * the DC would be trusted as if the DC had written it.
+ * @throws QuorateError QUORATE_WIRE_INVALID
  */
 export function readPeerPacket(payload: Uint8Array): Packet {
   const packet = decodeRaftPacket(payload);
@@ -16,7 +17,7 @@ export function readPeerPacket(payload: Uint8Array): Packet {
     if (!isRequestCommand(command))
       throw new QuorateError(
         "QUORATE_WIRE_INVALID",
-        `${packet.from} hands over ${command.kind}, which is the DC's own to write`,
+        `${packet.from} forwarded a ${command.kind} command, which only the DC may write`,
       );
   }
   return packet;

@@ -8,22 +8,22 @@ import type { BusServer } from "./bus-server.ts";
 
 export interface ReloadCheckOptions {
   readonly server: BusServer;
-  /** `revoked`: logins that the server must refuse. Never rejects. */
+  /** `revoked` lists the logins that the server must refuse. Never rejects. */
   readonly probe: (revoked: readonly DerivedLogin[]) => Promise<BusProbe>;
   readonly clock: Pick<Clock, "nowMs">;
   readonly log: Logger;
 }
 
 const PROBE_MS = 1_000;
-/** Once the fault is reported. */
+/** The probe interval after the fault has been reported. */
 const SLOW_PROBE_MS = 10_000;
-/** A restart is only requested: an earlier probe might still reach the old process. */
+/** A restart is asynchronous, so an earlier probe might still reach the old process. */
 const RESTART_MS = 5_000;
 const REVOKED_MAX = 4;
 
 export class ReloadCheck {
   readonly #options: ReloadCheckOptions;
-  /** Null: the last probe passed, and nothing has changed since. */
+  /** When to probe next, or null if the last probe passed and nothing has changed since. */
   #probeAtMs: number | null = null;
   #revoked: readonly DerivedLogin[] = [];
   #staleProbes = 0;
@@ -38,7 +38,7 @@ export class ReloadCheck {
     return this.#probeAtMs === null;
   }
 
-  /** A login was removed from the files, and the server was not yet seen to refuse it. */
+  /** True if a login was removed, and no probe has confirmed yet that the server refuses it. */
   get isRevoking(): boolean {
     return this.#revoked.length > 0;
   }
@@ -47,16 +47,16 @@ export class ReloadCheck {
     return isNatsDown(this.#unansweredProbes);
   }
 
-  /** Why the server is stuck with an old configuration, and what to do. Null: it is not. */
+  /** The problem text if the server is stuck with a stale configuration, otherwise null. */
   get staleText(): string | null {
     if (reloadRemedy(this.#staleProbes) !== "report") return null;
     return (
       `its nats-server has not loaded its configuration: ${this.#reason}. ` +
-      "Its log has the cause. Restart it: systemctl restart quorate-nats-server"
+      "Its log has the cause. Run: systemctl restart quorate-nats-server"
     );
   }
 
-  /** The files were written; their logins were `before`, and are `after`. */
+  /** Schedules a probe after the files were written, and records which logins were removed. */
   onWritten(
     change: BusChange,
     { before, after }: Record<"before" | "after", readonly DerivedLogin[]>,
@@ -89,7 +89,8 @@ export class ReloadCheck {
     const remedy = reloadRemedy(this.#staleProbes);
     if (remedy === "wait" || isReported) return;
     const fields = { why: result.reason };
-    if (remedy === "report") return log.error(fields, "nats-server keeps an old configuration");
+    if (remedy === "report")
+      return log.error(fields, "nats-server still runs with a stale configuration");
     log.warn(fields, `nats-server has not loaded its configuration; requesting a ${remedy}`);
     await server.take(remedy);
   }

@@ -4,7 +4,7 @@ import { type RaiseAlarmRequestProto, eventSeverityToProto } from "@quorate/wire
 import { expect, test } from "vitest";
 import { alarmCall } from "./alarm-call.ts";
 
-/** What becomes of an alarm: the type that goes to the log, or the refusal. */
+/** Raises an alarm. Returns the event type written to the log, or the error. */
 async function raised(
   given: Partial<RaiseAlarmRequestProto>,
   featureLevel = DOCUMENTS_LEVEL,
@@ -26,7 +26,7 @@ async function raised(
   try {
     await call(request);
   } catch (error) {
-    expect(asked, "what is refused does not reach the log").toEqual([]);
+    expect(asked, "a refused alarm is not submitted").toEqual([]);
     const { code, message } = error as { code: string; message: string };
     return `${code}: ${message}`;
   }
@@ -36,10 +36,10 @@ async function raised(
 const sink = new Map([["sink", "ops"]]);
 
 test.each<{ name: string; given: Partial<RaiseAlarmRequestProto>; want: string | RegExp }>([
-  { name: "the usual one", given: {}, want: "resource.alarm" },
-  { name: "a type of one's own", given: { type: "pvfs2.failover" }, want: "pvfs2.failover" },
+  { name: "the default type", given: {}, want: "resource.alarm" },
+  { name: "a custom type", given: { type: "pvfs2.failover" }, want: "pvfs2.failover" },
   {
-    name: "one that says that a node was fenced",
+    name: "a reserved type",
     given: { type: "fencing.succeeded", node: "node3", data: sink },
     want: /^QUORATE_USAGE: no alarm was raised: fencing\.succeeded is reserved for the cluster/,
   },
@@ -49,28 +49,28 @@ test.each<{ name: string; given: Partial<RaiseAlarmRequestProto>; want: string |
     want: /^QUORATE_USAGE: .*invalid event type "a b"/,
   },
   {
-    name: "one that no message of the bus holds",
+    name: "a message that is too long",
     given: { message: "x".repeat(700_000) },
-    want: /^QUORATE_USAGE: no alarm was raised: it has 700\d\d\d bytes; 262144 is the most$/,
+    want: /^QUORATE_USAGE: no alarm was raised: it has 700\d\d\d bytes; the limit is 262144$/,
   },
   {
-    name: "one that grows on its way: line breaks take two bytes in JSON",
+    name: "a message that is too long once escaped as JSON",
     given: { message: "\n".repeat(200_000) },
     want: /^QUORATE_USAGE: .* it has 400\d\d\d bytes/,
   },
   {
-    name: "what the notifier says of a recipient",
+    name: "a notifier report about a recipient",
     given: { type: "notifier.delivery-failing", data: sink },
     want: "notifier.delivery-failing",
   },
   {
-    name: "the same from somebody else",
+    name: "a notifier type without a sink",
     given: { type: "notifier.delivery-failing" },
     want: /^QUORATE_USAGE: .* reserved for the cluster/,
   },
-])("an alarm: $name", async ({ given, want }) => expect(await raised(given)).toMatch(want));
+])("raising an alarm: $name", async ({ given, want }) => expect(await raised(given)).toMatch(want));
 
-test("that a recipient does not take news of recipients is kept, and not told in an older cluster", async () => {
+test("does not record a dead letter for a notifier event at an older feature level", async () => {
   const data = new Map([...sink, ["type", "notifier.delivery-failing"]]);
   const given = { type: "notifier.dead-letter", data };
   expect([await raised(given), await raised(given, DOCUMENTS_LEVEL - 1)]).toEqual([

@@ -1,7 +1,4 @@
-/**
- * `quorate alarm`: an event from outside. It is checked here, for every recipient must take it
- * later.
- */
+/** `quorate alarm`: raises a custom event. Validates it first, so that it can be delivered. */
 import type { Replica } from "@quorate/replica";
 import type { RequestCommand } from "@quorate/policy-engine";
 import { DOCUMENTS_LEVEL, QuorateError, alarmTypeError, isReservedEventType } from "@quorate/core";
@@ -22,7 +19,7 @@ export interface AlarmCallParts {
 
 type AlarmCommand = Extract<RequestCommand, { kind: "alarm" }>;
 
-/** As JSON. A message of the bus holds four times as much; mail servers often take less. */
+/** The limit for an event as JSON. The bus allows four times this, but mail servers often less. */
 const EVENT_BYTES_MAX = 256 * 1_024;
 
 export function alarmCall(
@@ -53,10 +50,10 @@ function flawOf(event: Omit<AlarmCommand, "kind" | "requestId">, cluster: string
   if (flaw !== null) return flaw;
   const text = JSON.stringify(eventToCloudEvent({ index: 0, ordinal: 0, ...event }, cluster));
   const size = Buffer.byteLength(text);
-  return size > EVENT_BYTES_MAX ? `it has ${size} bytes; ${EVENT_BYTES_MAX} is the most` : null;
+  return size > EVENT_BYTES_MAX ? `it has ${size} bytes; the limit is ${EVENT_BYTES_MAX}` : null;
 }
 
-/** The notifier tells of its recipients by this call too, and names the one that it means. */
+/** True for the notifier's reports about a recipient, which also use this call. */
 function isOfNotifier({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {
   return (
     /^notifier\.[a-z-]+$/.test(type) && data["sink"] !== undefined && isReservedEventType(type)

@@ -1,17 +1,19 @@
 /**
- * What `attrd_updater`, `crm_attribute` and `crm_master` of deploy/ocf/tools ask on the socket
- * `attributes.sock`: one line of words, each percent-encoded; the answer likewise.
+ * The protocol of `attributes.sock`, used by `attrd_updater`, `crm_attribute` and `crm_master` in
+ * deploy/ocf/tools. Each request and each answer is one line of percent-encoded words.
  *
- *     node                                  -> ok NODE          (this one)
- *     get LIFETIME NODE NAME                -> ok VALUE, or none
- *     all LIFETIME NODE NAME                -> ok NODE VALUE NODE VALUE ..., of every node that has it
- *     set LIFETIME NODE NAME VALUE DELAY    -> ok
- *     delete LIFETIME NODE NAME DELAY       -> ok
+ * - `node` -> `ok NODE` (the local node)
+ * - `get LIFETIME NODE NAME` -> `ok VALUE`, or `none`
+ * - `all LIFETIME NODE NAME` -> `ok NODE VALUE NODE VALUE ...`, for every node that has it
+ * - `set LIFETIME NODE NAME VALUE DELAY` -> `ok`
+ * - `delete LIFETIME NODE NAME DELAY` -> `ok`
  *
- * LIFETIME is `reboot`, `private` or `forever`, DELAY in milliseconds. An empty NODE is this one.
- * `private` is `reboot` for an attribute that nobody but agents sees. As with Pacemaker it counts
- * when the attribute is made: from then on the name means the same attribute, with it and without.
- * `error CODE TEXT`: an exit code of Pacemaker's tools, and why.
+ * LIFETIME is `reboot`, `private` or `forever`. DELAY is in milliseconds. An empty NODE means the
+ * local node. `private` is like `reboot`, but only agents see the attribute. As in Pacemaker,
+ * `private` matters only when the attribute is created: later calls reach the same attribute with
+ * or without it.
+ *
+ * A failure is answered with `error CODE TEXT`, where CODE is an exit code of Pacemaker's tools.
  */
 import { isMasked } from "@quorate/cib";
 import { privateName } from "@quorate/policy-engine";
@@ -21,7 +23,7 @@ import type { AttributeWriter } from "@quorate/policy-engine";
 
 /** Pacemaker's INFINITY. */
 const SCORE_MAX = 1_000_000;
-/** Longer than anybody waits for other nodes; a DC that changes forgets it. */
+/** The longest dampening delay. A pending delay is lost when the DC changes. */
 const DAMPEN_MS_MAX = 3_600_000;
 const VALUE_MAX = 131_072;
 const EXIT = { usage: 64, unavailable: 69, notFound: 105 } as const;
@@ -29,9 +31,9 @@ const EXIT = { usage: 64, unavailable: 69, notFound: 105 } as const;
 export interface AttributeCallParts {
   readonly node: NodeName;
   readonly nodes: () => ReadonlySet<NodeName>;
-  /** Lost when the node restarts. */
+  /** Transient attributes, which are lost when the node reboots. */
   readonly desk: Pick<AttributeWriter, "get" | "set">;
-  /** In the configuration. */
+  /** Attributes stored in the configuration section of the CIB. */
   readonly permanent: PermanentAttributes;
 }
 
@@ -47,7 +49,7 @@ export async function answerAttributeCall(
   if (!parts.nodes().has(node)) return failure(EXIT.notFound, `no node ${node}`);
   if (name === "") return failure(EXIT.usage, "the attribute has no name");
   if (lifetime !== "reboot" && lifetime !== "private" && lifetime !== "forever") {
-    return failure(EXIT.usage, `${lifetime} is no lifetime: write reboot, private or forever`);
+    return failure(EXIT.usage, `invalid lifetime ${lifetime}: use reboot, private or forever`);
   }
   const attributes = lifetime === "forever" ? parts.permanent : parts.desk;
   const stored = lifetime === "forever" ? name : storedName(name, lifetime === "private", parts);
@@ -62,7 +64,7 @@ export async function answerAttributeCall(
   }
   const isSet = verb === "set" && rest.length === 2;
   if (!isSet && !(verb === "delete" && rest.length === 1)) {
-    return failure(EXIT.usage, `${verb} is not known with ${words.length - 1} words`);
+    return failure(EXIT.usage, `unknown request: ${verb} with ${words.length - 1} arguments`);
   }
   const dampenMs = Number(rest.at(-1));
   if (!Number.isInteger(dampenMs) || dampenMs < 0 || dampenMs > DAMPEN_MS_MAX) {
@@ -70,7 +72,7 @@ export async function answerAttributeCall(
   }
   const value = isSet ? counted(rest[0] ?? "", present) : null;
   if ((value ?? "").length > VALUE_MAX) {
-    return failure(EXIT.usage, `a value has at most ${VALUE_MAX} characters`);
+    return failure(EXIT.usage, `the value exceeds the limit of ${VALUE_MAX} characters`);
   }
   if (isMasked(value ?? "")) return failure(EXIT.usage, "the value is masked: give the real one");
   const why = await attributes.set({ node, name: stored, value, dampenMs });
@@ -89,7 +91,7 @@ function storedName(
   return has(hidden) || (isPrivate && !has(name)) ? hidden : name;
 }
 
-/** `value++`, `value--`, `value+=5` and `value-=5` count from the present value. */
+/** Applies `value++`, `value--`, `value+=5` or `value-=5` to the current value. */
 function counted(text: string, present: string | null): string {
   const match = /^value(?:([+-])=(\d+)|(\+\+|--))$/.exec(text);
   if (match === null) return text;

@@ -1,4 +1,4 @@
-/** Pacemaker's names for agents, as they are called, against the socket of a policy-engine. */
+/** Runs the Pacemaker-compatible attribute tools against a policy-engine's socket. */
 import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -25,11 +25,11 @@ const run = promisify(execFile);
 let directory: string;
 let server: LineServer;
 let desk: AttributeWriter;
-/** Entries that were asked for. */
+/** The commands that were submitted to the log. */
 let asked: Command[];
-/** Set: no majority takes them. */
+/** While true, every submission fails for lack of quorum. */
 let isAlone: boolean;
-/** node2 has booted again. */
+/** Simulates a reboot of node2. */
 let reboot: () => void;
 
 beforeEach(async () => {
@@ -87,7 +87,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-/** What it prints, or `exit CODE: why`. */
+/** Runs a tool. Returns its output, or `exit CODE: STDERR`. */
 async function call(line: string): Promise<string> {
   const [tool = "", ...args] = line.split(" ");
   const env = {
@@ -105,12 +105,12 @@ async function call(line: string): Promise<string> {
 
 test.each([
   {
-    name: "an agent measures",
+    name: "sets and queries a transient attribute",
     calls: ["attrd_updater -n pingd -U 1000 -d 5s", "attrd_updater -Q -n pingd"],
     want: 'name="pingd" host="node1" value="1000"',
   },
   {
-    name: "an agent says who is to be promoted",
+    name: "sets a promotion score",
     calls: [
       "crm_master -l reboot -v 100",
       "crm_attribute -l reboot -N node1 -n master-pgsql -G -q",
@@ -118,7 +118,7 @@ test.each([
     want: "100",
   },
   {
-    name: "of another node",
+    name: "sets an attribute of another node",
     calls: [
       "crm_attribute -l reboot -N node2 -n pgsql-status -v HS:sync",
       "crm_attribute --lifetime=reboot --node node2 --name pgsql-status --query",
@@ -126,7 +126,7 @@ test.each([
     want: "scope=status  name=pgsql-status value=HS:sync",
   },
   {
-    name: "in the configuration",
+    name: "sets a permanent attribute",
     calls: [
       "crm_attribute -l forever -N node2 -n data -v LATEST",
       "crm_attribute -l forever -N node2 -n data -v STREAMING|ASYNC",
@@ -135,7 +135,7 @@ test.each([
     want: "STREAMING|ASYNC",
   },
   {
-    name: "removed from the configuration",
+    name: "deletes a permanent attribute",
     calls: [
       "crm_attribute -l forever -n data -v LATEST",
       "crm_attribute -l forever -n data -D",
@@ -144,7 +144,7 @@ test.each([
     want: "exit 105: crm_attribute: there is no attribute data",
   },
   {
-    name: "counted up",
+    name: "increments and decrements a value",
     calls: [
       "attrd_updater -n tries -U 3",
       "attrd_updater -n tries -U value++",
@@ -155,22 +155,22 @@ test.each([
     want: "8",
   },
   {
-    name: "removed",
+    name: "deletes a transient attribute",
     calls: ["crm_master -v 5", "crm_master -D", "crm_master -G"],
     want: "exit 105: crm_master: there is no attribute master-pgsql",
   },
   {
-    name: "a default for what is not there",
+    name: "returns the default for a missing attribute",
     calls: ["crm_attribute -l reboot -n x -G -q -d 7"],
     want: "7",
   },
   {
-    name: "text stays text",
+    name: "preserves special characters",
     calls: ["attrd_updater -n t -U a%20b&é", "attrd_updater -Qq -n t"],
     want: "a%20b&é",
   },
   {
-    name: "private, and asked for from elsewhere",
+    name: "sets and queries a private attribute of another node",
     calls: [
       "attrd_updater --private --lifetime reboot -N node2 --name lsn --update 1#500",
       "attrd_updater --private --lifetime reboot --name lsn --node node2 --query",
@@ -178,7 +178,7 @@ test.each([
     want: 'name="lsn" host="node2" value="1#500"',
   },
   {
-    name: "what was made private is meant without -p too",
+    name: "deletes a private attribute without -p",
     calls: [
       "attrd_updater -p -n gtid -U 0-1-7",
       "attrd_updater -n gtid -D",
@@ -187,7 +187,7 @@ test.each([
     want: "exit 105: attrd_updater: node1 has no attribute gtid",
   },
   {
-    name: "the last command counts, as fence_compute has it",
+    name: "uses the last command option, as fence_compute expects",
     calls: [
       "attrd_updater -p -n evacuate -Q -N node2 -U yes",
       "attrd_updater -p -n evacuate -U no -N node2 -Q",
@@ -195,7 +195,7 @@ test.each([
     want: 'name="evacuate" host="node2" value="yes"',
   },
   {
-    name: "of all nodes",
+    name: "queries all nodes",
     calls: [
       "attrd_updater -n db:port -U 1",
       "attrd_updater -n db:port -U 2 -N node2",
@@ -212,14 +212,14 @@ test.each([
     ],
     want: "5",
   },
-  { name: "the name of this node", calls: ["crm_node -n"], want: "node1" },
+  { name: "prints the local node name", calls: ["crm_node -n"], want: "node1" },
   {
-    name: "no such node",
+    name: "rejects an unknown node",
     calls: ["attrd_updater -n x -U 1 -N node9"],
     want: "exit 105: attrd_updater: no node node9",
   },
   {
-    name: "a time that is none",
+    name: "rejects an invalid delay",
     calls: ["attrd_updater -n x -U 1 -d soon"],
     want: "exit 64: attrd_updater: soon is not a valid time",
   },
@@ -229,13 +229,13 @@ test.each([
   expect(last).toBe(want);
 });
 
-test("what is the case already makes no entry", async () => {
+test("setting an unchanged value writes no log entry", async () => {
   for (const line of ["crm_master -v 100", "crm_master -v 100", "crm_master -v 100"])
     await call(line);
   expect(asked).toHaveLength(1);
 });
 
-test("an agent is not kept waiting without a majority; the last value is told when there is one", async () => {
+test("does not block an agent without quorum, and submits the last value when quorum returns", async () => {
   isAlone = true;
   expect([await call("crm_master -v 1"), await call("crm_master -v 2")]).toEqual(["", ""]);
   expect(await call("crm_master -G -q"), "it holds here").toBe("2");
@@ -243,7 +243,7 @@ test("an agent is not kept waiting without a majority; the last value is told wh
   await expect.poll(() => asked).toMatchObject([{ name: "master-pgsql", value: "2" }]);
 });
 
-test("a score of before a reboot does not reach the node that came back", async () => {
+test("drops a pending score for a node that has rebooted since", async () => {
   isAlone = true;
   for (const node of ["node2", "node1"]) await call(`crm_master -N ${node} -v 1000`);
   reboot();
@@ -252,7 +252,7 @@ test("a score of before a reboot does not reach the node that came back", async 
   expect(await call("crm_master -N node2 -G -q -d none")).toBe("none");
 });
 
-test("without a cluster it says so", async () => {
+test("reports that the cluster is not running", async () => {
   await server.close();
   expect(await call("crm_master -v 1")).toMatch(
     /^exit 102: crm_master: the cluster is not running here/,

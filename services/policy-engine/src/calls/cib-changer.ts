@@ -1,4 +1,4 @@
-/** Changes of the CIB that clients ask for: judged by who asks, prepared, and handed to the log. */
+/** Authorizes and validates a client's CIB change, then submits it to the log. */
 import { type Caller, admitChange, isRestricted, mayHaveMask } from "@quorate/access";
 import type { CibOperation } from "@quorate/cib";
 import { type Engine, admitCibOperation, asReadNow } from "@quorate/policy-engine";
@@ -8,7 +8,7 @@ import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import type { Requests } from "./requests.ts";
 
-/** The status may change again while a change is on its way into the log. */
+/** A replace is retried if the status section changes before it is committed. */
 const TRIES_MAX = 4;
 
 export interface CibChangerParts {

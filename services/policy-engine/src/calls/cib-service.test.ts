@@ -1,4 +1,4 @@
-/** What a client's change of the CIB must pass before it becomes an entry. */
+/** Tests the validation of a client's CIB change before it becomes a log entry. */
 import { type CibOperation, parseCib } from "@quorate/cib";
 import type { Engine, RequestCommand } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
@@ -16,7 +16,7 @@ function primitive(id: string, length: number): string {
   return `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${set}</primitive>`;
 }
 
-/** The code of the refusal, or what was handed to the log. */
+/** Returns the error text, or the number of commands submitted to the log. */
 async function outcomeOf(
   resources: string,
   operation: CibOperation,
@@ -59,19 +59,19 @@ const create = (xml: string): CibOperation => ({
 
 test.each([
   {
-    name: "what an agent can be given is taken",
+    name: "accepts a value that fits in an agent's environment",
     before: "",
     change: create(primitive("a", 100_000)),
     want: /^taken: 1$/,
   },
   {
-    name: "what it cannot is refused",
+    name: "rejects a longer value",
     before: "",
     change: create(primitive("a", 140_000)),
     want: /the value of text has 140000 bytes/,
   },
   {
-    name: "what version 0.1.0 took stands in no other change's way",
+    name: "an oversized value from version 0.1.0 does not block other changes",
     before: primitive("old", 140_000),
     change: create(primitive("a", 10)),
     want: /^taken: 1$/,
@@ -90,7 +90,7 @@ test.each([
   expect(await outcomeOf("", create(device), level)).toMatch(want);
 });
 
-test("a document is taken though the status changes twice, before it comes and on its way", async () => {
+test("accepts a replace although the status changes before and during the request", async () => {
   const documentOf = (updates: number): string =>
     `<cib admin_epoch="0" epoch="1" num_updates="${updates}"><configuration><crm_config/><nodes/>
      <resources/><constraints/></configuration><status/></cib>`;

@@ -1,7 +1,4 @@
-/**
- * CibService: reads from this node's replica, writes through the log, checks without touching
- * anything.
- */
+/** CibService: reads the CIB from the local replica, writes through the log, and validates XML. */
 import { type Caller, isRestricted, readableCib } from "@quorate/access";
 import { child, parseCib, serializeXml } from "@quorate/cib";
 import { type Engine, withoutPrivateAttributes } from "@quorate/policy-engine";
@@ -22,7 +19,7 @@ import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
 
 export interface CibServiceOptions extends CibChangerParts {
   readonly engine: Engine;
-  /** Who makes a call. If absent, whoever can call may read and change everything. */
+  /** Identifies the caller. If absent, every caller may read and change everything. */
   readonly callerOf?: (call: object) => Caller;
   readonly log: Logger;
 }
@@ -52,7 +49,7 @@ export function createCibService(options: CibServiceOptions): CibServiceServer {
     const cib = withoutPrivateAttributes(replica.cib);
     const { root, isPartial } = readableCib(cib, caller, privateParameters);
     if (root === null)
-      throw new QuorateError("QUORATE_FORBIDDEN", "there is nothing in the CIB that you may read");
+      throw new QuorateError("QUORATE_FORBIDDEN", "your role may not read any part of the CIB");
     const configuration = child(root, "configuration");
     const found =
       section === "all"

@@ -1,7 +1,4 @@
-/**
- * The calls of PolicyService about the decisions that are kept here. Documents are passed on as
- * they lie on disk, compressed.
- */
+/** The PolicyService calls for the decision history. Documents are returned compressed. */
 import type { Engine } from "@quorate/policy-engine";
 import { type NodeName, QuorateError } from "@quorate/core";
 import { type Logger, rpcHandler } from "@quorate/runtime";
@@ -36,7 +33,10 @@ export function decisionCalls({
       const document = await decisions.read(id);
       const decision = decisions.list().find((one) => one.id === id);
       if (decision === undefined)
-        throw new QuorateError("QUORATE_NOT_FOUND", `no decision ${id} is kept here any more`);
+        throw new QuorateError(
+          "QUORATE_NOT_FOUND",
+          `decision ${id} is no longer stored on this node`,
+        );
       return { decision: decisionRecordToProto(decision), document };
     }, log),
   };

@@ -1,4 +1,4 @@
-/** DocumentService: texts that the cluster keeps beside the CIB. */
+/** DocumentService: reads and writes the replicated documents that are stored beside the CIB. */
 import type { Engine } from "@quorate/policy-engine";
 import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";
 import {

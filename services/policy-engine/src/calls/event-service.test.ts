@@ -11,7 +11,7 @@ import { type EventServiceOptions, createEventService } from "./event-service.ts
 
 const PAST = 2_000;
 
-/** `onRead`: its message was read, to be sent. */
+/** `onRead` is called when the event's message is read for sending. */
 function eventOf(index: number, onRead: () => void = () => {}): ClusterEvent {
   const about = { severity: "info", atMs: 1_000, node: null, resource: null, data: {} } as const;
   return {
@@ -26,7 +26,7 @@ function eventOf(index: number, onRead: () => void = () => {}): ClusterEvent {
   };
 }
 
-test("a long past is told in order and without a gap, and leaves the processor to others", async () => {
+test("streams a long backlog in order and without gaps, and yields to the event loop", async () => {
   let turns = 0;
   const turnsAtRead: number[] = [];
   const past = Array.from({ length: PAST }, (_, at) =>
@@ -49,7 +49,7 @@ test("a long past is told in order and without a gap, and leaves the processor t
   const told: number[] = [];
   const foundings = new Set<string | undefined>();
   const stream = client.follow({ fromIndex: 0, fromOrdinal: 0, live: true });
-  stream.on("error", () => {}); // it is cancelled below
+  stream.on("error", () => {}); // the stream is cancelled below
   stream.once("metadata", others);
   stream.on("data", ({ event }: FollowResponseProto) => {
     told.push(event?.index ?? 0);
@@ -63,7 +63,7 @@ test("a long past is told in order and without a gap, and leaves the processor t
   expect([...foundings]).toEqual(["mjf3k2a9"]);
   expect(new Set(turnsAtRead).size).toBeGreaterThan(3);
 
-  // The first one is not kept any more: who had it may have missed more
+  // Once the first event is dropped, a reader that resumes after it may have missed others
   past.shift();
   const gaps: number[] = [];
   const later = client.follow({ fromIndex: 1, fromOrdinal: 0, live: false });
@@ -79,7 +79,7 @@ test("a long past is told in order and without a gap, and leaves the processor t
   await rm(directory, { recursive: true });
 });
 
-test("a reader that stops reading costs no more than it has room for", async () => {
+test("stops sending to a reader that does not read", async () => {
   let read = 0;
   const past = Array.from({ length: 20_000 }, (_, at) => eventOf(at + 1, () => (read += 1)));
   const replica = { outbox: past, founding: null } as unknown as Replica;
@@ -93,7 +93,7 @@ test("a reader that stops reading costs no more than it has room for", async () 
   const client = createRpcClient(EventServiceClient, address);
 
   const stream = client.follow({ fromIndex: 0, fromOrdinal: 0, live: true });
-  stream.on("error", () => {}); // it is cancelled below
+  stream.on("error", () => {}); // the stream is cancelled below
   await new Promise<void>((resolve) => stream.once("data", () => resolve(void stream.pause())));
   let before = -1;
   await expect.poll(() => [read === before, (before = read)][0], { interval: 200 }).toBe(true);

@@ -1,4 +1,4 @@
-/** EventService: the outbox for notifiers and followers, and how far each recipient is. */
+/** EventService: streams events from the outbox, and stores each recipient's cursor. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Engine, Outbox } from "@quorate/policy-engine";
 import { hasGapAfter } from "@quorate/replica";
@@ -21,15 +21,9 @@ export interface EventServiceOptions {
   readonly log: Logger;
 }
 
-/**
- * Events of the past handed out at once; a reader that is further behind asks again from where it
- * is.
- */
+/** The most events queued for one reader. A slower reader must reconnect from its position. */
 const BACKLOG_MAX = 50_000;
-/**
- * Events of the past handed out in one turn of the event loop: who leads must be heard by the
- * others meanwhile.
- */
+/** Stored events sent per event loop turn, so that a leader can still send Raft heartbeats. */
 const AT_ONCE = 250;
 
 export function createEventService({
@@ -63,8 +57,7 @@ export function createEventService({
           if (isOver) return;
           past = outbox.after(last);
         }
-        // Both in one turn of the event loop: nothing is committed between the past and the live
-        // part.
+        // Send the rest and subscribe in the same turn, so that no event is missed in between
         send(past);
         if (!live) stream.end();
         else stream.onClose(outbox.follow(send));

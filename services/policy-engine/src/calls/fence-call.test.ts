@@ -1,4 +1,4 @@
-/** The call against a replica that applies what it asks for, as the log would. */
+/** Tests the fence call against a replica that applies each request directly. */
 import { parseCib } from "@quorate/cib";
 import { type Command, type Replica, applyCommand, createReplica } from "@quorate/replica";
 import { Outbox, type PolicyLoop } from "@quorate/policy-engine";
@@ -17,10 +17,10 @@ class Bench {
   readonly replica: Replica;
   readonly outbox: Outbox;
   readonly requests: Requests;
-  /** What else is in the log, just before the request and just after it. */
+  /** Hooks that apply other log entries just before and just after the request. */
   before = (): void => {};
   after = (): void => {};
-  /** What the majority has, and this node not yet; false: there is no majority. */
+  /** Applies the entries that this node has missed. Returns false if there is no quorum. */
   missing = (): boolean => true;
   #index = 0;
 
@@ -78,7 +78,7 @@ class Bench {
     };
   }
 
-  /** `b` is there in a new life. */
+  /** Lets node `b` rejoin with a new boot id. */
   rejoin(bootId: string): void {
     const members = [
       { node: "a", bootId: "a1" },
@@ -87,7 +87,7 @@ class Bench {
     this.apply({ kind: "view", atMs: 3, dc: "a", members, gone: [] });
   }
 
-  /** The DC has it done. */
+  /** Records a successful fencing of `b`, as the DC would. */
   done(fenceId: string, action: "off" | "reboot", bootId = "b1"): void {
     this.begin(fenceId, action, bootId);
     this.end(fenceId);
@@ -110,7 +110,7 @@ class Bench {
   }
 }
 
-test("off and who asks stand in the replicated state until the node is fenced", async () => {
+test("keeps the action and the requester in the replicated state until the node is fenced", async () => {
   const bench = new Bench();
   const asked = bench.fence("b", "off");
   await expect
@@ -125,7 +125,7 @@ test("off and who asks stand in the replicated state until the node is fenced", 
   expect(bench.replica.nodes.get("b")?.order).toBeUndefined();
 });
 
-test("an earlier fencing, and an event that only says so, are no answer", async () => {
+test("ignores an earlier fencing, and an event that merely claims success", async () => {
   const bench = new Bench();
   bench.done("old", "reboot");
   bench.rejoin("b2");
@@ -144,10 +144,10 @@ test("an earlier fencing, and an event that only says so, are no answer", async 
   await new Promise((resolve) => setTimeout(resolve, 50));
   expect(answered).toBe(false);
   bench.done("new", "reboot", "b2");
-  expect((await asked).action, "what was done, not what was asked for").toBe("reboot");
+  expect((await asked).action, "the action performed, not the one requested").toBe("reboot");
 });
 
-test("a success that a replica reads from its log on the way to the request is no answer", async () => {
+test("ignores an old success that the replica applies while catching up", async () => {
   const bench = new Bench();
   bench.before = () => {
     bench.done("old", "reboot");
@@ -162,7 +162,7 @@ test("a success that a replica reads from its log on the way to the request is n
   expect((await asked).action).toBe("off");
 });
 
-test("the late end of a fencing of the life before is no answer", async () => {
+test("ignores the late result of a fencing of the previous boot", async () => {
   const bench = new Bench();
   bench.begin("old", "reboot");
   bench.rejoin("b2");
@@ -174,13 +174,13 @@ test("the late end of a fencing of the life before is no answer", async () => {
   expect((await asked).action).toBe("off");
 });
 
-test("a fencing that is over before anybody looks is the answer", async () => {
+test("returns a fencing that ends before the call starts waiting", async () => {
   const bench = new Bench();
   bench.after = () => bench.done("quick", "off");
   expect(await bench.fence("b", "off")).toMatchObject({ outcome: "succeeded", action: "off" });
 });
 
-test("a node that was fenced while this was on its way is not waited for", async () => {
+test("does not wait if the node was fenced while the request was in flight", async () => {
   const bench = new Bench();
   bench.before = () => bench.done("other", "reboot");
   await expect(bench.fence("b", "off")).rejects.toMatchObject({
@@ -198,7 +198,7 @@ test.each([
     want: /no fence device can switch b/,
   },
   { name: "no device for this node", given: {}, node: "c", want: /no fence device can switch c/ },
-])("refused at once, and nothing is asked for: $name", async ({ given, node, want }) => {
+])("refuses without writing to the log: $name", async ({ given, node, want }) => {
   const bench = new Bench(given);
   await expect(bench.fence(node, "off")).rejects.toMatchObject({
     code: "QUORATE_UNSAFE",
@@ -207,7 +207,7 @@ test.each([
   expect(bench.replica.nodes.get(node)?.order).toBeUndefined();
 });
 
-test("a node that was fenced and is not back is not fenced again", async () => {
+test("does not fence a node again before it has rejoined", async () => {
   const bench = new Bench();
   bench.done("f1", "off");
   await expect(bench.fence("b", "reboot")).rejects.toMatchObject({
@@ -215,11 +215,11 @@ test("a node that was fenced and is not back is not fenced again", async () => {
   });
 });
 
-test("who is content with the last fencing gets it, until the node joins again", async () => {
+test("unlessFenced accepts the last fencing until the node rejoins", async () => {
   const bench = new Bench();
   bench.done("f1", "reboot");
   await expect(bench.fence("b", "off")).rejects.toThrow("was already fenced and has not rejoined");
-  const detail = "b was fenced before, and has not joined again";
+  const detail = "b is already fenced and has not rejoined";
   expect(await bench.fence("b", "off", true)).toEqual({
     outcome: "succeeded",
     action: null,
@@ -239,13 +239,13 @@ test("who is content with the last fencing gets it, until the node joins again",
   expect(await asked).toMatchObject({ outcome: "succeeded", action: "off" });
 });
 
-test("a node that is cut off takes no old fencing for the last one", async () => {
+test("unlessFenced does not trust an old fencing without quorum", async () => {
   const bench = new Bench();
   bench.done("f1", "reboot");
   bench.missing = () => false;
   const refused = { code: "QUORATE_NO_QUORUM" };
   await expect(bench.fence("b", "off", true)).rejects.toMatchObject(refused);
-  // The connection is back: it hears that b had joined again
+  // Quorum is back, and this node learns that b has rejoined
   bench.missing = () => {
     bench.rejoin("b2");
     return true;
@@ -256,7 +256,7 @@ test("a node that is cut off takes no old fencing for the last one", async () =>
   expect(await asked).toMatchObject({ outcome: "succeeded", action: "off" });
 });
 
-test("who is content with the last fencing gets one that was on its way", async () => {
+test("unlessFenced accepts a fencing that ends while the request is in flight", async () => {
   const bench = new Bench();
   bench.before = () => bench.done("other", "reboot");
   expect(await bench.fence("b", "off", true)).toMatchObject({ outcome: "succeeded" });

@@ -1,4 +1,4 @@
-/** `quorate fence NODE`: asks for it through the log, and waits for what the ledger says of it. */
+/** `quorate fence NODE`: submits the request to the log, and waits for the result in the ledger. */
 import {
   type Engine,
   type Outbox,
@@ -26,9 +26,9 @@ export interface FenceCallParts {
   readonly log: Logger;
 }
 
-/** Longest wait for the outcome, where the devices do not need more. */
+/** How long to wait for the outcome, unless the fence devices have longer timeouts. */
 const WAIT_MS = 120_000;
-/** Until the fencing begins, and its outcome is in the log. */
+/** Extra time for the fencing to start and for its outcome to be committed. */
 const SLACK_MS = 10_000;
 
 export function fenceCall(
@@ -40,28 +40,29 @@ export function fenceCall(
       throw new QuorateError("QUORATE_NOT_FOUND", `no node ${node}`);
     const action = fenceActionFromProto(asked);
     if (action !== "off" && action !== "reboot")
-      throw new QuorateError("QUORATE_UNSAFE", "only off and reboot can be asked for");
+      throw new QuorateError("QUORATE_UNSAFE", "the fence action must be off or reboot");
     const isDone = (): boolean =>
       unlessFenced === true && engine.replica.nodes.get(node)?.condition === "fenced";
-    // It may have joined again, and a node that is cut off would never hear of that
+    // Catch up first, because a partitioned replica would not know that the node has rejoined
     if (isDone()) await requests.ask((requestId) => ({ kind: "read", requestId }));
     if (isDone()) return fencedBefore(node);
     const why = whyNotFenced(engine.replica, node);
-    if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `nothing was switched: ${why}`);
+    if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `fencing was not started: ${why}`);
     const order: FenceOrder = { action, by };
     const { index } = await requests.submit((requestId) =>
       fenceRequest(order, { atMs: clock.wallMs(), requestId, node }),
     );
-    log.warn({ node, action, by }, "fencing asked for");
+    log.warn({ node, action, by }, "fencing requested");
     const ended = endedAfter(parts, node, index);
     const known = ended();
-    if (known === undefined && isDone()) return fencedBefore(node); // while this was on its way
+    // The node was fenced while this request was in flight
+    if (known === undefined && isDone()) return fencedBefore(node);
     return answerOf(known ?? (await nextFencing(parts, node, ended)));
   };
 }
 
 function fencedBefore(node: NodeName): FenceNodeResponseProto {
-  const detail = `${node} was fenced before, and has not joined again`;
+  const detail = `${node} is already fenced and has not rejoined`;
   return { outcome: fenceOutcomeToProto("succeeded"), detail, action: undefined };
 }
 
@@ -80,8 +81,9 @@ function answerOf(record: FenceRecord): FenceNodeResponseProto {
 }
 
 /**
- * Looks for the first fencing of `node` that ended after entry `index`, by the ledger: an event can
- * be raised by anybody, and a replica that still reads its log comes past old successes.
+ * Returns a function that finds the first fencing of `node` that ended after log entry `index`. It
+ * reads the ledger, because events can be raised by anyone, and a replica that is catching up
+ * replays old success events.
  */
 function endedAfter(
   { engine }: Pick<FenceCallParts, "engine">,
@@ -89,7 +91,7 @@ function endedAfter(
   index: LogIndex,
 ): () => FenceRecord | undefined {
   const known = engine.replica.nodes.get(node);
-  // The order goes with the life that it is for: without it that one is over already
+  // A fence order applies to one boot. If the order is gone, that boot has already ended.
   const life = known?.order === undefined ? null : known.bootId;
   return () =>
     engine.replica.fences.find(
@@ -106,8 +108,8 @@ async function nextFencing(
   node: NodeName,
   ended: () => FenceRecord | undefined,
 ): Promise<FenceRecord> {
-  const why = whyNotFenced(engine.replica, node); // it was on its way off when this was asked
-  if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `nothing was switched: ${why}`);
+  const why = whyNotFenced(engine.replica, node); // it may have gone down in the meantime
+  if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `fencing was not started: ${why}`);
   const [budget] = fencingBudgets(engine.replica.cib, [node]).nodes ?? [];
   const waitMs = Math.max(WAIT_MS, (budget?.maxMs ?? 0) + SLACK_MS);
   const { promise, resolve, reject } = deferred<FenceRecord>();
@@ -117,7 +119,7 @@ async function nextFencing(
   });
   const late = new QuorateError(
     "QUORATE_TIMEOUT",
-    `no outcome of the fencing of ${node} within ${waitMs} ms; it goes on`,
+    `the fencing of ${node} is still in progress after ${waitMs} ms. See \`quorate fence history\``,
   );
   const timer = setTimeout(() => reject(late), waitMs);
   try {

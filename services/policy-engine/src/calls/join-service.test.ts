@@ -1,4 +1,4 @@
-/** What a machine with a token is told, on a control port that anybody may call. */
+/** Tests the join calls, which an unauthenticated machine makes with only a token. */
 import { DEFAULT_PORTS, QuorateError, networkText } from "@quorate/core";
 import { makeToken, silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
@@ -25,7 +25,7 @@ function tokenOf(key: string, hours = 1, purpose: "join" | "login" = "join"): st
   return makeToken({ ring: { key, former: null }, purpose, expiresAt });
 }
 
-/** `busy`: how often somebody else is faster. */
+/** `busy` is the number of writes that fail because of a concurrent change. */
 function serve({
   busy = 0,
   text = networkText(NETWORK) as string | null,
@@ -77,7 +77,7 @@ function serve({
   return { call, written };
 }
 
-test("with a token a machine gets its place, then the key, then is made a member", async () => {
+test("a machine with a token gets its network entry, the cluster key and membership", async () => {
   const { call, written } = serve({ busy: 2 });
   const token = tokenOf(KEY);
   expect(await call("describe", { token })).toMatchObject({ cluster: "web", wallMs: NOW_MS });
@@ -97,7 +97,7 @@ test.each([
   { token: tokenOf(KEY, 1, "login"), want: /is for `quorate login`/ },
   { token: tokenOf(KEY).slice(0, -1), want: /mistyped or incomplete/ },
   { token: "", want: /mistyped or incomplete/ },
-])("nothing is told or changed without one that counts: $want", async ({ token, want }) => {
+])("refuses every call without a valid token: $want", async ({ token, want }) => {
   const { call, written } = serve();
   await expect(call("describe", { token })).rejects.toThrow(want);
   await expect(call("inspect", { token, facts: "{}" })).rejects.toThrow(want);
@@ -114,14 +114,14 @@ test("a node without quorum may have missed a revocation, and accepts no token",
   expect(written).toEqual([]);
 });
 
-test("the node that is asked is there: nobody takes its name", async () => {
+test("refuses the name of the node that answers the call", async () => {
   const { call, written } = serve();
   const machine = { ...PLACE, node: "node1", replaces: true, token: tokenOf(KEY) };
   await expect(call("enter", machine)).rejects.toThrow(/needs a name of its own/);
   expect(written).toEqual([]);
 });
 
-test("who is heard keeps the name, and who is only waited for does not", async () => {
+test("a machine may replace an unreachable node, but not a reachable one", async () => {
   const network = {
     ...NETWORK,
     nodes: [...NETWORK.nodes, { name: "node2", address: "10.0.0.9", witness: false }],

@@ -1,4 +1,4 @@
-/** JoinService: takes new machines in. Whoever calls has a token, and nothing else yet. */
+/** JoinService: adds new machines to the cluster. Callers authenticate with a join token. */
 import { type Engine, type JoinRequest, nodesOff, planJoin } from "@quorate/policy-engine";
 import {
   type ClusterNetwork,
@@ -91,7 +91,7 @@ export function createJoinService(parts: JoinParts): {
     const facts = readFacts(request.facts);
     if (facts === null) {
       const message =
-        "what this machine tells of itself cannot be read: install the version that the nodes have";
+        "cannot read this machine's preflight data: install the same version as the cluster nodes";
       throw new QuorateError("QUORATE_USAGE", message);
     }
     const clocks = { aheadMs, uncertaintyMs };
@@ -104,18 +104,18 @@ export function createJoinService(parts: JoinParts): {
     const { token, links, ...asked } = request;
     const { node, address } = asked;
     const entrant = { ...asked, links: Object.fromEntries(links) };
-    // Planned first, so that a refused machine does not use up a single-use token
+    // Validate first, so that a refused machine does not use up a single-use token
     networkWith(entrant, network().network);
     await tokens.use(token, node);
     const text = await place(entrant);
-    log.info({ node, address }, "a machine joins: it has the cluster key now");
+    log.info({ node, address }, "sent the cluster key to a joining machine");
     return { clusterKey: commonKeyOf(ring.ring), network: text };
   }
 
   /** @throws QuorateError QUORATE_EXISTS if the name or address is taken. */
   function networkWith(entrant: JoinRequest, present: ClusterNetwork): ClusterNetwork {
     const peers = engine.report?.peers ?? [];
-    // A node that has stopped in good order is waited for, and counts as alive, for some seconds
+    // Check the links, because a cleanly stopped node still counts as alive for a few seconds
     const audible = peers.filter(({ links }) => links.some(({ up }) => up));
     const heard = [config.node, ...audible.map((peer) => peer.node)];
     const off = nodesOff(engine.replica);
@@ -124,7 +124,7 @@ export function createJoinService(parts: JoinParts): {
     return plan.value;
   }
 
-  /** Gives the text of the network with the machine in it. Two machines may join at once. */
+  /** Adds the machine to the network document and returns its text. Retries on a conflict. */
   function place(entrant: JoinRequest): Promise<string> {
     return retryStale(async () => {
       const { version, network: present } = network();

@@ -14,13 +14,13 @@ import type { Requests } from "./requests.ts";
 
 export interface JoinTokenGuard {
   /**
-   * `admitting`: the node that asks for membership, if that is the call.
+   * `admitting` is the node that requests membership, for the admit call only.
    * @throws QuorateError QUORATE_USAGE if the token is refused; QUORATE_NO_QUORUM.
    */
   check(token: string, admitting?: NodeName): Promise<void>;
   /**
-   * Must succeed before the cluster key is handed out. It is a conditional write, so of several
-   * machines with one single-use token only one succeeds, whichever nodes they ask.
+   * Records a use of the token. Must succeed before the cluster key is handed out. The write is
+   * conditional, so only one machine can use a single-use token, whichever node it contacts.
    */
   use(token: string, node: NodeName): Promise<void>;
 }

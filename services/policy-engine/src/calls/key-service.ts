@@ -1,4 +1,4 @@
-/** KeyService: `quorate keys rotate`. Offered on its unix socket only. */
+/** KeyService: `quorate keys rotate`. Served on the local unix socket only. */
 import { type Logger, rpcHandler } from "@quorate/runtime";
 import {
   type KeyServiceServer,
@@ -16,7 +16,7 @@ export function createKeyService(parts: {
   const { keys, log } = parts;
 
   async function rotate({ begin, by }: RotateKeysRequestProto): Promise<RotateKeysResponseProto> {
-    if (begin) log.info({ by }, "new keys are asked for");
+    if (begin) log.info({ by }, "key rotation requested");
     return { keys: [keyProgressToProto(await keys.rotate(begin))] };
   }
 

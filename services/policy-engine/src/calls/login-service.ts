@@ -1,6 +1,6 @@
 /**
- * LoginService: makes callers known. On the socket for all users by a folder that they make, on the
- * control port by a token that names a user of the cluster.
+ * LoginService: authenticates callers. On control.sock, a local user proves their identity by
+ * creating a directory. On the control port, a remote user presents a login token.
  */
 import { USERS_DOCUMENT, type UserList, parseUsers, usersText, withUserKey } from "@quorate/access";
 import type { Engine } from "@quorate/policy-engine";
@@ -40,7 +40,7 @@ export interface LoginParts {
   readonly log: Logger;
 }
 
-/** What the way has by which callers come. */
+/** The means of authentication that a listener supports. */
 export interface LoginWay {
   readonly proofs?: OwnerProof;
   readonly certificateOf?: (call: object) => PeerCertificate | null;
@@ -54,13 +54,14 @@ export function createLoginService(parts: LoginParts, way: LoginWay): RpcService
   const { proofs, certificateOf } = way;
 
   function askOwner(): AskOwnerResponseProto {
-    if (proofs === undefined) throw notHere("ask for a folder on the node's control.sock");
+    if (proofs === undefined)
+      throw notHere("local authentication works only on the node's control.sock");
     return proofs.ask();
   }
 
   async function proveOwner({ proof }: ProveOwnerRequestProto): Promise<ProveOwnerResponseProto> {
     if (proofs === undefined)
-      throw notHere("a folder proves something on the node's control.sock only");
+      throw notHere("local authentication works only on the node's control.sock");
     const { name } = await proofs.prove(proof);
     return { user: name };
   }
@@ -79,7 +80,7 @@ export function createLoginService(parts: LoginParts, way: LoginWay): RpcService
     if (validSeconds < 1 || validSeconds > VALID_SECONDS_MAX) {
       throw new QuorateError(
         "QUORATE_USAGE",
-        `a token is valid for ${VALID_SECONDS_MAX} seconds at most`,
+        `a token must be valid for 1 to ${VALID_SECONDS_MAX} seconds`,
       );
     }
     const expiresAt = new Date(clock.wallMs() + validSeconds * 1_000);
@@ -104,14 +105,17 @@ export function createLoginService(parts: LoginParts, way: LoginWay): RpcService
     await retryStale(async () => {
       const present = users();
       if (present.users[user]?.id !== id) {
-        throw new QuorateError("QUORATE_FORBIDDEN", `${user} was removed since the token was made`);
+        throw new QuorateError(
+          "QUORATE_FORBIDDEN",
+          `${user} was removed since the token was issued`,
+        );
       }
       const text = usersText(withUserKey(present.users, user, key));
       const change = { name: USERS_DOCUMENT, expected: present.version, text, by: user };
       const atMs = clock.wallMs();
       await requests.submit((requestId) => ({ kind: "document", atMs, requestId, ...change }));
     });
-    log.info({ user, from: key.from }, "a user has logged in");
+    log.info({ user, from: key.from }, "user logged in");
     return { user, cluster, addresses: [...addresses()] };
   }
 

@@ -1,4 +1,4 @@
-/** `quorate notify` against a policy-engine; what a notifier would do is done by the tests. */
+/** Tests the `quorate notify` calls against a policy-engine. The tests play the notifier. */
 import type { ClusterEvent, QuorateClient } from "@quorate/client";
 import { eventId } from "@quorate/core";
 import { RECIPIENTS_DOCUMENT, type Route, recipientsText } from "@quorate/notifier";
@@ -44,7 +44,7 @@ function tell(type: string, data: Readonly<Record<string, string>>): Promise<voi
   return client.raiseAlarm({ type, severity: "error", message: type, data });
 }
 
-test("an event that was given up is shown with its id, goes again, and is forgotten", async () => {
+test("lists a dead letter with its id, redelivers it and removes it", async () => {
   await client.raiseAlarm({ type: "test.note", severity: "info", message: "hello", data: {} });
   const note = await newest("test.note");
   const data = { sink: "ops", recipient: "ops/ada@example.org", event: eventId(note) };
@@ -53,23 +53,25 @@ test("an event that was given up is shown with its id, goes again, and is forgot
   expect(letter).toMatchObject({ recipient: "ops/ada@example.org", reason: "554 no", event: note });
   await expect(
     client.takeDeadLetters({ ids: [letter!.id, 7_000], forget: true, by }),
-  ).rejects.toThrow(/there is no dead letter 7000, or not any more\. Nothing was done/);
+  ).rejects.toThrow(
+    /there is no dead letter 7000\. Nothing was changed\. See `quorate notify deadletters`/,
+  );
   await client.takeDeadLetters({ ids: [letter!.id], forget: false, by });
   expect(await client.listDeadLetters()).toEqual([]);
   expect((await newest("notifier.redelivery")).original).toEqual(note);
 });
 
-test("what was for somebody who is gone can only be forgotten", async () => {
+test("a dead letter for a removed recipient can only be dropped", async () => {
   const data = { sink: "gone", recipient: "gone", type: "test.note", reason: "554 no" };
   await tell("notifier.dead-letter", { ...data, event: eventId(await newest("test.note")) });
   const ids = (await client.listDeadLetters()).map(({ id }) => id);
   const retry = client.takeDeadLetters({ ids, forget: false, by });
-  await expect(retry).rejects.toThrow(/^.*gone: no recipient any more/);
+  await expect(retry).rejects.toThrow(/^.*gone: no such recipient any more/);
   await client.takeDeadLetters({ ids, forget: true, by });
   expect(await client.listDeadLetters()).toEqual([]);
 });
 
-test("recipients are listed with what they get, their trouble and what waits", async () => {
+test("lists recipients with their filters, delivery state and backlog", async () => {
   await tell("notifier.delivery-failing", { sink: "tickets", recipient: "tickets", reason: "503" });
   const [ada, , tickets] = await client.listRecipients();
   const gets = { match: ["node.*"], severityMin: "warning", nodes: [], resources: [] };
@@ -79,10 +81,10 @@ test("recipients are listed with what they get, their trouble and what waits", a
   expect((await client.listRecipients())[2]).toMatchObject({ state: "ok", sinceMs: null });
 });
 
-test("silences are for known names, are replaced, and end", async () => {
+test("silences need a known recipient, and can be replaced and ended", async () => {
   const silence = { forMs: 3_600_000, reason: "new switch", by };
   await expect(client.silenceRecipients({ ...silence, recipients: ["op"] })).rejects.toThrow(
-    /there is no recipient op\. There are: ops\/ada@example\.org, /,
+    /there is no recipient op\. Known recipients: ops\/ada@example\.org, /,
   );
   await client.silenceRecipients({ ...silence, recipients: ["ops"] });
   const untilMs = await client.silenceRecipients({ ...silence, recipients: ["ops"], reason: "x" });
@@ -94,7 +96,7 @@ test("silences are for known names, are replaced, and end", async () => {
   expect((await client.listRecipients()).flatMap((one) => one.silences)).toEqual([]);
 });
 
-test("a test is answered with what the notifier says of it", async () => {
+test("a recipient test returns the result that the notifier reports", async () => {
   const asked = client.testRecipient({ recipient: "tickets", by });
   const stream = client.followEvents({
     live: true,

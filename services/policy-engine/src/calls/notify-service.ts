@@ -1,7 +1,4 @@
-/**
- * NotifyService: who is notified of events, what they did not take, and when they want to be left
- * alone.
- */
+/** NotifyService: lists and tests recipients, and manages their dead letters and silences. */
 import { randomUUID } from "node:crypto";
 import { type DeadLetter, type Replica, documentsRefusal } from "@quorate/replica";
 import type { Engine, Outbox } from "@quorate/policy-engine";
@@ -84,7 +81,9 @@ export function createNotifyService(parts: NotifyServiceParts): {
     const known = new Set(engine.replica.deadLetters.map(({ id }) => id));
     const unknown = ids.filter((id) => !known.has(id));
     if (unknown.length > 0) {
-      const message = `there is no dead letter ${unknown.join(", ")}, or not any more. Nothing was done`;
+      const message =
+        `there is no dead letter ${unknown.join(", ")}. Nothing was changed. ` +
+        "See `quorate notify deadletters`";
       throw new QuorateError("QUORATE_NOT_FOUND", message);
     }
     if (ids.length === 0) return {};
@@ -95,14 +94,16 @@ export function createNotifyService(parts: NotifyServiceParts): {
     return {};
   }
 
-  /** Nobody else gets an event that is delivered again. */
+  /** Throws if a recipient no longer exists, as redelivery goes only to the original one. */
   function demandTakers(letters: readonly DeadLetter[]): void {
     const all = recipients();
     const isGone = ({ recipient }: DeadLetter): boolean =>
       !all.some(({ route }) => isNamed(route, recipient));
     const gone = new Set(letters.filter(isGone).map(({ recipient }) => recipient));
     if (gone.size === 0) return;
-    const message = `${[...gone].join(", ")}: no recipient any more. Nothing was done; --drop forgets its events`;
+    const message =
+      `${[...gone].join(", ")}: no such recipient any more. Nothing was changed; ` +
+      "use --drop to discard its events";
     throw new QuorateError("QUORATE_NOT_FOUND", message);
   }
 
@@ -116,7 +117,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
   ): Promise<SilenceRecipientsResponseProto> {
     const { forMs, reason, by } = request;
     if (forMs < 1 || forMs > SILENCE_MS_MAX) {
-      throw new QuorateError("QUORATE_USAGE", "a silence lasts for 30 days at most");
+      throw new QuorateError("QUORATE_USAGE", "a silence must last between 1 ms and 30 days");
     }
     demandLevel();
     demandKnown(recipients(), request.recipients);
@@ -124,7 +125,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
     const untilMs = fromMs + forMs;
     const about = partsOf(eventFilterFromProto(request.events));
     const told = { fromMs, untilMs, ...about, reason: reason.slice(0, REASON_LENGTH_MAX), by };
-    // One for each, so that each can be ended
+    // One silence per recipient, so that each can be ended separately
     const added = request.recipients.map((name) => ({
       id: randomUUID(),
       recipients: [name],
@@ -162,7 +163,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
       const expected = engine.replica.documents.get(SILENCES_DOCUMENT)?.version ?? 0;
       const changed = change(parseSilences(textOf(SILENCES_DOCUMENT)));
       if (changed.length > SILENCES_MAX) {
-        const message = `the cluster keeps ${SILENCES_MAX} silences at most: end some first`;
+        const message = `the limit of ${SILENCES_MAX} silences is reached: end some first`;
         throw new QuorateError("QUORATE_USAGE", message);
       }
       const document = { name: SILENCES_DOCUMENT, expected, text: silencesText(changed), by };
@@ -187,7 +188,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
   return { definition: NotifyServiceService, implementation };
 }
 
-/** How it goes with each recipient. */
+/** Returns the delivery status of each recipient. */
 export function recipientReports(replica: Replica, nowMs: number): readonly RecipientReport[] {
   const { cursors, outbox, deadLetters, documents } = replica;
   return reportRecipients({
@@ -200,12 +201,12 @@ export function recipientReports(replica: Replica, nowMs: number): readonly Reci
   });
 }
 
-/** @throws QuorateError QUORATE_NOT_FOUND for a name that no recipient and no sink has. */
+/** @throws QuorateError QUORATE_NOT_FOUND if a name matches neither a recipient nor a sink. */
 function demandKnown(recipients: readonly ListedRecipient[], names: readonly string[]): void {
   const unknown = names.filter((name) => !recipients.some(({ route }) => isNamed(route, name)));
   if (unknown.length === 0) return;
   const known = recipients.map(({ route }) => route.name).join(", ") || "none yet";
-  const message = `there is no recipient ${unknown.join(", ")}. There are: ${known}`;
+  const message = `there is no recipient ${unknown.join(", ")}. Known recipients: ${known}`;
   throw new QuorateError("QUORATE_NOT_FOUND", message);
 }
 
@@ -241,7 +242,7 @@ function filterOf({
   return { match, severityMin, nodes, resources };
 }
 
-/** Only what leaves something out. */
+/** Returns only the non-empty lists of the filter. */
 function partsOf({
   match: types,
   nodes,

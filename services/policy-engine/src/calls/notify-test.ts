@@ -1,7 +1,4 @@
-/**
- * `quorate notify test`: an event for one recipient, and what the notifier that delivers says of
- * it.
- */
+/** `quorate notify test`: raises an event for one recipient, and waits for the delivery result. */
 import type { Engine, Outbox } from "@quorate/policy-engine";
 import { ownAlarm } from "@quorate/replica";
 import type { ClusterEvent, NodeName } from "@quorate/core";
@@ -19,13 +16,13 @@ export interface NotifyTestParts {
 
 const WAIT_MS = 60_000;
 
-/** The cluster keeps documents, and the recipient is known. */
+/** The caller must have checked the feature level, and that the recipient exists. */
 export function notifyTest(
   parts: NotifyTestParts,
 ): (request: TestRecipientRequestProto) => Promise<TestRecipientResponseProto> {
   const { config, engine, requests, clock } = parts;
   return async ({ recipient, by }) => {
-    const message = `This is a test of the alerts for ${recipient}, which ${by} asked for`;
+    const message = `This is a test of the alerts for ${recipient}, requested by ${by}`;
     const about = { severity: "info", node: config.node, resource: null, message } as const;
     const test = { ...about, ...ownAlarm("notifier.test", { recipient, by }) };
     const atMs = clock.wallMs();
@@ -39,7 +36,7 @@ export function notifyTest(
   };
 }
 
-/** Null: nobody has said anything. */
+/** Waits for the notifier's result for the given event. Returns null on timeout. */
 async function outcomeOf(
   { engine, outbox }: NotifyTestParts,
   place: string,
@@ -70,7 +67,7 @@ function answerOf(
 ): TestRecipientResponseProto {
   if (ended === null) {
     const where = replica.view.dc === null ? "" : ` on ${replica.view.dc}`;
-    const reason = `the notifier${where} has said nothing of it for ${WAIT_MS / 1_000} s`;
+    const reason = `the notifier${where} reported no result within ${WAIT_MS / 1_000} s`;
     return { delivered: false, elapsedMs: undefined, reason };
   }
   const { outcome, elapsedMs, reason = "" } = ended.data;

@@ -1,4 +1,4 @@
-/** Everyday changes by gRPC: what they do to the CIB, and who may ask for them. */
+/** Tests the effect of OperateService calls on the CIB, and which roles may make them. */
 import type { Caller } from "@quorate/access";
 import { type Cib, applyOperation, movesInForce, parseCib, serializeXml } from "@quorate/cib";
 import type { Engine, RequestCommand } from "@quorate/policy-engine";
@@ -51,7 +51,7 @@ function submit(make: (id: string) => RequestCommand): Promise<never> {
 
 type Name = "clearMoves" | "enableResource" | "moveResource" | "standbyNode";
 
-/** The answer, or the code and text of the refusal. */
+/** Returns the response, or the error text. */
 function ask(name: Name, request: object): Promise<unknown> {
   const { implementation } = createOperateService({
     engine: { replica } as object as Engine,
@@ -74,7 +74,7 @@ function ask(name: Name, request: object): Promise<unknown> {
 const moves = (): readonly string[] =>
   movesInForce(replica.cib.root).map(({ id, endMs }) => `${id} ${((endMs ?? 0) - NOW) / HOUR}`);
 
-test("a resource goes to a node for an hour, and away from it again", async () => {
+test("moves a resource to a node for an hour, and away from it again", async () => {
   expect(await ask("moveResource", { resource: "web", node: "n2" })).toMatchObject({
     endMs: NOW + HOUR,
   });
@@ -85,7 +85,7 @@ test("a resource goes to a node for an hour, and away from it again", async () =
   expect(moves()).toStrictEqual([]);
 });
 
-test("a resource is disabled, and a node put in standby, where the command would do it", async () => {
+test("disables a resource and puts a node in standby with the same CIB changes as the CLI", async () => {
   await ask("enableResource", { resource: "web", enabled: false });
   await ask("standbyNode", { node: "n2", standby: true });
   const text = serializeXml(replica.cib.root);
@@ -100,11 +100,11 @@ test.each([
   { name: "clearMoves", request: { resource: "x" }, says: "no resource x" },
   { name: "enableResource", request: { resource: "x" }, says: "no resource x" },
   { name: "standbyNode", request: { node: "n9" }, says: "no node n9" },
-] as const)("$name of what is not there: $says", async ({ name, request, says }) => {
+] as const)("$name rejects an unknown name: $says", async ({ name, request, says }) => {
   expect(await ask(name, request)).toContain(says);
 });
 
-test("roles count as for a change of the CIB: an operator may, an observer may not", async () => {
+test("an operator may make these calls, but an observer may not", async () => {
   const before = replica.cib;
   caller = { kind: "user", user: { name: "observer1", groups: [] } };
   for (const name of ["moveResource", "enableResource"] as const) {

@@ -1,6 +1,4 @@
-/**
- * OperateService: everyday work on resources and nodes, with the changes that the command makes.
- */
+/** OperateService: routine resource and node operations, with the same CIB changes as the CLI. */
 import { type Caller, refusalOf } from "@quorate/access";
 import {
   type CibOperation,
@@ -30,14 +28,14 @@ import { type CibChangerParts, createCibChanger } from "./cib-changer.ts";
 
 export interface OperateServiceParts extends CibChangerParts {
   readonly engine: Pick<Engine, "replica">;
-  /** Who makes a call. If absent, whoever can call may change everything. */
+  /** Identifies the caller. If absent, every caller may change everything. */
   readonly callerOf?: (call: object) => Caller;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
 const HOUR_MS = 3_600_000;
-/** Later years have five digits, which no date in a CIB has. */
+/** Dates in a CIB have four-digit years. */
 const END_MS_MAX = Date.UTC(9999, 0);
 const LOCAL: Caller = { kind: "local" };
 const SET_ATTRIBUTE = "/quorate.policy.v1.PolicyService/SetAttribute";
@@ -52,7 +50,7 @@ export function createOperateService(parts: OperateServiceParts): {
   const { replica } = engine;
   const changeCib = createCibChanger(parts);
 
-  /** What the document has now decides about the change: it must have what others were told. */
+  /** Waits until the replica has all acknowledged writes, as each change is derived from it. */
   async function latest(): Promise<typeof replica.cib> {
     await requests.ask((requestId) => ({ kind: "read", requestId }));
     return replica.cib;
@@ -78,12 +76,15 @@ export function createOperateService(parts: OperateServiceParts): {
     const place = node ?? now;
     if (place === undefined || (!node && others.length > 0)) {
       const where = now === undefined ? "nowhere" : `on ${subject.nodes.join(", ")}`;
-      throw new QuorateError("QUORATE_USAGE", `${resource} runs ${where}: name a node for it`);
+      throw new QuorateError("QUORATE_USAGE", `${resource} runs ${where}: specify the target node`);
     }
     if (!replica.nodes.has(place)) throw noNode(place);
     const endMs = lifetimeMs === 0 ? null : nowMs + (lifetimeMs ?? HOUR_MS);
     if (endMs !== null && endMs >= END_MS_MAX) {
-      throw new QuorateError("QUORATE_USAGE", "the lifetime is too long: 0 means until ClearMoves");
+      throw new QuorateError(
+        "QUORATE_USAGE",
+        "the lifetime is too long; use 0 to keep the move until ClearMoves is called",
+      );
     }
     const kind = node ? "prefer" : "ban";
     const wish: MoveSpec = { resource, node: place, kind, role: subject.role, endMs };
@@ -118,7 +119,7 @@ export function createOperateService(parts: OperateServiceParts): {
     const [name, caller] = ["standby", callerOf(call)];
     const operation = nodeOperation(cib.root, { node, name, value: standby ? "on" : "off" });
     if (operation === null) throw noNode(node);
-    // One until the next restart would win over the permanent one, so it goes
+    // A transient standby attribute would override the permanent one, so it is removed
     const isHidden = hasTransientAttribute(cib.root, node, name);
     const subject = { node, name };
     const refused = isHidden ? refusalOf({ path: SET_ATTRIBUTE, subject }, caller, cib) : null;

@@ -1,7 +1,4 @@
-/**
- * Node attributes of the configuration. Whoever sets one waits until it is committed, as for any
- * change of the CIB.
- */
+/** Permanent node attributes, stored in the CIB configuration. Writes wait for the commit. */
 import {
   attribute,
   makeElement,
@@ -17,11 +14,11 @@ import type { AttributeSetting } from "@quorate/policy-engine";
 
 export interface PermanentAttributes {
   get(node: NodeName, name: string): string | null;
-  /** Says why it was not changed; null: it was. */
+  /** Returns the reason for a failure, or null on success. */
   set(change: AttributeSetting): Promise<string | null>;
 }
 
-/** Stands in the event of the change. */
+/** The author shown in the change event. */
 const BY = "an agent";
 
 export function createPermanentAttributes(options: {

@@ -1,7 +1,4 @@
-/**
- * PolicyService: what people ask and order. Writes go through the log; reads are answered from this
- * node's replica.
- */
+/** PolicyService: status queries and admin commands. Reads use the local replica. */
 import { randomUUID } from "node:crypto";
 import { type Caller, hiddenFrom, isRestricted } from "@quorate/access";
 import { isMasked } from "@quorate/cib";
@@ -40,7 +37,7 @@ export interface PolicyServiceOptions {
   readonly decisions: DecisionStore;
   readonly status: StatusReader;
   readonly askGateway: RehearseCallParts["askGateway"];
-  /** Who makes a call. If absent, every caller is an administrator. */
+  /** Identifies the caller. If absent, every caller is an administrator. */
   readonly callerOf?: (call: object) => Caller;
   readonly clock: Clock;
   readonly log: Logger;

@@ -1,4 +1,7 @@
-/** RecoveryService: makes a new cluster of this node's store. Offered on its unix socket only. */
+/**
+ * RecoveryService: creates a new cluster from this node's store. Served on the local unix socket
+ * only.
+ */
 import { randomUUID } from "node:crypto";
 import type { Engine } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
@@ -25,11 +28,12 @@ export function createRecoveryService(parts: RecoveryParts): {
   readonly implementation: RecoveryServiceServer;
 } {
   const { engine, requests, bus, clock, log } = parts;
-  /** The engine does not know the bus: without it nobody's policy-engine could be heard. */
+  /** Without the bus, the engine would wrongly see all other policy-engines as unreachable. */
   const deaf = (): string | null =>
     bus.connected()
       ? null
-      : "no nats-server answers here, so nobody can be heard: start that of this node first";
+      : "cannot check for other nodes, because no nats-server answers. " +
+        "Run `systemctl start quorate-nats-server` first";
 
   function plan(): PlanRecoveryResponseProto {
     const { cutOff, refused, ...known } = engine.recoveryPlan(clock.nowMs());
@@ -39,7 +43,7 @@ export function createRecoveryService(parts: RecoveryParts): {
   async function recover({ cluster, by }: RecoverRequestProto): Promise<RecoverResponseProto> {
     const why = deaf();
     if (why !== null) throw new QuorateError("QUORATE_UNSAFE", why);
-    log.warn({ by }, "a new cluster is asked for, of the store of this node");
+    log.warn({ by }, "recovery requested: creating a new cluster from this node's store");
     const clusterUuid = randomUUID();
     await requests.ask((requestId) => ({ kind: "recover", requestId, cluster, clusterUuid, by }));
     return {};

@@ -1,4 +1,4 @@
-/** What `quorate fence rehearse` finds is what the status says afterwards. */
+/** Tests that the results of `quorate fence rehearse` are recorded for the status. */
 import { parseCib } from "@quorate/cib";
 import { type Command, applyCommand, createReplica } from "@quorate/replica";
 import { lastDeviceCheck } from "@quorate/policy-engine";
@@ -57,7 +57,7 @@ function cluster(devices: readonly string[]) {
   return { call, state, events, recorded };
 }
 
-test("a failed rehearsal replaces the last proof, and one that works restores it", async () => {
+test("a failed fence test replaces the last device check, and a successful one restores it", async () => {
   const { call, state, events, recorded } = cluster(["pdu"]);
   state.broken = ["pdu"];
   await call({});
@@ -78,7 +78,7 @@ test("the failure of one device says nothing about a node that has another", asy
   expect(recorded()).toEqual(["proven at 9000", "proven at 9000"]);
 });
 
-test("a node that no device can switch any more loses its proof", async () => {
+test("clears the device check of a node that no device covers any more", async () => {
   const { call, recorded } = cluster([]);
   await call({});
   expect(recorded()).toEqual(["unknown", "unknown"]);

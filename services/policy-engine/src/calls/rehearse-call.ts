@@ -1,4 +1,4 @@
-/** `quorate fence rehearse`: asks the gateways of other nodes for the power of each node. */
+/** `quorate fence rehearse`: reads each node's power status through another node's gateway. */
 import {
   type Engine,
   type DeviceCheckResult,
@@ -34,7 +34,7 @@ export interface RecordingParts extends RehearseCallParts {
 
 const AT_ONCE = 4;
 
-/** Asks one device for the power of one node, through the gateway that would fence it. */
+/** Reads one node's power status from one device, through the gateway that would fence it. */
 async function prove(
   { engine, askGateway, newId }: RehearseCallParts,
   step: FenceTestStep,
@@ -74,7 +74,7 @@ async function record(
   }
 }
 
-/** `device`: id of one; null: all. Sorted by node and device. */
+/** Checks one device, or all if `device` is null. Results are sorted by node and device. */
 export async function proveAll(
   parts: RehearseCallParts,
   device: string | null,

@@ -1,7 +1,4 @@
-/**
- * Turns a change asked for by a client into an entry, and the entry's outcome into the client's
- * answer.
- */
+/** Submits client requests to the log, and turns each outcome into a result or an error. */
 import { randomUUID } from "node:crypto";
 import type { CommandOutcome } from "@quorate/replica";
 import type { EngineInput, PolicyLoop, RequestCommand } from "@quorate/policy-engine";
@@ -12,11 +9,11 @@ type Question = EngineInput & { readonly requestId: string };
 
 export interface Requests {
   /**
-   * Resolves when the change is committed and applied here. @throws QuorateError of the refusal, or
-   * QUORATE_NO_QUORUM.
+   * Resolves when the change is committed and applied on this node.
+   * @throws QuorateError if the change is rejected, or QUORATE_NO_QUORUM.
    */
   submit(make: (requestId: string) => RequestCommand): Promise<CommandOutcome>;
-  /** The same for an input that the engine answers by itself. */
+  /** Like `submit`, for an input that the engine answers directly, such as a read. */
   ask(make: (requestId: string) => Question): Promise<CommandOutcome>;
 }
 

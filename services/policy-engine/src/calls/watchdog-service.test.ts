@@ -1,4 +1,4 @@
-/** What the process that keeps the watchdog is told, and what becomes of its word. */
+/** Tests the answer to the watchdog daemon, and that its reset timeout is recorded. */
 import { emptyCib } from "@quorate/cib";
 import type { Engine, EngineInput } from "@quorate/policy-engine";
 import { applyCommand, createReplica } from "@quorate/replica";
@@ -18,7 +18,7 @@ const ASKED: MayLiveRequestProto = {
   resetsWithinMs: 20_000,
 };
 
-test("an answer is of the state after a confirmed read, and the notice goes into the log", async () => {
+test("answers after a quorum read, and writes the watchdog's timeout to the log", async () => {
   const replica = createReplica(["a"], emptyCib());
   const posted: EngineInput[] = [];
   const { implementation } = createWatchdogService({

@@ -1,4 +1,7 @@
-/** WatchdogService: whether this life of the node may go on. Offered on its unix socket only. */
+/**
+ * WatchdogService: answers whether the watchdog daemon may keep this boot of the node alive. Served
+ * on the local unix socket only.
+ */
 import { randomUUID } from "node:crypto";
 import { WatchdogQueries, type WatchdogQueryLoop } from "@quorate/policy-engine";
 import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";

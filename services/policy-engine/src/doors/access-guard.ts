@@ -1,4 +1,4 @@
-/** Asks @quorate/access about every call that comes by another way than the node's main socket. */
+/** Authorizes, using @quorate/access, each call to control.sock or the control port. */
 import { type CallSubject, type Caller, refusalOf } from "@quorate/access";
 import type { Engine } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";
@@ -6,10 +6,11 @@ import type { GuardedCall, Logger } from "@quorate/runtime";
 
 export interface AccessGuard {
   /**
-   * `from`: where the caller is, for the log and the events. @throws QuorateError QUORATE_FORBIDDEN
+   * `from` is the caller's host, for the log and for events.
+   * @throws QuorateError QUORATE_FORBIDDEN
    */
   check(call: GuardedCall, caller: Caller, from: string): void;
-  /** Who makes a call that was checked. `call`: what its handler is given. */
+  /** Returns the caller of a checked call, given the object that its handler received. */
   readonly callerOf: CallerOf;
 }
 
@@ -30,13 +31,13 @@ export function createAccessGuard(options: {
         engine.replica.cib,
       );
       if (refused !== null) {
-        // Anybody could fill the log otherwise
+        // Use debug level for unauthenticated clients, which could otherwise flood the log
         const level = caller.kind === "stranger" ? "debug" : "warn";
-        log[level]({ path, from, who: nameOf(caller) }, "a call was refused");
+        log[level]({ path, from, who: nameOf(caller) }, "call refused");
         throw new QuorateError("QUORATE_FORBIDDEN", refused);
       }
       callers.set(call.key, caller);
-      // Whoever is known is not believed when he says that he is somebody else
+      // Overwrite the author, so that an authenticated user cannot claim to be someone else
       if (
         caller.kind === "user" &&
         typeof request === "object" &&

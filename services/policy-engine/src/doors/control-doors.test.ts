@@ -1,4 +1,4 @@
-/** A real policy-engine of one node, and callers at its doors. */
+/** Tests the control socket and the control port of a real single-node policy-engine. */
 import { chownSync, mkdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";
@@ -45,7 +45,7 @@ afterAll(async () => {
 
 const control = (): string => `unix:${join(node.folder, "control.sock")}`;
 
-/** What the client of that user does, with a folder that is given to him. */
+/** Authenticates as `uid` by creating the challenge directory and changing its owner. */
 async function connectAs(uid: number): Promise<QuorateClient> {
   const login = kept(createRpcClient(LoginServiceClient, control()));
   const { folder: asked, proof } = await unaryCall(login, "askOwner", {}, 60_000);
@@ -78,7 +78,7 @@ const stop = {
   xml: `<primitive id="web"><meta_attributes id="m"><nvpair id="m-t" name="target-role" value="Stopped"/></meta_attributes></primitive>`,
 } as const;
 
-test("everybody may open the socket, and nobody is known by that", async () => {
+test("anyone may open the socket, but unauthenticated calls are refused", async () => {
   expect(statSync(join(node.folder, "control.sock")).mode & 0o777).toBe(0o666);
   const stranger = kept(connectClient({ address: control() }));
   for (const call of [stranger.status(), stranger.cibQuery(), stranger.cibApply(stop, "root")]) {
@@ -86,34 +86,31 @@ test("everybody may open the socket, and nobody is known by that", async () => {
   }
 });
 
-test("the client of this user proves who he is, and may open the main socket anyway", async () => {
+test("the service's own user connects with full rights", async () => {
   const own = kept(await connectAsOwnUser(`unix:${join(node.folder, "policy-engine.sock")}`));
   expect((await own.cibQuery()).xml).toContain("geheim");
 });
 
-test.skipIf(process.getuid?.() !== 0)(
-  "users of the machine have the rights of their roles",
-  async () => {
-    const [operator, observer, other] = await Promise.all([65_534, 1, 2].map(connectAs));
-    expect((await observer!.status()).node).toBe("n1");
-    const { xml } = await observer!.cibQuery();
-    expect([xml.includes(`id="web"`), xml.includes("geheim")]).toEqual([true, false]);
-    await expect(observer!.cibApply(stop, "root")).rejects.toMatchObject({
-      code: "QUORATE_FORBIDDEN",
-      message: expect.stringContaining("daemon may not change"),
-    });
-    await expect(other!.status()).rejects.toThrow(/has no role in this cluster/);
-    await expect(operator!.fenceNode({ node: "n1", action: "off", by: "" })).rejects.toThrow(
-      "only administrators may do this, and nobody is not one",
-    );
-    await operator!.cibApply(stop, "somebody else");
-    expect((await root.cibQuery("resources")).xml).toContain(`value="Stopped"`);
-    expect(await byOfLastChange(root)).toBe("nobody@n1");
-  },
-);
+test.skipIf(process.getuid?.() !== 0)("local users have the rights of their roles", async () => {
+  const [operator, observer, other] = await Promise.all([65_534, 1, 2].map(connectAs));
+  expect((await observer!.status()).node).toBe("n1");
+  const { xml } = await observer!.cibQuery();
+  expect([xml.includes(`id="web"`), xml.includes("geheim")]).toEqual([true, false]);
+  await expect(observer!.cibApply(stop, "root")).rejects.toMatchObject({
+    code: "QUORATE_FORBIDDEN",
+    message: expect.stringContaining("daemon may not change"),
+  });
+  await expect(other!.status()).rejects.toThrow(/has no role in this cluster/);
+  await expect(operator!.fenceNode({ node: "n1", action: "off", by: "" })).rejects.toThrow(
+    "only administrators may do this, and nobody is not one",
+  );
+  await operator!.cibApply(stop, "somebody else");
+  expect((await root.cibQuery("resources")).xml).toContain(`value="Stopped"`);
+  expect(await byOfLastChange(root)).toBe("nobody@n1");
+});
 
 test.skipIf(process.getuid?.() !== 0)(
-  "a whole document with masked passwords comes back without harm",
+  "replacing the CIB with a masked copy keeps the real passwords",
   async () => {
     const operator = await connectAs(65_534);
     const { xml } = await operator.cibQuery();
@@ -126,7 +123,7 @@ test.skipIf(process.getuid?.() !== 0)(
   },
 );
 
-test.skipIf(process.getuid?.() !== 0)("a stream ends when its user loses the right", async () => {
+test.skipIf(process.getuid?.() !== 0)("closes a stream when its user loses access", async () => {
   const observer = await connectAs(1);
   const errors: string[] = [];
   let seen = 0;
@@ -178,7 +175,7 @@ function connectWith({ ca, certificate, key }: Login): QuorateClient {
   return kept(connectClient({ address: node.controlPort, tls }));
 }
 
-test("a user from elsewhere logs in with a token, and is out the moment he is removed", async () => {
+test("a remote user logs in with a token, and loses access as soon as they are removed", async () => {
   await addUser("alice", "operator");
   const { token, addresses } = await root.invite({ user: "alice", validSeconds: 60 });
   expect(addresses).toEqual([node.controlPort]);
@@ -206,7 +203,7 @@ test("a user from elsewhere logs in with a token, and is out the moment he is re
   await expect(again).rejects.toThrow(/alice was removed since/);
 });
 
-test("a token of another cluster, or one that was changed, lets nobody in", async () => {
+test("rejects an altered token, and an invitation for an unknown user", async () => {
   await addUser("bob", "observer");
   const { token } = await root.invite({ user: "bob", validSeconds: 60 });
   const tls = await prepareLogin(token);
@@ -219,7 +216,7 @@ test("a token of another cluster, or one that was changed, lets nobody in", asyn
   );
 });
 
-/** Addresses in the certificate that the port shows. */
+/** Returns the addresses in the control port's certificate. */
 function shownAddresses(): Promise<string> {
   const port = Number(node.controlPort.split(":")[1]);
   return new Promise((resolve, reject) => {
@@ -232,7 +229,7 @@ function shownAddresses(): Promise<string> {
   });
 }
 
-test("a renewed certificate is taken without a restart", async () => {
+test("loads a renewed certificate without a restart", async () => {
   expect(await shownAddresses()).not.toContain("192.0.2.7");
   const paths = { data: join(node.folder, "data"), keyFile: join(node.folder, "key") };
   const ring = await readKeyRing(paths);

@@ -1,7 +1,6 @@
 /**
- * The ways into a policy-engine for all but the administrators of its node: a socket for the other
- * users of the machine, and in secure clusters a port for nodes and users from elsewhere. Each call
- * is checked by access-guard.ts.
+ * The listeners for callers other than the node's administrators: a socket for other local users
+ * and, in secure clusters, a TLS port for nodes and remote users. access-guard.ts checks each call.
  */
 import { join } from "node:path";
 import { type Caller, USERS_DOCUMENT, parseUsers, userOfKey } from "@quorate/access";
@@ -29,7 +28,7 @@ import { type LoginParts, createLoginService } from "../calls/login-service.ts";
 import { createOwnerProof } from "./owner-proof.ts";
 
 export interface ControlDoors {
-  /** The control port that is open; null: none is. */
+  /** The control port, or null if it is not open. */
   readonly port: number | null;
   close(deadlineMs: number): Promise<void>;
 }
@@ -37,21 +36,21 @@ export interface ControlDoors {
 export interface ControlDoorsOptions {
   readonly config: Pick<QuorateConfig, "node" | "paths">;
   readonly engine: Pick<Engine, "replica" | "electorate">;
-  /** `HOST:PORT`; null: no port. */
+  /** `HOST:PORT` of the control port, or null for none. */
   readonly control: string | null;
-  /** For those who have the right. Made for each way again, as it must know who calls. */
+  /** Creates the services for authorized callers. Called once per listener. */
   readonly services: (callerOf: CallerOf) => readonly RpcService[];
-  /** For everybody who reaches the port; they check a token. */
+  /** Services open to unauthenticated clients of the port. They check a token themselves. */
   readonly strangers: readonly RpcService[];
   readonly login: LoginParts;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
-/** Everybody may write here, and nobody can touch what others made. */
+/** A world-writable directory with the sticky bit, so users cannot touch each other's entries. */
 const PROOF_PLACE = "/tmp";
 const EVERYBODY = 0o666;
-/** How soon a right ends that was taken away. */
+/** How often open connections are checked for revoked rights. */
 const RECHECK_MS = 250;
 
 export async function openControlDoors(options: ControlDoorsOptions): Promise<ControlDoors> {
@@ -91,7 +90,7 @@ export async function openControlDoors(options: ControlDoorsOptions): Promise<Co
     });
   }
 
-  /** What rights depend on; the status changes all the time, and is no part of that. */
+  /** The state that rights depend on. Excludes the status section, which changes constantly. */
   const source = (): readonly unknown[] => {
     const { cib, documents } = engine.replica;
     const members = membersOf(engine).join(" ");
@@ -105,7 +104,9 @@ export async function openControlDoors(options: ControlDoorsOptions): Promise<Co
     for (const door of [local, port]) {
       door
         ?.recheck()
-        .catch((error: unknown) => log.error({ error }, "rights cannot be checked again"));
+        .catch((error: unknown) =>
+          log.error({ error }, "cannot recheck the rights of open connections"),
+        );
     }
   });
 
@@ -120,7 +121,9 @@ export async function openControlDoors(options: ControlDoorsOptions): Promise<Co
   };
 }
 
-/** Control ports of all nodes, this one's first; none: the cluster has no such ports. */
+/**
+ * Returns the control addresses of all nodes, the local one first. Empty without a control port.
+ */
 export function controlAddresses({
   config,
   engine,

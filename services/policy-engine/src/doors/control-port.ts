@@ -1,14 +1,13 @@
 /**
- * The control port as long as the policy-engine runs: opened as soon as there are certificates, and
- * with the new ones when they were renewed. A port that cannot be opened is no reason to do without
- * this node.
+ * Keeps the control port open: opens it once certificates exist, and reloads them after renewal. If
+ * the port cannot be opened, the policy-engine keeps running and retries.
  */
 import { stat } from "node:fs/promises";
 import { reasonOf } from "@quorate/core";
 import { type Logger, type TlsFiles, type TlsRpcServer, every } from "@quorate/runtime";
 
 export interface ControlPort {
-  /** The real one; null: it is not open. */
+  /** The bound port, or null if it is not open. */
   readonly port: number | null;
   recheck(): Promise<void>;
   close(deadlineMs: number): Promise<void>;
@@ -24,7 +23,7 @@ export async function keepControlPort(options: {
 }): Promise<ControlPort> {
   const { files, open, log } = options;
   let server: TlsRpcServer | null = null;
-  /** Of the files that are in use. */
+  /** The modification times and inodes of the loaded TLS files. */
   let age = "";
   let trouble = "";
   let looking: Promise<void> | null = null;
@@ -39,7 +38,7 @@ export async function keepControlPort(options: {
     } catch (error) {
       const why = reasonOf(error);
       if (why !== trouble)
-        log.error({ why }, "the control port cannot be opened or renewed; retrying");
+        log.error({ why }, "cannot open the control port or reload its certificates; retrying");
       trouble = why;
     }
   }

@@ -1,6 +1,5 @@
 /**
- * Without a right nobody commands anything: every call of the contracts, to the control port of a
- * cluster that the test starts, by each kind of caller.
+ * Tests authorization: each kind of caller sends every gRPC call to a test cluster's control port.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -72,7 +71,7 @@ function clientWith(own: Certificate | null): Client {
   return new Client(node.controlPort, credentials.createSsl(ca, key, certificate, check), options);
 }
 
-/** With an empty request: whoever may call gets an answer or an error about that. */
+/** Sends an empty request. An authorized caller gets a response or a validation error. */
 function outcomeOf(path: string, client: Client): Promise<string> {
   const asIs = (bytes: Buffer): Buffer => bytes;
   return new Promise<string>((resolve) => {
@@ -97,15 +96,15 @@ function outcomeOf(path: string, client: Client): Promise<string> {
 function judge(path: string, error: ServiceError | null): string {
   const [code] = error?.metadata.get("quorate-code") ?? [];
   if (code === "QUORATE_FORBIDDEN") return "refused";
-  // UNIMPLEMENTED: the port does not even have it
+  // Code 12 is UNIMPLEMENTED: the port does not serve this call
   if (code === undefined) {
     return error?.code === 12 ? "refused" : `status ${error?.code}: ${error?.details}`;
   }
-  // What strangers may ask needs a token, and there is none in the request
+  // Calls that are open to anyone need a token, which the empty request lacks
   return rightOf(path) === "anyone" ? "refused" : "allowed";
 }
 
-test("who may call what", async () => {
+test("each call is allowed only for the expected callers", async () => {
   const rows: string[] = [];
   const clients = [...callers].map(([name, own]) => [name, clientWith(own)] as const);
   for (const path of listedCalls()) {

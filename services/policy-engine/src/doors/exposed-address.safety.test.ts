@@ -1,4 +1,4 @@
-/** The whole service, with a control interface that others could reach. */
+/** Starts the whole service with a non-loopback control address and no TLS. */
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -25,7 +25,7 @@ beforeEach(async () => {
   [port = 0] = await freePorts(1);
   writeFileSync(join(folder, "key"), randomBytes(32).toString("hex"), { mode: 0o600 });
   const paths = `{ data: ${folder}, run: ${folder}, keyFile: ${folder}/key }`;
-  // This machine only, by an address that does not look like it
+  // A loopback address in a form that the service does not recognize as loopback
   const rpc = `{ listen: "[::ffff:127.0.0.1]:${port}" }`;
   const text = `{ cluster: t, node: n1, nodes: [{ name: n1, address: 127.0.0.1 }], paths: ${paths}, rpc: ${rpc}, nats: { servers: ["nats://127.0.0.1:1"] } }`;
   const config = parseConfig({ file: "test.yaml", text, env: {} });
@@ -38,7 +38,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("without tls it is not opened; the service runs on, and its status says so", async () => {
+test("does not open the address without TLS, keeps running and warns in the status", async () => {
   const client = createRpcClient(PolicyServiceClient, `unix:${join(folder, "policy-engine.sock")}`);
   const { status } = await unaryCall(client, "status", {}, 60_000);
   client.close();

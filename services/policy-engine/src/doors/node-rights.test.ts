@@ -27,7 +27,7 @@ beforeAll(async () => {
 }, 90_000);
 afterAll(() => node.stop());
 
-/** The TLS files that a node of this name makes from the cluster key. */
+/** Generates the TLS files that a node of this name would derive from the cluster key. */
 async function filesOf(name: string): Promise<{ data: string; ca: Buffer; own: Buffer }> {
   const keyFile = join(node.folder, "key");
   const ring = await readKeyRing({ data: join(node.folder, "data"), keyFile });

@@ -27,7 +27,7 @@ const make = (folder: string, mode = 0o700): void => {
   chmodSync(folder, mode);
 };
 
-test("whoever makes the folder is the user that he is", async () => {
+test("authenticates the caller as the owner of the directory", async () => {
   const { folder, proof } = proofs.ask();
   make(folder);
   expect(proofs.userOf(proof)).toBeNull();
@@ -36,7 +36,7 @@ test("whoever makes the folder is the user that he is", async () => {
   expect(readdirSync(place)).toEqual([]);
 });
 
-test.skipIf(process.getuid?.() !== 0)("another user is known with his groups", async () => {
+test.skipIf(process.getuid?.() !== 0)("resolves another user's name and groups", async () => {
   const { folder, proof } = proofs.ask();
   make(folder);
   chownSync(folder, 65_534, 65_534);
@@ -44,21 +44,21 @@ test.skipIf(process.getuid?.() !== 0)("another user is known with his groups", a
 });
 
 test.each([
-  { name: "none", harm: () => undefined, why: /was not made/ },
+  { name: "missing", harm: () => undefined, why: /was not created/ },
   {
-    name: "one that others can open",
+    name: "open to other users",
     harm: (folder: string) => make(folder, 0o755),
-    why: /no new folder/,
+    why: /not a new directory/,
   },
   {
-    name: "a link",
+    name: "a symbolic link",
     harm: (folder: string) => {
       make(join(place, "other"));
       symlinkSync(join(place, "other"), folder);
     },
-    why: /no new folder/,
+    why: /not a new directory/,
   },
-])("a folder that is $name proves nothing", async ({ harm, why }) => {
+])("rejects an invalid directory: $name", async ({ harm, why }) => {
   const { folder, proof } = proofs.ask();
   harm(folder);
   await expect(proofs.prove(proof)).rejects.toMatchObject({
@@ -68,27 +68,27 @@ test.each([
   expect(proofs.userOf(proof)).toBeNull();
 });
 
-test("one that was there before and got the name proves nothing", async () => {
+test("rejects an older directory that was renamed", async () => {
   make(join(place, "old"));
   await new Promise((resolve) => setTimeout(resolve, 200));
   const { folder, proof } = proofs.ask();
   renameSync(join(place, "old"), folder);
-  await expect(proofs.prove(proof)).rejects.toThrow(/no new folder/);
+  await expect(proofs.prove(proof)).rejects.toThrow(/not a new directory/);
 });
 
-test("a proof counts once asked for, once, and for a while", async () => {
+test("a challenge must be issued, is used once, and expires", async () => {
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, wallMs: () => Date.now() };
   const own = createOwnerProof({ place, clock });
-  await expect(own.prove("made up")).rejects.toThrow(/nobody was asked/);
+  await expect(own.prove("made up")).rejects.toThrow(/challenge is unknown/);
   const late = own.ask();
   make(late.folder);
   nowMs = 31_000;
-  await expect(own.prove(late.proof)).rejects.toThrow(/too long ago/);
+  await expect(own.prove(late.proof)).rejects.toThrow(/has expired/);
   const { folder, proof } = own.ask();
   make(folder);
   await own.prove(proof);
-  await expect(own.prove(proof)).rejects.toThrow(/nobody was asked/);
+  await expect(own.prove(proof)).rejects.toThrow(/challenge is unknown/);
   nowMs += 13 * 3_600_000;
   expect(own.userOf(proof)).toBeNull();
 });

@@ -1,6 +1,6 @@
 /**
- * Which user of this machine is at the other end of a unix socket. Node.js does not tell, so the
- * caller makes a folder whose name only he was told, and the kernel says whose it is.
+ * Identifies the local user at the other end of a unix socket. Node.js does not expose peer
+ * credentials, so the caller creates a directory with a secret name, and we check its owner.
  */
 import { randomBytes } from "node:crypto";
 import { lstat, rmdir, stat } from "node:fs/promises";
@@ -10,16 +10,16 @@ import { QuorateError } from "@quorate/core";
 import { type Clock, runProcess } from "@quorate/runtime";
 
 export interface OwnerProof {
-  /** Names a folder, and a secret that counts once the folder was seen. */
+  /** Issues a challenge: a directory to create, and a secret that is valid after `prove`. */
   ask(): { readonly folder: string; readonly proof: string };
-  /** @throws QuorateError QUORATE_FORBIDDEN when the folder is not there, or not as asked for. */
+  /** @throws QuorateError QUORATE_FORBIDDEN if the directory is missing or invalid. */
   prove(proof: string): Promise<User>;
-  /** Null: it was never proven, or long ago. */
+  /** Returns null if the secret was never verified, or has expired. */
   userOf(proof: string): User | null;
 }
 
 export interface OwnerProofOptions {
-  /** Everybody may make folders here, and nobody can rename those of others. */
+  /** The parent of the challenge directories. Must be world-writable with the sticky bit. */
   readonly place: string;
   readonly clock: Clock;
 }
@@ -27,11 +27,11 @@ export interface OwnerProofOptions {
 const ASKED_MAX = 1_000;
 const ASKED_MS = 30_000;
 const PROVEN_MAX = 2_000;
-/** Of one user: who forgets his proofs does not push out those of others. */
+/** The limit per user, so that one user cannot evict the sessions of others. */
 const PROVEN_MAX_EACH = 50;
 const PROVEN_MS = 12 * 3_600_000;
 const FOLDER_MODE = 0o700;
-/** File systems take the time of the last tick of the kernel. */
+/** File timestamps can lag the wall clock by one kernel tick. */
 const TICK_MS = 50;
 const LOOKUP_MS = 5_000;
 
@@ -50,7 +50,7 @@ interface Proven {
 export function createOwnerProof({ place, clock }: OwnerProofOptions): OwnerProof {
   const asked = new Map<string, Asked>();
   const proven = new Map<string, Proven>();
-  /** One for each user at a time: programs are started for it. */
+  /** Lookups in progress, at most one per user, because each starts processes. */
   const lookups = new Map<number, Promise<User>>();
 
   function forgetOld(): void {
@@ -89,9 +89,10 @@ export function createOwnerProof({ place, clock }: OwnerProofOptions): OwnerProo
       forgetOld();
       const question = asked.get(proof);
       asked.delete(proof);
-      if (question === undefined) throw refusal("nobody was asked for this proof, or too long ago");
+      if (question === undefined)
+        throw refusal("the authentication challenge is unknown or has expired");
       const uid = await ownerOf(place, question);
-      await rmdir(question.folder).catch(() => undefined); // its owner removes it then
+      await rmdir(question.folder).catch(() => undefined); // else the client removes it
       const user = await userWith(uid);
       keep(proof, { uid, user, atMs: clock.nowMs() });
       return user;
@@ -103,21 +104,21 @@ export function createOwnerProof({ place, clock }: OwnerProofOptions): OwnerProo
   };
 }
 
-/** A folder that was moved, mounted or linked there is not one that was made there. */
+/** Returns the directory's owner. Rejects a directory that was moved, mounted or linked there. */
 async function ownerOf(place: string, { folder, atWallMs }: Asked): Promise<number> {
   const [around, found] = await Promise.all([stat(place), lstat(folder).catch(() => null)]);
   if (found === null) {
-    throw refusal(`${folder} was not made, or not in the ${place} that the cluster's services see`);
+    throw refusal(`${folder} was not created, or the cluster's services see a different ${place}`);
   }
   const isNew = Math.min(found.ctimeMs, found.birthtimeMs || found.ctimeMs) >= atWallMs - TICK_MS;
   const isAsAsked = found.isDirectory() && (found.mode & 0o777) === FOLDER_MODE;
   if (!isAsAsked || !isNew || found.dev !== around.dev) {
-    throw refusal(`${folder} is no new folder with mode 0700`);
+    throw refusal(`${folder} is not a new directory with mode 0700`);
   }
   return found.uid;
 }
 
-/** A number without a name, as in a container, is in no access list. */
+/** A uid without a name, as in a container, gets a placeholder name that matches no ACL. */
 async function lookUpUser(uid: number): Promise<User> {
   if (uid === 0) return { name: "root", groups: ["root"] };
   const entry = await outputOf("getent", ["passwd", String(uid)]);

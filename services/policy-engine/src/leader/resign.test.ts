@@ -4,7 +4,7 @@ import { resign } from "./resign.ts";
 
 type Role = Engine["raftStatus"]["role"];
 
-/** What it asks for, and how long it takes. `after`: the role once it was asked. */
+/** Calls `resign`, and returns the posted inputs and the duration. `after` is the new role. */
 async function attempt(role: Role, after: Role): Promise<{ asked: string[]; ms: number }> {
   const asked: string[] = [];
   const status = { role } as {
@@ -20,17 +20,17 @@ async function attempt(role: Role, after: Role): Promise<{ asked: string[]; ms: 
   return { asked, ms: performance.now() - startedMs };
 }
 
-test("who does not lead ends at once", async () => {
+test("a follower returns immediately", async () => {
   expect((await attempt("follower", "follower")).asked).toEqual([]);
 });
 
-test("who leads waits for the next leader, and for what is being delivered", async () => {
+test("a leader waits for its successor, and for deliveries in progress", async () => {
   const { asked, ms } = await attempt("leader", "follower");
   expect(asked).toEqual(["resign"]);
   expect(ms).toBeGreaterThan(45);
 });
 
-test("without another node it ends all the same", async () => {
+test("a leader without a successor returns after the timeout", async () => {
   const { asked, ms } = await attempt("leader", "leader");
   expect(asked).toEqual(["resign"]);
   expect(ms).toBeGreaterThan(195);

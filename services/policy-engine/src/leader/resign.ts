@@ -1,7 +1,4 @@
-/**
- * Lets another node lead before this program ends, and gives the notifier beside it time to hear of
- * it.
- */
+/** Transfers leadership before the process exits, and gives the local notifier time to finish. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Engine, EngineInput } from "@quorate/policy-engine";
 
@@ -12,11 +9,9 @@ export interface ResignParts {
 }
 
 export interface ResignLimits {
-  /** For another node to take over. There may be none. */
+  /** How long to wait for another node to take over. There may be no candidate. */
   readonly handOverMs: number;
-  /**
-   * In which what is just being delivered arrives, and its cursor is passed on to the next leader.
-   */
+  /** Time for deliveries in progress to finish, and for their cursors to reach the new leader. */
   readonly settleMs: number;
 }
 

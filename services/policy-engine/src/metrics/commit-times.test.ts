@@ -5,7 +5,7 @@ import { withCommitTimes } from "./commit-times.ts";
 const entries = (index: number): PersistEffect =>
   ({ kind: "persist", append: [{ index, term: 1, data: new Uint8Array() }] }) as never;
 
-test("from the leader's disk until a majority has the entry", () => {
+test("measures from the leader's disk write until the entry is committed", () => {
   const replica = { applied: 0 };
   const raftStatus = { role: "leader" };
   const times: number[] = [];
@@ -36,7 +36,7 @@ test("from the leader's disk until a majority has the entry", () => {
   expect(times.at(-1), "a single node is a majority").toBe(0.01);
 
   save(entries(5));
-  raftStatus.role = "follower"; // what becomes of it, another leader decides
+  raftStatus.role = "follower"; // another leader now decides whether entry 5 commits
   apply(400, 4);
   raftStatus.role = "leader";
   apply(900, 5);

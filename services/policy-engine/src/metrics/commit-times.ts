@@ -1,6 +1,4 @@
-/**
- * How long it takes until a majority has an entry of the leader. Looks only when the log has grown.
- */
+/** Measures commit latency on the leader. Does no work unless entries are waiting. */
 import type { PersistEffect, PolicyLoopOptions } from "@quorate/policy-engine";
 import type { Written } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
@@ -17,17 +15,17 @@ export interface CommitTimesOptions {
   readonly engine: CommittingEngine;
   readonly save: Save;
   readonly clock: Pick<Clock, "nowMs">;
-  /** Gets the time of each batch of entries. */
+  /** Called with the latency of each batch of entries. */
   readonly observe: (seconds: number) => void;
 }
 
-/** What the loop is to use instead of the engine and the disk. */
+/** Instrumented wrappers that the loop uses in place of the engine and the store. */
 export interface Measured {
   readonly stepper: Stepper;
   readonly save: Save;
 }
 
-/** Beyond it, as without a majority, the newest are not measured. */
+/** The most batches to track. Further ones, as without quorum, are not measured. */
 const WAITING_MAX = 1_000;
 
 export function withCommitTimes({ engine, clock, save, observe }: CommitTimesOptions): Measured {
@@ -57,7 +55,7 @@ export function withCommitTimes({ engine, clock, save, observe }: CommitTimesOpt
       save(effect, (failure) => {
         if (failure === null && index !== undefined && waiting.length < WAITING_MAX) {
           waiting.push({ index, sinceMs });
-          look(clock.nowMs()); // a single node is a majority
+          look(clock.nowMs()); // a single-node cluster commits immediately
         }
         written(failure);
       });

@@ -1,6 +1,6 @@
-/** Metrics as Prometheus knows them, before they are written out. Pure. */
+/** Prometheus metric families as plain data. Pure. */
 
-/** `untyped`: a name of others whose ending belongs to another type. */
+/** `untyped` is for a third-party metric name whose suffix is reserved for another type. */
 export type MetricKind = "gauge" | "counter" | "untyped";
 
 export interface Sample {
@@ -8,7 +8,7 @@ export interface Sample {
   readonly value: number;
 }
 
-/** All samples of one name; every one has the same labels. */
+/** All samples of one metric. They must all have the same label names. */
 export interface MetricFamily {
   readonly name: string;
   readonly help: string;

@@ -4,7 +4,7 @@ import { silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { openMetricsDoor } from "./metrics-door.ts";
 
-test("one answer for all who ask within a second; nothing but the metrics", async () => {
+test("caches the response for a second, and serves only GET /metrics", async () => {
   let rendered = 0;
   const door = await openMetricsDoor({
     address: "127.0.0.1:0",
@@ -21,7 +21,7 @@ test("one answer for all who ask within a second; nothing but the metrics", asyn
   await expect(fetch(`${at}/metrics`)).rejects.toThrow();
 });
 
-test("an answer that fails is made again for the next who asks", async () => {
+test("does not cache a failed response", async () => {
   const results = [Promise.reject(new Error("broken")), Promise.resolve("well\n")];
   results[0]?.catch(() => {});
   const door = await openMetricsDoor({
@@ -35,7 +35,7 @@ test("an answer that fails is made again for the next who asks", async () => {
   await door.close();
 });
 
-test("an address that is taken keeps nobody from starting", async () => {
+test("starts even if the address is in use", async () => {
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(0, "127.0.0.1", resolve));
   const { port } = other.address() as AddressInfo;

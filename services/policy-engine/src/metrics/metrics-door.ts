@@ -1,4 +1,4 @@
-/** The address on which Prometheus asks. It gives metrics, and takes nothing. */
+/** The read-only HTTP listener that Prometheus scrapes. */
 import { type IncomingMessage, type ServerResponse, createServer } from "node:http";
 import { reasonOf } from "@quorate/core";
 import { type Logger, parseHostPort } from "@quorate/runtime";
@@ -19,11 +19,11 @@ export interface MetricsDoorOptions {
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 const CONNECTIONS_MAX = 16;
 const REQUEST_TIMEOUT_MS = 10_000;
-/** Whoever asks more often gets the same again: this process has votes to cast. */
+/** How long a response is cached, so that frequent scrapes cannot delay Raft. */
 const FRESH_MS = 1_000;
 const RETRY_MS = 10_000;
 
-/** An address that is taken stops nothing: it is tried again until the door is closed. */
+/** If the address is in use, this still resolves, and retries until the listener is closed. */
 export async function openMetricsDoor(options: MetricsDoorOptions): Promise<MetricsDoor> {
   const { address, render, log } = options;
   const { host, port } = parseHostPort(address);
@@ -39,7 +39,7 @@ export async function openMetricsDoor(options: MetricsDoorOptions): Promise<Metr
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const path = request.url?.split("?")[0];
     if (request.method !== "GET" && request.method !== "HEAD") {
-      response.writeHead(405, { allow: "GET, HEAD" }).end("Only GET is answered\n");
+      response.writeHead(405, { allow: "GET, HEAD" }).end("Only GET and HEAD are supported\n");
     } else if (path !== "/metrics") {
       response.writeHead(404).end("The metrics are at /metrics\n");
     } else {
@@ -51,8 +51,8 @@ export async function openMetricsDoor(options: MetricsDoorOptions): Promise<Metr
   const server = createServer({ requestTimeout: REQUEST_TIMEOUT_MS }, (request, response) => {
     answer(request, response).catch((error: unknown) => {
       latest = null;
-      log.error({ error }, "no metrics can be given");
-      response.writeHead(500).end("The metrics cannot be given: see the log of the service\n");
+      log.error({ error }, "cannot collect the metrics");
+      response.writeHead(500).end("Cannot collect the metrics; see the policy-engine's log\n");
     });
   });
   server.maxConnections = CONNECTIONS_MAX;
@@ -61,12 +61,12 @@ export async function openMetricsDoor(options: MetricsDoorOptions): Promise<Metr
     new Promise((resolve) => {
       const onListening = (): void => {
         server.off("error", onError);
-        log.info({ address }, "metrics for Prometheus");
+        log.info({ address }, "serving Prometheus metrics");
         resolve();
       };
       const onError = (error: Error): void => {
         server.off("listening", onListening);
-        log.error({ address, why: reasonOf(error) }, "the address of the metrics cannot be used");
+        log.error({ address, why: reasonOf(error) }, "cannot open the metrics port; retrying");
         retry = setTimeout(() => void listen(), RETRY_MS);
         resolve();
       };

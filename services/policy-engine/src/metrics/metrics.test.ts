@@ -1,4 +1,4 @@
-/** What Prometheus gets of a cluster, in its own text. */
+/** Tests the Prometheus text output for a sample cluster. */
 import { parseCib } from "@quorate/cib";
 import type { ClusterEvent } from "@quorate/core";
 import type { NodeStatus, ResourceStatus } from "@quorate/wire";
@@ -122,7 +122,7 @@ const SOURCE: QuorateSource = {
   proofs: new Map([["n2", { provenAtMs: 3_000, failedSinceMs: null }]]),
 };
 
-test("the cluster under the names of ha_cluster_exporter", async () => {
+test("exports the cluster under ha_cluster_exporter's metric names", async () => {
   const cib = cibWith('<rsc_location id="l" rsc="web" node="n3" score="-INFINITY"/>');
   const text = await writeMetrics(pacemakerMetrics(STATUS, cib));
   const ip = 'resource="ip",role="started",managed="true"';
@@ -147,7 +147,7 @@ test("the cluster under the names of ha_cluster_exporter", async () => {
   expect(text).not.toContain(SECRET);
 });
 
-test("what Quorate knows beyond that", async () => {
+test("exports Quorate's own metrics", async () => {
   const text = await writeMetrics(quorateMetrics(SOURCE));
   for (const line of [
     'quorate_beats_lost_total{peer="n2",link="udp:san"} 17',
@@ -169,7 +169,7 @@ test("what Quorate knows beyond that", async () => {
   }
 });
 
-test("the longest near misses, by node and cause", async () => {
+test("exports the longest near misses by node and cause", async () => {
   const nearMisses = [
     { node: "n2", durationMs: 4_200, cause: "network", ageMs: 9 },
     { node: "n2", durationMs: 700, cause: "network", ageMs: 5 },
@@ -186,7 +186,7 @@ test("the longest near misses, by node and cause", async () => {
   );
 });
 
-test("a cluster that has nothing yet", async () => {
+test("handles an empty cluster", async () => {
   const empty = { ...STATUS, nodes: [], resources: [], failCounts: [], lastChange: null };
   const text = await writeMetrics(pacemakerMetrics(empty, cibWith("")));
   expect(text).toContain("ha_cluster_corosync_quorate 1");

@@ -1,4 +1,4 @@
-/** All metrics of a node. They are put together when somebody asks, and cost nothing in between. */
+/** Collects all metrics of a node. Collection happens only during a scrape. */
 import { clusterValue } from "@quorate/cib";
 import { type Engine, lastDeviceCheck } from "@quorate/policy-engine";
 import { type Clock, type Logger, type QuorateConfig, programVersion } from "@quorate/runtime";
@@ -16,7 +16,7 @@ import { serviceMetrics } from "./service-usage.ts";
 import { writeMetrics } from "./write-metrics.ts";
 
 export interface NodeMetrics {
-  /** Engine and disk as they are to be used, so that commits are measured. */
+  /** Wrappers for the engine and the store that measure commit latency. */
   readonly measured: Measured;
   open(status: () => ClusterStatus): Promise<MetricsDoor>;
 }
@@ -29,7 +29,7 @@ export interface NodeMetricsOptions extends Pick<CommitTimesOptions, "save"> {
   readonly log: Logger;
 }
 
-/** From a fast disk on one machine to a cluster that hardly works. */
+/** In seconds. Covers the range from a single node with a fast disk to an overloaded cluster. */
 const COMMIT_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
 
 export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
@@ -38,7 +38,7 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
   const registry = new Registry();
   const commits = new Histogram({
     name: "quorate_commit_seconds",
-    help: "Time from the leader's disk until a majority has an entry; measured by the leader",
+    help: "Time from the leader's disk write until an entry is committed; measured on the leader",
     buckets: COMMIT_BUCKETS,
     registers: [registry],
   });

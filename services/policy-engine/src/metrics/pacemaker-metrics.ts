@@ -1,6 +1,7 @@
 /**
- * The cluster under the names of ClusterLabs' ha_cluster_exporter, so that its dashboards show it.
- * Names, labels and values: github.com/ClusterLabs/ha_cluster_exporter, doc/metrics.md. Pure.
+ * Cluster metrics under the names of ClusterLabs' ha_cluster_exporter, so that its dashboards work.
+ * For names, labels and values, see github.com/ClusterLabs/ha_cluster_exporter, doc/metrics.md.
+ * Pure.
  */
 import {
   type Cib,
@@ -17,7 +18,7 @@ import { maskedStatus } from "../status/masked-status.ts";
 import { type MetricFamily, gauge, untyped } from "./family.ts";
 
 export function pacemakerMetrics(status: ClusterStatus, cib: Cib): readonly MetricFamily[] {
-  // Anybody who reaches the address may read the metrics
+  // Mask secrets, because the metrics endpoint has no authentication
   const { options, lastChange, haveQuorum, votes, nodes, failCounts } = maskedStatus(status, cib);
   const instances = status.resources.flatMap((resource) => instancesOf(resource));
   const records = failureRecords(instances, failCounts, cib);
@@ -52,7 +53,7 @@ export function pacemakerMetrics(status: ClusterStatus, cib: Cib): readonly Metr
     ),
     gauge(
       "ha_cluster_pacemaker_migration_threshold",
-      "Failures after which a resource leaves a node; 1000000: it never does",
+      "Failures after which a resource moves off a node; 1000000 means never",
       records.map(({ node, resource, threshold }) => [{ node, resource }, threshold]),
     ),
     gauge("ha_cluster_pacemaker_stonith_enabled", "Whether fencing is enabled", [
@@ -80,7 +81,7 @@ export function pacemakerMetrics(status: ClusterStatus, cib: Cib): readonly Metr
       [{ type: "total_votes" }, votes.present],
       [{ type: "quorum" }, votes.needed],
     ]),
-    gauge("ha_cluster_corosync_ring_errors", "Links on which a node that is online is not heard", [
+    gauge("ha_cluster_corosync_ring_errors", "Links on which an online node is unreachable", [
       [{}, silentLinks(nodes)],
     ]),
   ];
@@ -93,7 +94,7 @@ interface FailureRecord {
   readonly threshold: number;
 }
 
-/** Where a resource runs, and where it has failed. */
+/** Returns one record for each node on which a resource runs or has failed. */
 function failureRecords(
   instances: readonly Instance[],
   failCounts: ClusterStatus["failCounts"],
@@ -127,7 +128,7 @@ function nodeStates(node: NodeStatus, dc: string | null): Readonly<Record<string
   };
 }
 
-/** Each link counts once, however many nodes are not heard on it. */
+/** Counts each link once, however many nodes are unreachable on it. */
 function silentLinks(nodes: readonly NodeStatus[]): number {
   const links = nodes.filter(({ online }) => online).flatMap((node) => node.links);
   return new Set(links.filter(({ up }) => !up).map(({ name }) => name)).size;
@@ -149,7 +150,7 @@ function instancesOf(resource: ResourceStatus, group = "", clone = ""): readonly
   );
 }
 
-/** One that runs nowhere has an empty node, and so has one whose role nobody knows. */
+/** A resource that is not active anywhere gets an empty `node` label. */
 function resourceRows({ resource, group, clone }: Instance) {
   const { id, role, unmanaged, agent, nodes, orphan, blocked, failed } = resource;
   const states = { active: nodes.length > 0, orphaned: orphan, blocked, failed };

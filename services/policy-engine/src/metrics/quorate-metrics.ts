@@ -1,4 +1,4 @@
-/** What Quorate knows beyond the names of ha_cluster_exporter. Pure. */
+/** Quorate's own metrics, beyond those of ha_cluster_exporter. Pure. */
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import type { RecipientReport } from "@quorate/notifier";
 import type { DeviceCheckRecord } from "@quorate/fencing-gateway";
@@ -12,18 +12,18 @@ export interface QuorateSource {
   /** The version of Quorate that this policy-engine runs. */
   readonly version: string;
   readonly status: ClusterStatus;
-  /** What this node hears of the others. */
+  /** This node's view of its peers. */
   readonly peers: readonly PeerReport[];
   readonly isLeader: boolean;
   readonly term: number;
-  /** Entries of the log that were applied here. */
+  /** The index of the last log entry applied on this node. */
   readonly applied: number;
   readonly outbox: readonly ClusterEvent[];
   readonly resourceCounts: ResourceCounts;
   readonly recipients: readonly Pick<RecipientReport, "route" | "waiting" | "state">[];
-  /** Name of the recipient of each. */
+  /** The recipient name of each dead letter. */
   readonly deadLetters: readonly string[];
-  /** Of each member that has one. */
+  /** The latest fence device check of each member that has one. */
   readonly proofs: ReadonlyMap<string, Pick<DeviceCheckRecord, "provenAtMs" | "failedSinceMs">>;
 }
 
@@ -34,12 +34,10 @@ export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
     gauge("quorate_feature_level", "Feature level of the cluster", [[{}, status.featureLevel]]),
     gauge("quorate_leader", "Whether this node leads the cluster", [[{}, isLeader]]),
     counter("quorate_elections_total", "Term of the replicated log", [[{}, term]]),
-    counter("quorate_log_entries_total", "Entries of the replicated log applied here", [
-      [{}, applied],
-    ]),
+    counter("quorate_log_entries_total", "Log entries applied on this node", [[{}, applied]]),
     gauge(
       "quorate_problems",
-      "What is wrong and stays so until it is mended",
+      "Open problems of the cluster; always 1",
       (status.problems ?? []).map(({ kind, severity, node, resource }) => [
         { kind, severity, node: node ?? "", resource: resource ?? "" },
         1,
@@ -60,30 +58,30 @@ function linkMetrics({ peers }: QuorateSource): readonly MetricFamily[] {
   return [
     gauge(
       "quorate_link_up",
-      "Whether beats of the peer come on this link",
+      "Whether heartbeats from the peer arrive on this link",
       links.map(({ labels, up }) => [labels, up]),
     ),
     counter(
       "quorate_beats_lost_total",
-      "Beats that the peer sent on this link and that did not come",
+      "Heartbeats from the peer that were lost on this link",
       links.map(({ labels, lost }) => [labels, lost]),
     ),
   ];
 }
 
-/** Also those that never started or failed have a 0: `increase()` misses a series that is new. */
+/** Every resource has a series from 0, because `increase()` misses the first sample of a series. */
 function resourceMetrics({ status, resourceCounts }: QuorateSource): readonly MetricFamily[] {
   const { starts, failures } = resourceCounts;
   const ids = [...new Set(status.resources.flatMap(primitivesOf))];
   return [
     counter(
       "quorate_resource_starts_total",
-      "Successful starts of the resource since this node's service runs",
+      "Successful starts of the resource since this policy-engine started",
       ids.map((resource) => [{ resource }, starts.get(resource) ?? 0]),
     ),
     counter(
       "quorate_resource_failures_total",
-      "Failed operations of the resource since this node's service runs",
+      "Failed operations of the resource since this policy-engine started",
       ids.map((resource) => [{ resource }, failures.get(resource) ?? 0]),
     ),
   ];
@@ -108,12 +106,12 @@ function failoverMetrics(outbox: readonly ClusterEvent[]): readonly MetricFamily
   return [
     gauge(
       "quorate_failover_phase_seconds",
-      "Parts of the last failover: silence of the node, its fencing, the start elsewhere",
+      "Duration of each phase of the last failover: silence (detection), fencing, start",
       phases,
     ),
     gauge(
       "quorate_failover_completed_timestamp_seconds",
-      "When the last failover was done",
+      "When the last failover completed",
       last.map(([resource, { atMs }]) => [{ resource }, seconds(atMs)]),
     ),
   ];
@@ -124,14 +122,14 @@ function fencingMetrics({ proofs, status }: QuorateSource): readonly MetricFamil
   return [
     gauge(
       "quorate_fencing_proof_timestamp_seconds",
-      "When the way to fence the node was last proven to work",
+      "When the fence device check for the node last succeeded",
       known.flatMap(([node, { provenAtMs }]) =>
         provenAtMs === null ? [] : [[{ node }, seconds(provenAtMs)]],
       ),
     ),
     gauge(
       "quorate_fencing_proof_failed",
-      "Whether the last proof failed: the node cannot be fenced",
+      "Whether the last fence device check failed, so that the node cannot be fenced",
       known.map(([node, { failedSinceMs }]) => [{ node }, failedSinceMs !== null]),
     ),
     gauge("quorate_fencing_pending", "Nodes that are being fenced", [
@@ -146,17 +144,17 @@ function deliveryMetrics({ recipients, deadLetters }: QuorateSource): readonly M
   return [
     gauge(
       "quorate_events_waiting",
-      "Events that the recipient is still to get",
+      "Events waiting for delivery to the recipient",
       recipients.map(({ route, waiting }) => [{ recipient: route.name }, waiting]),
     ),
     gauge(
       "quorate_recipient_failing",
-      "Whether the recipient gets nothing now",
+      "Whether delivery to the recipient is failing",
       recipients.map(({ route, state }) => [{ recipient: route.name }, state === "failing"]),
     ),
     gauge(
       "quorate_dead_letters",
-      "Events that were given up for the recipient",
+      "Events that could not be delivered to the recipient",
       letters.map((recipient) => [
         { recipient },
         deadLetters.filter((name) => name === recipient).length,

@@ -1,19 +1,19 @@
 /**
- * How often resources have started and failed since this service runs: counted from the events that
- * the cluster keeps, whenever somebody asks.
+ * Counts resource starts and failures since this service started. The counts are updated from the
+ * outbox at each scrape.
  */
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import { configuredId } from "@quorate/replica";
 
 export interface ResourceCounts {
-  /** By the id in the CIB, which all instances of a clone share. */
+  /** Keyed by the resource id in the CIB, which all instances of a clone share. */
   readonly starts: ReadonlyMap<string, number>;
   readonly failures: ReadonlyMap<string, number>;
 }
 
 /**
- * Events from before `sinceMs` do not count: how many of them are kept differs from time to time,
- * and Prometheus takes a counter that went down for a new one.
+ * Ignores events from before `sinceMs`. The number of retained old events varies, and Prometheus
+ * treats a counter that decreases as reset.
  */
 export function createResourceCounter(
   sinceMs: WallMs,

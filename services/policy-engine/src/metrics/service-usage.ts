@@ -1,13 +1,13 @@
-/** What the services of this node use, from the kernel, at the moment of the question. */
+/** Reads the CPU and memory usage of the local services from /proc at scrape time. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type QuorateConfig, socketAnswers, witnessesOf } from "@quorate/runtime";
 import { type MetricFamily, counter, gauge } from "./family.ts";
 
-/** A witness has only these. */
+/** The only services that run on a witness. */
 const VOTING = ["membership", "policy-engine"];
 const WORKING = ["executor", "fencing-gateway", "notifier"];
-/** Of /proc/PID/stat, on every machine that Quorate runs on. */
+/** The unit of CPU times in /proc/PID/stat on all supported platforms. */
 const TICKS_PER_SECOND = 100;
 const PAGE_BYTES = 4_096;
 
@@ -53,7 +53,7 @@ export async function serviceMetrics(
     ),
     gauge(
       "quorate_service_resident_memory_bytes",
-      "Memory of the process",
+      "Resident memory of the process",
       rows(({ residentBytes }) => residentBytes),
     ),
   ];
@@ -61,7 +61,7 @@ export async function serviceMetrics(
 
 async function usageOf(pid: string): Promise<Usage | null> {
   const text = await readOr(`/proc/${pid}/stat`, "");
-  // The name of the program stands in brackets, and may contain anything
+  // The command name is in parentheses and may contain any character
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
   const [user, system, pages] = [fields[11], fields[12], fields[21]].map(Number);
   if (user === undefined || system === undefined || !(pages! > 0)) return null;
@@ -72,6 +72,6 @@ async function readOr(file: string, fallback: string): Promise<string> {
   try {
     return await readFile(file, "utf8");
   } catch {
-    return fallback; // it has just ended, or never ran here
+    return fallback; // the process has just exited, or never ran here
   }
 }

@@ -1,8 +1,8 @@
-/** The text that Prometheus reads. */
+/** Renders metrics in the Prometheus text format. */
 import { Counter, Gauge, Registry } from "prom-client";
 import type { MetricFamily } from "./family.ts";
 
-/** Each family is there, also without samples: whoever looks for a name finds its help. */
+/** Families without samples are omitted. */
 export async function writeMetrics(families: readonly MetricFamily[]): Promise<string> {
   const registry = new Registry();
   for (const { name, help, kind, samples } of families) {
@@ -19,7 +19,7 @@ export async function writeMetrics(families: readonly MetricFamily[]): Promise<s
     }
   }
   const text = await registry.metrics();
-  // The library has no such type
+  // prom-client has no `untyped` metrics, so patch the TYPE line
   return families
     .filter(({ kind }) => kind === "untyped")
     .reduce(

@@ -1,4 +1,4 @@
-/** Finds the private parameters of the agents that a CIB uses, by asking those on this node. */
+/** Finds the private parameters of the agents in a CIB, from the locally installed agents. */
 import { type PrivateParameters, type XmlElement, resourcesOf } from "@quorate/cib";
 import { builtInDeviceParameters } from "@quorate/fencing-gateway";
 import { type Run, createPrivateParameterReader } from "@quorate/machine";
@@ -7,7 +7,7 @@ import type { QuorateConfig } from "@quorate/runtime";
 /** Never rejects. Agents that `root` does not use are unknown to the result. */
 export type AgentSecrets = (root: XmlElement) => Promise<PrivateParameters>;
 
-/** For a service that asks no agent: every parameter may be private. */
+/** The fallback that queries no agent, and so treats every parameter as possibly private. */
 export const UNKNOWN_AGENTS: AgentSecrets = () => Promise.resolve(() => "unknown");
 
 export function createAgentSecrets(

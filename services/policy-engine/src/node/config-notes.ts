@@ -1,8 +1,8 @@
-/** What `quorate status` notes of this node's configuration; nothing that is wrong. */
+/** Informational notes about this node's configuration for `quorate status`. */
 import { parseNetwork } from "@quorate/core";
 import { type QuorateConfig, differenceNote, unencryptedBusWarning } from "@quorate/runtime";
 
-/** `network`: text of the cluster's document; null: it has none. */
+/** `network` is the text of the cluster's network document, or null if there is none. */
 export function configNotes(config: QuorateConfig, network: string | null): readonly string[] {
   const common = network === null ? null : parseNetwork(network);
   if (common?.ok !== true) return present([unencryptedBusWarning(config)]);

@@ -1,4 +1,4 @@
-/** What `quorate status` says while services of a node cannot use its configuration. */
+/** The `quorate status` warning for a node whose services cannot use its configuration. */
 import type { ServiceConfigProblems } from "@quorate/runtime";
 
 export function configWarnings(node: string, troubles: readonly ServiceConfigProblems[]): string[] {
@@ -8,7 +8,7 @@ export function configWarnings(node: string, troubles: readonly ServiceConfigPro
   const [first = "", ...more] = problems;
   const others = more.length === 0 ? "" : ` (and ${more.length} more)`;
   return [
-    `The CONFIGURATION of ${node} CANNOT BE USED: ${services} went on with the last good one. ` +
+    `The CONFIGURATION of ${node} CANNOT BE USED: ${services} fell back to the last good one. ` +
       `${first}${others}. Correct it, check it there with \`quorate config verify\`, ` +
       "and restart these services",
   ];

@@ -1,8 +1,8 @@
-/** The configuration as its addresses are now: they may change while the policy-engine runs. */
+/** The current configuration. Its addresses may change while the policy-engine runs. */
 import type { ListedNodes } from "@quorate/policy-engine";
 import { type QuorateConfig, findNetwork, witnessesOf } from "@quorate/runtime";
 
-/** A file that lists the same nodes as the cluster is as good as none. */
+/** Returns the configured nodes. `isOfCluster` is true if they match the cluster's network. */
 export function listedNodes(config: QuorateConfig): ListedNodes {
   const voters = config.nodes.map(({ name }) => name);
   const network = findNetwork(config.paths).network ?? config.initialNetwork;
@@ -30,7 +30,7 @@ export class LiveConfig {
     for (const follower of this.#followers) follower(config);
   }
 
-  /** Called now, and at each change: it may have changed since the follower was made. */
+  /** Calls `follower` now with the current configuration, and again after each change. */
   follow(follower: Follower): void {
     this.#followers.push(follower);
     follower(this.#present);

@@ -1,6 +1,6 @@
 /**
- * This node's other services: membership tells who is heard, the executor is told what to do when
- * the node is alone.
+ * Clients for the other services on this node. Membership reports which peers are reachable. The
+ * executor runs this node's own operations while there is no quorum.
  */
 import type { EngineInput, ProxyHeartbeats } from "@quorate/policy-engine";
 import { type NodeName, reasonOf } from "@quorate/core";
@@ -42,9 +42,9 @@ export interface NeighboursOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly proxy: ProxyHeartbeats;
-  /** Of the services in the same process; null: they are told by gRPC. */
+  /** Shared-memory liveness signals within one process, or null to use gRPC. */
   readonly signs: LivenessSignals | null;
-  /** Called before the engine hears of it. */
+  /** Called before the report is posted to the engine. */
   readonly onReport: (report: MembershipReport) => void;
   readonly post: (input: EngineInput) => void;
   /** How long a stalled write has blocked the policy-engine's loop; 0 if none does. */
@@ -73,7 +73,7 @@ export function createNeighbours({
 
   function tell(what: string, call: Promise<unknown>): void {
     call.catch((error: unknown) =>
-      log.debug({ what, why: reasonOf(error) }, "a neighbour did not answer"),
+      log.debug({ what, why: reasonOf(error) }, "a local service did not answer"),
     );
   }
   const sendSeed = (): void => {
@@ -101,7 +101,8 @@ export function createNeighbours({
       onState: (state) => {
         log.info({ state }, "membership stream");
         if (state === "closed") proxy.onStreamClosed();
-        if (state === "open") sendSeed(); // a membership process that restarted must know whom it should hear
+        // A restarted membership process needs the member list again
+        if (state === "open") sendSeed();
       },
       retryMs: RETRY_MS,
     });

@@ -1,6 +1,6 @@
 /**
- * What is wrong with this node, for all nodes to know. Whoever finds another kind of problem adds
- * it here: the status of every node, events and `crm_mon -s` then tell of it.
+ * Finds this node's own problems, which are then replicated to all nodes. A kind of problem added
+ * here appears in every node's status, in events and in `crm_mon -s`.
  */
 import {
   type DiskStall,
@@ -17,7 +17,7 @@ export interface OwnSource {
   readonly node: NodeName;
   readonly engine: Pick<Engine, "inOtherCluster" | "peersWithStaleStore" | "report">;
   readonly bus: () => BusState;
-  /** Why its nats-server does not run with the configuration that it should have. */
+  /** Problems with the configuration of the local nats-server. */
   readonly busProblems: () => readonly string[];
   readonly disk: Pick<DiskWatch, "finding">;
   /** The nodes that wait for their data disks. */
@@ -45,7 +45,14 @@ export function ownFindings({
     ...(full === null ? [] : [of("disk", full.severity, full.text)]),
     ...stalls().map(diskStallFinding),
     ...(connected && !usesOwn
-      ? [of("bus", "warning", `its nats-server (${ownServer}) does not answer`)]
+      ? [
+          of(
+            "bus",
+            "warning",
+            `its nats-server (${ownServer}) does not answer. ` +
+              "Run `systemctl restart quorate-nats-server` there",
+          ),
+        ]
       : []),
     ...(busProblem === undefined ? [] : [of("bus-config", "warning", busProblem)]),
     ...(inOtherCluster.length === 0
@@ -54,12 +61,20 @@ export function ownFindings({
           of(
             "two-clusters",
             "critical",
-            `hears ${inOtherCluster.join(", ")} work for another cluster`,
+            `reaches ${inOtherCluster.join(", ")}, now part of a separate cluster. ` +
+              "Run `systemctl stop 'quorate-*'` on all nodes of one of the two clusters",
           ),
         ]),
     ...(configTrouble().length === 0
       ? []
-      : [of("config", "warning", "its configuration cannot be used; the last good one goes on")]),
+      : [
+          of(
+            "config",
+            "warning",
+            "its configuration cannot be used, so it runs with the last good one. " +
+              "Run `quorate config verify` there",
+          ),
+        ]),
     ...engine.peersWithStaleStore.map((old): Finding => {
       const about = { kind: "old-store", severity: "warning", resource: null } as const;
       return { ...about, node: old, text: staleStoreText(old) };
@@ -71,12 +86,12 @@ export function ownFindings({
 /** Nodes change to a new key one after the other: only a node that takes longer is reported. */
 const NEW_KEY_MS = 60_000;
 
-/** Whoever differs from most is the one with another key. */
+/** If most peers have a different key, this node is reported. Otherwise those peers are. */
 function keyFindings(self: NodeName, report: OwnSource["engine"]["report"]): readonly Finding[] {
   if (report?.key === undefined) return [];
   const { foreign, lacking, formerMs } = report.key;
   const about = { severity: "warning", resource: null } as const;
-  const remedy = "copy the file cluster.key from a node that the others hear";
+  const remedy = "copy cluster.key to it from a healthy node";
   if (foreign.length > report.peers.length / 2) {
     const text = `${self} uses another cluster key than ${foreign.join(", ")}: ${remedy}`;
     return [{ ...about, kind: "key", node: self, text }];
@@ -88,8 +103,8 @@ function keyFindings(self: NodeName, report: OwnSource["engine"]["report"]): rea
     }),
     ...(isSlow ? lacking : []).map((node) => {
       const text =
-        `${node} does not have the new cluster key, so the former one stays valid. ` +
-        "All nodes get it by: quorate keys rotate";
+        `${node} does not have the new cluster key, so the previous one stays valid. ` +
+        "Run `quorate keys rotate` to finish the rotation";
       return { ...about, kind: "key-former", node, text };
     }),
   ];

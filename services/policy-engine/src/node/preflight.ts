@@ -1,6 +1,6 @@
 /**
- * Looks at all machines of the cluster: each policy-engine gathers the facts of its own machine
- * when it is asked, and whoever asks judges those of all (@quorate/preflight). Changes nothing.
+ * Runs the preflight checks. Each policy-engine gathers facts about its own machine on request, and
+ * the requesting node evaluates them all (@quorate/preflight). Changes nothing.
  */
 import { clusterOption } from "@quorate/cib";
 import type { Engine, DeviceCheckResult } from "@quorate/policy-engine";
@@ -34,15 +34,15 @@ import type { Detours } from "../bus/detours.ts";
 import type { LiveConfig } from "./live-config.ts";
 
 export interface Preflight {
-  /** What a machine has to look for before it joins, for `gatherFacts`. Holds no secrets. */
+  /** Lists the facts that a joining machine must gather with `gatherFacts`. Holds no secrets. */
   needs(): PreflightNeeds;
-  /** With a newcomer only what is about it is told, and no fence device is asked. */
+  /** With a `newcomer`, reports only on that machine, and queries no fence device. */
   check(newcomer?: Newcomer): Promise<PreflightReport>;
-  /** What another policy-engine asks. */
+  /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
 
-/** A machine that is no member yet. `clock`: against that of this node. */
+/** A machine that is about to join. `clock` is its offset from this node's clock. */
 export interface Newcomer {
   readonly facts: NodeFacts;
   readonly clock: ClockReading | null;
@@ -60,9 +60,9 @@ export interface PreflightParts {
 }
 
 const CLOCK_TIMEOUT_MS = 2_000;
-/** The quickest answer tells the time best. */
+/** The number of clock samples. The one with the shortest round trip is used. */
 const CLOCK_QUESTIONS = 3;
-/** What is under way when the time is over may take some seconds more. */
+/** Checks still running at the `GATHER_MS` deadline may take a few more seconds. */
 const FACTS_TIMEOUT_MS = GATHER_MS + 15_000;
 
 export function createPreflight(parts: PreflightParts): Preflight {
@@ -84,7 +84,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
     return [...new Set([config.node, ...voters, ...learners])].toSorted();
   }
 
-  /** Whoever asks meanwhile gets the same. */
+  /** Concurrent callers share one result. */
   function ownFacts(): Promise<NodeFacts> {
     underWay ??= gather().finally(() => {
       underWay = null;
@@ -120,10 +120,10 @@ export function createPreflight(parts: PreflightParts): Preflight {
       const time = await clockOf(node);
       const { facts } = await ask(node, { facts: true }, FACTS_TIMEOUT_MS);
       const read = readFacts(facts ?? "");
-      const silence = read === null ? "its answer cannot be read: it has another version" : "";
+      const silence = read === null ? "its answer cannot be read: it runs another version" : "";
       return { node, facts: read, silence, clock: time };
     } catch (error) {
-      log.info({ node, why: reasonOf(error) }, "a node does not tell about its machine");
+      log.info({ node, why: reasonOf(error) }, "preflight request was not answered");
       return { node, facts: null, silence: silenceOf(node), clock: null };
     }
   }
@@ -154,13 +154,13 @@ export function createPreflight(parts: PreflightParts): Preflight {
     const peer = engine.report?.peers.find((one) => one.node === node);
     return peer?.state === "alive"
       ? "its policy-engine does not answer, or has an older version"
-      : "it is not heard";
+      : "it is unreachable";
   }
 
   return {
     needs,
     async check(newcomer) {
-      // It may take the place of a machine that is gone
+      // The newcomer may replace a member of the same name, so skip that member
       const isOther = (node: NodeName): boolean =>
         newcomer === undefined || !isSameNode(node, newcomer.facts.node);
       const nodes = members().filter(isOther);

@@ -7,7 +7,7 @@ test.each([
   { name: "done", reboot: () => Promise.resolve(), want: [] },
   { name: "refused", reboot: () => Promise.reject(new Error("not allowed")), want: [FAILED] },
   { name: "no way to do it", reboot: undefined, want: [FAILED] },
-])("says when a machine that should end itself does not: $name", async ({ reboot, want }) => {
+])("logs an error if self-fencing fails: $name", async ({ reboot, want }) => {
   const said: string[] = [];
   const log = { error: (_: unknown, message?: string) => void said.push(message ?? "") };
   await rebootMachine({ reboot, why: "no quorum", log: log as never });

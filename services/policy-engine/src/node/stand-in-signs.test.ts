@@ -1,4 +1,4 @@
-/** Membership is a thread of the same process here: its signs of life are in shared memory. */
+/** Membership runs as a thread here, so its liveness signals are in shared memory. */
 import { LivenessSignals, createRingSeal, loadConfig, silentLogger } from "@quorate/runtime";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,7 +12,7 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-test("beats leave while a thread hangs, and no longer", () => {
+test("sends proxy heartbeats only while the membership thread hangs", () => {
   const file = join(dir, "quorate.yaml");
   const nodes = [{ name: "n1", address: "127.0.0.1" }];
   const nats = { servers: ["nats://127.0.0.1:1"] };
@@ -47,7 +47,7 @@ test("beats leave while a thread hangs, and no longer", () => {
   };
   expect(pass(3_000, true)).toBe(0);
   const made = pass(1_000, false);
-  expect([8, 9]).toContain(made); // one each 100 ms, after a third of the dead time
+  expect([8, 9]).toContain(made); // one per 100 ms, after a third of the dead time
   expect(pass(1_000, true)).toBe(0);
   standIn.stop();
 });

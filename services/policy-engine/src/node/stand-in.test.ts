@@ -1,6 +1,6 @@
 /**
- * Three real membership processes and one real nats-server; this process is the policy-engine of n1
- * as far as the stand-in goes. Nobody may suspect n1 while its membership hangs or restarts.
+ * Runs three real membership processes and a nats-server. The test process sends the proxy
+ * heartbeats of n1. No node may suspect n1 while its membership hangs or restarts.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -59,7 +59,7 @@ class Node {
     this.configFile = join(dir, "quorate.yaml");
     const store = join(dir, "data", "policy-engine");
     for (const folder of [store, join(dir, "run")]) mkdirSync(folder, { recursive: true });
-    // No policy-engine runs here that would tell who votes
+    // No policy-engine runs here, so the test writes the list of voters
     writeFileSync(join(store, "roster.json"), JSON.stringify({ voters: NAMES }));
     writeFileSync(join(dir, "key"), `${KEY}\n`, { mode: 0o600 });
     writeFileSync(join(dir, "boot_id"), `boot-${name}\n`);
@@ -133,7 +133,7 @@ function isWhole({ last }: Pick<Node, "last">): boolean {
   );
 }
 
-/** What the others said against n1 since `marks`, and n1 against the others or its quorum. */
+/** Returns the suspicions and quorum losses that any node reported after `marks`. */
 function complaints(marks: readonly number[]): string[] {
   return nodes.flatMap(({ name, reports }, index) =>
     reports
@@ -175,7 +175,7 @@ beforeAll(async () => {
     log: silentLogger,
     signs: null,
   });
-  // What the policy-engine beats later is what it heard last
+  // Proxy heartbeats repeat the last report, so the test waits for a complete one
   let heard: MembershipReport | undefined;
   const post = (input: EngineInput): void => {
     if (input.kind === "membership") heard = input.report;
@@ -205,7 +205,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true, force: true });
 });
 
-test("a membership process that hangs past the dead time costs its node nothing", async () => {
+test("no node is suspected while a membership process hangs past the dead time", async () => {
   const marks = nodes.map(({ reports }) => reports.length);
   nodes[0]!.signal("SIGSTOP");
   await sleep(DEAD_MS + 1_500);
@@ -214,13 +214,13 @@ test("a membership process that hangs past the dead time costs its node nothing"
   expect(complaints(marks)).toEqual([]);
 });
 
-test("nor does a planned restart, and the new process accuses nobody before it can know", async () => {
+test("no node is suspected during a planned restart, not even by the new process", async () => {
   const marks = nodes.map(({ reports }) => reports.length);
   const before = nodes[0]!.last!.session;
   await nodes[0]!.end("SIGTERM");
   await sleep(DEAD_MS + 1_500);
   expect(complaints(marks)).toEqual([]);
-  nodes[0]!.launch(); // on a busy machine it may take longer than the others wait
+  nodes[0]!.launch(); // on a busy machine, startup may outlast the peers' wait
   const isNew = ({ last }: Node): boolean =>
     last?.node === "n1" ? last.session !== before : last?.peers[0]?.session !== before;
   await until(() => nodes.every((node) => isNew(node) && isWhole(node)), "a new process of n1");

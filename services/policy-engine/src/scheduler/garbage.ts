@@ -1,15 +1,14 @@
-/** Garbage of decisions: thousands of objects that all live for one decision, and no longer. */
+/** Tunes garbage collection for the scheduler, whose objects live for only one decision. */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /**
- * Prepares this thread, and gives a function that frees what it has lately made and dropped. That
- * takes a millisecond or two while nothing of it is in use any more, and many times as long in the
- * midst of a decision: so it is for moments in which nobody waits.
+ * Sets V8 flags, and returns a function that runs a minor collection. Call it while idle: it takes
+ * 1 to 2 ms between decisions, and many times that during one.
  */
 export function quickenCollection(): () => void {
-  // V8 takes what outlives half a decision for long-lived, and then has to search the whole heap
-  // for it every few decisions
+  // Otherwise V8 allocates these objects in the old space, and needs a full collection every few
+  // decisions
   setFlagsFromString("--no-allocation-site-pretenuring");
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as (options: { readonly type: "minor" }) => void;

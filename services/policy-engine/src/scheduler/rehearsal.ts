@@ -1,8 +1,8 @@
 /**
- * Keeps the scheduler's code warm. The first decision after a node is lost is the one that must be
- * quick, and freshly loaded JavaScript runs many times slower than code that ran before: so every
- * policy-engine decides, now and then after its start and for nobody, what it would do if a node
- * were lost. Bounded in time; scheduler-desk.ts bounds the count.
+ * Warms up the JIT compiler for the scheduler. The first decision after a node is lost must be
+ * fast, but cold JavaScript is many times slower. So after startup, every policy-engine schedules a
+ * few simulated node losses and discards the results. This file limits the total time, and
+ * scheduler-client.ts limits the number of runs.
  */
 import { type Cib, attribute, updateStatus, withAttributes } from "@quorate/cib";
 import { schedule } from "@quorate/scheduler";
@@ -10,7 +10,7 @@ import { schedule } from "@quorate/scheduler";
 const BUDGET_MS = 2_000;
 
 export interface Rehearsal {
-  /** One run on a document; does nothing when enough time was spent. */
+  /** Schedules one simulated node loss. Does nothing once the time budget is used up. */
   run(cib: Cib, wallMs: number): void;
 }
 
@@ -24,7 +24,7 @@ export function createRehearsal(nowMs: () => number): Rehearsal {
       try {
         schedule(withLostNode(cib, runs), wallMs, "acted");
       } catch {
-        // It is for nobody; a decision that matters says what is wrong.
+        // The result is discarded. A real decision would report the same error.
       }
       spentMs += nowMs() - startedMs;
       runs += 1;
@@ -32,7 +32,7 @@ export function createRehearsal(nowMs: () => number): Rehearsal {
   };
 }
 
-/** The document with one online node lost; which one changes from run to run. */
+/** Returns the CIB with one online node marked as lost, rotating through the nodes. */
 function withLostNode(cib: Cib, run: number): Cib {
   return updateStatus(cib, (status) => {
     const online = status.children.filter((state) => attribute(state, "crmd") === "online");

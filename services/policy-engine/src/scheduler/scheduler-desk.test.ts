@@ -8,10 +8,7 @@ import { type SchedulerDesk, createSchedulerDesk } from "./scheduler-desk.ts";
 let desk: SchedulerDesk | null = null;
 afterEach(() => desk?.close());
 
-/**
- * A thread that answers with the graph of as many actions as the token says, and misbehaves at
- * these tokens.
- */
+/** A fake scheduler thread. It fails on tokens 1 to 4, and otherwise returns `token` actions. */
 const MISBEHAVING = `
 import { parentPort } from "node:worker_threads";
 parentPort.on("message", ({ kind, token }) => {
@@ -23,7 +20,7 @@ parentPort.on("message", ({ kind, token }) => {
   parentPort.postMessage({ token, decision: { graph: { actions: Array(token).fill({}) } } });
 });`;
 
-/** Asks, and waits until all are answered: `token: N actions` or `token: why not`. */
+/** Sends the requests one by one. Each result is `TOKEN: N actions` or `TOKEN: ERROR`. */
 async function answers(
   url: URL | null,
   tokens: readonly number[],
@@ -54,25 +51,25 @@ const url = (code: string): URL => new URL(`data:text/javascript,${encodeURIComp
 
 test.each([
   {
-    name: "a thread that dies of an exception",
+    name: "an uncaught exception",
     tokens: [7, 1, 8],
     want: ["7: 7 actions", "1: out of order", "8: 8 actions"],
   },
   {
-    name: "a thread that ends",
+    name: "a thread that exits",
     tokens: [3, 8],
-    want: ["3: its thread ended with code 9", "8: 8 actions"],
+    want: ["3: its thread exited with code 9", "8: 8 actions"],
   },
   {
-    name: "a problem that the thread tells",
+    name: "a scheduler error",
     tokens: [4, 8],
     want: ["4: no such node", "8: 8 actions"],
   },
-])("$name costs its question its answer, and the next is answered", async ({ tokens, want }) => {
+])("$name fails one request, and the next succeeds", async ({ tokens, want }) => {
   expect(await answers(url(MISBEHAVING), tokens)).toEqual(want);
 });
 
-test("a thread that hangs is given up", async () => {
+test("replaces a thread that hangs", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
   onTestFinished(() => void vi.useRealTimers());
   const told = answers(url(MISBEHAVING), [2, 8], 3_000);
@@ -80,11 +77,11 @@ test("a thread that hangs is given up", async () => {
   expect(await told).toEqual(["2: it took more than 3000 ms", "8: 8 actions"]);
 });
 
-test("the real one decides", async () => {
+test("the real thread returns a decision", async () => {
   expect(await answers(null, [1])).toEqual(["1: 0 actions"]);
 });
 
-test("a decision of the DC leaves a record behind it, one that a node makes alone does not", async () => {
+test("records a decision of the DC, but not one made without quorum", async () => {
   const kept: DecisionRecord[] = [];
   const told: string[] = [];
   await new Promise<void>((resolve) => {
@@ -107,7 +104,7 @@ test("a decision of the DC leaves a record behind it, one that a node makes alon
   ]);
 });
 
-/** Answers with how many rehearsals it was woken for. */
+/** A fake scheduler thread that answers with the number of warm-up requests it received. */
 const COUNTING = `
 import { parentPort } from "node:worker_threads";
 let rehearsals = 0;
@@ -116,7 +113,7 @@ parentPort.on("message", ({ kind, token }) => {
   else parentPort.postMessage({ token, decision: null, problem: String(rehearsals) });
 });`;
 
-test("rehearsals end: a thread that had enough of them is left alone", async () => {
+test("stops sending warm-up requests at the limit", async () => {
   const counted = new Promise((resolve) => {
     const post = (input: EngineInput): void => resolve("why" in input ? input.why : input);
     desk = createSchedulerDesk({ log: silentLogger, post, timeoutMs: 100_000, url: url(COUNTING) });

@@ -1,7 +1,7 @@
 /**
- * The scheduler's thread as the policy-engine uses it. Whatever becomes of the thread, every
- * question is answered: with a decision, or with why there is none. A scheduler that fails or hangs
- * must not take the policy-engine with it: the next DC would ask the same question.
+ * The client for the scheduler's worker thread. Every request gets a decision or an error, even if
+ * the thread crashes or hangs. A scheduler failure must not crash the policy-engine, because the
+ * next DC would schedule the same CIB and crash too.
  */
 import type { DecisionAbout, EngineInput } from "@quorate/policy-engine";
 import { type Cib, type XmlElement, differenceOf } from "@quorate/cib";
@@ -11,19 +11,21 @@ import type { DecisionRecord } from "../store/decision-record.ts";
 import type { CibMessage, ScheduleReply, ScheduleRequest } from "./scheduler-thread.ts";
 
 /**
- * All that a decision about some 4000 resources makes: what is moved into the old space in the
- * midst of it stays there for long.
+ * The size of V8's young generation. It fits one decision about some 4000 resources, because
+ * objects promoted to the old space stay there for a long time.
  */
 const YOUNG_MB = 384;
 
-/** More of them make no decision quicker, and each wakes the thread. */
+/** More warm-up runs do not speed up decisions, and each wakes the thread. */
 const REHEARSALS_MAX = 60;
 
 export interface SchedulerDesk {
-  /** Answered by `scheduled` or `scheduleFailed` with the same token, within the time limit. */
-  /** `about`: what to keep in the history with it; null: nothing is kept. */
+  /**
+   * Posts `scheduled` or `scheduleFailed` with the same token within the time limit. `about` is
+   * stored with the decision in the history; if it is null, the decision is not stored.
+   */
   ask(token: number, cib: Cib, wallMs: number, about?: DecisionAbout | null): void;
-  /** See rehearsal.ts; nothing is answered. */
+  /** Requests a warm-up run (see warm-up.ts). There is no reply. */
   rehearse(cib: Cib, wallMs: number): void;
   close(): Promise<void>;
 }
@@ -34,9 +36,9 @@ export interface SchedulerDeskOptions {
   /** Entry module of the thread; by default the scheduler's. */
   readonly url?: URL;
   readonly timeoutMs: number;
-  /** What is to be kept of a decision. */
+  /** Receives the record of each decision for the history. */
   readonly keep?: (record: DecisionRecord) => void;
-  /** What a decision of the DC leaves to be wrong. */
+  /** Receives the problems that remain after a decision of the DC. */
   readonly onFindings?: (findings: readonly Finding[]) => void;
 }
 
@@ -52,11 +54,11 @@ export function createSchedulerDesk(options: SchedulerDeskOptions): SchedulerDes
 class Desk {
   readonly #options: SchedulerDeskOptions;
   readonly #open: Map<number, TimeLimit> = new Map();
-  /** Started when it is needed: after a failure, with the next question. */
+  /** Null after a failure, until the next request starts a new thread. */
   #thread: WorkerHandle<ScheduleRequest> | null = null;
-  /** The document that the thread has; null: none yet. */
+  /** The CIB last sent to the thread, or null if none was sent yet. */
   #told: XmlElement | null = null;
-  /** Asked of the present thread. */
+  /** The number of warm-up runs requested from the current thread. */
   #rehearsals = 0;
   #closed = false;
 
@@ -87,7 +89,7 @@ class Desk {
     await this.#thread?.terminate();
   }
 
-  /** To be posted: the thread counts on it from now on. */
+  /** Returns the difference from the last CIB sent. The caller must post it to the thread. */
   #tell({ root, version }: Cib): CibMessage {
     const difference =
       this.#told === null
@@ -113,7 +115,7 @@ class Desk {
       onMessage: (reply) => this.#onReply(reply),
       onExit: ({ code, error }) => {
         if (this.#thread === thread)
-          this.#replace(error?.message ?? `its thread ended with code ${code}`);
+          this.#replace(error?.message ?? `its thread exited with code ${code}`);
       },
     });
     return thread;
@@ -138,13 +140,13 @@ class Desk {
     return this.#open.delete(token);
   }
 
-  /** Gives the thread up, and every question with it. */
+  /** Terminates the thread and fails all pending requests. */
   #replace(why: string): void {
     const { log, post } = this.#options;
     const thread = this.#thread;
     this.#thread = null;
     void thread?.terminate();
-    log.error({ why }, "the scheduler's thread is given up; another starts with the next question");
+    log.error({ why }, "the scheduler thread failed; the next request starts a new one");
     const lost = [...this.#open.keys()];
     for (const token of lost) this.#forget(token);
     for (const token of lost) post({ kind: "scheduleFailed", token, why });

@@ -1,6 +1,6 @@
 /**
- * The scheduler in its own thread, so that a large decision never delays Raft or beats. Entry
- * module of the worker.
+ * Entry point of the scheduler's worker thread, which keeps large decisions from delaying Raft or
+ * heartbeats.
  */
 import { parentPort } from "node:worker_threads";
 import { type Cib, type TreeDifference, type XmlElement, withDifference } from "@quorate/cib";
@@ -12,8 +12,8 @@ import { quickenCollection } from "./garbage.ts";
 import { createRehearsal } from "./rehearsal.ts";
 
 /**
- * The thread keeps the last document it was told, and what the scheduler remembers of it; a new one
- * comes as the difference to that.
+ * A CIB, sent as the difference from the previous one. The thread keeps the previous CIB, so the
+ * scheduler's caches for unchanged elements stay valid.
  */
 export interface CibMessage {
   readonly difference: TreeDifference;
@@ -28,13 +28,13 @@ export type ScheduleRequest =
       readonly wallMs: number;
       readonly about: DecisionAbout | null;
     }
-  /** Nothing is waited for: see rehearsal.ts. */
+  /** A warm-up run, without a reply. See warm-up.ts. */
   | { readonly kind: "rehearse"; readonly cib: CibMessage; readonly wallMs: number };
 
 export type ScheduleReply =
-  /** For the history; comes after the decision itself. */
+  /** The record for the history, sent after the decision itself. */
   | { readonly record: DecisionRecord }
-  /** `findings`: what stays wrong; null: a node decides alone, and knows too little. */
+  /** `findings` are the remaining problems, or null for a decision made without quorum. */
   | {
       readonly token: number;
       readonly decision: DecisionInBrief;
@@ -48,7 +48,7 @@ const rehearsal = createRehearsal(() => performance.now());
 let root: XmlElement | null = null;
 
 parentPort?.on("message", (request: ScheduleRequest) => {
-  // When it is answered nobody waits, and nothing of it is in use any more
+  // Collect garbage after the reply, when the decision's objects are no longer in use
   setImmediate(collect);
   const { wallMs } = request,
     cib = receive(request.cib);
@@ -64,7 +64,7 @@ parentPort?.on("message", (request: ScheduleRequest) => {
           findings: about === null ? null : (decision.findings ?? []),
         },
   );
-  // Nobody waits for the record: the decision is under way
+  // Build the record after the reply, so that it does not delay the decision
   if (about !== null && !("problem" in decision))
     void recordDecision({ cib, wallMs, about, decision }).then((record) => reply({ record }));
 });
@@ -76,7 +76,7 @@ function reply(message: ScheduleReply): void {
 function receive({ difference, version }: CibMessage): Cib {
   if (difference.kind === "new") root = difference.element;
   else if (root !== null) root = withDifference(root, difference);
-  else throw new Error("the first document must come whole");
+  else throw new Error("received a CIB difference before the first full CIB");
   return { root, version };
 }
 
@@ -93,7 +93,7 @@ function decide(cib: Cib, wallMs: number): Decision | { readonly problem: string
   }
 }
 
-/** The places of what stays where it is are of no use there, and by far the largest part. */
+/** Drops the assignments of resources without actions: they are large, and the DC needs none. */
 function forController({ graph, assignments, actions, warnings }: Decision): DecisionInBrief {
   const acted = new Set(actions.map(({ resource }) => resource));
   return {

@@ -78,7 +78,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
   return { loop, neighbours, metrics };
 }
 
-/** The library is loaded only where somebody wants metrics. */
+/** Loads the metrics library only if metrics are enabled. */
 async function loadMetrics(
   parts: Omit<NodeMetricsOptions, "address">,
 ): Promise<NodeMetrics | null> {

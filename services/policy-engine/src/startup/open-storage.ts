@@ -7,14 +7,14 @@ import { readInitialCib } from "../store/initial-cib.ts";
 import { createLogStore } from "../store/log-store.ts";
 import type { StartOptions } from "./start-options.ts";
 
-/** For votes and entries on a full disk. */
+/** Reserved disk space, so that votes and log entries can be written on a full disk. */
 const RESERVE_BYTES = 8 * 1_048_576;
 
 export interface Storage {
   readonly engine: Engine;
   readonly logStore: ReturnType<typeof createLogStore>;
   readonly roster: RosterPublisher;
-  /** The last log entry that was on disk at the start. */
+  /** The index of the last log entry that was on disk at startup. */
   readonly restoredIndex: number;
 }
 
@@ -28,7 +28,7 @@ export async function openStorage(options: StartOptions): Promise<Storage> {
   shutdown.on("database", () => store.close());
   const logStore = createLogStore(store, () => storeFileIdentity(directory));
   shutdown.on("log store", () => logStore.close());
-  // Before anything is stored; only a store without history needs it
+  // Read it before anything is stored. Only an empty store needs the initial CIB.
   const initialCib = logStore.hasHistory()
     ? null
     : await readInitialCib(config.policyEngine.initialCib);

@@ -2,7 +2,7 @@
 
 /** First the engine stops taking work. What is in progress is finished. */
 const STOP_STEPS = [
-  "leadership", // while the loop can still hand over
+  "leadership", // first, as the handover needs the loop
   "metrics listener",
   "open listener",
   "local listener",
@@ -13,7 +13,7 @@ const STOP_STEPS = [
   "policy loop",
 ] as const;
 
-/** Then it releases its resources, each before those that it uses. */
+/** Then the engine releases its resources, each before its dependencies. */
 const CLOSE_STEPS = [
   "disk monitor",
   "network file",

@@ -1,13 +1,13 @@
-/** What one start of the policy engine is given. */
+/** The options for starting a policy engine. */
 import type { InstanceHooks } from "@quorate/policy-engine";
 import type { Notify, ServiceOptions } from "@quorate/runtime";
 import { LiveConfig } from "../node/live-config.ts";
 import type { Shutdown } from "./shutdown.ts";
 
 export interface PolicyEngineOptions extends ServiceOptions {
-  /** Ends this node when it cannot stop what it runs without quorum. If absent, only logged. */
+  /** Reboots this node if it cannot stop its resources without quorum. If absent, only logs. */
   readonly reboot?: () => Promise<void>;
-  /** Tells the service manager; see `createReadiness`. */
+  /** Notifies the service manager; see `createReadiness`. */
   readonly notify?: Notify;
 }
 

@@ -23,13 +23,13 @@ import { serveApi } from "./serve-api.ts";
 import { startTasks } from "./start-tasks.ts";
 import { listen } from "./subscriptions.ts";
 
-/** Not while something happens in the cluster: whoever starts or recovers needs the processor. */
+/** The warm-up interval. A run is skipped if the log has grown, to leave the CPU to real work. */
 const REHEARSE_MS = 250;
 
-/** How often it is looked what this node waits for. */
+/** How often the readiness status for systemd is updated. */
 const STANDING_MS = 250;
 
-/** Of one decision. The largest clusters take a second. */
+/** The time limit for one decision. The largest clusters take about a second. */
 const SCHEDULE_TIMEOUT_MS = 60_000;
 
 export async function startPolicyEngine(options: StartOptions): Promise<void> {

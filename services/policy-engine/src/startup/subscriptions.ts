@@ -7,10 +7,7 @@ import type { KeyExchange } from "../bus/key-exchange.ts";
 import { readPeerPacket } from "../bus/peer-packet.ts";
 import type { Preflight } from "../node/preflight.ts";
 
-/**
- * What arrives on the bus. A payload that does not decode is dropped and said: it is never half
- * obeyed.
- */
+/** Subscribes to this node's subjects. A payload that cannot be decoded is logged and dropped. */
 export function listen({
   config,
   bus,
@@ -35,12 +32,12 @@ export function listen({
   );
   bus.subscribe(subjects.keys(config.node), (payload, { reply }) => {
     const refuse = (error: unknown): void =>
-      log.warn({ why: reasonOf(error) }, "a question about keys is not answered");
+      log.warn({ why: reasonOf(error) }, "cannot answer a key request");
     answerKeys(payload).then((answer) => reply?.(answer), refuse);
   });
   bus.subscribe(subjects.preflight(config.node), (payload, { reply }) => {
     const refuse = (error: unknown): void =>
-      log.warn({ why: reasonOf(error) }, "a question about this machine is not answered");
+      log.warn({ why: reasonOf(error) }, "cannot answer a preflight request");
     answerPreflight(payload).then((answer) => reply?.(answer), refuse);
   });
   log.debug({ node: config.node }, "listening");

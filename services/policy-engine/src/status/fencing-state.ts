@@ -1,4 +1,4 @@
-/** The warnings of the status about whether nodes can be fenced. */
+/** Status warnings about whether nodes can be fenced. */
 import {
   type Cib,
   clusterValue,
@@ -13,7 +13,7 @@ import { allFenceDevices, fencingWarnings, isFencingEnabled } from "@quorate/fen
 export interface FencingFacts {
   readonly cib: Cib;
   readonly members: readonly NodeName[];
-  /** Some resource is active. */
+  /** True if any resource is active. */
   readonly isActive: boolean;
 }
 
@@ -21,8 +21,8 @@ export function fencingState(facts: FencingFacts): string[] {
   const { root } = facts.cib;
   if (!isFencingEnabled(root)) {
     return [
-      "FENCING IS DISABLED: resources of a lost node start elsewhere " +
-        "while it may still run them. Data can be lost",
+      "FENCING IS DISABLED: resources of a lost node start elsewhere while it may still run them. " +
+        "Data can be lost. To enable it: quorate property set stonith-enabled=true",
     ];
   }
   if (allFenceDevices(root).length > 0) {
@@ -36,7 +36,7 @@ export function fencingState(facts: FencingFacts): string[] {
     .map(
       (node) =>
         `${node} CANNOT BE FENCED: there is no fence device, and its watchdog is not armed or not ` +
-        "counted on. See `journalctl -u quorate-watchdog` there",
+        "used for fencing. See `journalctl -u quorate-watchdog` there",
     );
 }
 
@@ -51,7 +51,7 @@ function causeAndRemedy({ cib: { root }, members }: FencingFacts): string {
   if (members.some((node) => noticeOf(root, node) !== null)) {
     return `${noDevice} To use the watchdogs: quorate property set stonith-watchdog-timeout=-1`;
   }
-  if (configuredWait(root) === 0) return `${noDevice} Configure one (class stonith)`;
+  if (configuredWait(root) === 0) return `${noDevice} Add one with \`quorate fence create\``;
   return (
     "there is no fence device, and no node has an armed watchdog. " +
     "See `journalctl -u quorate-watchdog`"

@@ -2,7 +2,7 @@
 import { type Cib, type XmlElement, nodeAttributeMasker } from "@quorate/cib";
 import type { ClusterStatus } from "@quorate/wire";
 
-/** Masks the node attributes. `hidden` has the elements that the reader's role does not show. */
+/** Masks node attributes. `hidden` has the CIB elements that the reader's role may not see. */
 export function maskedStatus(
   status: ClusterStatus,
   { root }: Cib,

@@ -1,4 +1,4 @@
-/** What `systemctl status` says of a node that does not take part in the cluster. */
+/** Tests the text that `systemctl status` shows while a node is not participating. */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { type StandingSource, standingOf } from "./standing.ts";
@@ -38,31 +38,31 @@ test.each([
     isLong: true,
   },
   {
-    name: "without quorum it says who is not heard",
+    name: "without quorum, lists the unreachable nodes",
     of: source({ ...NO_LEADER, connectedQuorum: false }),
-    awaited: "no quorum: not heard: c, d",
+    awaited: "no quorum: cannot reach c, d",
     isLong: true,
   },
   {
-    name: "an election is over soon",
+    name: "an election is a short wait",
     of: source(NO_LEADER),
     awaited: "no leader is known",
     isLong: false,
   },
   {
-    name: "right after its start it does not know whether there is a quorum",
+    name: "quorum is unknown before the first membership report",
     of: source({ ...NO_LEADER, connectedQuorum: false, report: null }),
     awaited: "no leader is known",
     isLong: false,
   },
   {
-    name: "a node that was stopped says how it comes back",
+    name: "a stopped node shows the command that starts it",
     of: source({}, { condition: "left", status: STOPPED }),
-    awaited: "a was stopped, and runs nothing until: quorate node start a",
+    awaited: "a was stopped. To start it: quorate node start a",
     isLong: true,
   },
   {
-    name: "one that left and was told to come back is on its way in",
+    name: "a node that is rejoining waits for nothing",
     of: source({}, { condition: "left" }),
     awaited: "",
     isLong: false,

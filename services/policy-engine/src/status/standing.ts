@@ -1,11 +1,11 @@
 /**
- * What this node waits for before it takes part in the cluster, in words for people: `systemctl
- * status` shows them. A projection: decides nothing.
+ * Describes what this node is waiting for before it can participate in the cluster. The text is
+ * only displayed, by `systemctl status`.
  */
 import { type Engine, isAskedToLeave } from "@quorate/policy-engine";
 import type { Readiness } from "@quorate/runtime";
 
-/** The condition that is stated. */
+/** The name of the readiness condition. */
 export const CLUSTER = "cluster";
 
 export type StandingSource = Pick<
@@ -14,9 +14,9 @@ export type StandingSource = Pick<
 >;
 
 export interface Standing {
-  /** Empty: it takes part. */
+  /** What the node is waiting for, or "" if it is participating. */
   readonly awaited: string;
-  /** It may stay so for as long as other machines are off. */
+  /** True if the wait can last as long as other machines are down. */
   readonly isLong: boolean;
 }
 
@@ -29,10 +29,10 @@ export function standingOf(engine: StandingSource, node: string): Standing {
   if (raftStatus.leader === null) {
     if (report === null || connectedQuorum) return { awaited: "no leader is known", isLong: false };
     const silent = report.peers.filter(({ mutual }) => !mutual).map((peer) => peer.node);
-    return { awaited: `no quorum: not heard: ${silent.join(", ")}`, isLong: true };
+    return { awaited: `no quorum: cannot reach ${silent.join(", ")}`, isLong: true };
   }
   const isOut = replica.nodes.get(node)?.condition === "left" && isAskedToLeave(replica.cib, node);
-  const why = `${node} was stopped, and runs nothing until: quorate node start ${node}`;
+  const why = `${node} was stopped. To start it: quorate node start ${node}`;
   return isOut ? { awaited: why, isLong: true } : { awaited: "", isLong: false };
 }
 

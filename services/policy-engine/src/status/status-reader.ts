@@ -1,4 +1,4 @@
-/** The state of the cluster as this node knows it, whenever somebody asks. */
+/** Builds the cluster status on request, from this node's knowledge. */
 import type { Clock, QuorateConfig } from "@quorate/runtime";
 import { detectionTimers, readConfigProblems, rpcListen } from "@quorate/runtime";
 import type { ClusterStatus } from "@quorate/wire";
@@ -14,7 +14,7 @@ export interface StatusReaderParts extends Pick<
 
 export interface StatusReader {
   (): ClusterStatus;
-  /** Who leads, for who asks all the time. */
+  /** A cheap status with only the DC and quorum, for clients that poll often. */
   readonly brief: () => ClusterStatus;
 }
 

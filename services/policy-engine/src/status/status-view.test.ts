@@ -1,4 +1,4 @@
-/** What one node says of the cluster, from a log that was applied and what it hears now. */
+/** Tests the status that one node builds from its replica and its membership report. */
 import { parseCib } from "@quorate/cib";
 import { type Command, applyCommand } from "@quorate/replica";
 import { type DiskStall, Engine } from "@quorate/policy-engine";
@@ -69,7 +69,7 @@ interface Given {
   readonly own?: readonly OperationResult[];
   readonly bus?: typeof BUS;
   readonly closedAddress?: string | null;
-  /** Names of quorate.yaml; the cluster is that of a, b and c. */
+  /** The node names in quorate.yaml. The actual members are a, b and c. */
   readonly listed?: readonly string[];
   readonly problems?: readonly Problem[];
   readonly version?: string;
@@ -83,7 +83,7 @@ interface Given {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-/** Status of node a; `history` is that of a. */
+/** Returns the status on node a. `history` is the operation history of a. */
 function statusWith({
   devices = PDU,
   peers = [peer("b"), peer("c")],
@@ -207,7 +207,7 @@ function statusWith({
 const states = (given: Given): string[] =>
   statusWith(given).nodes.map(({ name, state }) => `${name} ${state}`);
 
-test("each node that is heard has the version that it tells", () => {
+test("shows the version of each reachable node", () => {
   const peers = [peer("b", { version: "1.0.0" }), peer("c")];
   const { nodes, featureLevel, featureLevelKnown } = statusWith({ peers });
   expect(nodes.map(({ version }) => version)).toEqual(["2.0.0", "1.0.0", undefined]);
@@ -216,10 +216,10 @@ test("each node that is heard has the version that it tells", () => {
   expect(lost.nodes[1]).not.toHaveProperty("version");
 });
 
-test("nodes that are heard are online", () =>
+test("reachable nodes are online", () =>
   expect(states({})).toEqual(["a online", "b online", "c online"]));
 
-test("without quorum a node that is not heard is not online, and the status says so", () => {
+test("without quorum, an unreachable node is unclean, with a warning", () => {
   const status = statusWith({
     connectedQuorum: false,
     peers: [peer("b", SILENT), peer("c", SILENT)],
@@ -234,17 +234,17 @@ test("without quorum a node that is not heard is not online, and the status says
     unclean: true,
     reason: "no heartbeat for 12 s",
   });
-  expect(status.warnings.join()).toContain("What runs on b, c is not known here");
+  expect(status.warnings.join()).toContain("Cannot reach b, c: showing the last known state");
 });
 
-test("with quorum the majority decides, not the ear of the node that is asked", () => {
+test("with quorum, a node's state follows the majority, not the local view", () => {
   expect(states({ peers: [peer("b", SILENT), peer("c")] })).toContain("b online");
   expect(states({ peers: [peer("b", { majoritySuspects: true }), peer("c")] })).toContain(
     "b UNCLEAN (offline)",
   );
 });
 
-test("a node that a cold start waits for is awaited on every node, and not online", () => {
+test("a node that a cold start waits for is pending, not online", () => {
   const status = statusWith({ members: ["a", "b"] });
   expect(status.nodes[2]).toMatchObject({
     state: "UNCLEAN (offline)",
@@ -254,7 +254,7 @@ test("a node that a cold start waits for is awaited on every node, and not onlin
   expect(status.warnings.join()).toContain("waiting for c (cold start)");
 });
 
-test("what this node has stopped alone is stopped in its status, though no log says it", () => {
+test("shows a resource stopped without quorum as stopped, although the log lacks the stop", () => {
   const given = {
     connectedQuorum: false,
     peers: [peer("b", SILENT), peer("c", SILENT)],
@@ -277,7 +277,7 @@ test("a start that failed does not count as started", () => {
   });
 });
 
-test("a problem of another node is a warning here; one of this node has its own", () => {
+test("lists another node's problem as a warning, without repeating a local one", () => {
   const full = (node: string): Problem => {
     const about = { kind: "disk", severity: "critical", resource: null, sinceMs: 1 } as const;
     return { ...about, node, text: `${node}: THE DISK IS FULL` };
@@ -287,7 +287,7 @@ test("a problem of another node is a warning here; one of this node has its own"
   expect(problems?.map(({ node }) => node)).toEqual(["a", "b"]);
 });
 
-test("votes are those of the cluster, not of the list", () => {
+test("counts the votes of the cluster's members, not of the configured list", () => {
   const { votes, warnings } = statusWith({ listed: ["a", "d"] });
   expect(votes).toEqual({ present: 3, expected: 3, needed: 2 });
   expect(warnings.join("\n")).toContain("of a lacks b, c and lists non-members (d)");
@@ -306,16 +306,16 @@ test.each([
   },
   { name: "no bus", given: { bus: { ...BUS, connected: false } }, want: /BUS IS DOWN/ },
   {
-    name: "an address that everybody could use",
+    name: "an unprotected control address",
     given: { closedAddress: "0.0.0.0:7421" },
     want: /NOT OPEN on 0\.0\.0\.0:7421: without rpc\.tls/,
   },
   {
-    name: "the bus of another node",
+    name: "the use of another node's nats-server",
     given: { bus: { ...BUS, usesOwn: false } },
     want: /nats:\/\/a:4222.* does not answer/,
   },
-])("a warning says: $name", ({ given, want }) => {
+])("warns about $name", ({ given, want }) => {
   expect(statusWith(given).warnings.join("\n")).toMatch(want);
   expect(statusWith({}).warnings.join("\n")).not.toMatch(want);
 });
@@ -335,7 +335,7 @@ test("a silent node is a suspect with the time left, and not unclean", () => {
 test("without quorum the status says how long this node still waits", () => {
   const peers = [peer("b", SILENT), peer("c", SILENT)];
   expect(statusWith({ tolerance: "10s", connectedQuorum: false, peers }).warnings).toContain(
-    "It waits another 9.6 s for quorum before it applies no-quorum-policy=stop",
+    "This node waits another 9.6 s for quorum before it applies no-quorum-policy=stop",
   );
 });
 
@@ -349,7 +349,7 @@ test("a lost node that is reachable again is no longer called silent", () => {
   expect(reasonWith(peer("c", SUSPECTED))).toBe("silent on nats for 9000 ms");
 });
 
-test("stalled disks are named first", () => {
+test("lists stalled disks first", () => {
   const stalls = [
     { node: "a", waitMs: 12_000 },
     { node: "c", waitMs: 3_000 },

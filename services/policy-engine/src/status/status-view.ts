@@ -1,4 +1,4 @@
-/** The state of the cluster as this node knows it, for displays. A projection: decides nothing. */
+/** Builds the cluster status for display, from this node's knowledge. Changes nothing. */
 import { clusterValue } from "@quorate/cib";
 import {
   type DiskStall,
@@ -55,18 +55,18 @@ export interface StatusSource {
   readonly stalls?: { readonly path: string; readonly now: () => readonly DiskStall[] };
   /** How long a write has blocked this policy-engine. If absent, none has. */
   readonly diskWaitMs?: () => number;
-  /** All that is known, worst first. */
+  /** All known problems, worst first. */
   readonly problems: () => readonly Problem[];
   readonly closedAddress: string | null;
-  /** What could be better. If absent, nothing. */
+  /** Optional advice that does not indicate a fault. */
   readonly notes?: () => readonly string[];
-  /** What services of this node say of its configuration. If absent, nothing. */
+  /** The configuration errors that local services report. If absent, none. */
   readonly configTrouble?: () => readonly ServiceConfigProblems[];
-  /** How often the way to fence each node is proven; 0: never by itself. */
+  /** The interval of automatic fence device checks, or 0 if they are disabled. */
   readonly proofIntervalMs: number;
 }
 
-/** Who leads, without a look at nodes and resources, which takes milliseconds. */
+/** Returns the DC and quorum only. Skips nodes and resources, which take milliseconds. */
 export function briefStatus(
   {
     engine,
@@ -284,7 +284,7 @@ function nodeStatus(
   };
 }
 
-/** Of a node that is not heard nobody knows what it will run. */
+/** Omits the version of an unreachable node, which may come back with another one. */
 function versionOf(name: NodeName, report: MembershipReport | null): Pick<NodeStatus, "version"> {
   const peer = report?.peers.find(({ node }) => node === name);
   const isHeard = peer?.state === "alive" || peer?.state === "leaving";
@@ -292,7 +292,7 @@ function versionOf(name: NodeName, report: MembershipReport | null): Pick<NodeSt
   return version === undefined ? {} : { version };
 }
 
-/** It is no member for those who run resources, but it votes. */
+/** Returns the state text of a witness, which votes but is not in the view. */
 function witnessWords(
   name: NodeName,
   report: MembershipReport | null,
@@ -305,7 +305,7 @@ function witnessWords(
   return voters.includes(name) ? WITNESS_STATES.voting : WITNESS_STATES.withoutVote;
 }
 
-/** In the order and words that crm_mon users know. */
+/** Returns the state text of a node, with the wording and precedence of crm_mon. */
 function stateWords(node: NodeState): string {
   if (node.unclean)
     return node.online
@@ -349,7 +349,7 @@ function resourceStatus(tree: ResourceTree, known: Known): ResourceStatus {
   };
 }
 
-/** How far a start came that failed nobody knows: it has no role, though it must be stopped. */
+/** After a failed start the role is Unknown, although the resource must still be stopped. */
 function primitiveStatus(own: ResourceState, { outlook }: Known): ResourceStatus {
   const ids = [own.id, own.configId];
   const isUnstarted = (node: NodeName): boolean => hasFailedStart(outlook.cib, ids, node);

@@ -1,4 +1,4 @@
-/** What an administrator must know, worst first: why nothing happens, and what is in danger. */
+/** The warnings of `quorate status`, worst first. */
 import {
   type Engine,
   type Outlook,
@@ -23,16 +23,16 @@ export interface WarningSource {
   >;
   readonly outlook: Outlook;
   readonly haveQuorum: boolean;
-  /** Some node waits for its data disk. */
+  /** True if any node is waiting for its data disk. */
   readonly isStalled: boolean;
-  /** Some resource is active. */
+  /** True if any resource is active. */
   readonly isActive: boolean;
   readonly bus: BusState;
-  /** Configured address of the control interface that was not opened; null: there is none. */
+  /** The configured control address that was refused as unsafe, or null. */
   readonly closedAddress: string | null;
 }
 
-/** `usesOwn`: connected with the first server of the list, which is this node's own. */
+/** `usesOwn` is true if connected to the local nats-server, the first in the list. */
 export interface BusState {
   readonly connected: boolean;
   readonly usesOwn: boolean;
@@ -62,11 +62,11 @@ export function statusWarnings(source: WarningSource): string[] {
   ];
 }
 
-/** Other lines say the same, and more of it, on every node or on the one that has the problem. */
+/** Problem kinds that already have a more detailed warning, on all nodes or on the affected one. */
 const TOLD_EVERYWHERE: ReadonlySet<string> = new Set(["fencing", "old-store"]);
 const TOLD_THERE: ReadonlySet<string> = new Set(["disk", "bus", "config", "two-clusters"]);
 
-/** Those that are told nowhere else in the status of this node. */
+/** Returns the texts of the problems that no other warning on this node covers. */
 export function problemLines(problems: readonly Problem[], self: NodeName): string[] {
   const isOwn = ({ kind, node }: Problem): boolean => node === self && TOLD_THERE.has(kind);
   return problems
@@ -77,28 +77,29 @@ export function problemLines(problems: readonly Problem[], self: NodeName): stri
 
 function twinText(nodes: readonly string[]): string {
   return (
-    `TWO CLUSTERS were made of this one: ${nodes.join(", ")} can be heard, and works for the other. ` +
-    "Decide which one is to go on, and stop all services on the nodes of the other at once"
+    `The cluster has split into TWO CLUSTERS: the other one includes ${nodes.join(", ")}. ` +
+    "Choose one to keep, and run `systemctl stop 'quorate-*'` on all nodes of the other now"
   );
 }
 
 export function closedAddressText(address: string): string {
   return (
-    `The control interface is NOT OPEN on ${address}: without rpc.tls, whoever reaches it ` +
-    "could change the cluster. Configure rpc.tls, or a loopback address"
+    `The control interface is NOT OPEN on ${address}: without rpc.tls, anyone who reaches it ` +
+    "could change the cluster. Set rpc.tls or a loopback address in quorate.yaml"
   );
 }
 
 function busWarnings({ bus }: WarningSource): string[] {
   if (!bus.connected) {
     return [
-      "The BUS IS DOWN: no nats-server answers this node. " +
-        "It can neither take part in decisions nor be commanded",
+      "The BUS IS DOWN: no nats-server answers, so this node cannot vote or receive commands. " +
+        "Run `systemctl restart quorate-nats-server`",
     ];
   }
   if (bus.usesOwn) return [];
   return [
-    `The nats-server of this node (${bus.ownServer}) does not answer: that of another is used`,
+    `The local nats-server (${bus.ownServer}) does not answer, so another node's is used. ` +
+      "Run `systemctl restart quorate-nats-server`",
   ];
 }
 
@@ -107,9 +108,11 @@ function quorumWarnings({ engine, haveQuorum, isStalled, outlook }: WarningSourc
   if (isStalled && engine.report?.connectedQuorum === true)
     return ["No DC can be elected until the disks are back: nothing is started or stopped"];
   const missing = [...outlook.missing.keys()];
-  const unknown = `What runs on ${missing.join(", ")} is not known here: the last news is shown`;
+  const unknown =
+    `Cannot reach ${missing.join(", ")}: showing the last known state. Restore power or network; ` +
+    "if the majority is lost for good, see `quorate recover --help`";
   return [
-    "This node has NO QUORUM: it starts nothing, and decides alone what to stop",
+    "This node has NO QUORUM: it starts nothing, and follows no-quorum-policy",
     ...(missing.length === 0 ? [] : [unknown]),
   ];
 }

@@ -1,4 +1,4 @@
-/** The parts of a status about nodes that are waited for, or that came back too late. */
+/** The parts of the status about suspects, announced pauses and nodes that returned too late. */
 import { clusterValue, noticeOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
@@ -8,7 +8,7 @@ import type { NodeStatus } from "@quorate/wire";
 
 export type WaitingSource = Pick<Engine, "allowances" | "replica" | "report">;
 
-/** The node's status with what the replicated state does not say about it. */
+/** Adds this node's unreplicated knowledge about a node to that node's status. */
 export function withWaiting(status: NodeStatus, engine: WaitingSource, nowMs: number): NodeStatus {
   const { allowances } = engine;
   const announcedMs = Math.round(allowances.expectedPauses.leftMs(status.name, nowMs));
@@ -23,7 +23,7 @@ export function withWaiting(status: NodeStatus, engine: WaitingSource, nowMs: nu
   return { ...known, reason: "reachable again, still to be fenced" };
 }
 
-/** Things to know that are no fault. */
+/** Returns a note for each announced pause. */
 export function waitingNotes({ allowances, replica }: WaitingSource, nowMs: number): string[] {
   return [...replica.nodes.keys()].flatMap((node) => {
     const leftMs = allowances.expectedPauses.leftMs(node, nowMs);
@@ -36,7 +36,7 @@ export function waitingWarnings(engine: WaitingSource): string[] {
   const { allowances, replica } = engine;
   const leftMs = allowances.quorumWaitLeftMs;
   const policy = clusterValue(replica.cib, "no-quorum-policy");
-  const quorum = `It waits another ${secondsText(leftMs)} for quorum before it applies no-quorum-policy=${policy}`;
+  const quorum = `This node waits another ${secondsText(leftMs)} for quorum before it applies no-quorum-policy=${policy}`;
   return [...(leftMs > 0 ? [quorum] : []), ...watchdogWarnings(engine)];
 }
 
@@ -51,11 +51,15 @@ function watchdogWarnings({ replica }: WaitingSource): string[] {
   if (capped.length === 0) return [];
   return [
     `stonith-watchdog-timeout is too short for pause-tolerance: the watchdog of ${capped.join(", ")} ` +
-      "may reset its node during a shorter outage. Raise it, or set it to -1 for as long as needed",
+      "may reset its node during a shorter outage. Raise it, or let the cluster choose: " +
+      "quorate property set stonith-watchdog-timeout=-1",
   ];
 }
 
-/** Once a fencing is in the log, that boot of the node is never admitted again. */
+/**
+ * True if a node that was declared lost for its silence is reachable again with the same boot id.
+ * Once a fencing is in the log, that boot is never admitted again.
+ */
 function isBackTooLate(node: NodeName, { replica, report }: WaitingSource): boolean {
   const record = replica.nodes.get(node);
   if (record?.condition !== "lost" && record?.condition !== "fencing") return false;

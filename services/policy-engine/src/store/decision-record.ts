@@ -1,6 +1,6 @@
 /**
- * One decision as it is kept: what it was about, and a compressed document with its input and what
- * came of it. Made in the scheduler's thread.
+ * The stored form of a scheduler decision: a summary (the head), and a compressed document with its
+ * input and result. Built in the scheduler's thread.
  */
 import { createHash } from "node:crypto";
 import { promisify } from "node:util";
@@ -10,12 +10,12 @@ import type { DecisionAbout } from "@quorate/policy-engine";
 import { type Decision, type DecisionOutline, outlineOf } from "@quorate/scheduler";
 
 export interface DecisionHead {
-  /** Wall time against which it was decided; milliseconds since the Unix epoch. */
+  /** The wall time given to the scheduler, in milliseconds since the Unix epoch. */
   readonly atMs: number;
   readonly trigger: string;
-  /** Null: there was nothing to do. */
+  /** The transition number, or null if there was nothing to do. */
   readonly transition: number | null;
-  /** Actions of the graph that somebody performs. */
+  /** The number of actions in the graph, excluding pseudo actions. */
   readonly actions: number;
   readonly fencing: readonly string[];
   /** SHA-256 of the outline. */
@@ -24,12 +24,12 @@ export interface DecisionHead {
 
 export interface DecisionRecord {
   readonly head: DecisionHead;
-  /** zlib of a DecisionDocument in JSON. */
+  /** A DecisionDocument as zlib-compressed JSON. */
   readonly document: Uint8Array;
 }
 
 export interface DecisionDocument {
-  /** As it was, secrets included: another input would be another decision. */
+  /** The exact input, including secrets, so that a replay gives the same decision. */
   readonly cib: string;
   readonly outline: DecisionOutline;
 }

@@ -1,4 +1,4 @@
-/** The history of decisions on disk: bounded, private, and never a reason to stop. */
+/** Tests the decision history on disk: its limits, permissions and error handling. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -39,7 +39,7 @@ const record = (atMs: number, bytes = 10): DecisionRecord => ({
 });
 const ids = (store: DecisionStore): number[] => store.list().map(({ id }) => id);
 
-test("newest first, and the document comes back byte for byte, line feeds included", async () => {
+test("lists newest first, and returns documents unchanged, including line feeds", async () => {
   const store = await open();
   store.keep(record(1));
   store.keep(record(2, 20));
@@ -51,7 +51,7 @@ test("newest first, and the document comes back byte for byte, line feeds includ
   expect([...(await store.read(2))]).toStrictEqual([...new Uint8Array(20).fill(10)]);
 });
 
-test("another life of the policy-engine goes on where the last ended", async () => {
+test("continues the numbering after a restart", async () => {
   const first = await open();
   first.keep(record(1));
   first.keep(record(2));
@@ -63,7 +63,7 @@ test("another life of the policy-engine goes on where the last ended", async () 
   expect(ids(second)).toStrictEqual([3, 2, 1]);
 });
 
-test("no more than the limits: the oldest go, the newest always stays", async () => {
+test("drops the oldest decisions at the limits, but never the newest", async () => {
   const store = await open({ count: 3, bytes: 1_000 });
   for (let at = 1; at <= 5; at += 1) store.keep(record(at));
   await store.close();
@@ -77,7 +77,7 @@ test("no more than the limits: the oldest go, the newest always stays", async ()
   expect(readdirSync(folder)).toStrictEqual(["0000000007.decision"]);
 });
 
-test("only the owner may read: folder 0700, files 0600", async () => {
+test("only the owner may read the directory (0700) and files (0600)", async () => {
   const store = await open();
   store.keep(record(1));
   await store.close();
@@ -87,7 +87,7 @@ test("only the owner may read: folder 0700, files 0600", async () => {
   ]).toStrictEqual([0o700, 0o600]);
 });
 
-test("what is not there any more, damaged or half written is left out, and said", async () => {
+test("skips missing, damaged and partial files, and logs the damaged ones", async () => {
   const store = await open();
   store.keep(record(1));
   store.keep(record(2));
@@ -105,16 +105,16 @@ test("what is not there any more, damaged or half written is left out, and said"
   expect(warnings).toHaveLength(2);
 });
 
-test("a folder that cannot be made costs the history and nothing else", async () => {
+test("only logs a warning if the directory cannot be created", async () => {
   writeFileSync(folder, "a file stands here");
   const store = await open();
   store.keep(record(1));
   await store.close();
   expect(ids(store)).toStrictEqual([]);
-  expect(warnings.at(-1)).toBe("a decision cannot be kept in the history");
+  expect(warnings.at(-1)).toBe("cannot save a decision to the history");
 });
 
-test("a disk that is too slow drops decisions rather than memory", async () => {
+test("drops decisions instead of queueing them without limit on a slow disk", async () => {
   const store = await open();
   for (let at = 1; at <= 40; at += 1) store.keep(record(at));
   await store.close();
@@ -122,7 +122,7 @@ test("a disk that is too slow drops decisions rather than memory", async () => {
   expect(warnings).toHaveLength(8);
 });
 
-test("a record holds its input whole, and its outline no secret; deciding again gives the same", async () => {
+test("a record holds the full input and an outline without secrets, and can be replayed", async () => {
   const loaded =
     parseCib(`<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes>
     <resources><primitive id="pdu" class="stonith" type="fence_apc"><instance_attributes id="i"><nvpair id="p" name="passwd" value="geheim"/></instance_attributes></primitive></resources><constraints/></configuration>
@@ -144,11 +144,11 @@ test("a record holds its input whole, and its outline no secret; deciding again 
   expect(again.ok && outlineOf(schedule(again.value.cib, head.atMs))).toStrictEqual(kept.outline);
 });
 
-test("a decision that cannot be kept leaves nothing half written behind", async () => {
+test("leaves no partial file behind after a failed write", async () => {
   const store = await open();
-  mkdirSync(join(folder, "0000000001.decision"), { recursive: true }); // in the way of the file
+  mkdirSync(join(folder, "0000000001.decision"), { recursive: true }); // blocks the rename
   store.keep(record(1));
   await store.close();
   expect(readdirSync(folder)).toStrictEqual(["0000000001.decision"]);
-  expect(warnings).toStrictEqual(["a decision cannot be kept in the history"]);
+  expect(warnings).toStrictEqual(["cannot save a decision to the history"]);
 });

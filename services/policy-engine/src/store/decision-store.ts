@@ -1,8 +1,10 @@
 /**
- * The decisions that this node's policy-engine made as DC, in files of its state directory: bounded
- * in count and bytes, the oldest go first. A history for people: nothing of the cluster rests on
- * it, so a file that cannot be written or read is said and otherwise left out. A file is one line
- * of JSON (the head), a line feed, and the compressed document. Only the owner may read it.
+ * Stores the decisions that this node made as DC, one file each. The oldest are dropped when the
+ * count or size limit is reached. The cluster does not depend on this history, so read and write
+ * errors are only logged.
+ *
+ * A file is one line of JSON (the head), a line feed, and the compressed document. Only the owner
+ * may read it.
  */
 import { mkdir, open, readFile, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -11,20 +13,20 @@ import type { Logger } from "@quorate/runtime";
 import type { DecisionHead, DecisionRecord } from "./decision-record.ts";
 
 export interface KeptDecision extends DecisionHead {
-  /** Rising; never used twice in one state directory while any record is left. */
+  /** Increasing. Never reused as long as the directory holds any record. */
   readonly id: number;
-  /** Of its file. */
+  /** The size of the file. */
   readonly bytes: number;
 }
 
 export interface DecisionStore {
-  /** Returns at once; what cannot be kept is logged. */
+  /** Queues the record and returns immediately. Write errors are logged. */
   keep(record: DecisionRecord): void;
   /** Newest first. */
   list(): readonly KeptDecision[];
   /** The compressed document. @throws QuorateError QUORATE_NOT_FOUND */
   read(id: number): Promise<Uint8Array>;
-  /** What waits to be written is written. */
+  /** Waits for the queued writes. */
   close(): Promise<void>;
 }
 
@@ -35,9 +37,9 @@ export interface DecisionStoreLimits {
 
 export const DECISION_LIMITS: DecisionStoreLimits = { count: 1_000, bytes: 64 * 1_048_576 };
 
-/** Records that may wait for the disk; beyond this new ones are dropped. */
+/** The most records queued for writing. Further ones are dropped. */
 const WAITING_MAX = 32;
-/** A head is one line; a longer one is none of ours. */
+/** A file with a longer first line counts as damaged. */
 const HEAD_BYTES_MAX = 16_384;
 const NAME = /^(\d{10})\.decision$/;
 
@@ -63,7 +65,7 @@ export async function openDecisionStore({
       await writeFile(`${path}.tmp`, content, { mode: 0o600 });
       await rename(`${path}.tmp`, path);
     } catch (error) {
-      await rm(`${path}.tmp`, { force: true }); // on a full disk it would take what little is left
+      await rm(`${path}.tmp`, { force: true }); // free the space, as the disk may be full
       throw error;
     }
     kept.push({ ...head, id, bytes: content.byteLength });
@@ -83,16 +85,13 @@ export async function openDecisionStore({
   return {
     keep(record) {
       if (waiting >= WAITING_MAX)
-        return log.warn({ waiting }, "a decision is not kept in the history: the disk is too slow");
+        return log.warn({ waiting }, "decision not saved to the history: the disk is too slow");
       const id = nextId++;
       waiting += 1;
       writing = writing
         .then(() => write(id, record))
         .catch((error: unknown) =>
-          log.warn(
-            { decision: id, why: reasonOf(error) },
-            "a decision cannot be kept in the history",
-          ),
+          log.warn({ decision: id, why: reasonOf(error) }, "cannot save a decision to the history"),
         )
         .finally(() => {
           waiting -= 1;
@@ -101,7 +100,7 @@ export async function openDecisionStore({
     list: () => kept.toReversed(),
     async read(id) {
       if (!kept.some((one) => one.id === id))
-        throw new QuorateError("QUORATE_NOT_FOUND", `no decision ${id} is kept here`);
+        throw new QuorateError("QUORATE_NOT_FOUND", `decision ${id} is not stored on this node`);
       try {
         const content = await readFile(join(folder, fileName(id)));
         return content.subarray(content.indexOf(0x0a) + 1);
@@ -121,7 +120,7 @@ function fileName(id: number): string {
   return `${String(id).padStart(10, "0")}.decision`;
 }
 
-/** Oldest first. What is half written or damaged is left out. */
+/** Returns the stored decisions, oldest first. Skips partial and damaged files. */
 async function readHeads(folder: string, log: Logger): Promise<KeptDecision[]> {
   const kept: KeptDecision[] = [];
   for (const name of (await namesIn(folder, log)).toSorted()) {
@@ -131,9 +130,9 @@ async function readHeads(folder: string, log: Logger): Promise<KeptDecision[]> {
       const head = await readHead(join(folder, name));
       if (head !== null)
         kept.push({ ...head, id: Number(id), bytes: (await stat(join(folder, name))).size });
-      else log.warn({ file: name }, "a decision in the history is damaged and left out");
+      else log.warn({ file: name }, "skipping a damaged file in the decision history");
     } catch (error) {
-      log.warn({ file: name, why: reasonOf(error) }, "a decision in the history cannot be read");
+      log.warn({ file: name, why: reasonOf(error) }, "cannot read a file in the decision history");
     }
   }
   return kept;
@@ -144,7 +143,7 @@ async function namesIn(folder: string, log: Logger): Promise<string[]> {
     return await readdir(folder);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT")
-      log.warn({ folder, why: reasonOf(error) }, "the history of decisions cannot be read");
+      log.warn({ folder, why: reasonOf(error) }, "cannot read the decision history");
     return [];
   }
 }
@@ -180,6 +179,6 @@ function headOf(line: string): DecisionHead | null {
       ? { atMs, trigger, transition: transition ?? null, actions, fencing, digest }
       : null;
   } catch {
-    return null; // not JSON: the caller tells that it is damaged
+    return null; // not JSON; the caller logs the file as damaged
   }
 }

@@ -1,13 +1,17 @@
-/** Tells in time that the disk with the data of this node fills up. */
+/** Monitors the free space on this node's data disk. */
 import { type Finding, QuorateError } from "@quorate/core";
 import { type Logger, freeDiskBytes } from "@quorate/runtime";
 
 export interface DiskWatch {
-  /** What an administrator must know of it; null when there is room. */
+  /** Returns the warning for the local status, or null if there is enough space. */
   warning(): string | null;
-  /** The same for other nodes, which do not hear of every mebibyte. */
+  /**
+   * Returns the problem to replicate. Its text omits the exact free space, so it rarely changes.
+   */
   finding(): Pick<Finding, "severity" | "text"> | null;
-  /** @throws QuorateError QUORATE_STORE_FAILED while what is left is for votes and the like. */
+  /**
+   * @throws QuorateError QUORATE_STORE_FAILED if the disk is full. The reserve is kept for Raft.
+   */
   demandRoom(): void;
   close(): void;
 }
@@ -22,7 +26,7 @@ export interface DiskWatchOptions {
 
 const MIB = 1_048_576;
 const LOW_BYTES = 128 * MIB;
-/** From here on services live on what their stores have set aside. */
+/** Below this much free space, services depend on the reserves of their stores. */
 const FULL_BYTES = 16 * MIB;
 const LOOK_MS = 5_000;
 
@@ -41,8 +45,7 @@ export function createDiskWatch({
     if (free >= LOW_BYTES) return { level: "enough", text: left };
     if (free >= FULL_BYTES)
       return { level: "low", text: `${left}: free some space before it is full` };
-    const consequence =
-      "the CIB is not changed from here, and this node may soon take no part in decisions";
+    const consequence = "this node refuses CIB changes, and may soon be unable to vote";
     return {
       level: "full",
       text: `THE DISK IS FULL: ${left}. Free some space; until then ${consequence}`,
@@ -70,7 +73,7 @@ export function createDiskWatch({
         return { severity: "warning", text: `${left}: free some space before it is full` };
       return {
         severity: "critical",
-        text: `THE DISK IS FULL: ${left}. The node may soon take no part in decisions`,
+        text: `THE DISK IS FULL: ${left}. Free some space, or the node may soon be unable to vote`,
       };
     },
     demandRoom() {

@@ -1,7 +1,4 @@
-/**
- * A whole node whose data directory is a small file system of its own: what it does when that is
- * full.
- */
+/** Runs a whole node with its data directory on a small tmpfs, and fills that file system. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -80,7 +77,7 @@ afterAll(async () => {
 });
 
 test.runIf(canMount)(
-  "it says so, keeps what is vital, goes on without its policy-engine, and has it back when there is space",
+  "a node with a full disk warns, survives a failed write, and recovers when space is freed",
   async () => {
     const address = `unix:${dir}/run/policy-engine.sock`;
     const policy = createRpcClient(PolicyServiceClient, address);

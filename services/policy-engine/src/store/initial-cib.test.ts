@@ -1,4 +1,4 @@
-/** A cluster begins with its configured document, however much history that brings along. */
+/** Tests bootstrap from an initial CIB, including one with a large status section. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -44,7 +44,7 @@ const TEXT = "x".repeat(2_000);
 const elements = (bytes: number, make: (id: number) => string): string =>
   Array.from({ length: Math.floor(bytes / make(100).length) }, (_, id) => make(id)).join("");
 
-/** A document with about so much text in its configuration, and in its status. */
+/** Writes a CIB whose configuration and status sections have about the given sizes in bytes. */
 function writeCib({ configured, status }: { configured: number; status: number }): void {
   const resources = elements(
     configured,
@@ -89,12 +89,12 @@ test("a configuration that is too large is refused with its size", async () => {
   await refused.toMatchObject({
     code: "QUORATE_CONFIG_INVALID",
     message: expect.stringMatching(
-      /too large: .*cib\.xml takes 1\d{6} bytes, and a cluster can begin with 782336\. .*cib create/,
+      /too large: .*cib\.xml takes 1\d{6} bytes, and the limit is 782336\. .*cib create/,
     ),
   });
 });
 
-test("a document with errors is refused with their places, without its warnings", async () => {
+test("rejects a document with errors, giving their positions but no warnings", async () => {
   const document = [
     '<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>',
     '<resources><primitive id="x"/></resources>',
@@ -104,7 +104,7 @@ test("a document with errors is refused with their places, without its warnings"
   writeFileSync(file, document.join("\n"));
   const message = await readInitialCib(file).catch(String);
   expect(String(message).split("\n")).toEqual([
-    expect.stringContaining("policyEngine.initialCib is not a CIB that can be run:"),
+    expect.stringContaining("policyEngine.initialCib is not a valid CIB:"),
     expect.stringMatching(/cib\.xml:2:12: .*needs class/),
   ]);
 });
@@ -120,7 +120,7 @@ function configOf(node: string, server: string): QuorateConfig {
   return parseConfig({ file: "quorate.yaml", text: JSON.stringify(config), env: {} });
 }
 
-/** In place of the membership of a node: it hears nobody but the configured nodes. */
+/** Serves a fake membership that reports quorum and no peers. */
 function serveMembership(node: string): Promise<RpcServer> {
   const report = { node, bootId: "b", session: "s", sequence: 1, connectedQuorum: true, peers: [] };
   const watch = rpcStreamHandler<unknown, WatchResponseProto>(
@@ -136,7 +136,7 @@ function serveMembership(node: string): Promise<RpcServer> {
   });
 }
 
-test("two nodes begin with the largest configuration and a large status", async () => {
+test("two nodes bootstrap with the largest configuration and a large status", async () => {
   writeCib({ configured: INITIAL_CIB_BYTES_MAX - 3_000, status: 1_000_000 });
   const [port] = await freePorts(1);
   const nats = await startNatsServer({

@@ -1,4 +1,4 @@
-/** The document that a new cluster begins with, from its file to what the first leader proposes. */
+/** Reads and validates the initial CIB, which the first leader proposes at bootstrap. */
 import { readFile } from "node:fs/promises";
 import { liveErrors, maskedValueErrors, parseCib } from "@quorate/cib";
 import { INITIAL_CIB_BYTES_MAX, configurationText } from "@quorate/policy-engine";
@@ -6,8 +6,8 @@ import { QuorateError, reasonOf } from "@quorate/core";
 import { decodeText } from "@quorate/runtime";
 
 /**
- * Null without a file. The status section is left out: it is the cluster's own.
- * @throws QuorateError QUORATE_CONFIG_INVALID with every problem of the document, or its size
+ * Returns null if no file is configured. Drops the status section, which only the cluster writes.
+ * @throws QuorateError QUORATE_CONFIG_INVALID if the document is invalid or too large.
  */
 export async function readInitialCib(file: string | null): Promise<string | null> {
   if (file === null) return null;
@@ -25,7 +25,7 @@ export async function readInitialCib(file: string | null): Promise<string | null
       const where = place === null ? "" : `${place.line}:${place.column}: `;
       return `${file}:${where}${path}: ${message}`;
     });
-    throw invalid(`is not a CIB that can be run:\n${problems.join("\n")}`);
+    throw invalid(`is not a valid CIB:\n${problems.join("\n")}`);
   }
   const text = configurationText(parsed.value.cib);
   const bytes = Buffer.byteLength(text);
@@ -44,8 +44,8 @@ async function readBytes(file: string): Promise<Buffer> {
 function tooLarge(file: string, bytes: number): string {
   return [
     `is too large: the configuration in ${file} takes ${bytes} bytes,`,
-    `and a cluster can begin with ${INITIAL_CIB_BYTES_MAX}. Begin with a part of it,`,
-    "and add the rest with `quorate cib create` when the cluster runs",
+    `and the limit is ${INITIAL_CIB_BYTES_MAX}. Start with a part of it,`,
+    "and add the rest with `quorate cib create` once the cluster is running",
   ].join(" ");
 }
 

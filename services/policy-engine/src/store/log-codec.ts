@@ -1,4 +1,4 @@
-/** How entries and snapshots are written: entries as the contracts have them, snapshots as JSON. */
+/** Encodes log entries as protobuf, and snapshots as JSON. */
 import type { CommandCodec } from "@quorate/policy-engine";
 import type { ReplicaState } from "@quorate/replica";
 import { decodeCommand, encodeCommand } from "@quorate/wire";

@@ -49,7 +49,7 @@ function entries(from: number, to: number, term = 1): Entry[] {
   }));
 }
 
-/** Of more than one part. */
+/** By default, the snapshot is large enough to be stored in several parts. */
 function snapshotOf(index: number, bytes = 600_000): Snapshot {
   return { index, term: 1, data: new Uint8Array(bytes).fill(index) };
 }
@@ -60,7 +60,7 @@ async function seen(): Promise<string> {
   return `${snapshot === undefined ? "none" : `${snapshot.index} of ${snapshot.data.length} x ${snapshot.data[599] ?? ""}`}: ${indexes}`;
 }
 
-test("a snapshot is there with what follows it, and the log goes on", async () => {
+test("restores a snapshot with the entries after it, and continues the log", async () => {
   await log.save({ ...NOTHING, append: entries(1, 6) });
   expect(await log.keep(snapshotOf(4))).toBe(true);
   await log.save({ ...NOTHING, forget: 3 });
@@ -74,7 +74,7 @@ test("a snapshot is there with what follows it, and the log goes on", async () =
   ]);
 });
 
-test("a leader's snapshot takes the place of the log and of an older snapshot", async () => {
+test("a leader's snapshot replaces the log and an older snapshot", async () => {
   await log.save({ ...NOTHING, append: entries(1, 6) });
   await log.keep(snapshotOf(4));
   await log.save({ ...NOTHING, install: snapshotOf(20), append: entries(21, 22, 3) });
@@ -82,7 +82,7 @@ test("a leader's snapshot takes the place of the log and of an older snapshot", 
   expect([...store.range("raft/")].filter(([key]) => /\/0{15}[1-6]/.test(key))).toEqual([]);
 });
 
-test("a snapshot that a leader's overtakes while it is written is not kept", async () => {
+test("discards a snapshot if the leader's snapshot arrives while it is being written", async () => {
   await log.save({ ...NOTHING, append: entries(1, 6) });
   const kept = log.keep(snapshotOf(6));
   await log.save({ ...NOTHING, install: snapshotOf(20) });
@@ -91,7 +91,7 @@ test("a snapshot that a leader's overtakes while it is written is not kept", asy
   expect(await seen()).toBe("20 of 600000 x 20: ");
 });
 
-test("what was being written when the process ended is removed by the next", async () => {
+test("removes a partly written snapshot at the next start", async () => {
   await log.save({ ...NOTHING, append: entries(1, 6) });
   await log.keep(snapshotOf(4));
   const kept = log.keep(snapshotOf(6));
@@ -112,7 +112,7 @@ test.each([
     want: "is missing entry 5",
   },
   { name: "the snapshot itself", key: "raft/snapshot", want: "is missing entry 1" },
-])("$name is missing: the store is damaged, and says so", async ({ key, want }) => {
+])("reports a corrupt store if $name is missing", async ({ key, want }) => {
   await log.save({ ...NOTHING, append: entries(1, 6) });
   await log.keep(snapshotOf(4));
   await log.save({ ...NOTHING, forget: 5 });
@@ -123,7 +123,7 @@ test.each([
   });
 });
 
-/** As `rm -r` and `cp -a` put a backup back. */
+/** Restores a backup, as `rm -r` and `cp -a` would. */
 async function putBack(backup: string): ReturnType<typeof open> {
   await log.close();
   await store.close();
@@ -133,7 +133,7 @@ async function putBack(backup: string): ReturnType<typeof open> {
   return open();
 }
 
-test("a backup that is put back is known for a copy until the store says itself that it is in doubt", async () => {
+test("reports a restored backup as a copy until the store is marked as stale", async () => {
   const backup = `${dir}.backup`;
   const identity = { storeId: "s", clusterUuid: "u", roster: { a: "s" } };
   await log.save({ ...NOTHING, identity });

@@ -1,11 +1,11 @@
-/** The log store (@quorate/policy-engine) in lmdb. */
+/** Runs the log store of @quorate/policy-engine on lmdb. */
 import { randomBytes } from "node:crypto";
 import { type EngineStored, LogStore, type PersistEffect } from "@quorate/policy-engine";
 import type { Snapshot } from "@quorate/raft";
 import { DAMAGED_STORE_ADVICE, type Store } from "@quorate/runtime";
 import { decodeEntry, decodeHardState, encodeEntry, encodeHardState } from "@quorate/wire";
 
-/** The same with promises. */
+/** A promise-based wrapper around `LogStore`. */
 export interface OpenLogStore {
   readonly log: LogStore;
   hasHistory(): boolean;
@@ -25,7 +25,7 @@ const codec = {
   decodeText: (record: Uint8Array) => new TextDecoder().decode(record),
 };
 
-/** `place`: what tells its file from a copy, `storeFileIdentity` of @quorate/runtime. */
+/** `place` returns a fingerprint that distinguishes the store's file from a copy. */
 export function createLogStore(
   store: Store,
   place: () => string | null = () => null,
@@ -54,7 +54,7 @@ export function createLogStore(
     save: (change) => settled((done) => log.save(change, (failure) => done(failure, undefined))),
     keep(snapshot) {
       const kept = settled<boolean>((done) => log.keep(snapshot, done));
-      keeping = kept.catch(() => undefined); // whoever waits for it is told
+      keeping = kept.catch(() => undefined); // the caller gets the error through `kept`
       return kept;
     },
     async close() {

@@ -1,11 +1,13 @@
 /**
- * What version 0.1.0 stored opens whole, and later versions go on from there.
- * testdata/stored-0.1.0.tar.gz holds the directories of two of three nodes of a test cluster, as a
- * power cut left them; node1 was the DC and kept the decisions. Before it the first document was
- * taken over, changed and replaced, a change was refused, a resource failed and was cleaned up,
- * node3 was fenced, came back, was lost again, and was confirmed to be off when its device refused.
- * What version 0.1.0 made of its log stands beside it: stored-0.1.0.json and stored-0.1.0.cib.xml.
- * A later version may know more than that, but nothing else.
+ * Tests that the current version can open and continue a store of version 0.1.0.
+ *
+ * testdata/stored-0.1.0.tar.gz holds the data directories of two of three test nodes after a power
+ * cut. node1 was the DC and stored the decisions. Before the power cut, the initial CIB was loaded,
+ * changed and replaced, a change was refused, and a resource failed and was cleaned up. node3 was
+ * fenced, rejoined, was lost again, and was confirmed off by hand when its device failed.
+ *
+ * stored-0.1.0.json and stored-0.1.0.cib.xml hold the state that 0.1.0 derived from this log. Later
+ * versions may add fields, but must not change existing ones.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -51,12 +53,12 @@ import { createLogStore } from "./log-store.ts";
 import { createPolicyEngine } from "../service.ts";
 
 interface Expected {
-  /** In the order in which they began. */
+  /** Ordered by start time. */
   readonly fences: readonly { readonly fenceId: string }[];
 }
 
 const NODES = ["node1", "node2", "node3"];
-/** Those whose stores are there. */
+/** The nodes whose stores are in the archive. */
 const STORED = ["node1", "node2"];
 const testdata = join(import.meta.dirname, "../../testdata");
 const expected = JSON.parse(readFileSync(join(testdata, "stored-0.1.0.json"), "utf8")) as Expected;
@@ -93,14 +95,14 @@ function replay(entries: readonly Entry[]): {
   return { replica, kinds: [...kinds].toSorted() };
 }
 
-/** Everything that is derived from the log but the CIB, as plain JSON. */
+/** Returns the replicated state without the CIB, as plain JSON. */
 function stateOf({ cib: _cib, index: _index, ...rest }: Replica): object {
   const plain = (_key: string, value: unknown): unknown =>
     value instanceof Map || value instanceof Set ? [...value] : value;
   return JSON.parse(JSON.stringify(rest, plain)) as object;
 }
 
-/** Without places: those are of the text that an element was read from. */
+/** Drops source positions, which depend on the text that an element was parsed from. */
 function treeOf({ name, attributes, children }: XmlElement): object {
   return { name, attributes, children: children.map(treeOf) };
 }
@@ -112,7 +114,7 @@ test.each(STORED)(
     const { storeId, ...cluster } = identity;
     expect([cluster.roster?.[node], hardState.term]).toEqual([storeId, 1]);
     const { replica, kinds } = replay(entries);
-    // Whose life it was is known besides
+    // Current versions also store the node name after each boot id
     const fencedBootIds = [...replica.fencedBootIds].map((life) => life.split(" ")[0]);
     expect({ cluster, kinds, ...stateOf(replica), fencedBootIds }).toMatchObject(expected);
     if (!expectedCib.ok) throw new Error("stored-0.1.0.cib.xml is no XML");
@@ -120,7 +122,7 @@ test.each(STORED)(
   },
 );
 
-test("a snapshot of it is read as what it was, and goes on like it", async () => {
+test("a replica restored from a snapshot matches the original, also after more entries", async () => {
   const { entries } = await readLog("node1");
   const { replica } = replay(entries);
   const copy = createReplica(["node9"], emptyCib());
@@ -137,7 +139,7 @@ test("a snapshot of it is read as what it was, and goes on like it", async () =>
   expect(replicaDigest(copy)).toBe(replicaDigest(replica));
 });
 
-test("the decisions are listed, and each has a CIB that can be decided on again", async () => {
+test("lists the stored decisions, and can replay each one", async () => {
   const decisions = await openDecisionStore({
     folder: join(folder, "node1", "decisions"),
     log: silentLogger,
@@ -161,7 +163,7 @@ test("the decisions are listed, and each has a CIB that can be decided on again"
   }
 });
 
-test("two of three nodes elect a leader and take a change; the next start finds it", async () => {
+test("two of three nodes elect a leader, and commit a change that survives a restart", async () => {
   const ports = await freePorts(1);
   const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
   const nats = await startNatsServer({
