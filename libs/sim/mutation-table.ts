@@ -1,4 +1,4 @@
-/** What `npm run sim -- --mutations` prints: a row for each deliberate fault, in 80 columns. */
+/** Formats the output of `npm run sim -- --mutations`: one row per mutation, in 80 columns. */
 import { type FoundMutation, faultOf } from "@quorate/sim";
 
 const WIDTHS = [24, 23, 4, 23] as const;
@@ -6,7 +6,7 @@ const GAP = "  ";
 const HOW_MAX = 120;
 
 export const HEADING: string = [
-  ...rowOf(["mutation", "the fault", "seed", "how it was found"]),
+  ...rowOf(["mutation", "injected bug", "seed", "violation"]),
   WIDTHS.map((width) => "-".repeat(width)).join(GAP),
 ].join("\n");
 
@@ -28,7 +28,7 @@ function rowOf(cells: readonly string[]): string[] {
   );
 }
 
-/** Words that are longer than a line are cut. */
+/** Wraps text to the width, splitting words that are longer than a line. */
 function wrap(text: string, width: number): string[] {
   const lines = [""];
   for (const word of text

@@ -1,8 +1,11 @@
 /**
+ * The simulator's command line.
+ *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
- * NAME] [--pause-tolerance MS] [--verbose]`: replays seeds. Exit code 0: every seed held; 1: a violation (its seed and
- * what happened are printed); with --mutation the opposite. `npm run sim -- --mutations`: all
- * deliberate faults; exit code 0: each was found.
+ * NAME] [--pause-tolerance MS] [--verbose]` runs seeds. Exits with 0 if all pass, or prints each
+ * failing seed and exits with 1. With --mutation, the exit codes are reversed.
+ *
+ * `npm run sim -- --mutations` tries every mutation, and exits with 0 if all are detected.
  */
 import {
   DEVICE_FAULTS,
@@ -56,7 +59,7 @@ process.exit(values.mutations ? await findAll() : await replay());
 
 async function replay(): Promise<number> {
   const failed: number[] = [];
-  /** A deliberate fault need be found once only. */
+  /** With a mutation, stop at the first seed that detects it. */
   const isFound = (): boolean => mutation !== null && failed.length > 0;
   function* orders(): Generator<ScenarioOptions, undefined> {
     for (let seed = start; seed < start + seeds && !isFound(); seed++)
@@ -92,12 +95,12 @@ function tell({ seed, profile: drawn, violation, virtualMs, notes }: ScenarioRes
 function close(failed: readonly number[], slowest: ScenarioResult | null): number {
   if (slowest !== null)
     process.stdout.write(
-      `longest way to rest after the faults: ${(slowest.restMs / 1000).toFixed(1)} s, seed ${slowest.seed}\n`,
+      `slowest convergence after the faults: ${(slowest.restMs / 1000).toFixed(1)} s, seed ${slowest.seed}\n`,
     );
   process.stdout.write(`${seeds} seeds, ${failed.length} with a violation, ${seconds()} s\n`);
   if (failed.length > 0)
     process.stdout.write(
-      `look at one with: npm run sim -- --seeds 1 --start ${Math.min(...failed)} --verbose\n`,
+      `to replay one: npm run sim -- --seeds 1 --start ${Math.min(...failed)} --verbose\n`,
     );
   return failed.length === 0 ? 0 : 1;
 }

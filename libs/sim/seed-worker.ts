@@ -1,4 +1,4 @@
-/** Runs seeds for run.ts on a thread of its own: one message in per order, one out. */
+/** The worker thread of run.ts. Answers each job with one result. */
 import { parentPort } from "node:worker_threads";
 import {
   type FoundMutation,
@@ -9,7 +9,7 @@ import {
   runScenario,
 } from "@quorate/sim";
 
-/** A seed, or all seeds until one finds a fault. */
+/** A job: run one seed, or search seeds until one detects a mutation. */
 export type Order = ScenarioOptions | MutationSearch;
 export type Report = ScenarioResult | FoundMutation;
 

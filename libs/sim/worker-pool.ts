@@ -1,8 +1,8 @@
-/** Shares work among threads: each asks for the next piece when it is done with one. */
+/** Distributes jobs among worker threads. Each gets the next job when it finishes one. */
 import { Worker } from "node:worker_threads";
 import type { Order, Report } from "./seed-worker.ts";
 
-/** Most of what a run allocates is gone before this is full. */
+/** The young generation's size, large enough that most objects of a run die in it. */
 const YOUNG_MB = 192;
 
 export async function share(

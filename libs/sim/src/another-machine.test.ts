@@ -1,7 +1,7 @@
 /**
- * A node is silent, and no device confirms that it is off. What speaks under its name after a new
- * start is the proof that its resources ended only if it is the same machine: another one may have
- * been set up with its configuration, while the old one still runs.
+ * A node is silent, and no device confirms that it is off. A new boot under its name proves that
+ * its resources have stopped only if it is the same machine. A second machine may have been set up
+ * with its configuration while the first still runs.
  */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -36,14 +36,14 @@ class Cluster {
     return this.world.nodes.get(this.dc)!.engine!.replica.nodes.get(this.target)?.condition;
   }
 
-  /** Those of the silent node that run now, wherever. */
+  /** The silent node's resources that are now running on any node. */
   get started(): readonly string[] {
     return this.world.names.flatMap((name) =>
       this.#groupsOf(name).filter((resource) => this.resources.includes(resource)),
     );
   }
 
-  /** As `quorate node replace`. Gives why it is refused. */
+  /** Acts like `quorate node replace`. Returns the error message, or "done". */
   replace(): string {
     const command = { kind: "members", change: "replace", node: this.target } as const;
     let why = "";
@@ -66,7 +66,10 @@ class Cluster {
 
 test.each<{ name: string; mutation: Mutation | null }>([
   { name: "the same machine is back", mutation: null },
-  { name: "the same, of a version that does not tell its store", mutation: "any-store-votes" },
+  {
+    name: "the same machine is back, with a version that sends no store id",
+    mutation: "any-store-votes",
+  },
 ])("$name: its resources start at once", ({ mutation }) => {
   const cluster = new Cluster(mutation);
   cluster.world.nodes.get(cluster.target)!.powerOn();
@@ -78,21 +81,24 @@ test.each<{ name: string; mutation: Mutation | null }>([
 test.each([
   { name: "with an empty store", isCopy: false },
   { name: "with a copy of the store", isCopy: true },
-])("another machine has its name, $name: nothing starts until the old one is off", ({ isCopy }) => {
-  const cluster = new Cluster();
-  const { world, target } = cluster;
-  const node = world.nodes.get(target)!;
-  node.swapDisk(isCopy ? node.disk.copy(true) : undefined);
-  node.powerOn();
-  cluster.wait(15_000);
-  if (!isCopy) {
-    const why = cluster.replace();
-    expect(why).toContain("may now be a different machine");
-    expect(world.nodes.get(cluster.dc)!.engine!.possiblyReplaced).toEqual([target]);
-  }
-  cluster.wait(15_000);
-  expect([cluster.condition, cluster.started]).toEqual(["fencing", []]);
-  world.power.hung.delete(target);
-  cluster.wait(30_000);
-  expect(cluster.started.toSorted()).toEqual(cluster.resources.toSorted());
-});
+])(
+  "a different machine takes the name, $name: nothing starts until the old one is off",
+  ({ isCopy }) => {
+    const cluster = new Cluster();
+    const { world, target } = cluster;
+    const node = world.nodes.get(target)!;
+    node.swapDisk(isCopy ? node.disk.copy(true) : undefined);
+    node.powerOn();
+    cluster.wait(15_000);
+    if (!isCopy) {
+      const why = cluster.replace();
+      expect(why).toContain("may now be a different machine");
+      expect(world.nodes.get(cluster.dc)!.engine!.possiblyReplaced).toEqual([target]);
+    }
+    cluster.wait(15_000);
+    expect([cluster.condition, cluster.started]).toEqual(["fencing", []]);
+    world.power.hung.delete(target);
+    cluster.wait(30_000);
+    expect(cluster.started.toSorted()).toEqual(cluster.resources.toSorted());
+  },
+);

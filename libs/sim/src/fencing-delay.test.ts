@@ -1,10 +1,10 @@
-/** Two nodes and a witness with `priority-fencing-delay`; n2 runs what matters most. */
+/** Two nodes and a witness with `priority-fencing-delay`. n2 runs the high-priority group. */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
 
 const DELAY_MS = 8_000;
-/** From a silence to the first command of a fence device, without a delay. */
+/** The longest time from a silence to the first fence command, without a delay. */
 const SOON_MS = 2_000;
 const SEEDS = [1, 2, 3, 4, 5, 6];
 
@@ -38,7 +38,7 @@ class Split {
     return nodes.find(({ active }) => active.has(resource))?.name ?? null;
   }
 
-  /** When each node was switched off, from the beginning of the split. */
+  /** When each node was powered off, relative to the start of the partition. */
   get shots(): readonly { readonly node: NodeName; readonly afterMs: number }[] {
     return this.world.notes.flatMap((note) => {
       const [, atMs, node] = /^ *(\d+) power off (\w+)$/.exec(note) ?? [];
@@ -47,7 +47,7 @@ class Split {
   }
 }
 
-test.each(SEEDS)("the better side of a split that passes is alive (%i)", (seed) => {
+test.each(SEEDS)("the high-priority node survives a short partition (%i)", (seed) => {
   const split = new Split(seed);
   const { network, names } = split.world;
   network.part(new Set(["n2"]), names);
@@ -58,7 +58,7 @@ test.each(SEEDS)("the better side of a split that passes is alive (%i)", (seed) 
   expect([split.placeOf("g0-fs"), split.placeOf("g1-fs")]).toEqual(["n1", "n2"]);
 });
 
-test.each(SEEDS)("the other side is fenced at once (%i)", (seed) => {
+test.each(SEEDS)("the low-priority node is fenced immediately (%i)", (seed) => {
   const split = new Split(seed);
   split.world.network.part(new Set(["n1"]), split.world.names);
   split.run(DELAY_MS / 2);
@@ -67,15 +67,18 @@ test.each(SEEDS)("the other side is fenced at once (%i)", (seed) => {
   expect(split.placeOf("g0-fs")).toBe("n2");
 });
 
-test.each(SEEDS)("a split that stays: fenced once, when the delay is over (%i)", (seed) => {
-  const split = new Split(seed);
-  split.world.network.part(new Set(["n2"]), split.world.names);
-  split.run(DELAY_MS / 2);
-  // A new decision does not begin the wait again
-  split.world.nodes.get("n1")!.kill("g0-fs");
-  split.run(2 * DELAY_MS);
-  expect(split.shots).toMatchObject([{ node: "n2" }]);
-  expect(split.shots[0]!.afterMs).toBeGreaterThan(DELAY_MS);
-  expect(split.shots[0]!.afterMs).toBeLessThan(DELAY_MS + SOON_MS);
-  expect([split.placeOf("g0-fs"), split.placeOf("g1-fs")]).toEqual(["n1", "n1"]);
-});
+test.each(SEEDS)(
+  "in a lasting partition, the high-priority node is fenced once, after the delay (%i)",
+  (seed) => {
+    const split = new Split(seed);
+    split.world.network.part(new Set(["n2"]), split.world.names);
+    split.run(DELAY_MS / 2);
+    // A new decision must not restart the delay
+    split.world.nodes.get("n1")!.kill("g0-fs");
+    split.run(2 * DELAY_MS);
+    expect(split.shots).toMatchObject([{ node: "n2" }]);
+    expect(split.shots[0]!.afterMs).toBeGreaterThan(DELAY_MS);
+    expect(split.shots[0]!.afterMs).toBeLessThan(DELAY_MS + SOON_MS);
+    expect([split.placeOf("g0-fs"), split.placeOf("g1-fs")]).toEqual(["n1", "n1"]);
+  },
+);

@@ -1,4 +1,4 @@
-/** One fence device that hangs holds up the recovery of its own node, and of no other. */
+/** A hung fence device delays only the recovery of its own node. */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";

@@ -1,4 +1,4 @@
-/** Nodes that leave in good order are not fenced, and what ran there moves once. */
+/** Nodes that leave cleanly are not fenced, and their resources move once. */
 import type { NodeName } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { World } from "./world.ts";
@@ -13,7 +13,7 @@ function start(options: { seed: number; nodes?: number }): World {
   return world;
 }
 
-/** `resource@node` of what groups run. */
+/** Returns `resource@node` for each running group member. */
 function running(world: World): readonly string[] {
   return [...world.nodes.values()]
     .flatMap(({ name, active }) => [...active].map((resource) => `${resource}@${name}`))
@@ -29,7 +29,7 @@ function leads(world: World, name: NodeName): boolean {
   return world.nodes.get(name)!.engine?.raftStatus.role === "leader";
 }
 
-/** Asks `by` for it, as `quorate node stop` and `node start` do. */
+/** Sets or clears `shutdown` through node `by`, like `quorate node stop` and `node start`. */
 function ask(
   world: World,
   by: NodeName,
@@ -65,7 +65,7 @@ describe.each([
       expect(running(world).filter((place) => place.endsWith(`@${leaver}`))).toEqual([]);
       const moved = running(world);
 
-      // It still runs its services, and is not taken back for that
+      // Its services still run, but that does not make it a member again
       world.run(world.queue.nowMs + 5_000);
       expect(conditionOf(world, leaver)).toBe("left");
 
@@ -80,7 +80,7 @@ describe.each([
   );
 });
 
-test("a node that was stopped takes part again when somebody says so", () => {
+test("a stopped node rejoins on request", () => {
   const world = start({ seed: 4 });
   const leaver = world.names.find((name) => name !== dcOf(world))!;
   ask(world, dcOf(world), { node: leaver, value: "1" });
@@ -89,7 +89,7 @@ test("a node that was stopped takes part again when somebody says so", () => {
   ask(world, dcOf(world), { node: leaver, value: null });
   world.run(world.queue.nowMs + 5_000);
   expect(conditionOf(world, leaver)).toBe("member");
-  // Its gate is open again: it runs what the others cannot
+  // Its executor accepts commands again, so it takes over when the others stop
   for (const name of world.names) {
     if (name !== leaver) ask(world, leaver, { node: name, value: "1" });
   }
@@ -98,7 +98,7 @@ test("a node that was stopped takes part again when somebody says so", () => {
   expect(switchings(world)).toEqual([]);
 });
 
-test("a node that loses its power on its way out is fenced before anything of it starts", () => {
+test("a node that loses power while leaving is fenced before its resources move", () => {
   const world = start({ seed: 5 });
   const leaver = world.names.find(
     (name) => name !== dcOf(world) && world.nodes.get(name)!.active.size > 0,
@@ -112,7 +112,7 @@ test("a node that loses its power on its way out is fenced before anything of it
   expect(running(world)).toHaveLength(6);
 });
 
-test("when all are stopped, everything stops and nobody is fenced", () => {
+test("stopping all nodes stops all resources without fencing", () => {
   const world = start({ seed: 6 });
   for (const node of world.names) ask(world, node, { node, value: "1" });
   world.run(world.queue.nowMs + 20_000);

@@ -1,7 +1,6 @@
 /**
- * A node with two supplies is being fenced. In the middle of it the node that commands the devices
- * dies, and then the DC dies too: the next DC ends what was begun, once, and only then something
- * starts.
+ * A node with two power supplies is being fenced. Midway, the gateway node dies, and then the DC.
+ * The next DC must finish the fencing exactly once before any resource starts.
  */
 import { type NodeName, Prng } from "@quorate/core";
 import { expect, test } from "vitest";
@@ -33,7 +32,7 @@ class Cluster {
     return [...this.world.nodes.get(node)!.active].filter((resource) => /^g\d/.test(resource));
   }
 
-  /** Where else these resources run. */
+  /** Returns the given resources that run on a node other than `node`. */
   elsewhere(resources: readonly string[], node: NodeName): readonly string[] {
     return resources.filter((resource) =>
       this.world.names.some((name) => name !== node && this.groupsOf(name).includes(resource)),
@@ -53,7 +52,7 @@ class Cluster {
     }
   }
 
-  /** Commands to one outlet that two gateways had under way at once. */
+  /** Pairs of overlapping commands to one outlet from different gateways. */
   get collisions(): readonly (readonly SwitchCommand[])[] {
     const endOf = ({ gateway, endedAtMs }: SwitchCommand): number =>
       Math.min(endedAtMs ?? Infinity, this.#diedAtMs.get(gateway) ?? Infinity);
@@ -78,7 +77,7 @@ test.each(["off", "reboot"] as const)("%s", (action) => {
   const resources = cluster.groupsOf(target);
   const { bootId } = victim;
 
-  // It lives, and nobody hears it. Its second supply does not go off yet
+  // The target is alive but partitioned, and its second supply cannot be switched yet
   for (const device of ["right", "board"]) world.power.fail(device, "unreachable");
   world.network.part(new Set([target]), world.names);
   cluster.until(() => commands.some(({ device }) => device === "right"), 10_000);
@@ -99,8 +98,7 @@ test.each(["off", "reboot"] as const)("%s", (action) => {
   cluster.until(() => cluster.elsewhere(resources, target).length === resources.length, 30_000);
   expect(cluster.collisions).toEqual([]);
 
-  // It is switched on again, by the cluster or by somebody, and nothing that is left switches it
-  // off
+  // Once the target is powered on again, no leftover command may switch it off
   world.network.heal();
   victim.powerOn();
   const second = victim.bootId;

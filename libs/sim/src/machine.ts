@@ -9,38 +9,38 @@ import type { MachineClock } from "./world/machine-clock.ts";
 
 export interface Machine {
   readonly name: NodeName;
-  /** Of its present life, or of the last one. */
+  /** The id of the current boot, or of the last one if the machine is off. */
   readonly bootId: BootId;
   readonly powered: boolean;
-  /** The fence device has let it in, in this life of the machine. */
+  /** True if the node has been unfenced since it booted. */
   readonly isLetIn: boolean;
   readonly disk: NodeDisk;
   readonly clock: MachineClock;
   readonly agents: Agents;
-  /** What its services write there is in the notes of a failing seed. */
+  /** The services' log, which is included in the notes of a failing seed. */
   readonly log: Log;
-  /** `nodes` in its configuration, as the next start finds it. */
+  /** The `nodes` list in its configuration file, read at the next start. */
   readonly listed: readonly NodeName[];
-  /** Its services run. */
+  /** True if its services are started. */
   readonly up: boolean;
-  /** Its services run, and cannot do what they should. */
+  /** True if its services are impaired by a daemon fault, a hang or a disk fault. */
   readonly isHampered: boolean;
-  /** The machine is paused, or its services stand still: it sends no heartbeats. */
+  /** True if it sends no heartbeats because the machine is paused or membership hangs. */
   readonly isHeld: boolean;
-  /** One of its daemons is down or hangs, while others run. */
+  /** True if one of its daemons is down or hangs while others run. */
   readonly hasDaemonFault: boolean;
   /** Identifies the membership process. Null while it is down. */
   readonly session: SessionId | null;
   /** Null while the policy-engine is down. */
   readonly engineSession: SessionId | null;
   readonly engine: Engine | null;
-  /** Null while it does not answer calls. */
+  /** The policy-engine, or null while it does not answer calls. */
   readonly reachableEngine: EngineCalls | null;
-  /** Resources that run: the truth, whatever anybody believes. */
+  /** The resources that are really running. */
   readonly active: ReadonlySet<string>;
-  /** Time since this node last had connected quorum, as its executor was told; 0 while it has. */
+  /** The time since the executor last knew of connected quorum, or 0 while it has quorum. */
   readonly quorumLostForMs: number;
-  /** The run that works on this resource now; null when there is none. */
+  /** Returns the key of the agent run in progress on this resource, or null. */
   runningOn(resource: string): string | null;
   time(): Time;
   powerOff(): void;
@@ -52,14 +52,12 @@ export interface EngineCalls {
   readonly process: Process;
   readonly engine: Engine | null;
   readonly loop: PolicyLoop | null;
-  /** `onAnswer` is not called when this process ends before it knows. */
+  /** `onAnswer` is never called if this process exits before the outcome is known. */
   request(
     requestId: string,
     command: RequestCommand,
     onAnswer: (outcome: Answer["outcome"]) => void,
   ): void;
-  /**
-   * Events after the given place, and all that are committed from now on; returns the end of it.
-   */
+  /** Streams all events after `from`, including future ones. Returns a cancel function. */
   follow(from: Position, onEvents: (events: readonly ClusterEvent[]) => void): () => void;
 }

@@ -1,4 +1,4 @@
-/** The largest cluster there may be, and the most of it that may be lost at once. */
+/** Tests the largest supported cluster with the largest loss that keeps quorum. */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
@@ -6,7 +6,7 @@ import { World } from "./world.ts";
 const NODES = 64;
 const LOST = Math.floor((NODES - 1) / 2);
 const GROUPS = 3;
-/** Of processor time it takes about half a minute. */
+/** The test needs about 30 s of CPU time. */
 const TIMEOUT_MS = 600_000;
 
 function leaderOf(world: World): NodeName | undefined {
@@ -19,7 +19,7 @@ function running(world: World): readonly string[] {
 }
 
 test(
-  "64 nodes elect a leader, lose 31 at once, and go on",
+  "64 nodes elect a leader, and recover from losing 31 at once",
   () => {
     const world = new World({ seed: 1, nodes: NODES, groups: GROUPS, mutation: null });
     for (const node of world.nodes.values()) node.powerOn();
@@ -27,7 +27,7 @@ test(
     const leader = leaderOf(world);
     const resources = running(world);
     expect(resources).toHaveLength(2 * GROUPS);
-    // With the leader and all that run something
+    // Power off the leader and every node that runs resources first
     const busiest = world.names.toSorted((a, b) => weight(b) - weight(a));
     function weight(name: NodeName): number {
       return name === leader ? 1_000 : world.nodes.get(name)!.active.size;

@@ -141,7 +141,7 @@ export class NodeServices {
     }
   }
 
-  /** Starts a daemon that was killed alone. Does nothing if it is running. */
+  /** Restarts a daemon that was killed individually. Does nothing if it is running. */
   start(daemon: Daemon): void {
     const { clock } = this.#node;
     if (clock.isPaused) return clock.whenRunning(() => this.start(daemon));
@@ -201,7 +201,7 @@ export class NodeServices {
     new Notifier(this.#node, this.#world, this.#notifier);
   }
 
-  /** It does not start on a damaged store; the other daemons continue without it. */
+  /** Starts the policy engine. On a damaged store it stays down, and the other daemons continue. */
   #startEngine(supervisor: Process): void {
     const node = this.#node;
     const world = this.#world;

@@ -1,4 +1,4 @@
-/** Whole clusters in which one resource dies right after each of its starts. */
+/** Tests the restart backoff with a resource that crashes right after each start. */
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
 
@@ -28,8 +28,8 @@ class Flapping {
   }
 
   /**
-   * Steps of time; the resource lives for no longer than one while it `dies`. Returns how long it
-   * took.
+   * Runs until `holds` is true, and returns the elapsed time. While `dies` is set, kills g0-fs
+   * after each step.
    */
   until(holds: () => boolean, withinMs: number): number {
     const sinceMs = this.world.queue.nowMs;
@@ -45,7 +45,7 @@ class Flapping {
   }
 }
 
-test("it is started again ever more seldom, and holds up nothing else meanwhile", () => {
+test("restarts back off, and do not delay other recoveries", () => {
   const cluster = new Flapping();
   cluster.dies = true;
   cluster.run(200_000);
@@ -54,7 +54,7 @@ test("it is started again ever more seldom, and holds up nothing else meanwhile"
   expect(cluster.starts.length).toBeLessThan(14);
   expect(pauses.at(-1)).toBeGreaterThanOrEqual(30);
 
-  // The start waits now. Another resource fails, and then the node of the other group dies.
+  // While the restart is delayed, another resource fails, and then its node dies
   const other = cluster.placeOf("g1-fs")!;
   cluster.world.nodes.get(other)!.kill("g1-fs");
   expect(cluster.until(() => cluster.placeOf("g1-fs") !== null, 10_000)).toBeLessThan(5_000);

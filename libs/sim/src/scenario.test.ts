@@ -7,41 +7,38 @@ test.each(
     seed: 1_000 + index,
     profile: PROFILES[index % PROFILES.length]!,
   })),
-)(
-  "seed $seed, $profile: every invariant holds, and the cluster comes to rest",
-  ({ seed, profile }) => {
-    const { violation, entries } = runScenario({ seed, profile });
-    expect(violation).toBeNull();
-    expect(entries).toBeGreaterThan(20);
-  },
-);
+)("seed $seed, $profile: every invariant holds, and the cluster converges", ({ seed, profile }) => {
+  const { violation, entries } = runScenario({ seed, profile });
+  expect(violation).toBeNull();
+  expect(entries).toBeGreaterThan(20);
+});
 
-/** Seeds that once failed, and why: each stays here for ever. */
+/** Regression seeds, each with the bug that it once exposed. */
 test.each([
   {
     seed: 77,
     profile: "deposed",
-    why: "a late 'accepted' of an earlier session took commands for done",
+    why: "a late 'accepted' from an earlier session marked commands as done",
   },
   {
     seed: 4128,
     profile: "deposed",
-    why: "the last session's acknowledgement took reports of the next one for safe",
+    why: "an acknowledgement for the previous session was applied to reports of the next",
   },
   {
     seed: 516,
     profile: "fence",
-    why: "a view that a lost leader proposed is committed by the next one, and rests on the evidence of its own time",
+    why: "a view proposed by a lost leader and committed by the next must be judged as of its proposal",
   },
   {
     seed: 400_004_792,
     profile: "path",
-    why: "a new DC waited 5 s for a node that only others heard, and fenced the lost one after that",
+    why: "a new DC waited 5 s for a node that only others reached before it fenced the lost one",
   },
   {
     seed: 420_007_579,
     profile: "disks",
-    why: "a node began with members that were stored before its snapshot, and led with them",
+    why: "a node started and led with a member list older than its snapshot",
   },
   {
     seed: 470_003_858,
@@ -51,17 +48,17 @@ test.each([
   {
     seed: 490_002_994,
     profile: "path",
-    why: "a new DC had not heard a node yet that was added a moment ago, and fenced it",
+    why: "a new DC fenced a newly added node before receiving its first heartbeat",
   },
   {
     seed: 510_001_628,
     profile: "members",
-    why: "a node was lost, and heard again 1 ms before: the simulation took that for a mistake",
+    why: "the checker rejected the loss of a node that had returned 1 ms earlier",
   },
   {
     seed: 510_005_344,
     profile: "members",
-    why: "a disk that was quick again was slow for what had waited for it",
+    why: "queued writes stayed slow after the disk had recovered",
   },
   {
     seed: 510_007_891,
@@ -71,17 +68,17 @@ test.each([
   {
     seed: 540_001_380,
     profile: "mixed",
-    why: "a node that stood still learned late that it was elected, and led an old term without what was committed since",
+    why: "a paused node learned of its election late, and led an old term without newer entries",
   },
   {
     seed: 550_001_389,
     profile: "clocks",
-    why: "a DC that had stood still took suspicions that had waited for it for new, and declared a node lost on the word of a minority",
+    why: "a resumed DC treated buffered suspicions as fresh, and declared a node lost without a majority",
   },
   {
     seed: 590_001_768,
     profile: "path",
-    why: "a DC did not reach a node that it had never heard, and declared it lost though others heard it",
+    why: "a DC declared a node lost that it had never reached, although others reached it",
   },
   {
     seed: 590_002_642,
@@ -91,27 +88,27 @@ test.each([
   {
     seed: 610_000_475,
     profile: "fence",
-    why: "an off got lost, and a status of before showed the machine off",
+    why: "an off command was lost, and a stale status showed the machine as off",
   },
   {
     seed: 630_006_695,
     profile: "path",
-    why: "a DC knew only the fenced life of a member, left it out of the view silently, and ordered it to start things again and again",
+    why: "a DC knew only a member's fenced boot, left it out of the view, and kept sending it starts",
   },
   {
     seed: 71_000_929,
     profile: "fence",
-    why: "two nodes waited a minute for their fencing, as the same node without a way to the devices was asked twice",
+    why: "two fencings waited a minute, as a gateway that could not reach the devices was chosen twice",
   },
   {
     seed: 72_009_687,
     profile: "clocks",
-    why: "a leader stood still as it was elected, and declared a node lost that had restarted meanwhile",
+    why: "a leader paused at its election, and declared a node lost that had restarted meanwhile",
   },
   {
     seed: 74_000_307,
     profile: "watchdog",
-    why: "nobody vouched for the end of a lost node whose disk was replaced",
+    why: "the administrator never confirmed that a lost node with a replaced disk was off",
   },
   {
     seed: 650_003_283,
@@ -121,12 +118,12 @@ test.each([
   {
     seed: 680_003_620,
     profile: "clocks",
-    why: "an order to leave waited in a node that stood still, reached the next life, and nobody started that node again",
+    why: "a delayed request to leave hit the next boot, and the node was never started again",
   },
   {
     seed: 20_000_584,
     profile: "disks",
-    why: "nobody started a policy-engine again whose first start failed on a full disk",
+    why: "a policy-engine was not restarted after its first start failed on a full disk",
   },
   {
     seed: 910_007_704,
@@ -136,7 +133,7 @@ test.each([
   {
     seed: 393_017_206,
     profile: "outage",
-    why: "a node that had joined just before an outage accused a member that it had never heard",
+    why: "a node that joined just before an outage accused a member that it had never reached",
   },
   {
     seed: 393_018_868,
@@ -147,7 +144,7 @@ test.each([
   expect(runScenario({ seed, profile }).violation).toBeNull();
 });
 
-test("a seed is the same run every time", () => {
+test("a seed always produces the same run", () => {
   const once = runScenario({ seed: 7, profile: "mixed" });
   const again = runScenario({ seed: 7, profile: "mixed" });
   expect(again.notes).toEqual(once.notes);

@@ -1,7 +1,4 @@
-/**
- * One seed: a cluster comes up, suffers, is healed and must come to rest with everything running
- * once.
- */
+/** Runs one seed: starts a cluster, injects faults, heals them, and checks convergence. */
 import { Prng } from "@quorate/core";
 import { converge } from "./checks/converge.ts";
 import { Violation } from "./checks/violation.ts";
@@ -26,24 +23,24 @@ export interface ScenarioResult {
   readonly profile: Profile;
   /** Null when every invariant held and the cluster converged. */
   readonly violation: string | null;
-  /** From the end of the faults until the cluster was at rest. */
+  /** The time from the end of the faults until convergence. */
   readonly restMs: number;
   readonly virtualMs: number;
   readonly entries: number;
-  /** What happened, newest last. */
+  /** The trace of the run, newest last. */
   readonly notes: readonly string[];
 }
 
 export interface ScenarioOptions {
   readonly seed: number;
   readonly mutation?: Mutation | null;
-  /** Null: the seed draws one. */
+  /** If null, the profile is drawn from the seed. */
   readonly profile?: Profile | null;
-  /** Whether the fence device must let nodes in. Default: no. */
+  /** Whether nodes must be unfenced. Default: no. */
   readonly unfencing?: boolean;
-  /** What is not given the seed draws. */
+  /** Fence device settings. Missing ones are drawn from the seed. */
   readonly fencing?: FencingWish;
-  /** `pause-tolerance` at the start; 0: absent. Null: the seed draws it. */
+  /** The initial `pause-tolerance`; 0 leaves it unset. If null, it is drawn from the seed. */
   readonly pauseToleranceMs?: number | null;
   /**
    * Runs the background tasks, and adds faults of single daemons. Default: always in the profile
@@ -97,12 +94,12 @@ function play({
     fenceDevice: profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0,
     plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
     pauseToleranceMs: toleranceMs,
-    // Not beside jumping clocks, with which a fail count may never expire
+    // Not in `mixed`, where clock jumps may keep a fail count from ever expiring
     monitoredDevices: isFrail() && profile !== "mixed",
   });
   const hasOneLogin = isFrail();
   if (hasOneLogin) world.power.allowOneLogin();
-  // That an outlet is on does not show whether the device has let the node in
+  // With unfencing, allow only `drops`: an outlet's status cannot confirm an unfencing
   world.power.onlyFault = fencing.fault ?? (unfencing ? "drops" : null);
   const { layout, action } = world.power.plan;
   const devices = `fence devices: ${layout} (${action})`;
@@ -142,15 +139,12 @@ function play({
   } catch (error) {
     if (error instanceof Violation) return result(error.message);
     return result(
-      `the program failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+      `unexpected error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
     );
   }
 }
 
-/**
- * In some runs, beside the other faults. From a source of its own, so that other runs stay as they
- * are.
- */
+/** Adds an administrator to some runs. Uses a separate PRNG, so that other runs do not change. */
 function employed(
   world: World,
   { seed, profile }: { seed: number; profile: Profile },

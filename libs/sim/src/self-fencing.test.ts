@@ -6,7 +6,7 @@ const POLICY = `<nvpair id="policy" name="no-quorum-policy" value="suicide"/>`;
 const edit = (cib: string): string => cib.replace('<nvpair id="o1"', `${POLICY}<nvpair id="o1"`);
 const RESOURCES = ["g0-fs", "g0-ip", "g1-fs", "g1-ip", "g2-fs", "g2-ip"];
 
-/** n1 is cut off, and nobody can fence it. */
+/** Returns a cluster in which n1 is partitioned and cannot be fenced. */
 function cutOff(seed: number, stopsFail: boolean): World {
   const world = new World({ seed, nodes: 3, groups: 3, mutation: null, edit });
   for (const node of world.nodes.values()) node.powerOn();
@@ -28,20 +28,20 @@ function running({ nodes }: World): readonly string[] {
 const reboots = ({ notes }: World): number =>
   notes.filter((note) => note.includes("rebooting this machine")).length;
 
-test.each([1, 2, 3])("a node that stops what it runs is not rebooted (%i)", (seed) => {
+test.each([1, 2, 3])("a node that stops its resources is not rebooted (%i)", (seed) => {
   const world = cutOff(seed, false);
   world.run(60_000);
   expect([reboots(world), running(world)]).toEqual([0, RESOURCES.filter((id) => !/g0/.test(id))]);
 });
 
 test.each([1, 2, 3])(
-  "one that cannot is, once; its word is no proof for the others (%i)",
+  "a node that cannot stop them reboots once, which does not count as fencing (%i)",
   (seed) => {
     const world = cutOff(seed, true);
     world.run(15_000);
     world.stopsFail = false;
     world.run(60_000);
-    // Nothing of n1 runs, and nothing of it is started elsewhere
+    // n1's group is stopped, and is not started elsewhere
     expect([reboots(world), running(world)]).toEqual([1, RESOURCES.filter((id) => !/g0/.test(id))]);
     world.network.heal();
     world.power.healAll();

@@ -1,7 +1,6 @@
 /**
- * One simulated node: the loops of its services, as they run in production, on a simulated disk and
- * network. A process crash keeps what runs (agents' resources) and what was synced; a power cut
- * keeps only what was synced.
+ * One simulated node: the production service loops on a simulated disk and network. Running
+ * resources and synced data survive a process crash. Only synced data survives a power cut.
  */
 import type { Engine, EngineInput, Packet, RequestCommand } from "@quorate/policy-engine";
 import type { Authority, BootId, Log, NodeName, SessionId, Time } from "@quorate/core";
@@ -25,9 +24,9 @@ import { NodeServices } from "./node-services.ts";
 const REBOOT_MS = 2_000;
 
 export interface Pause extends ClockPause {
-  /** Messages that the machine's buffers keep meanwhile. */
+  /** The number of messages that the machine buffers during the pause. */
   readonly buffered: number;
-  /** When it resumes, it reads those messages before its overdue timers fire. */
+  /** If true, buffered messages are read before overdue timers fire when the machine resumes. */
   readonly readsFirst: boolean;
 }
 
@@ -42,18 +41,18 @@ export class SimNode implements Machine {
   /** The current pause. */
   #pause: Pause | null = null;
   #bufferedSinceMs: number | null = null;
-  /** What its services write there is in the notes of a failing seed. */
+  /** The services' log, which is included in the notes of a failing seed. */
   readonly log: Log;
   powered = false;
-  /** The fence device has let it in, in this life of the machine. */
+  /** True if the node has been unfenced since it booted. */
   isLetIn = false;
-  /** Somebody works on the machine, or took it out of use: nobody can switch it on. */
+  /** True while the machine is being serviced or is retired, and cannot be powered on. */
   unplugged = false;
-  /** `nodes` in its configuration, as the next start finds it. */
+  /** The `nodes` list in its configuration file, read at the next start. */
   listed: readonly NodeName[];
-  /** Nobody can use its configuration as it is now. */
+  /** True if its configuration file is invalid. */
   hasBadConfig = false;
-  /** By how much its wall clock is fast. */
+  /** How far its wall clock is ahead. */
   clockSkewMs = 0;
 
   constructor(name: NodeName, world: Surroundings, listed: readonly NodeName[]) {
@@ -68,12 +67,12 @@ export class SimNode implements Machine {
     this.log = { debug: () => {}, info: note, warn: note, error: note };
   }
 
-  /** Resources that run: the truth, whatever anybody believes. */
+  /** The resources that are really running. */
   get active(): ReadonlySet<string> {
     return this.agents.active;
   }
 
-  /** In thousandths: how many runs of agents are slow. */
+  /** The chance, per thousand, that an agent run is slow. */
   set slowAgents(slow: number) {
     this.agents.slow = slow;
   }
@@ -82,12 +81,12 @@ export class SimNode implements Machine {
     return this.agents.busy;
   }
 
-  /** The run that works on this resource now; null when there is none. */
+  /** Returns the key of the agent run in progress on this resource, or null. */
   runningOn(resource: string): string | null {
     return this.agents.running(resource);
   }
 
-  /** Time since this node last had connected quorum, as its executor was told; 0 while it has. */
+  /** The time since the executor last knew of connected quorum, or 0 while it has quorum. */
   get quorumLostForMs(): number {
     return this.services.quorumLostForMs;
   }
@@ -125,13 +124,13 @@ export class SimNode implements Machine {
     return this.#engine?.engine ?? null;
   }
 
-  /** Null while it does not answer calls. */
+  /** The policy-engine, or null while it does not answer calls. */
   get reachableEngine(): PolicyEngine | null {
     const engine = this.#engine;
     return engine === null || engine.engine === null || engine.process.standsStill ? null : engine;
   }
 
-  /** Its services run, and cannot do what they should. */
+  /** True if its services are impaired by a daemon fault, a hang or a disk fault. */
   get isHampered(): boolean {
     const { slowMs, isFull, isStalled } = this.#disk;
     const isStuck = this.hasDaemonFault || this.services.processes.some((one) => one.standsStill);
@@ -152,14 +151,14 @@ export class SimNode implements Machine {
     return { nowMs: this.clock.nowMs, wallMs: wallMs + this.clockSkewMs };
   }
 
-  /** Somebody switches it on. */
+  /** Powers the machine on by hand, including its outlets. */
   powerOn(): void {
     if (this.powered || this.unplugged) return;
     this.#world.power.plugIn(this.name);
     this.boot();
   }
 
-  /** It has power again. */
+  /** Boots the machine after power has returned. */
   boot(): void {
     if (this.powered || this.unplugged) return;
     this.powered = true;
@@ -172,7 +171,7 @@ export class SimNode implements Machine {
     this.#world.queue.after(REBOOT_MS, () => this.powerOn());
   }
 
-  /** Everything that was not synced is gone, and so is everything that ran. */
+  /** Cuts the power: all processes and resources stop, and unsynced data is lost. */
   powerOff(): void {
     if (!this.powered) return;
     this.powered = false;
@@ -199,7 +198,7 @@ export class SimNode implements Machine {
     this.services.startAll();
   }
 
-  /** All services stand still, and go on after `lastsMs`; what agents do goes on. */
+  /** Suspends all services for `lastsMs`, like SIGSTOP. Agents keep running. */
   standStill(lastsMs: number): void {
     const { processes } = this.services;
     for (const process of processes) process.standStill();
@@ -208,7 +207,7 @@ export class SimNode implements Machine {
     });
   }
 
-  /** The whole machine stops, with its agents and its disk. A paused machine can lose power. */
+  /** Pauses the whole machine, including its agents and disk. A paused machine can lose power. */
   pause(given: Pause): void {
     if (!this.powered || this.#pause !== null) return;
     const { queue, network } = this.#world;
@@ -238,7 +237,7 @@ export class SimNode implements Machine {
     if (!readsFirst) read();
   }
 
-  /** Another disk is built in while the machine has no power. Gives the one that was there. */
+  /** Replaces the disk while the machine is off. Returns the old disk. */
   swapDisk(disk: NodeDisk = new NodeDisk(this.#emptyStore())): NodeDisk {
     const before = this.#disk;
     this.#disk = disk;
@@ -247,22 +246,19 @@ export class SimNode implements Machine {
     return before;
   }
 
-  /**
-   * The directory of the policy-engine is moved away, and it begins without; the other services go
-   * on.
-   */
+  /** Restarts the policy-engine with an empty store. The other services keep running. */
   emptyStore(): void {
     this.services.kill("policy-engine");
     this.#disk.log = this.#emptyStore();
     this.services.start("policy-engine");
   }
 
-  /** A resource dies by itself, and no daemon is told. */
+  /** Crashes a resource without notifying any daemon. */
   kill(resource: string): void {
     this.agents.lose(resource);
   }
 
-  /** A fault of the program: the gate is passed by. */
+  /** Mutation: runs an operation without passing the executor's gate. */
   forceRun(operation: Operation, authority: Authority): void {
     if (this.services.executor === null) return;
     this.#world.checker.spawned(this, { operation, authority });
@@ -283,7 +279,7 @@ export class SimNode implements Machine {
     });
   }
 
-  // What arrives over the network.
+  // Network input.
 
   onBeat(link: string, beat: Beat): void {
     const { membership } = this.services;
@@ -299,9 +295,7 @@ export class SimNode implements Machine {
     engine?.process.receive(() => engine.post(input));
   }
 
-  /**
-   * A client of this node asks for a change; `onAnswer` when this process knows what became of it.
-   */
+  /** Submits a local client's request. Calls `onAnswer` once the outcome is known. */
   request(
     requestId: string,
     command: RequestCommand,

@@ -1,4 +1,4 @@
-/** What a machine and its services find around them: the simulated world as they see it. */
+/** The simulated world, as a machine and its services see it. */
 import type { Finding, LogFields, NodeName, Prng, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, Operation } from "@quorate/executor";
 import type { FenceRequest } from "@quorate/fencing-gateway";
@@ -24,19 +24,19 @@ export interface Surroundings {
   readonly queue: EventQueue;
   readonly prng: Prng;
   readonly power: FenceDevices;
-  /** What fencing-gateways reach their devices by. */
+  /** The adapter through which fencing-gateways reach their devices. */
   readonly gateways: NaiveGateway;
   readonly audience: Audience;
 
-  // What every node is configured with
-  /** Nodes with which the cluster was made. */
+  // Configuration shared by all nodes
+  /** The nodes that bootstrapped the cluster. */
   readonly founders: readonly NodeName[];
   /** The machines in service. */
   readonly names: readonly NodeName[];
   readonly witnesses: readonly NodeName[];
   readonly cibText: string;
   readonly snapshots: SnapshotLimits;
-  /** Entries after which nodes compare their replicas, as in a cluster that runs for long. */
+  /** The number of log entries between the nodes' own replica comparisons. */
   readonly comparedEvery: number;
   readonly watchdogs: boolean;
   /** The fence devices have monitors, and a failed start bans a resource from its node. */
@@ -46,17 +46,17 @@ export interface Surroundings {
   /** The problems that nodes find on their own machines. */
   readonly ownProblems: ReadonlyMap<NodeName, readonly Finding[]>;
 
-  // Who looks on
+  // Checkers
   readonly checker: Checker;
   readonly promises: Promises;
   readonly heard: HeardNodes;
   readonly tolerance: Tolerance;
-  /** Called the moment a node becomes leader, before anything it sends then is on its way. */
+  /** Called when a node becomes leader, before its first messages are sent. */
   readonly onLeader: (node: NodeName) => void;
   note(text: string): void;
-  /** What a service writes to its log. */
+  /** Adds a service's log line to the notes. */
   noteLog(node: NodeName, fields: LogFields, message: string): void;
-  /** A service has crashed, or an invariant does not hold: it ends the run, whoever is calling. */
+  /** Ends the run with this error, even if the caller catches exceptions. */
   fail(error: unknown): void;
 
   time(): Time;
@@ -64,13 +64,13 @@ export interface Surroundings {
 
   // Faults
   mutated(mutation: Mutation): boolean;
-  /** An agent works somewhere. */
+  /** True if an agent is running on any node. */
   readonly busy: boolean;
-  /** In thousandths: what feeds a watchdog is held up between its decision and the device. */
+  /** The chance, per thousand, that the watchdog daemon hangs just before it feeds the device. */
   readonly heldUp: number;
-  /** An exit code that an agent gives instead of working; null: it works. */
+  /** Returns an injected exit code for the operation, or null if the agent should work. */
   agentFault(operation: Operation): number | null;
-  /** A watchdog was not fed: the machine boots again. */
+  /** Reboots a machine whose watchdog has expired. */
   resetByWatchdog(name: NodeName): void;
 
   // The network

@@ -1,4 +1,4 @@
-/** A fence device that provides unfencing: nothing starts on a node that it has not let in. */
+/** With a fence device that provides unfencing, nothing starts on a node before it is unfenced. */
 import { expect, test } from "vitest";
 import { runScenario } from "./scenario.ts";
 import { PROFILES } from "./trouble/profile.ts";
@@ -8,7 +8,7 @@ import { withUnfencing } from "./world/cluster-cib.ts";
 const lettings = ({ notes }: World): readonly string[] =>
   notes.flatMap((note) => /fencing\.unfenced: (\w+)/.exec(note)?.[1] ?? []).toSorted();
 
-test("each node is let in once for each life, and everything runs", () => {
+test("unfences each node once per boot, and starts all resources", () => {
   const world = new World({ seed: 3, nodes: 3, groups: 3, mutation: null, edit: withUnfencing });
   for (const node of world.nodes.values()) node.powerOn();
   world.run(15_000);
@@ -26,7 +26,7 @@ test("each node is let in once for each life, and everything runs", () => {
 });
 
 test.each(PROFILES.map((profile, index) => ({ seed: 2_000 + index, profile })))(
-  "seed $seed, $profile: nothing starts before, whatever fails, and the cluster comes to rest",
+  "seed $seed, $profile: nothing starts before unfencing, and the cluster converges",
   ({ seed, profile }) => {
     expect(runScenario({ seed, profile, unfencing: true }).violation).toBeNull();
   },

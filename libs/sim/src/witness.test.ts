@@ -1,6 +1,4 @@
-/**
- * Two nodes and a witness: either of the two may be lost, and the witness too, but not two at once.
- */
+/** Two nodes and a witness survive the loss of any one of the three. */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
@@ -15,7 +13,7 @@ function start(seed: number): World {
   return world;
 }
 
-/** Nodes of the members of all groups. */
+/** Returns the node of each running group member. */
 function placesOf(world: World): readonly NodeName[] {
   return [...world.nodes.values()].flatMap(({ name, active }) =>
     [...active].filter((resource) => /^g\d/.test(resource)).map(() => name),
@@ -28,27 +26,24 @@ const fencings = (world: World): readonly string[] =>
 const dcOf = (world: World): NodeName | undefined =>
   world.names.find((name) => world.nodes.get(name)!.engine?.raftStatus.role === "leader");
 
-test.each([1, 2, 3, 4, 5, 6])(
-  "each of the two takes over from the other, over and over (%i)",
-  (seed) => {
-    const world = start(seed);
-    for (const [lost, other] of [
-      ["n1", "n2"],
-      ["n2", "n1"],
-      ["n1", "n2"],
-    ] as const) {
-      world.nodes.get(lost)!.powerOff();
-      world.run(world.queue.nowMs + 6_000);
-      expect([dcOf(world), placesOf(world)]).toEqual([other, Array(6).fill(other)]);
-      world.nodes.get(lost)!.powerOn();
-      world.run(world.queue.nowMs + 8_000);
-      expect(placesOf(world)).toHaveLength(6);
-    }
-    expect(fencings(world).join("\n")).not.toContain(`fence ${WITNESS}`);
-  },
-);
+test.each([1, 2, 3, 4, 5, 6])("the two nodes repeatedly take over from each other (%i)", (seed) => {
+  const world = start(seed);
+  for (const [lost, other] of [
+    ["n1", "n2"],
+    ["n2", "n1"],
+    ["n1", "n2"],
+  ] as const) {
+    world.nodes.get(lost)!.powerOff();
+    world.run(world.queue.nowMs + 6_000);
+    expect([dcOf(world), placesOf(world)]).toEqual([other, Array(6).fill(other)]);
+    world.nodes.get(lost)!.powerOn();
+    world.run(world.queue.nowMs + 8_000);
+    expect(placesOf(world)).toHaveLength(6);
+  }
+  expect(fencings(world).join("\n")).not.toContain(`fence ${WITNESS}`);
+});
 
-test("the loss of the witness costs nothing, and nobody wants it fenced", () => {
+test("losing the witness moves no resource and causes no fencing", () => {
   const world = start(7);
   const before = placesOf(world);
   world.nodes.get(WITNESS)!.powerOff();
@@ -56,7 +51,7 @@ test("the loss of the witness costs nothing, and nobody wants it fenced", () => 
   expect([placesOf(world), fencings(world)]).toEqual([before, []]);
 });
 
-test("a witness that is away at a cold start holds up nobody", () => {
+test("a missing witness does not delay a cold start", () => {
   const world = start(8);
   for (const node of world.nodes.values()) node.powerOff();
   world.run(world.queue.nowMs + 1_000);

@@ -1,4 +1,4 @@
-/** A simulated cluster: nodes, network, power, clock and chance, all from one seed. */
+/** A simulated cluster: nodes, network, power, time and randomness, all derived from one seed. */
 import type {
   GatewayAnswer,
   OutgoingRequest,
@@ -35,9 +35,9 @@ import { FenceDevices } from "./world/power.ts";
 
 const NOTES_MAX = 400;
 const BOOT_MS = { least: 500, more: 6_000 };
-/** For each pair of nodes. Two that talk as they should make about fifty. */
+/** The most simulation events per second and pair of nodes. About 50 is normal. */
 const STORM = 1_000;
-/** The gateway's request is given up this long after its own budget. */
+/** Added to the gateway's own timeout before the request counts as lost. */
 const FENCE_SLACK_MS = 1_000;
 const VERBS: Partial<Record<FenceRequest["action"], string>> = {
   on: "switch on",
@@ -51,11 +51,11 @@ export interface WorldOptions {
   readonly mutation: Mutation | null;
   /** Nodes that vote and run nothing. Default: none. */
   readonly witnesses?: readonly NodeName[];
-  /** What is configured otherwise than in most runs. Default: nothing. */
+  /** Edits the initial CIB. Default: no change. */
   readonly edit?: (cib: string) => string;
-  /** Every machine has a watchdog, and the cluster counts on it. Default: none has. */
+  /** Gives every machine a watchdog, and uses it for fencing. Default: no. */
   readonly watchdogs?: boolean;
-  /** Default: there is one for all nodes. */
+  /** Whether the CIB has fence devices. Default: yes. */
   readonly fenceDevice?: boolean;
   /** Default: one fence device for all, which every node reaches. */
   readonly plan?: DevicePlan;
@@ -71,14 +71,14 @@ export class World implements Surroundings {
   readonly queue: EventQueue = new EventQueue();
   readonly prng: Prng;
   readonly network: Network;
-  /** Nodes with which the cluster was made. */
+  /** The nodes that bootstrapped the cluster. */
   readonly founders: readonly NodeName[];
-  /** Machines in service: those that belong to the cluster, or are to. */
+  /** The machines in service: members, and machines about to be added. */
   names: readonly NodeName[];
-  /** All machines, also those that were taken out of use. */
+  /** All machines, including retired ones. */
   readonly nodes: Map<NodeName, SimNode>;
   readonly power: FenceDevices;
-  /** What fencing-gateways reach their devices by. */
+  /** The adapter through which fencing-gateways reach their devices. */
   readonly gateways: NaiveGateway;
   readonly promises: Promises;
   readonly checker: Checker;
@@ -87,36 +87,30 @@ export class World implements Surroundings {
   readonly audience: Audience;
   readonly cibText: string;
   readonly witnesses: readonly NodeName[];
-  /** In half of the runs no log is as long as it must be in a real cluster. */
+  /** Half of the runs use tiny limits, so that snapshots are taken. */
   readonly snapshots: SnapshotLimits;
-  /** Often in one run of five: each time costs as much as a snapshot. */
+  /** Only one run in five compares replicas often, as that costs as much as a snapshot. */
   readonly comparedEvery: number;
   readonly groups: number;
   readonly watchdogs: boolean;
   readonly monitoredDevices: boolean;
   readonly backgroundTasks: boolean;
   readonly ownProblems: Map<NodeName, readonly Finding[]> = new Map();
-  /** Each is written when somebody reads it: most runs do not fail. */
+  /** The notes are formatted lazily, because most runs pass and never print them. */
   #notes: (() => string)[] = [];
-  /** In thousandths: an agent's start or stop fails. */
+  /** The chance, per thousand, that an agent's start fails. */
   agentFaults = 0;
-  /** Every stop fails. */
+  /** If true, every stop fails. */
   stopsFail = false;
-  /** In thousandths: what feeds a watchdog is held up between its decision and the device. */
+  /** The chance, per thousand, that the watchdog daemon hangs just before it feeds the device. */
   heldUp = 0;
-  /**
-   * What a scenario does the moment a node becomes leader, before anything it sends then is on its
-   * way.
-   */
+  /** Called when a node becomes leader, before its first messages are sent. */
   onLeader: (node: NodeName) => void = () => {};
-  /**
-   * A node that the fence device switched off comes back after this long; null: somebody else sees
-   * to it.
-   */
+  /** The delay until a fenced node is powered on again. If null, that is not automatic. */
   repairMs: { readonly least: number; readonly most: number } | null = null;
   readonly #mutation: Mutation | null;
   readonly #health: Health;
-  /** A fault of the program: the gateway that a fencing began with, by its id. */
+  /** For the `one-gateway` mutation: the first gateway of each fencing, by fence id. */
   readonly #firstGateways = new Map<string, NodeName>();
   #number = 0;
 
@@ -195,7 +189,7 @@ export class World implements Surroundings {
     return this.tolerance.silences.toleranceMs.least;
   }
 
-  /** A new machine, which is off. The others do not know of it. */
+  /** Adds a machine that is off and not yet a member. */
   addMachine(): SimNode {
     const name = `n${this.nodes.size + 1}`;
     this.names = [...this.names, name];
@@ -204,7 +198,7 @@ export class World implements Surroundings {
     return node;
   }
 
-  /** It is off, and is not to come back. */
+  /** Retires a machine that is off. */
   scrap(node: SimNode): void {
     node.unplugged = true;
     this.names = this.names.filter((name) => name !== node.name);
@@ -219,7 +213,7 @@ export class World implements Surroundings {
     return this.#number;
   }
 
-  /** An agent works somewhere. */
+  /** True if an agent is running on any node. */
   get busy(): boolean {
     return [...this.nodes.values()].some(({ busy }) => busy);
   }
@@ -228,7 +222,7 @@ export class World implements Surroundings {
     return this.#mutation === mutation;
   }
 
-  /** What happened, for a failing seed. The last ones are kept. */
+  /** The most recent part of the run's trace, for debugging a failing seed. */
   get notes(): readonly string[] {
     return this.#notes.map((note) => note());
   }
@@ -237,7 +231,7 @@ export class World implements Surroundings {
     this.#keep(() => text);
   }
 
-  /** What a service writes to its log. Events are noted once, where they are published. */
+  /** Adds a service's log line to the notes. Skips events, which are noted when published. */
   noteLog(node: NodeName, fields: LogFields, message: string): void {
     if (fields["event"] !== undefined) return;
     this.#keep(() => `${node}: ${message} ${JSON.stringify(fields)}`);
@@ -249,17 +243,14 @@ export class World implements Surroundings {
     if (this.#notes.length > 2 * NOTES_MAX) this.#notes.splice(0, NOTES_MAX);
   }
 
-  /** A service has crashed, or an invariant does not hold: it ends the run, whoever is calling. */
+  /** Ends the run with this error, even if the caller catches exceptions. */
   fail(error: unknown): void {
     this.queue.after(0, () => {
       throw error;
     });
   }
 
-  /**
-   * Runs until the virtual time `untilMs`. More than `STORM` happenings for each pair in a second
-   * are messages that breed messages.
-   */
+  /** Runs until the virtual time `untilMs`. Throws on a message storm (see `STORM`). */
   run(untilMs: number): void {
     let secondEndsMs = this.queue.nowMs + 1_000;
     let happened = 0;
@@ -268,7 +259,7 @@ export class World implements Surroundings {
       happened += 1;
       if (happened > most)
         throw new Violation(
-          `storm: ${most} happenings within ${Math.round(this.queue.nowMs - secondEndsMs + 1_000)} ms`,
+          `storm: ${most} simulation events within ${Math.round(this.queue.nowMs - secondEndsMs + 1_000)} ms`,
         );
       if (this.queue.nowMs < secondEndsMs) continue;
       secondEndsMs = this.queue.nowMs + 1_000;
@@ -277,7 +268,7 @@ export class World implements Surroundings {
     this.queue.nowMs = Math.max(this.queue.nowMs, untilMs);
   }
 
-  /** An exit code that an agent gives instead of working; null: it works. */
+  /** Returns an injected exit code for the operation, or null if the agent should work. */
   agentFault({ task, agent, resource, intervalMs }: Operation): number | null {
     const asksDevice = agent.class === "stonith" && (task === "start" || intervalMs > 0);
     const [device = ""] = resource.split(":");
@@ -301,7 +292,7 @@ export class World implements Surroundings {
     });
   }
 
-  /** A fault of the program: a suspicion is of whatever life the node has when somebody looks. */
+  /** Mutation: a suspicion always applies to the suspect's current boot. */
   #accusePresent(beat: Beat): Beat {
     const suspectedLives: Record<NodeName, BootId> = {};
     for (const name of beat.suspects) {
@@ -401,7 +392,7 @@ export class World implements Surroundings {
     return first;
   }
 
-  /** Where a machine has two supplies, one of them says nothing of the machine yet. */
+  /** Checks a successful reply. With two supplies, one outlet may be off while the machine runs. */
   #checkFenced({ action, target, targetBootId }: FenceRequest, reply: FenceReply): void {
     const node = target === null ? undefined : this.nodes.get(target);
     const { device, outcome } = reply;
@@ -411,7 +402,7 @@ export class World implements Surroundings {
     if (!this.power.liedAbout(targetBootId, [device])) this.checker.fenced(node, targetBootId);
   }
 
-  /** A fault of the program: the DC goes on as if the executor had answered. */
+  /** Mutation: fakes the executor's answer to a claim. */
   #forgeClaim(
     node: NodeName,
     { authority }: Extract<ExecutorRequest, { kind: "claim" }>,
@@ -425,13 +416,13 @@ export class World implements Surroundings {
     );
   }
 
-  /** What is not running boots, and must be let in after that. */
+  /** Unfences the node. Has no effect on a machine that is off. */
   #letIn(name: NodeName): void {
     const node = this.nodes.get(name);
     if (node !== undefined) node.isLetIn = node.powered;
   }
 
-  /** A watchdog was not fed: the machine boots again. */
+  /** Reboots a machine whose watchdog has expired. */
   resetByWatchdog(name: NodeName): void {
     const node = this.nodes.get(name)!;
     this.note(`the watchdog of ${name} resets it`);
@@ -451,7 +442,7 @@ export class World implements Surroundings {
   }
 }
 
-/** A fault of the program: whoever does not answer has done it. */
+/** Mutation: fakes a successful reply to a fence request. */
 function trusted({ fenceId, devices }: FenceRequest): FenceReply {
   const [device] = devices;
   const nothing = { detail: "no answer", powered: null, targets: [], elapsedMs: 0 };

@@ -20,16 +20,16 @@ function told(...indexes: number[]): Audience {
   return audience;
 }
 
-test("what did not arrive is missing, for each recipient that wants it", () => {
+test("reports an undelivered event for each recipient that subscribes to it", () => {
   const audience = told(4);
-  audience.committed(event(5, "resource.started")); // not for the mail
+  audience.committed(event(5, "resource.started")); // filtered out for "mail"
   audience.deliver("mail", event(4));
-  expect(audience.missing).toBe("everything was not told of event 4.0 (node.lost)");
+  expect(audience.missing).toBe("everything did not receive event 4.0 (node.lost)");
   for (const index of [4, 5]) audience.deliver("everything", event(index));
   expect(audience.missing).toBe("");
 });
 
-test("an event may come again, and never before the one in front of it", () => {
+test("allows duplicate deliveries, but not reordering", () => {
   const audience = told(4, 5, 6);
   for (const index of [4, 5, 4, 5]) audience.deliver("mail", event(index));
   expect(() => told(4, 5).deliver("mail", event(5))).toThrow(
@@ -37,23 +37,23 @@ test("an event may come again, and never before the one in front of it", () => {
   );
 });
 
-test("who is not reached is still owed the event", () => {
+test("an event stays pending while its recipient is unreachable", () => {
   const audience = told(4);
   audience.fault = "away";
   const { kind } = audience.deliver("mail", event(4));
   expect([kind, audience.missing]).toEqual([
     "failed",
-    "mail was not told of event 4.0 (node.lost)",
+    "mail did not receive event 4.0 (node.lost)",
   ]);
 });
 
-test("who refuses an event is owed it, and others may come before it", () => {
+test("a refused event stays pending, and later events may overtake it", () => {
   const audience = told(4, 5);
   audience.fault = "picky";
   expect(audience.deliver("mail", event(4)).kind).toBe("refused");
   audience.fault = "none";
   audience.deliver("mail", event(5));
-  expect(audience.missing).toBe("mail was not told of event 4.0 (node.lost)");
+  expect(audience.missing).toBe("mail did not receive event 4.0 (node.lost)");
   audience.deliver("mail", event(4));
-  expect(audience.missing).toBe("everything was not told of event 4.0 (node.lost)");
+  expect(audience.missing).toBe("everything did not receive event 4.0 (node.lost)");
 });

@@ -1,7 +1,6 @@
 /**
- * Who is notified of events: people and programs outside the cluster, and what they got. Invariant
- * 6: every event that a recipient wants reaches it at least once, and for the first time after all
- * before it.
+ * Simulated event recipients. Checks invariant 6: each recipient gets every event that it
+ * subscribes to at least once, and first deliveries are in order.
  */
 import { type ClusterEvent, type Prng, compareEvents, eventId } from "@quorate/core";
 import { type DeliveryOutcome, type Route, wants } from "@quorate/notifier";
@@ -13,26 +12,25 @@ export const SINKS: readonly Route[] = [
 ];
 
 /**
- * `away`: nothing arrives. `mute`: it arrives, and the notifier hears nothing of that. `picky`:
- * most events are refused for good; somebody has those delivered again when all is well.
+ * - `away`: deliveries fail.
+ * - `mute`: events arrive, but the notifier gets no acknowledgement.
+ * - `picky`: most events are refused permanently, and redelivered after the faults end.
  */
 export type AudienceFault = "none" | "away" | "mute" | "picky";
 
 interface Owed {
   readonly event: ClusterEvent;
   readonly sink: string;
-  /** Others may come before it. */
+  /** If true, later events may be delivered before this one. */
   isRefused: boolean;
 }
 
 export class Audience {
   readonly #prng: Prng;
-  /** Events that were committed and did not arrive yet, by sink and id. */
+  /** Committed events that have not been delivered yet, by sink and id. */
   readonly #owed = new Map<string, Owed>();
   readonly #known = new Set<string>();
-  /**
-   * What arrived before anybody had told that it is committed: a slow disk holds up the telling.
-   */
+  /** Events delivered before `committed` was called, which a slow disk can delay. */
   readonly #early = new Set<string>();
   fault: AudienceFault = "none";
 
@@ -40,7 +38,7 @@ export class Audience {
     this.#prng = prng;
   }
 
-  /** It stands in the log. */
+  /** Records that the event is in the log. */
   committed(event: ClusterEvent): void {
     const id = eventId(event);
     if (this.#known.has(id) || event.original !== undefined) return;
@@ -53,7 +51,7 @@ export class Audience {
     }
   }
 
-  /** What the notifier hears of it. Now and then it arrives in spite of the fault. */
+  /** Returns the outcome that the notifier sees. One delivery in four succeeds despite a fault. */
   deliver(sink: string, event: ClusterEvent): DeliveryOutcome {
     const hasFault = this.fault !== "none" && this.#prng.below(4) > 0;
     if (hasFault && this.fault === "picky") return this.#refused(sink, event);
@@ -67,12 +65,12 @@ export class Audience {
     return { kind: "refused", reason: "not taken" };
   }
 
-  /** What is still to come; "" when nothing is. */
+  /** Describes the first undelivered event, or returns "" if there is none. */
   get missing(): string {
     const [first] = this.#owed.values();
     if (first === undefined) return "";
     const { event, sink } = first;
-    return `${sink} was not told of event ${eventId(event)} (${event.type})`;
+    return `${sink} did not receive event ${eventId(event)} (${event.type})`;
   }
 
   #arrived(sink: string, event: ClusterEvent): void {

@@ -1,4 +1,4 @@
-/** What the background tasks must have achieved before the cluster counts as at rest. */
+/** Checks that the background tasks have finished before the cluster counts as converged. */
 import { findById } from "@quorate/cib";
 import { NETWORK_DOCUMENT, ownProblems } from "@quorate/policy-engine";
 import type { Replica } from "@quorate/replica";

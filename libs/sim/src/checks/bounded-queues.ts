@@ -1,9 +1,9 @@
-/** A loop's queue does not grow with the time for which the loop waits for its disk. */
+/** Checks that a loop's input queue stays bounded while the loop waits for its disk. */
 import type { NodeName } from "@quorate/core";
 import type { EngineInput } from "@quorate/policy-engine";
 import { Violation } from "./violation.ts";
 
-/** `inputs`: all that waited for one step of the policy-engine. */
+/** `inputs` is the batch that was queued for one step of the policy-engine. */
 export function checkTicksCoalesced(node: NodeName, inputs: readonly EngineInput[]): void {
   if (inputs.length < 2) return;
   const ticks = inputs.filter(({ kind }) => kind === "tick").length;

@@ -27,7 +27,7 @@ export class CheckRuns {
     if (isCheck && action === "status") this.#checks.add(run);
   }
 
-  /** The run has ended, and its login is free. */
+  /** Records that the run has ended and released its login. */
   ended(run: DeviceRun): void {
     this.#checks.delete(run);
   }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { SimNode } from "../sim-node.ts";
 import { World } from "../world.ts";
 
-/** A cluster at rest, and the node that runs the group. */
+/** Returns a converged cluster, and the node that runs the group. */
 function settled(seed: number): { world: World; node: SimNode } {
   const world = new World({ seed, nodes: 3, groups: 1, mutation: null });
   for (const each of world.nodes.values()) each.powerOn();
@@ -12,10 +12,10 @@ function settled(seed: number): { world: World; node: SimNode } {
   return { world, node: node! };
 }
 
-// The executor is killed while its claim is written: half of the time the claim is on the disk, and
-// nobody was told.
+// The executor is killed while it writes a claim. Half of the time the claim reaches the disk
+// without an answer.
 test.each([1, 2, 3, 4, 5, 6])(
-  "a claim that reached the disk holds, although nobody lived to answer it: seed %i",
+  "a claim that reached the disk counts, even if it was never answered: seed %i",
   (seed) => {
     const { world, node } = settled(seed);
     const { term } = node.engine!.raftStatus;
@@ -31,7 +31,7 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
-test("an answer to a claim that is not on the disk is a violation, and so is a claim that goes back", () => {
+test("reports a claim that is answered before it is stored, or that goes backwards", () => {
   const { checker } = new World({ seed: 1, nodes: 3, groups: 1, mutation: null });
   checker.claimed("n1", { term: 3, view: 78 });
   checker.claimAnswered("n1", { term: 3, view: 78 });

@@ -1,7 +1,4 @@
-/**
- * The safety invariants of docs/decisions.md, looked at whenever something happens. The first
- * violation ends the run.
- */
+/** Checks the safety invariants of docs/decisions.md after each step. A violation ends the run. */
 import {
   type Command,
   type MemberList,
@@ -27,18 +24,18 @@ import { Violation } from "./violation.ts";
 
 /** Wall time at virtual time 0. */
 export const WALL_START_MS = 1_700_000_000_000;
-/** Suspicion that is older than this does not carry a view any more. */
+/** An older suspicion no longer justifies removing a node from the view. */
 const SUSPICION_MEMORY_MS = 5_000;
-/** From the gate's answer to the run of the agent, a disk write in between. */
+/** The time allowed between the gate's decision and the agent's start, including a disk write. */
 const SPAWN_LAG_MS = 200;
-/** Replicas are compared at every so many entries. */
+/** The number of log entries between replica comparisons. */
 const COMPARE_EVERY = 8;
 const MAY_ALONE: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
 
-/** Whether these devices, or any, showed a life to be over that went on: see promises.ts. */
+/** True if the given devices (default: any) wrongly reported this boot as off. */
 type LiedAbout = (bootId: BootId | null, devices?: readonly string[]) => boolean;
 
-/** Before the first claim. */
+/** The authority of an executor before its first claim. */
 const NOBODY: Authority = { term: 0, view: 0 };
 
 export class Checker {
@@ -50,17 +47,14 @@ export class Checker {
   readonly #votes = new Map<string, NodeName>();
   /** Committed entries by index, as the first node applied them. */
   readonly #log = new Map<number, string>();
-  /** By the term in which they were applied first: the newest of them. */
+  /** For each term, the highest index that was first applied in it. */
   readonly #newestIn = new Map<number, number>();
   readonly lists: MemberLists;
-  /** Nothing starts on a node before its fence device has let it in. */
+  /** If true, no resource may start on a node before it is unfenced. */
   needsLettingIn = false;
-  /** A change of the CIB stands in the log. */
+  /** Called when a CIB change is committed. */
   onChange: (requestId: string, index: number) => void = () => {};
-  /**
-   * When a view was proposed, by its text, and then by its index: the clocks of nodes are not to be
-   * trusted.
-   */
+  /** The virtual time at which each view was proposed, by its text. Node clocks may be wrong. */
   readonly #proposedAtMs = new Map<string, number>();
   readonly #decidedAtMs = new Map<number, number>();
   readonly #states = new Map<number, Readonly<Record<string, string>>>();
@@ -69,9 +63,9 @@ export class Checker {
     string,
     { readonly target: NodeName; readonly bootId: BootId | null }
   >();
-  /** What each executor's disk holds. */
+  /** The authority stored on each executor's disk. */
   readonly #claimed = new Map<NodeName, Authority>();
-  /** `observer>target` -> when it was last suspected. */
+  /** `observer>target` -> when the observer last suspected the target. */
   readonly #suspected = new Map<string, number>();
 
   readonly #liedAbout: LiedAbout;
@@ -94,7 +88,7 @@ export class Checker {
     return this.#log.size;
   }
 
-  /** Invariant 1: at most one leader per term. True when the node has just become one. */
+  /** Invariant 1: at most one leader per term. Returns true if the node was just elected. */
   afterEngineStep(node: NodeName, engine: Engine): boolean {
     const { role, term } = engine.raftStatus;
     if (role !== "leader") return false;
@@ -107,10 +101,10 @@ export class Checker {
   }
 
   /**
-   * Invariant 1: more than half of those elected it that vote by a list which was committed, the
-   * newest that it knows, each with the store of that list. And it has every entry that anybody
-   * applied, except in later terms: a node that stood still may learn late that it was elected. Its
-   * own vote is not sent.
+   * Invariant 1: a new leader has the votes of a majority of its newest committed member list, each
+   * cast by the store that the list names. Its own vote is never sent. It also has every entry
+   * applied up to its term. Later terms are exempt, because a paused node may learn of its election
+   * late.
    */
   #checkElection(node: NodeName, term: number): void {
     const { log } = this.#nodes().find(({ name }) => name === node)!.disk;
@@ -118,7 +112,7 @@ export class Checker {
     const members = this.lists.madeAt(changedAt);
     if (members === undefined)
       throw new Violation(
-        `invariant 1: ${node} leads term ${term} by a list of members that no entry made`,
+        `invariant 1: ${node} leads term ${term} by a member list that was never committed`,
       );
     const voters = Object.entries(members).filter(([, { votes }]) => votes);
     const voted = ([name, member]: (typeof voters)[number]): boolean =>
@@ -128,7 +122,7 @@ export class Checker {
     const by = voters.filter(voted).map(([name]) => name);
     if (by.length * 2 <= voters.length)
       throw new Violation(
-        `invariant 1: ${node} leads term ${term} by the votes of ${by.join(", ")} alone`,
+        `invariant 1: ${node} leads term ${term} by the votes of only ${by.join(", ")}`,
       );
     const newest = Math.max(
       0,
@@ -148,7 +142,7 @@ export class Checker {
   sent(packet: Packet): void {
     if (packet.kind !== "raft" || packet.message.kind !== "voteReply" || !packet.message.granted)
       return;
-    if (packet.message.doubt !== undefined) return; // nobody counts it
+    if (packet.message.doubt !== undefined) return; // a stale store's vote is not counted
     const { from, to, term } = packet.message;
     const key = `${packet.storeId ?? from}/${term}`;
     const known = this.#votes.get(key) ?? to;
@@ -157,7 +151,7 @@ export class Checker {
     this.#votes.set(key, to);
   }
 
-  /** Called when a leader makes an entry of it. */
+  /** Called when a leader proposes the command. */
   proposed(command: Command): void {
     if (command.kind === "view") this.#proposedAtMs.set(JSON.stringify(command), this.#now());
   }
@@ -219,7 +213,7 @@ export class Checker {
     );
   }
 
-  /** Invariant 3: what the log calls fenced is off, or runs a new life. */
+  /** Invariant 3: a node that the log records as fenced is off, or has rebooted. */
   #committed(command: Command): void {
     if (command.kind === "fenceStarted") {
       this.#sentences.set(command.fenceId, command);
@@ -231,12 +225,12 @@ export class Checker {
     if (this.#liedAbout(sentence?.bootId ?? null, command.device?.split(",") ?? [])) return;
     if (sentence !== undefined && node?.powered === true && node.bootId === sentence.bootId) {
       throw new Violation(
-        `invariant 3: fencing of ${node.name} is in the log as succeeded, and it runs on`,
+        `invariant 3: fencing of ${node.name} is in the log as succeeded, but it still runs`,
       );
     }
   }
 
-  /** Invariant 2: an exclusive resource runs on at most one node, whatever anybody believes. */
+  /** Invariant 2: an exclusive resource actually runs on at most one node. */
   activity(): void {
     const where = new Map<string, NodeName>();
     for (const node of this.#nodes()) {
@@ -251,10 +245,7 @@ export class Checker {
     }
   }
 
-  /**
-   * Invariant 3, by what the DC knows: nothing starts that may run on a node which is not confirmed
-   * off.
-   */
+  /** Invariant 3: the DC starts no resource that may still run on an unfenced lost node. */
   commanded(to: NodeName, request: ExecutorRequest, replica: Replica): void {
     if (
       request.kind !== "execute" ||
@@ -273,8 +264,8 @@ export class Checker {
   }
 
   /**
-   * Invariant 4: what an executor durably obeys never goes back. Called when the claim is on its
-   * disk, answered or not.
+   * Invariant 4: an executor's stored authority never decreases. Called when a claim reaches the
+   * disk, whether or not it is answered.
    */
   claimed(node: NodeName, authority: Authority): void {
     const known = this.#claimed.get(node) ?? NOBODY;
@@ -285,12 +276,12 @@ export class Checker {
     this.#claimed.set(node, authority);
   }
 
-  /** The machine has another disk, and was off meanwhile. */
+  /** Resets the stored authority after the node's disk was swapped while it was off. */
   otherDisk(node: NodeName, authority: Authority | null): void {
     this.#claimed.set(node, authority ?? NOBODY);
   }
 
-  /** Invariant 4: the DC rests on the answer, so the claim must outlive a crash by then. */
+  /** Invariant 4: a claim must be durable before it is answered, because the DC relies on it. */
   claimAnswered(node: NodeName, authority: Authority): void {
     const known = this.#claimed.get(node) ?? NOBODY;
     if (compareAuthority(authority, known) !== 0)
@@ -300,9 +291,9 @@ export class Checker {
   }
 
   /**
-   * Invariant 4: nothing is done in the name of an authority that did not claim, or that is older
-   * than one that did; without connected quorum a node only stops and looks; operations on one
-   * resource never overlap on a node.
+   * Invariant 4: an operation runs only for the authority that last claimed the executor. Without
+   * connected quorum, a node only stops, demotes and monitors. Operations on one resource never
+   * overlap on a node.
    */
   spawned(
     node: Machine,
@@ -318,7 +309,7 @@ export class Checker {
       throw new Violation(`invariant 4: ${what} without quorum`);
     if (operation.transitionKey.includes("alone-")) {
       if (!MAY_ALONE.has(operation.task))
-        throw new Violation(`invariant 4: ${what}, decided alone`);
+        throw new Violation(`invariant 4: ${what}, decided without quorum`);
       return;
     }
     const claimed = this.#claimed.get(node.name) ?? NOBODY;
@@ -333,16 +324,14 @@ export class Checker {
       if (state === "suspected") this.#suspected.set(`${observer}>${node}`, this.#now());
   }
 
-  /**
-   * What a node says in its beats counts, though it has not reported to its own policy-engine yet.
-   */
+  /** Records the suspicions in a heartbeat, which may precede the sender's own report. */
   accused(observer: NodeName, suspects: readonly NodeName[]): void {
     for (const node of suspects) this.#suspected.set(`${observer}>${node}`, this.#now());
   }
 
   /**
-   * Invariant 6: an event is the same wherever it is derived. And a node is lost for its silence
-   * only when a majority found it silent.
+   * Invariant 6: every replica derives the same events. Also checks that a node is declared lost
+   * for silence only if a majority suspected it.
    */
   events(events: readonly ClusterEvent[]): void {
     for (const event of events) {
@@ -352,7 +341,7 @@ export class Checker {
       if (known !== undefined && known !== text)
         throw new Violation(`invariant 6: event ${id} is "${text}", and was "${known}"`);
       this.#events.set(id, text);
-      // Nothing here damages the memory of a node
+      // The simulation never corrupts memory, so replicas must not differ
       if (event.type === "quorum.replica-differed")
         throw new Violation(`invariant 1: ${event.message}`);
       if (known === undefined && event.type === "node.lost" && event.node !== null)
@@ -360,18 +349,18 @@ export class Checker {
     }
   }
 
-  /** It may have been committed much later than it was decided, by another leader. */
+  /** Checks a loss as of its proposal time, because another leader may commit it much later. */
   #onLost(node: NodeName, { index, message }: ClusterEvent): void {
     const decidedAtMs = this.#decidedAtMs.get(index) ?? this.#now();
     this.#health.onLost({ node, atMs: decidedAtMs }, message);
     if (/silent on|not heard by/.test(message)) this.#checkLoss(node, decidedAtMs);
   }
 
-  /** Invariant 3: a gateway that says so has made sure. */
+  /** Invariant 3: when a gateway reports success, the target's boot has really ended. */
   fenced(node: Machine, bootId: string | null): void {
     if (node.powered && node.bootId === bootId)
       throw new Violation(
-        `invariant 3: fencing of ${node.name} is said to have succeeded, and it runs on`,
+        `invariant 3: fencing of ${node.name} is reported to have succeeded, but it still runs`,
       );
   }
 
@@ -384,12 +373,12 @@ export class Checker {
     );
     if (!this.lists.isMajority(witnesses, since))
       throw new Violation(
-        `view by minority: ${node} was declared lost on the word of ${witnesses.join(", ")} alone`,
+        `view by minority: ${node} was declared lost on the suspicion of only ${witnesses.join(", ")}`,
       );
   }
 }
 
-/** Where two texts part. */
+/** Quotes both texts around their first difference. */
 function difference(text: string, known: string): string {
   let at = 0;
   while (at < text.length && text[at] === known[at]) at += 1;

@@ -2,10 +2,11 @@ import { expect, test } from "vitest";
 import { type ChangeKind, CibHistory, type Values } from "./cib-history.ts";
 
 /**
- * One thing a line. `create a=1 10-20 @5 done`: a change that was asked for at 10 and answered at
- * 20, with "done" or a refusal, and is entry 5 ("-": it is not in the log); `swap a=1<4 ...`: of a
- * document that was read at entry 4. `look @5 a=1 b=2`: what the node shows when it has applied
- * entry 5.
+ * Checks a history written with one step per line:
+ * - `create a=1 10-20 @5 done`: a change requested at time 10, answered at time 20 with "done" or
+ *   an error code, and committed as entry 5 ("-" if it is not in the log).
+ * - `swap a=1<4 ...`: a replacement of the document that was read at entry 4.
+ * - `look @5 a=1 b=2`: a read from a node that has applied entry 5.
  */
 function verdict(story: string): string {
   const history = new CibHistory();
@@ -32,7 +33,7 @@ function verdict(story: string): string {
 
 test.each([
   {
-    name: "changes that were done one after the other, and reads of then",
+    name: "accepts sequential changes and matching reads",
     story: `create a=1 10-20 @5 done
             look @5 a=1
             modify a=2 15-40 @6 done
@@ -43,7 +44,7 @@ test.each([
     want: "",
   },
   {
-    name: "a change without an answer that was done",
+    name: "accepts an unanswered change that took effect",
     story: `create a=1 10-0 @5 ?
             look @5 a=1`,
     want: "",
@@ -79,20 +80,20 @@ test.each([
     want: "change 3 replaced what was read at entry 5, and undid the change at 6",
   },
   {
-    name: "a node that does not show what it confirmed",
+    name: "a read that lacks a change that the node confirmed",
     story: `create a=1 10-20 @5 done
             look @4`,
     want: "a node confirmed change 1, and then did not show it",
   },
   {
-    name: "a node that goes back",
+    name: "a read that is older than the previous one",
     story: `create a=1 10-20 @5 ?
             look @5 a=1
             look @4`,
     want: "a node went back from entry 5 to 4",
   },
   {
-    name: "a state that never was",
+    name: "a read of a state that never existed",
     story: `create a=1 10-20 @5 done
             look @6 a=2`,
     want: "after entry 6 a node showed a=2, and the cluster had a=1",

@@ -1,16 +1,16 @@
 /**
- * What clients were promised of the CIB, and whether it was kept. A change that was answered took
- * effect once, at one moment between question and answer, and all changes did so one after the
- * other: the log says in which order, and a map of names and values what each had to be told. A
- * change without an answer may have taken effect or not. A read is answered by one node from what
- * it has applied: it may be old, but it is a state that the cluster had, never older than a former
- * answer of the same process.
+ * Checks that CIB changes are linearizable. An answered change takes effect exactly once, between
+ * request and answer. The log gives the order, and a model map of names and values gives the
+ * expected answers. An unanswered change may or may not take effect.
+ *
+ * A read may be stale, but must show a state that the cluster had, and must not be older than an
+ * earlier answer from the same process.
  */
 import type { LogIndex } from "@quorate/core";
 
 export type Values = Readonly<Record<string, string>>;
 
-/** `swap`: the whole document, as it was read, with one value changed. */
+/** `swap` replaces the whole document with a copy in which one value is changed. */
 export type ChangeKind = "create" | "modify" | "delete" | "swap";
 
 export interface Change {
@@ -18,12 +18,12 @@ export interface Change {
   readonly kind: ChangeKind;
   readonly name: string;
   readonly value: string;
-  /** What the document that was edited had applied; for a `swap` only. */
+  /** For a `swap`, the applied index at which the document was read. */
   readonly readAt: LogIndex;
   readonly askedAtMs: number;
 }
 
-/** Null: it was done. */
+/** The error code, or null on success. */
 export type Refusal = string | null;
 
 interface Answer {
@@ -34,16 +34,16 @@ interface Answer {
 interface Look {
   readonly applied: LogIndex;
   readonly values: Values;
-  /** Newest change that this process had confirmed by then. */
+  /** The newest change that the same process had confirmed before this read. */
   readonly confirmed: string | null;
 }
 
 export class CibHistory {
   readonly #changes = new Map<string, Change>();
   readonly #answers = new Map<string, Answer>();
-  /** In the order of the log, each where it stands first. */
+  /** The changes in log order. Only the first occurrence of each counts. */
   readonly #order: { readonly id: string; readonly index: LogIndex }[] = [];
-  /** By the process that was asked. */
+  /** The reads, by the process that answered them. */
   readonly #looks = new Map<string, Look[]>();
   readonly #confirmed = new Map<string, string>();
 
@@ -68,8 +68,8 @@ export class CibHistory {
   }
 
   /**
-   * The first promise that was broken; "" when all were kept. `outcomes`: what the replicated state
-   * says of changes that nobody was answered for.
+   * Returns the first violation, or "". `outcomes` has the replicated results of changes whose
+   * clients got no answer.
    */
   verdict(outcomes: ReadonlyMap<string, Refusal>): string {
     const states = new States();
@@ -114,7 +114,7 @@ export class CibHistory {
   }
 }
 
-/** The values after each change, as they had to be. */
+/** The expected values after each change. */
 class States {
   readonly #states: { readonly index: LogIndex; readonly values: Values }[] = [
     { index: 0, values: {} },

@@ -1,6 +1,6 @@
 /**
- * After the faults: invariants 5 and 7. The cluster must come to rest, with everything running once
- * and nothing acknowledged lost.
+ * Checks invariants 5 and 7 after the faults end: the cluster converges, every resource runs
+ * exactly once, and no acknowledged change is lost.
  */
 import { watchdogView } from "@quorate/policy-engine";
 import { replicaDigest } from "@quorate/replica";
@@ -16,15 +16,12 @@ import { unfinishedTasks } from "./background-tasks.ts";
  * for 30 s.
  */
 const CONVERGE_MS = 60_000;
-/** For the chore that was begun last: it waits for the cluster. */
+/** The time allowed for the administrator's last task, which waits for the cluster. */
 const CHORE_MS = 120_000;
 const LOOK_MS = 500;
-/** The rest must last: looks in a row that find everything as it should be. */
+/** The number of consecutive polls that must find the cluster converged. */
 const LOOKS = 4;
-/**
- * Transitions that may be needed once nothing fails any more; failures of before expire in the
- * meantime.
- */
+/** The most transitions allowed after the faults end. Expiring failures cause some. */
 const TRANSITIONS_MAX = 100;
 
 export interface Healed {
@@ -34,13 +31,13 @@ export interface Healed {
 }
 
 export interface Rest {
-  /** What went wrong; null when the cluster came to rest. */
+  /** The violation, or null if the cluster converged. */
   readonly violation: string | null;
-  /** Time that it took. */
+  /** The time that convergence took. */
   readonly afterMs: number;
 }
 
-/** Whoever is off is switched on again, as an operator would. */
+/** Runs until the cluster converges. Powers on nodes that are off, as an operator would. */
 export function converge(healed: Healed): Rest {
   const { world, administrator } = healed;
   const healedAtMs = world.queue.nowMs;
@@ -61,7 +58,7 @@ function rest(healed: Healed): Rest {
   let missing = "";
   while (world.queue.nowMs < beganAtMs + CONVERGE_MS) {
     for (const node of administrator?.takeLateLeavers() ?? []) {
-      world.note(`${node.name} is restarted: it was told to leave long ago, and left now`);
+      world.note(`${node.name} is restarted: it obeyed an old request to leave`);
       node.powerOff();
     }
     look(world);
@@ -77,7 +74,7 @@ function rest(healed: Healed): Rest {
   return failed(`within ${CONVERGE_MS / 1000} s after the faults: ${missing}`, CONVERGE_MS);
 }
 
-/** Invariant 5: what clients were told of the CIB is true. */
+/** Invariant 5: the answers that clients got about the CIB were correct. */
 function brokenPromise({ world, history }: Healed): string | null {
   const { requests } = world.nodes.get(world.names[0]!)!.engine!.replica;
   const outcomes = new Map([...requests].map(([id, error]) => [id, error?.code ?? null]));
@@ -86,16 +83,16 @@ function brokenPromise({ world, history }: Healed): string | null {
 }
 
 function failed(why: string, afterMs: number): Rest {
-  return { violation: `invariant 7: no rest: ${why}`, afterMs };
+  return { violation: `invariant 7: no convergence: ${why}`, afterMs };
 }
 
 function look(world: World): void {
   for (const node of world.promises.toRestart) {
-    world.note(`${node.name} is restarted: it lives on after its fencing`);
+    world.note(`${node.name} is restarted: it survived its fencing`);
     node.powerOff();
   }
   for (const node of outOfReach(world)) {
-    world.note(`${node.name} is restarted: nobody who is left can fence it`);
+    world.note(`${node.name} is restarted: no remaining member can fence it`);
     node.powerOff();
   }
   for (const name of world.names) {
@@ -148,7 +145,7 @@ function stoppedDevice({ monitoredDevices, power, names, nodes }: World): string
   return stopped?.id ?? null;
 }
 
-/** What is not as it should be; "" when all is. */
+/** Returns the first reason why the cluster has not converged, or "" if it has. */
 function unrest({ world, history }: Healed): string {
   for (let group = 0; group < world.groups; group++) {
     for (const part of ["ip", "fs"]) {

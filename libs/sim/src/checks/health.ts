@@ -1,7 +1,6 @@
 /**
- * Which nodes nothing is wrong with, by what really happens in the simulated world, and what such a
- * node may count on: it is never declared lost, and its cluster is not held up by slow work
- * elsewhere.
+ * Tracks which nodes are really healthy. Checks that a healthy node is never declared lost, and
+ * that slow work elsewhere does not delay a fencing.
  */
 import type { NodeName } from "@quorate/core";
 import type { Machine } from "../machine.ts";
@@ -14,10 +13,10 @@ import { Violation } from "./violation.ts";
 const SAMPLE_MS = 100;
 /** Longest time in which a fault that is over may still have consequences for a node. */
 const AFTERMATH_MS = 12_000;
-/** From the loss of a node to the beginning of its fencing, when nothing else is wrong. */
+/** The longest time from a node's loss to the start of its fencing, without other faults. */
 const SENTENCE_MS = 4_000;
 
-/** Where it looks. */
+/** The parts of the world that this checker reads. */
 interface Observed {
   readonly queue: EventQueue;
   readonly network: Network;
@@ -35,11 +34,11 @@ interface Loss {
 
 export class Health {
   readonly #world: Observed;
-  /** When something was last wrong with a node. */
+  /** When each node last had a fault. */
   readonly #troubledAtMs = new Map<NodeName, number>();
-  /** When it last could not reach a leader. */
+  /** When each node last could not reach a leader. */
   readonly #unledAtMs = new Map<NodeName, number>();
-  /** Of its services, as they were seen last. */
+  /** The process incarnations of each node's services at the last sample. */
   readonly #lives = new Map<NodeName, string | null>();
   #losses: Loss[] = [];
 
@@ -52,23 +51,23 @@ export class Health {
     world.queue.after(0, sample);
   }
 
-  /** Invariant 8: a node that is up, heard by a majority and obeys is never taken for lost. */
+  /** Invariant 8: a working node that a majority can reach is never declared lost. */
   onLost({ node, atMs }: Loss, why: string): void {
     const soundMs = atMs - (this.#troubledAtMs.get(node) ?? atMs);
     if (soundMs > AFTERMATH_MS) {
-      const sound = `nothing was wrong with it for ${Math.round(soundMs)} ms`;
+      const sound = `it had been healthy for ${Math.round(soundMs)} ms`;
       throw new Violation(`invariant 8: ${why}; ${sound}`);
     }
     this.#losses.push({ node, atMs });
   }
 
-  /** Nor does its watchdog reset it, while it has a leader. */
+  /** Invariant 8: a healthy node that can reach a leader is never reset by its watchdog. */
   onReset(node: NodeName): void {
     const { nowMs } = this.#world.queue;
     const troubledAtMs = this.#troubledAtMs.get(node) ?? nowMs;
     const soundMs = nowMs - Math.max(troubledAtMs, this.#unledAtMs.get(node) ?? 0);
     if (soundMs <= AFTERMATH_MS) return;
-    const sound = `nothing was wrong with it for ${Math.round(soundMs)} ms`;
+    const sound = `it had been healthy for ${Math.round(soundMs)} ms`;
     throw new Violation(`invariant 8: the watchdog of ${node} resets it; ${sound}`);
   }
 
@@ -93,8 +92,8 @@ export class Health {
   }
 
   /**
-   * Two nodes that do not get through to each other are no trouble while most voters hear both. Who
-   * is to be fenced cannot lead in their place.
+   * A broken path is no fault of a node that still reaches a majority of voters. Nodes that await
+   * fencing do not count towards that majority.
    */
   #isTroubled(name: NodeName): boolean {
     const { nodes, network, checker } = this.#world;
@@ -113,7 +112,7 @@ export class Health {
     return 2 * voters.filter(isReached).length <= voters.length;
   }
 
-  /** Invariant 9: what goes on elsewhere does not hold up the fencing of a lost node. */
+  /** Invariant 9: work elsewhere does not delay the fencing of a lost node. */
   #isOpen({ node, atMs }: Loss): boolean {
     const { nodes, names, power, queue } = this.#world;
     const others = names.filter((name) => name !== node);

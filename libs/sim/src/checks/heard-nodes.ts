@@ -1,6 +1,6 @@
 /**
- * Whoever was switched on, is heard by the DC and has not failed since is not declared lost: not
- * because others still miss its life before, and not because it came late.
+ * Checks that a node is not declared lost if the DC receives its heartbeats and it has not failed
+ * since it booted. Neither a suspicion of its previous boot nor a late boot justifies a loss.
  */
 import { type Command, type Replica, hasFenceIntent } from "@quorate/replica";
 import type { BootId, NodeName, SessionId } from "@quorate/core";
@@ -8,18 +8,18 @@ import type { MembershipReport } from "@quorate/membership";
 import { CALM, type Network } from "../world/network.ts";
 import { Violation } from "./violation.ts";
 
-/** What the truth says of a node. */
+/** The true state of a node. */
 export interface NodeLife {
   readonly name: NodeName;
   readonly powered: boolean;
   readonly bootId: BootId;
   /** Null while its daemons are down. */
   readonly session: SessionId | null;
-  /** Its services run, and cannot do what they should: what it decides now rests on what was. */
+  /** True if its services run but are impaired, so they may act on old information. */
   readonly isHampered: boolean;
 }
 
-/** What a bad network, or a node that hung, held up may come for so long after it was healed. */
+/** Messages delayed by a bad network or a hung node may arrive this long after the fault. */
 const AFTERMATH_MS = 6_000;
 /** With one heartbeat interval on each side, a pause of this length reaches the dead time. */
 const SUSPECTED_PAUSE_MS = 400;
@@ -30,9 +30,9 @@ export class HeardNodes {
   readonly #now: () => number;
   readonly #nodes: () => readonly NodeLife[];
   readonly #network: Network;
-  /** `observer>target` -> the session it hears now. */
+  /** `observer>target` -> the target's session, as the observer's policy-engine knows it. */
   readonly #heard = new Map<string, SessionId | null>();
-  /** The first session that anybody heard of a life: with another one its daemons have failed. */
+  /** The first session seen for each boot. A different session means that its daemons restarted. */
   readonly #first = new Map<BootId, SessionId | null>();
   readonly #resumedAtMs = new Map<NodeName, number>();
   #troubledAtMs = Number.NEGATIVE_INFINITY;
@@ -58,14 +58,14 @@ export class HeardNodes {
     if (pausedMs >= SUSPECTED_PAUSE_MS) this.#resumedAtMs.set(node, this.#now());
   }
 
-  /** The policy-engine of the observer takes it into account: some time after it was reported. */
+  /** Records that the observer's policy-engine has processed the report. */
   read(observer: NodeName, { peers }: MembershipReport): void {
     for (const { node, session, state } of peers) {
       this.#heard.set(`${observer}>${node}`, state === "alive" ? session : null);
     }
   }
 
-  /** Called when the DC decides, not when the others agree: a node may fail in between. */
+  /** Called when the DC proposes a view, as a node may really fail before the commit. */
   proposed(dc: NodeName, command: Command, known: Pick<Replica, "fencedBootIds">): void {
     if (command.kind !== "view" || this.#now() - this.#troubledAtMs < AFTERMATH_MS) return;
     for (const { node, reason, how } of command.gone) {
@@ -73,14 +73,16 @@ export class HeardNodes {
       if (how !== "lost" || reason.includes("being fenced") || life?.powered !== true) continue;
       const isResuming = this.#now() - (this.#resumedAtMs.get(node) ?? -Infinity) < RESUMING_MS;
       if (isResuming && reason.startsWith("not heard by")) continue;
-      // It was to be switched off, and a device only said that it was
+      // This boot has a fence intent, and a device falsely reported it as off
       if (hasFenceIntent(known, { node, bootId: life.bootId })) continue;
-      // It judged by the report before, in which it missed the life before
+      // The DC acted on an earlier report, in which the previous boot was silent
       if (reason.startsWith("silent on")) continue;
       const { session, bootId } = life;
       const isHeard = session !== null && this.#heard.get(`${dc}>${node}`) === session;
       if (!isHeard || this.#first.get(bootId) !== session) continue;
-      throw new Violation(`heard node lost: ${dc} hears ${node}, and declares it lost: ${reason}`);
+      throw new Violation(
+        `reachable node lost: ${dc} reaches ${node}, but declares it lost: ${reason}`,
+      );
     }
   }
 }

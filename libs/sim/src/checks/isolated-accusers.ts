@@ -1,6 +1,6 @@
 /**
- * Invariant 10: silence does not count while the listener hears nobody. A node that lost all peers
- * together in a total outage withdraws all its accusations when it hears the first peer again.
+ * Invariant 10: an isolated node's suspicions do not count. A node that lost all peers at once in a
+ * total outage withdraws all its suspicions when the first peer is reachable again.
  */
 import type { Beat } from "@quorate/membership";
 import type { Network } from "../world/network.ts";
@@ -8,7 +8,7 @@ import { Violation } from "./violation.ts";
 
 /** Suspicions that begin within this time have one cause. */
 const TOGETHER_MS = 100;
-/** The node must have accused nobody for this long before, so that it did hear every peer. */
+/** The node must have suspected no peer for this long, to be sure that it reached them all. */
 const QUIET_MS = 1_500;
 
 /** Observes the heartbeats that one membership process sends. */
@@ -40,7 +40,7 @@ export class IsolatedAccuser {
       this.#isIsolated ||= sinceMs !== null && nowMs - sinceMs <= TOGETHER_MS;
     } else if (this.#isIsolated) {
       throw new Violation(
-        `invariant 10: ${from} heard nobody in a total outage, and accuses ${suspects.join(" ")}`,
+        `invariant 10: ${from} was isolated in a total outage, but accuses ${suspects.join(" ")}`,
       );
     }
   }

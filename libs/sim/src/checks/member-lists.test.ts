@@ -2,7 +2,7 @@ import type { Command, MemberList, Replica } from "@quorate/replica";
 import { expect, test } from "vitest";
 import { MemberLists } from "./member-lists.ts";
 
-/** `a b (c)`: c has no vote. */
+/** Parses a member list such as `a b (c)`, in which c has no vote. */
 function list(text: string): MemberList {
   const member = (word: string): [string, MemberList[string]] => {
     const name = word.replace(/[()]/g, "");
@@ -31,7 +31,7 @@ function change(
   lists.committed(index, { ...command, ...what }, replica as unknown as Replica);
 }
 
-test("a list counts from its entry on, and the one before for a while yet", () => {
+test("a list counts from its entry on, and the previous list for a grace period", () => {
   let nowMs = 0;
   const lists = new MemberLists(list("a b c"), () => nowMs);
   nowMs = 100_000;
@@ -49,9 +49,9 @@ test("a list counts from its entry on, and the one before for a while yet", () =
 
 test.each([
   { name: "was refused", what: { refused: "no" } },
-  { name: "was decided before", what: { requestId: "known", members: list("a") } },
+  { name: "repeats a request", what: { requestId: "known", members: list("a") } },
   {
-    name: "removes who has just joined",
+    name: "removes a node that has just joined",
     what: { change: "remove", node: "b", members: list("a c") },
   },
 ] as const)("an entry that $name changes nothing", ({ what }) => {

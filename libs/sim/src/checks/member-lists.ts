@@ -1,19 +1,16 @@
-/**
- * Who belonged to the cluster, and when: by the entries that were committed, whatever anybody
- * believes.
- */
+/** The history of the cluster's member list, derived from the committed entries. */
 import type { Command, MemberList, Replica } from "@quorate/replica";
 import type { LogIndex, NodeName } from "@quorate/core";
 
 interface Term {
-  /** Entry that made the list; 0: the founding did. */
+  /** The index of the entry that created the list, or 0 for bootstrap. */
   readonly changedAt: LogIndex;
   readonly sinceMs: number;
   readonly members: MemberList;
 }
 
 /**
- * A node that was not told yet goes by the list before: from the entry to its membership process.
+ * How long a node may still use the previous list, until its membership process has the new one.
  */
 const NEWS_MS = 5_000;
 
@@ -26,17 +23,14 @@ export class MemberLists {
     this.#terms = [{ changedAt: 0, sinceMs: 0, members: founders }];
   }
 
-  /**
-   * Called once for each entry, before the first node applies it. Who has just joined is not
-   * removed.
-   */
+  /** Called once per entry, before any node applies it. A node in the view is not removed. */
   committed(
     index: LogIndex,
     command: Command,
     { view, requests }: Pick<Replica, "view" | "requests">,
   ): void {
     if (command.kind !== "members" || command.members === undefined) return;
-    if (requests.has(command.requestId)) return; // the first outcome stands
+    if (requests.has(command.requestId)) return; // a repeated request
     const isIn = view.members.some(({ node }) => node === command.node);
     if (command.change === "remove" && isIn) return;
     const sinceMs = this.#now();
@@ -51,12 +45,12 @@ export class MemberLists {
     return votersOf(this.latest);
   }
 
-  /** Undefined: no entry made such a list. */
+  /** Returns the list that the given entry created, or undefined if it created none. */
   madeAt(changedAt: LogIndex): MemberList | undefined {
     return this.#terms.find((term) => term.changedAt === changedAt)?.members;
   }
 
-  /** By one of the lists that somebody could go by at that time or since. */
+  /** True if `names` are a majority of any list that may have been in use since `sinceMs`. */
   isMajority(names: readonly NodeName[], sinceMs: number): boolean {
     const isOver = (at: number): boolean =>
       (this.#terms[at + 1]?.sinceMs ?? Infinity) < sinceMs - NEWS_MS;

@@ -1,19 +1,17 @@
-/** Machines that the cluster wants off, and that none of its members can switch off. */
+/** Finds machines that must be fenced, but that no member can power off. */
 import type { NodeName } from "@quorate/core";
 import { fenceDevices } from "@quorate/fencing-gateway";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 
-/**
- * Whoever looks after the machines must restart them by hand: no cluster gets out of that alone.
- */
+/** Returns the machines that an operator has to restart by hand before the cluster can continue. */
 export function outOfReach(world: World): readonly SimNode[] {
   const replicas = world.names.flatMap((name) => world.nodes.get(name)!.engine?.replica ?? []);
   const [newest] = replicas.toSorted((a, b) => b.applied - a.applied);
   if (newest === undefined) return [];
   const members = newest.view.members.map(({ node }) => node);
   const hasDevices = fenceDevices(newest.cib.root).length > 0;
-  /** The status says of these that somebody must look after them. */
+  /** The nodes that the status reports as possibly replaced by another machine. */
   const possiblyReplaced = world.names.flatMap(
     (name) => world.nodes.get(name)!.engine?.possiblyReplaced ?? [],
   );
@@ -32,7 +30,7 @@ export function outOfReach(world: World): readonly SimNode[] {
     });
 }
 
-/** One circuit without power is enough, and it has none when all that feeds it is off. */
+/** True if the members can reach every device of at least one of the target's power circuits. */
 function canSwitchOff({ power }: World, target: NodeName, members: readonly NodeName[]): boolean {
   const { circuits, devices } = power.plan;
   const isReached = (id: string): boolean =>

@@ -1,8 +1,8 @@
 /**
- * What the cluster promises of a node that lives on although its fencing succeeded: its fence
- * device switches another machine, which no status can show. It is noticed when the DC hears the
- * node. Then that is told, nothing is started until the node is off or restarted, and the device is
- * not asked for it again. Until then resources may run twice (decision D5).
+ * Checks the handling of a node that survives a successful fencing, because its fence device
+ * switched another machine. The DC must notice the node's heartbeats and report it. It must then
+ * start nothing until the node is off or restarted, and not use that device for it again. Until the
+ * DC notices, resources may run twice (decision D5).
  */
 import type { Replica } from "@quorate/replica";
 import type { BootId, NodeName } from "@quorate/core";
@@ -14,10 +14,10 @@ import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
 import { Violation } from "./violation.ts";
 
-/** The DC listens for 3 s, so that nothing counts which was on its way before the power went. */
+/** The time allowed to notice. The DC itself waits 3 s, to ignore heartbeats still in flight. */
 const NOTICED_MS = 6_000;
 
-/** Where it looks. */
+/** The parts of the world that this checker reads. */
 interface Observed {
   readonly queue: EventQueue;
   readonly network: Network;
@@ -26,14 +26,14 @@ interface Observed {
 
 export class Promises {
   readonly #world: Observed;
-  /** Life -> since when the DC hears it, and the log calls it fenced. */
+  /** For each boot that the log records as fenced: since when the DC has seen it alive. */
   readonly #heard = new Map<BootId, { readonly dc: string; readonly sinceMs: number }>();
 
   constructor(world: Observed) {
     this.#world = world;
   }
 
-  /** It is noticed. */
+  /** Checks that the DC notices a survivor in time. */
   reported(observer: Machine, { peers, connectedQuorum }: MembershipReport): void {
     const { engine, engineSession } = observer;
     if (engine?.raftStatus.role !== "leader" || engineSession === null) return;
@@ -50,25 +50,23 @@ export class Promises {
       if (known?.dc !== engineSession) {
         this.#heard.set(bootId, { dc: engineSession, sinceMs: nowMs });
       } else if (nowMs - known.sinceMs > NOTICED_MS) {
-        const heard = `${observer.name} hears it for ${NOTICED_MS} ms`;
-        throw new Violation(`invariant 3: ${node} lives on after its fencing, and ${heard}`);
+        const heard = `${observer.name} has reached it for ${NOTICED_MS} ms`;
+        throw new Violation(`invariant 3: ${node} survived its fencing, and ${heard}`);
       }
     }
   }
 
-  /** Recovery is halted. */
+  /** Checks that no resource starts while a survivor is known. */
   commanded(request: ExecutorRequest, replica: Replica): void {
     if (request.kind !== "execute" || request.operation.task !== "start") return;
     const { resource, agent } = request.operation;
     if (agent.class === "stonith") return;
     const [node] = exposed(replica);
     if (node === undefined) return;
-    throw new Violation(
-      `invariant 3: start of ${resource} while ${node} lives on after its fencing`,
-    );
+    throw new Violation(`invariant 3: start of ${resource} although ${node} survived its fencing`);
   }
 
-  /** The device is not believed again. */
+  /** Checks that a device that gave a false report is not used again for that boot. */
   asked({ target, devices, action }: FenceRequest, replica: Replica): void {
     if (action === "on") return;
     const life = replica.nodes.get(target ?? "")?.bootId ?? null;
@@ -78,14 +76,16 @@ export class Promises {
       .flatMap(({ device }) => device?.split(",") ?? []);
     const again = devices.find(({ id }) => liars.includes(id));
     if (again === undefined) return;
-    throw new Violation(`invariant 3: ${again.id} is asked again for ${target}, which it spared`);
+    throw new Violation(
+      `invariant 3: ${again.id} is used again for ${target}, which it failed to switch off`,
+    );
   }
 
-  /** What an administrator restarts who reads the events. */
+  /** The survivors, which an administrator would restart after reading the events. */
   get toRestart(): readonly Machine[] {
     const { nodes } = this.#world;
     const replicas = [...nodes.values()].flatMap(({ engine }) => engine?.replica ?? []);
-    // In one replica: that of a node that was removed remembers lives that are long over
+    // Check both in the same replica, because a removed node's replica has outdated boot ids
     return [...nodes.values()].filter(({ name, powered, bootId }) =>
       replicas.some((replica) => {
         const isPresent = replica.nodes.get(name)?.bootId === bootId;
@@ -101,7 +101,7 @@ export class Promises {
   }
 }
 
-/** Nodes of which the log says that they live on. */
+/** Returns the nodes that, according to the log, survived their fencing. */
 function exposed({ fences, nodes }: Replica): readonly NodeName[] {
   return fences
     .filter(({ contradicted }) => contradicted === true)

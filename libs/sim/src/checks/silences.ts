@@ -11,7 +11,7 @@ import type { Network } from "../world/network.ts";
 import type { FenceDevices } from "../world/power.ts";
 import type { MemberLists } from "./member-lists.ts";
 
-/** Observers measure a silence from the last beat before it to the first one after it. */
+/** Observers measure a silence from the last heartbeat before it to the first one after it. */
 const MEASURING_ERROR_MS = 500;
 /** Two silences with a shorter gap count as one. */
 const GAP_MS = 1_000;
@@ -34,7 +34,7 @@ export interface Silence {
   lastAtMs: number;
   /** The lowest tolerance that any node had in its CIB meanwhile. */
   toleranceMs: number;
-  /** Its only cause is a total network outage. */
+  /** True if the only cause is a total network outage. */
   isOutage: boolean;
   /** The end of the pause that was announced before it; in the past if none was. */
   readonly announcedUntilMs: number;
@@ -44,14 +44,14 @@ export interface NodeHistory {
   /** The current or most recent silence. */
   silence: Silence | null;
   stalledAtMs: number;
-  /** When anything at all was last wrong with the node. */
+  /** When the node last had any fault. */
   disturbedAtMs: number;
-  /** Undisturbed time since the last thing that justifies its loss. */
+  /** Undisturbed time since the last fault that justifies declaring the node lost. */
   sinceLossCauseMs: number;
-  /** Undisturbed time since the last thing that justifies stops for lack of quorum. */
+  /** Undisturbed time since the last fault that justifies stops for lack of quorum. */
   sinceStopCauseMs: number;
   life: string | null;
-  /** Every node has applied this announcement, and no silence has used it yet. */
+  /** A pause announcement that every node has applied, and that no silence has used yet. */
   announced: { readonly bootId: BootId; readonly untilMs: number } | null;
 }
 
@@ -154,7 +154,7 @@ export class Silences {
     if (!silence.isOutage) history.sinceLossCauseMs = 0;
   }
 
-  /** Anything that is neither a silence nor a disk stall. */
+  /** True if the node has a fault other than a silence or a disk stall. */
   #hasFailed(node: Machine): boolean {
     const { network, power } = this.#world;
     const { name, bootId, session, engineSession, disk } = node;
@@ -168,7 +168,7 @@ export class Silences {
     return power.shownOffAtMs(name) >= this.#sampledAtMs;
   }
 
-  /** Some node does not hear it, or it does not hear a majority. */
+  /** True if the node is paused, is cut off from any peer, or cannot reach a majority. */
   #isSilent({ name, isHeld, engine }: Machine, voters: readonly NodeName[]): boolean {
     const { network, nodes, names } = this.#world;
     if (isHeld) return true;

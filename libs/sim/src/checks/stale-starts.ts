@@ -8,7 +8,7 @@ import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { Machine } from "../machine.ts";
 import { Violation } from "./violation.ts";
 
-/** A command sent this soon after the pause began may rest on the machine's last message. */
+/** A command sent this soon after the pause began may be based on the node's last message. */
 const IN_FLIGHT_MS = 10;
 
 export interface Arrival {
@@ -16,7 +16,7 @@ export interface Arrival {
   readonly sentAtMs: number;
   /** Beginning of the pause during which the command waited; null if it did not wait. */
   readonly pausedAtMs: number | null;
-  /** `pause-tolerance` was set on every node when the command was sent. */
+  /** True if `pause-tolerance` was set on every node when the command was sent. */
   readonly isPromised: boolean;
 }
 
@@ -32,7 +32,7 @@ export class StaleStarts {
     else if (!this.#lateMs.has(key)) this.#lateMs.set(key, lateMs);
   }
 
-  /** A gateway carries out every order that reaches it, so none may have waited. */
+  /** A gateway executes every order that it receives, so no order may wait out a pause. */
   orderArrived(
     gateway: NodeName,
     { action, target }: FenceRequest,

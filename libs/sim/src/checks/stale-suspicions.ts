@@ -1,16 +1,16 @@
 /**
- * Invariant 10: a machine that resumes does not count a suspicion from a heartbeat that waited in
- * its buffers and whose sender had given it up by then.
+ * Invariant 10: a machine that resumes ignores suspicions in buffered heartbeats if their sender
+ * had already given up on that machine.
  */
 import type { NodeName } from "@quorate/core";
 import type { Beat, MembershipReport } from "@quorate/membership";
 import { Violation } from "./violation.ts";
 
 export class StaleSuspicions {
-  /** `receiver<sender`, where the last heartbeat that arrived was such a one. */
+  /** The `receiver<sender` pairs whose last delivered heartbeat was stale. */
   readonly #stale = new Set<string>();
 
-  /** `beat`: as it was sent. `hasWaited`: it comes from the buffers of a machine that was paused. */
+  /** `beat` is the original heartbeat. `hasWaited` is true if it was buffered during a pause. */
   arrived(to: NodeName, beat: Beat, hasWaited: boolean): void {
     if (!hasWaited && this.#stale.size === 0) return;
     const isStale = hasWaited && beat.suspects.includes(to) && beat.echoes[to] !== undefined;

@@ -21,6 +21,6 @@ test("a DC may ask for the status of a node twelve times a minute, and no more",
   expect(() => askEvery(4_999)).toThrow("status of n1 13 times in a minute");
 });
 
-test("each DC has an allowance of its own", () => {
+test("each DC has its own limit", () => {
   expect(() => askEvery(100, (query) => (query < 12 ? "first" : "second"))).not.toThrow();
 });

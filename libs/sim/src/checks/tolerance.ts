@@ -14,7 +14,7 @@ import { QUERY_WINDOW_MS, StatusQueries } from "./status-queries.ts";
 import { Violation } from "./violation.ts";
 
 const SAMPLE_MS = 100;
-/** Undisturbed time after which a fault justifies nothing any more. */
+/** After this much undisturbed time, a fault no longer justifies a loss. */
 const SETTLED_MS = 6_000;
 /** A loss that comes later than this after a silence or stall is left to invariant 8. */
 const AFTERMATH_MS = 12_000;
@@ -30,7 +30,7 @@ interface Death {
   readonly bootId: BootId;
   readonly atMs: number;
   readonly wasDc: boolean;
-  /** Its devices show it as off, and the DC has not used up its queries. */
+  /** True if its devices show it as off, and the DC has not used up its queries. */
   readonly isVisible: boolean;
   /** The highest tolerance that any node had in its CIB meanwhile. */
   toleranceMs: number;
@@ -58,7 +58,7 @@ export class Tolerance {
     world.queue.after(0, sample);
   }
 
-  /** An operator has sent an announcement. It may take effect at any time from now on. */
+  /** Records that an operator has sent a pause announcement, which may take effect at any time. */
   announcing(node: NodeName): void {
     this.#announcedUntilMs.set(node, Number.POSITIVE_INFINITY);
   }
@@ -69,7 +69,7 @@ export class Tolerance {
     this.silences.of(name).announced = { bootId, untilMs: pause.sentAtMs + pause.forMs };
   }
 
-  /** Called when a leader makes an entry of the command. */
+  /** Called when a leader proposes the command. */
   proposed(command: Command): void {
     if (command.kind !== "view" && command.kind !== "fenceStarted") return;
     this.silences.sample();
@@ -149,7 +149,7 @@ export class Tolerance {
     });
   }
 
-  /** The machine is still dead and still a member, and nothing else has gone wrong. */
+  /** True if the machine is still dead and still a member, and there is no other fault. */
   #isAwaited({ name, bootId, powered, clock }: Machine, death: Death): boolean {
     const { names, network } = this.#world;
     if (bootId !== death.bootId || (powered && !clock.isPaused)) return false;

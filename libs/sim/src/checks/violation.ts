@@ -1,4 +1,4 @@
-/** Ends a run: an invariant does not hold. */
+/** Thrown when an invariant is violated. Ends the run. */
 export class Violation extends Error {
   override readonly name = "Violation";
 }

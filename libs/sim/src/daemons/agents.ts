@@ -1,26 +1,26 @@
 /**
- * What runs on a node: resources and the agents that start and stop them. They outlive the daemons,
- * and end with the power.
+ * The simulated resources and resource agents of a node. They survive a daemon crash, but not a
+ * power loss.
  */
 import type { Prng } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
 import type { MachineClock } from "../world/machine-clock.ts";
 
-/** One run of an agent. `key` names it over all lives of the executor. */
+/** One run of an agent. `key` is unique across executor restarts. */
 export interface AgentRun {
   readonly key: string;
   readonly operation: Operation;
 }
 
-/** Below the time limits of the simulated resources. */
+/** The longest slow run. Stays below the timeouts of the simulated resources. */
 const SLOW_MS = 4_500;
 
 export class Agents {
   readonly #clock: MachineClock;
   readonly #prng: Prng;
-  /** Resources that run: the truth, whatever anybody believes. */
+  /** The resources that are really running. */
   readonly active: Set<string> = new Set();
-  /** In thousandths: a run takes up to `SLOW_MS`. */
+  /** The chance, per thousand, that a run takes up to `SLOW_MS`. */
   slow = 0;
   /** Runs that have not ended, by resource. */
   readonly #running = new Map<string, string>();
@@ -34,21 +34,21 @@ export class Agents {
     return this.#running.size > 0;
   }
 
-  /** The run that works on this resource now; null when there is none. */
+  /** Returns the key of the run in progress on this resource, or null. */
   running(resource: string): string | null {
     return this.#running.get(resource) ?? null;
   }
 
   /**
-   * `fault`: an exit code instead of the work. `done` is called with the exit code, unless the run
-   * is killed.
+   * Runs the agent and calls `done` with its exit code, unless it is killed. If `fault` returns an
+   * exit code, the agent does no work.
    */
   run({ key, operation }: AgentRun, fault: () => number | null, done: (rc: number) => void): void {
     const { resource, task } = operation;
     this.#running.set(resource, key);
     const isSlow = this.slow > 0 && this.#prng.below(1_000) < this.slow;
     this.#clock.afterWork(5 + this.#prng.below(isSlow ? SLOW_MS : 60), () => {
-      if (this.#running.get(resource) !== key) return; // killed, or the power went: nothing of it came to pass
+      if (this.#running.get(resource) !== key) return; // killed or powered off: no effect
       this.#running.delete(resource);
       done(fault() ?? this.#work(resource, task));
     });
@@ -58,12 +58,12 @@ export class Agents {
     if (this.#running.get(resource) === key) this.#running.delete(resource);
   }
 
-  /** A resource dies by itself. */
+  /** Simulates a crash of the resource. */
   lose(resource: string): void {
     this.active.delete(resource);
   }
 
-  /** The power went. */
+  /** Simulates a power loss. */
   clear(): void {
     this.active.clear();
     this.#running.clear();

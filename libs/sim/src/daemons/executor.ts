@@ -1,4 +1,4 @@
-/** The loop of the executor on simulated agents and a simulated disk. */
+/** Runs the executor loop with simulated agents and a simulated disk. */
 import {
   type AgentPort,
   ExecutorLoop,
@@ -21,11 +21,11 @@ export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress"
 
 export interface SimExecutor {
   readonly loop: ExecutorLoop;
-  /** The process is gone. */
+  /** Kills the process. */
   end(): void;
 }
 
-/** Until a process that was killed is gone. */
+/** The longest time that a killed agent takes to exit. */
 const REAPED_MS = 50;
 
 export function startExecutor({
@@ -41,7 +41,7 @@ export function startExecutor({
   const writer = new Writer(process, disk, prng);
   const losesInput = (): boolean => world.mutated("executor-loses-input") && writer.isBusy;
 
-  /** A claim holds from here on, although nobody may live to answer it. */
+  /** A claim counts once it is stored, even if the process dies before it answers. */
   function save(records: readonly StoredRecord[]): null {
     disk.saveExecutor(records);
     for (const authority of records.map(recordedAuthority)) {
@@ -84,7 +84,7 @@ export function startExecutor({
 }
 
 interface AgentParts extends Pick<ExecutorParts, "node" | "world" | "process"> {
-  /** A fault of the program. */
+  /** True if the `executor-loses-input` mutation should drop this input. */
   readonly losesInput: () => boolean;
 }
 
@@ -104,10 +104,10 @@ function agentsOf({ node, world, process, losesInput }: AgentParts): AgentPort {
           if (!losesInput()) onEnded({ status: "done", rc, exitReason: "" }, false);
         });
       });
-      // They end by themselves within their time limit
+      // Simulated agents always finish within their timeout, so killing is a no-op
       return { kill: () => {}, mayBeLeft: () => false };
     },
-    /** An agent outlives its executor: until this it went on. */
+    /** Kills an agent that a previous executor process left running. */
     reap({ operation, session, callId }, onGone) {
       agents.kill(operation.resource, `${session}/${callId}`);
       process.after(world.prng.below(REAPED_MS), onGone);

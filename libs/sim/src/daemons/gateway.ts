@@ -1,4 +1,4 @@
-/** The loop of the fencing-gateway on simulated devices and a simulated disk. */
+/** Runs the fencing-gateway loop with simulated devices and a simulated disk. */
 import {
   type DeviceResult,
   type DeviceRun,
@@ -15,12 +15,12 @@ import { Writer } from "./writer.ts";
 
 export interface SimGateway {
   readonly ask: GatewayLoop["ask"];
-  /** The process is gone. */
+  /** Kills the process. */
   end(): void;
 }
 
 const CHANCES = 1_000;
-/** From the abort of a run until its login is released. */
+/** The time from aborting a run until its login is released. */
 const LOGOUT_MS = 20;
 
 export function startGateway(node: Machine, world: Surroundings, process: Process): SimGateway {
@@ -81,7 +81,7 @@ export function startGateway(node: Machine, world: Surroundings, process: Proces
   };
 }
 
-/** The next life of a gateway must know what it may have switched off. */
+/** Checks that a power-off is in the ledger first, so that a restarted gateway knows of it. */
 function checkLedger({ ledger }: StoredFencing, { action, target }: DeviceRun): void {
   const isOff = action === "off" || action === "reboot";
   if (!isOff || ledger.some((entry) => entry.target === target && entry.reply === null)) return;

@@ -1,4 +1,4 @@
-/** The loop of membership on the simulated network. */
+/** Runs the membership loop on the simulated network. */
 import type { NodeName } from "@quorate/core";
 import {
   type MembershipEffect,
@@ -13,7 +13,7 @@ import type { Process } from "./process.ts";
 
 export const BEAT_MS = 100;
 export const DEAD_MS = 600;
-/** Coarser than in the service: most of a run is ticks. */
+/** Longer than in production, because ticks dominate the cost of a run. */
 const TICK_MS = 50;
 const LINKS = ["udp:lan", "nats"] as const;
 
@@ -22,7 +22,7 @@ export interface MembershipParts {
   readonly world: Surroundings;
   readonly process: Process;
   readonly session: string;
-  /** The other services of the node are told. */
+  /** Passes a report to the node's other services. */
   readonly onReport: (report: MembershipReport) => void;
 }
 
@@ -69,7 +69,7 @@ export function startMembership({
   return loop;
 }
 
-/** A fault of the program: one node's suspicion counts as a majority's. */
+/** Mutation: treats one node's suspicion as that of a majority. */
 export function minorityReport(report: MembershipReport): MembershipReport {
   const peers = report.peers.map((peer) =>
     peer.state === "suspected" ? { ...peer, majoritySuspects: true } : peer,
@@ -77,7 +77,7 @@ export function minorityReport(report: MembershipReport): MembershipReport {
   return { ...report, connectedQuorum: true, peers };
 }
 
-/** A fault of the program: nobody listens for lives that were fenced. */
+/** Mutation: hides the heartbeats of fenced boots. */
 export function withoutFenced(
   report: MembershipReport,
   fenced: ReadonlySet<string>,

@@ -1,6 +1,6 @@
 /**
- * The loop of the notifier on simulated recipients. The one beside the DC delivers; it reads the
- * outbox of its own node's policy-engine.
+ * Runs the notifier loop with simulated recipients. The notifier on the DC's node delivers, and
+ * reads the outbox of its local policy-engine.
  */
 import { type ClusterEvent, QuorateError } from "@quorate/core";
 import {
@@ -21,11 +21,9 @@ import type { Surroundings } from "../surroundings.ts";
 import type { Process } from "./process.ts";
 
 const REOPEN_MS = 500;
-/** A call to the policy-engine that is not answered. */
+/** The timeout of a call to the policy-engine. */
 const CALL_MS = 3_000;
-/**
- * As an administrator may set it, so that a run need not last for minutes after the last failure.
- */
+/** Short retry delays, so that a run ends soon after the last failure. */
 const RETRY_MS = { first: 500, max: 4_000 };
 
 export class Notifier {
@@ -80,7 +78,7 @@ export class Notifier {
     this.#process.after(0.2, () => onAnswer(null, isKnown ? dc : null));
   }
 
-  /** Gives why it cannot be done now; null: it is done. */
+  /** Activates or deactivates delivery. Returns an error, or null on success. */
   #change(isActive: boolean): unknown {
     const engine = this.#node.reachableEngine?.engine ?? null;
     if (!isActive) this.#loop.post({ kind: "deactivate" });
@@ -112,7 +110,7 @@ export class Notifier {
     };
   }
 
-  /** A stream that broke is opened again from where the reading is. */
+  /** Follows the outbox, and reopens a broken stream from the current position. */
   #follow(from: () => Position, onEvent: (event: ClusterEvent) => void): () => void {
     let isOver = false;
     let end = (): void => {};
@@ -172,7 +170,7 @@ export class Notifier {
     this.#node.reachableEngine?.request(requestId, command, ({ error }) => done(error));
   }
 
-  /** Called with the first answer, or when a call has had none for too long. */
+  /** Returns a callback that passes on only the first answer, or a timeout error. */
   #once(take: (failure: unknown) => void): (failure: unknown) => void {
     let isDone = false;
     const done = (failure: unknown): void => {

@@ -1,4 +1,4 @@
-/** One life of the policy-engine: its loop on the simulated disk and network. */
+/** One incarnation of the policy-engine: its loop on the simulated disk and network. */
 import {
   type Answer,
   type BackgroundTasks,
@@ -40,10 +40,10 @@ import { Writer, afterSync } from "./writer.ts";
 import { startBackgroundTasks, startProxyHeartbeats } from "./background-tasks.ts";
 
 const TICK_MS = 50;
-/** What arrives within one turn of a real event loop goes into one step. */
+/** The length of a simulated event loop turn. Inputs within one turn share a step. */
 const TURN_MS = 0.2;
 
-/** What membership and the executor of this node are asked, if they run. */
+/** Calls to this node's membership and executor, if they are running. */
 export interface EngineNeighbours {
   readonly seed: (members: readonly NodeName[]) => void;
   readonly executeLocal: (operation: Operation) => void;
@@ -79,12 +79,12 @@ export class PolicyEngine {
     );
   }
 
-  /** Null before it has read its store. */
+  /** Null until the store has been read. */
   get engine(): Engine | null {
     return this.#loop?.engine ?? null;
   }
 
-  /** Only for who knows that it has. */
+  /** Like `engine`, but throws if the store has not been read yet. */
   get running(): Engine {
     const { engine } = this;
     if (engine === null) throw new Error("the store is being read");
@@ -109,14 +109,12 @@ export class PolicyEngine {
     if (!isLost) this.#loop?.post(input);
   }
 
-  /** `onAnswer` is not called when this process ends before it knows. */
+  /** `onAnswer` is never called if this process exits before the outcome is known. */
   request(requestId: string, command: RequestCommand, onAnswer: (outcome: Outcome) => void): void {
     this.#loop?.ask({ kind: "request", requestId, command }, onAnswer);
   }
 
-  /**
-   * Events after the given place, and all that are committed from now on; returns the end of it.
-   */
+  /** Streams all events after `from`, including future ones. Returns a cancel function. */
   follow(from: Position, onEvents: (events: readonly ClusterEvent[]) => void): () => void {
     const outbox = this.#loop?.outbox;
     if (outbox === undefined) return () => {};
@@ -124,12 +122,12 @@ export class PolicyEngine {
     return outbox.follow(onEvents);
   }
 
-  /** Of the calls that other services of the node make. */
+  /** The loop, for calls from the node's other services. */
   get loop(): PolicyLoop | null {
     return this.#loop;
   }
 
-  /** The process is gone. */
+  /** Kills the process. */
   end(): void {
     this.process.end();
     this.#loop?.abandon();
@@ -187,7 +185,7 @@ export class PolicyEngine {
     this.#proxy = startProxyHeartbeats(parts, this.#host.isMembershipResponsive);
   }
 
-  /** The engine, with somebody who looks at each of its steps. */
+  /** Wraps the engine so that the checkers observe each step. */
   #observed(engine: Engine): Pick<Engine, "step" | "pending"> {
     const { node, world } = this.#host;
     return {
@@ -199,7 +197,7 @@ export class PolicyEngine {
         const reports = inputs.flatMap((input) =>
           input.kind === "membership" ? input.report : [],
         );
-        // What it decides on the first of them does not rest on the last
+        // Record only the first report now: a decision in this step may precede the later ones
         for (const report of reports.slice(0, 1)) world.heard.read(node.name, report);
         const effects = engine.step(inputs, time);
         for (const report of reports.slice(-1)) world.heard.read(node.name, report);
@@ -226,13 +224,13 @@ export class PolicyEngine {
     };
   }
 
-  // The disk.
+  // Disk access.
 
   #write(batch: readonly RecordChange[], written: Written): void {
     const { node, world } = this.#host;
     const { disk } = node;
     const apply = (): unknown => {
-      // Whether a write that failed is on the disk is not known
+      // A failed write may or may not have reached the disk
       if (!disk.isFull || world.prng.below(2) === 0) disk.log.apply(batch);
       const isNoticed = disk.isFull && !world.mutated("refused-write-ignored");
       return isNoticed ? new QuorateError("QUORATE_STORE_FAILED", "the disk is full") : null;
@@ -269,7 +267,7 @@ export class PolicyEngine {
     return { ...stored, identity: withRosterOf(stored.identity, node.listed) };
   }
 
-  // What is said in the log.
+  // Log encoding, observed by the checkers.
 
   #codec(): CommandCodec {
     const { node, world } = this.#host;
@@ -318,7 +316,7 @@ export class PolicyEngine {
   }
 }
 
-/** Times as services/policy-engine has them, but for some that would only make a run longer. */
+/** The timings of services/policy-engine, except where shorter ones speed up a run. */
 function engineConfig(
   { name, listed }: Machine,
   world: Surroundings,
@@ -340,7 +338,7 @@ function engineConfig(
     noQuorumGraceMs: 10_000,
     initialCib: world.cibText,
     snapshots: world.snapshots,
-    // Each comparison writes down the state of every node
+    // Compare less often in large clusters, as each comparison serializes every replica
     comparedEvery: world.comparedEvery * Math.ceil(world.founders.length / 8),
     commandDeadTimeMs: 5_000,
     admitProgressMs: 2_000,

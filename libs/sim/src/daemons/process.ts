@@ -1,18 +1,17 @@
 /**
- * A process in virtual time. What it waits for happens while it lives, and late when it stood still
- * meanwhile: a machine that was paused, or a process that was stopped, goes on as if nothing had
- * happened.
+ * A process in virtual time. Its callbacks run only while it is alive. While the process is stopped
+ * or its machine is paused, they are queued and run afterwards.
  */
 import type { Prng, Time, Timers } from "@quorate/core";
 import type { MachineClock } from "../world/machine-clock.ts";
 
-/** Messages that the buffers hold for a process that stands still. More are lost. */
+/** The most messages buffered for a stopped process. Further ones are dropped. */
 const BACKLOG_MAX = 2_000;
 
 export class Process {
   readonly #clock: MachineClock;
   #isAlive = true;
-  /** What is due, in order; null while it runs. */
+  /** The callbacks queued while the process is stopped, or null while it runs. */
   #due: (() => void)[] | null = null;
   #messages = 0;
 
@@ -32,10 +31,7 @@ export class Process {
     this.#clock.after(delayMs, () => this.do(act));
   }
 
-  /**
-   * Its clocks. What repeats begins at a moment of its own, and what came too late is not made up
-   * for.
-   */
+  /** Returns the process's timers. Periodic ones start at a random phase, and skip missed ticks. */
   timers(time: () => Time, prng: Prng): Timers {
     return {
       nowMs: () => time().nowMs,
@@ -65,7 +61,7 @@ export class Process {
     else this.#due.push(act);
   }
 
-  /** Something arrives from outside. */
+  /** Delivers a message from outside, subject to the buffer limit. */
   receive(act: () => void): void {
     if (this.#due !== null && this.#messages >= BACKLOG_MAX) return;
     if (this.#due !== null) this.#messages += 1;

@@ -1,9 +1,9 @@
-/** A fault of the program: the node list in its configuration tells a node who votes. */
+/** Mutation: a node takes the voters from its configuration file instead of its store. */
 import type { NodeName } from "@quorate/core";
 import { type Replica, createReplica } from "@quorate/replica";
 import type { StoredIdentity } from "@quorate/policy-engine";
 
-/** The identity of a store, with the members that the list names. */
+/** Returns the store identity with its member list restricted to the listed nodes. */
 export function withRosterOf(
   identity: StoredIdentity,
   listed: readonly NodeName[],
@@ -15,7 +15,7 @@ export function withRosterOf(
   return { ...identity, roster: Object.fromEntries(stores) };
 }
 
-/** The replicated state stays that of the whole cluster: the fault is only in who votes. */
+/** Restores all nodes in the replicated state, so that the mutation affects only voting. */
 export function restoreNodes(replica: Replica, names: readonly NodeName[]): void {
   const all = createReplica(names, replica.cib).nodes;
   replica.nodes.clear();

@@ -7,7 +7,7 @@ import { World } from "../world.ts";
 
 interface Started {
   readonly world: World;
-  /** It runs the group, and does not lead. */
+  /** A node that runs a group and is not the leader. */
   readonly node: SimNode;
 }
 
@@ -37,7 +37,7 @@ function placesOf(world: World, resource: string): readonly NodeName[] {
   );
 }
 
-test("a node that is cut off is reset, and only then the others start what it ran", () => {
+test("resources of a partitioned node start elsewhere only after its watchdog resets it", () => {
   const started = start();
   const { world, node } = started;
   const [resource = ""] = [...node.active];
@@ -46,22 +46,22 @@ test("a node that is cut off is reset, and only then the others start what it ra
   world.run(world.queue.nowMs + 2_000);
   // Without quorum it has stopped the resource itself, but the others cannot know that
   expect([node.bootId, placesOf(world, resource)]).toEqual([bootId, []]);
-  // It boots, and is cut off still
+  // The node reboots, and is still partitioned
   world.run(world.queue.nowMs + 9_000);
   expect(resets(world)).toHaveLength(1);
   expect(placesOf(world, resource)).toHaveLength(1);
   expect(placesOf(world, resource)).not.toContain(node.name);
 });
 
-test("a DC that does not wait long enough is found", () => {
+test("detects a DC that does not wait long enough", () => {
   const started = start("watchdog-counted-early");
   cutOff(started);
   expect(() => started.world.run(started.world.queue.nowMs + 10_000)).toThrow(
-    /^invariant 3: fencing of n\d is in the log as succeeded, and it runs on$/,
+    /^invariant 3: fencing of n\d is in the log as succeeded, but it still runs$/,
   );
 });
 
-test("a policy-engine that hangs costs its node the watchdog", () => {
+test("the watchdog resets a node whose policy-engine hangs", () => {
   const { world, node } = start();
   node.reachableEngine?.process.standStill();
   world.run(world.queue.nowMs + 5_000);
@@ -92,7 +92,7 @@ test("a node that leaves disarms its watchdog, and arms it when it is back", () 
   expect(resets(world)).toHaveLength(1);
 });
 
-test("nothing happens for a minute in which nothing goes wrong", () => {
+test("no watchdog fires during a minute without faults", () => {
   const { world } = start();
   world.run(world.queue.nowMs + 60_000);
   expect(resets(world)).toEqual([]);

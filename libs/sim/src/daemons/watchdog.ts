@@ -1,7 +1,7 @@
 /**
- * The watchdog of a simulated machine, and the loop of the service that feeds it. The device goes
- * on counting when the process is gone, stands still, or writes too late, and while the machine is
- * paused: a watchdog that is paused with its machine proves nothing.
+ * A simulated watchdog device, and the loop of the daemon that feeds it. The device keeps counting
+ * if the daemon exits, hangs or writes late. It also counts while the machine is paused, because a
+ * watchdog that pauses with its machine cannot be used for fencing.
  */
 import { type PolicyLoop, WatchdogQueries, type WatchdogQueryLoop } from "@quorate/policy-engine";
 import {
@@ -17,7 +17,7 @@ import { Process } from "./process.ts";
 const LEASE_MS = 3_000;
 const TIMEOUT_MS = 1_000;
 const FIRST_NOTICE_MS = resetsWithinMs({ leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS });
-/** Devices count in coarse steps. */
+/** A device may fire this much later than its timeout, because its timer is coarse. */
 const LATE_MS_MAX = 500;
 
 interface Question {
@@ -30,7 +30,7 @@ interface Question {
 export class Watchdog {
   readonly #node: Machine;
   readonly #world: Surroundings;
-  /** Null: it does not run. */
+  /** When the device will fire, or null if it is disarmed. */
   #resetsAtMs: number | null = null;
   #process: Process | null = null;
   readonly #queries = new WeakMap<PolicyLoop, WatchdogQueries>();
@@ -69,7 +69,7 @@ export class Watchdog {
     loop.start();
   }
 
-  /** The device is not disarmed. */
+  /** Kills the daemon without disarming the device. */
   crash(): void {
     this.#process?.end();
     this.#process = null;
@@ -123,7 +123,7 @@ export class Watchdog {
     });
   }
 
-  /** A fault: the cluster is told of a third of the time. */
+  /** Mutation: reports a third of the real reset time to the cluster. */
   #spoilt(loop: PolicyLoop): WatchdogQueryLoop {
     if (!this.#world.mutated("watchdog-counted-early")) return loop;
     return {

@@ -1,9 +1,9 @@
-/** What one process writes to its disk, one thing after the other. */
+/** Serializes the disk writes of one process. */
 import type { Prng, Written } from "@quorate/core";
 import type { NodeDisk } from "../world/disk.ts";
 import type { Process } from "./process.ts";
 
-/** Puts it on the disk. Gives null, or why the disk refuses it. */
+/** Performs the write. Returns the error, or null on success. */
 export type Apply = () => unknown;
 
 interface Write {
@@ -23,7 +23,7 @@ export class Writer {
   readonly #process: Process;
   readonly #disk: NodeDisk;
   readonly #prng: Prng;
-  /** The first one is under way. */
+  /** The queued writes. The first is in progress. */
   #writes: Write[] = [];
 
   constructor(process: Process, disk: NodeDisk, prng: Prng) {
@@ -41,7 +41,7 @@ export class Writer {
     if (this.#writes.length === 1) this.#begin();
   }
 
-  /** The process is gone. What it was just writing is on the disk, or is not. */
+  /** Simulates a process exit: the write in progress may or may not reach the disk. */
   end(): void {
     const [current] = this.#writes.splice(0);
     if (current !== undefined && this.#prng.below(2) === 0) current.apply();

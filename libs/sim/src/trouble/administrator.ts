@@ -1,9 +1,8 @@
 /**
- * Somebody who looks after the machines while the cluster has other troubles: new ones come, disks
- * are replaced, machines are taken out of use. One chore after the other, as `quorate node add`,
- * `replace` and `remove` ask for it; and no store is given up that the cluster cannot do without.
- * Where a store is new, the node list in the configuration is written again too: an empty one asks
- * those in the list.
+ * A simulated administrator who adds machines, replaces disks and retires machines during other
+ * faults. Tasks run one at a time, like `quorate node add`, `replace` and `remove`, and never
+ * destroy a store that the cluster needs. A node that gets an empty store also gets a current node
+ * list, because it contacts the listed nodes.
  */
 import type { MemberChange } from "@quorate/replica";
 import type { RequestCommand } from "@quorate/policy-engine";
@@ -11,7 +10,7 @@ import type { NodeName, Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 
-/** Yields how long to wait before it goes on. */
+/** A task. Each yielded number is a delay in milliseconds. */
 type Chore = Generator<number, void>;
 
 type Order = OrderOf<"members"> | OrderOf<"attribute"> | OrderOf<"fenceConfirmed">;
@@ -22,28 +21,25 @@ type OrderOf<K extends RequestCommand["kind"]> = Omit<
 
 const MACHINES_MAX = 7;
 const LOOK_MS = 100;
-/** Beyond the time for which the policy-engine itself waits. */
+/** Longer than the policy-engine's own request timeout. */
 const ANSWER_MS_MAX = 11_000;
 const RETRY_MS = 1_000;
-/**
- * Nothing can fence the machine that was taken away: after so long the administrator vouches for
- * it.
- */
+/** After this time, the administrator confirms by hand that an unfenceable machine is off. */
 const VOUCHED_AFTER_MS = 30_000;
-/** In this time each node tells the others what it remembers of their stores. */
+/** The time in which every node tells its peers what it remembers of their stores. */
 const REMINDED_MS = 11_000;
-/** Until nobody hears a machine that was switched off. */
+/** The time until all nodes see a powered-off machine as silent. */
 const SILENT_MS = 3_000;
-/** An administrator waits no longer for a node to leave. */
+/** The longest wait for a node to leave. */
 const LEAVE_MS_MAX = 10_000;
 
 export class Administrator {
   readonly #world: World;
   readonly #prng: Prng;
-  /** What is being done; "" when nothing is. */
+  /** The current task, or "" if idle. */
   chore = "";
   #isAtWork = true;
-  /** Nodes that were told to leave, and did not in time: the order may still reach them. */
+  /** Nodes that were asked to leave but did not in time. The request may still reach them. */
   readonly #stopped = new Set<NodeName>();
 
   readonly #onlyBackups: boolean;
@@ -55,7 +51,7 @@ export class Administrator {
     this.#pause();
   }
 
-  /** Nothing more is begun. */
+  /** Starts no further tasks. */
   goHome(): void {
     this.#isAtWork = false;
   }
@@ -113,7 +109,7 @@ export class Administrator {
     yield* this.#vote(node);
   }
 
-  /** Half of the time the machine is switched on again afterwards, with the store that it has. */
+  /** Removes a node. Half of the time, it is powered on again afterwards with its old store. */
   *#remove(): Chore {
     const node = this.#anyNode();
     this.#begin(`removes ${node.name}`);
@@ -138,7 +134,7 @@ export class Administrator {
     this.#send(`confirm that ${target} is off`, { kind: "fenceConfirmed", target, by });
   }
 
-  /** In good order: it leaves, and comes back in a new life. */
+  /** Reboots a node cleanly: it leaves first. */
   *#reboot(): Chore {
     const node = this.#anyNode();
     this.#begin(`reboots ${node.name}`);
@@ -148,10 +144,7 @@ export class Administrator {
     node.powerOn();
   }
 
-  /**
-   * `quorate node stop`; where the cluster cannot do it now, the machine is switched off all the
-   * same.
-   */
+  /** Acts like `quorate node stop`, but gives up after `LEAVE_MS_MAX`. */
   *#leave(node: SimNode): Chore {
     const { name } = node;
     this.#send(`stop ${name}`, { kind: "attribute", node: name, name: "shutdown", value: "1" });
@@ -161,8 +154,8 @@ export class Administrator {
   }
 
   /**
-   * Nodes that have left although nothing is being done to them: the order waited in a node that
-   * stood still, and reached the next life. Each is told once, for somebody to start it again.
+   * Returns each node once that left because of a delayed request, so the caller can restart it.
+   * Such a request waited in a hung node, and took effect on the next boot.
    */
   takeLateLeavers(): readonly SimNode[] {
     const late = [...this.#world.nodes.values()].filter(
@@ -172,7 +165,7 @@ export class Administrator {
     return late;
   }
 
-  /** In its present life: it may have left in the one before, and not be back yet. */
+  /** True if the node has left during its current boot, not an earlier one. */
   #hasLeft({ name, bootId }: SimNode): boolean {
     return this.#world.names.some((other) => {
       const known = this.#world.nodes.get(other)!.engine?.replica.nodes.get(name);
@@ -180,7 +173,7 @@ export class Administrator {
     });
   }
 
-  /** As many as may be lost at once. */
+  /** Replaces as many disks at once as the cluster can lose. */
   *#replaceDisks(): Chore {
     const lost = this.#shuffled().slice(0, Math.floor((this.#world.names.length - 1) / 2));
     this.#begin(`replaces the disks of ${lost.map(({ name }) => name).join(" ")}`);
@@ -197,7 +190,7 @@ export class Administrator {
   }
 
   /**
-   * The old disk comes back, before or after the cluster takes the new one for that of the node.
+   * Replaces a disk, then briefly puts the old one back, before or after the new one is admitted.
    */
   *#replaceDisk(): Chore {
     const node = this.#anyNode();
@@ -209,14 +202,14 @@ export class Administrator {
     this.#world.note(`the old disk of ${node.name} comes back`);
     const disk = yield* this.#exchange(node, old);
     yield 500 + this.#prng.below(6_000);
-    this.#world.note(`and goes again`);
+    this.#world.note(`the old disk is removed again`);
     yield* this.#exchange(node, disk);
     yield* this.#takeIn(node);
   }
 
   /**
-   * A backup of the disk comes back, or the whole machine goes back to a snapshot, which only
-   * others can notice. Sometimes all machines are switched off with it.
+   * Restores a backup of the disk, or a machine snapshot, which only peers can detect. Sometimes
+   * all machines are powered off for it.
    */
   *#restoreDisk(): Chore {
     const node = this.#anyNode();
@@ -236,8 +229,7 @@ export class Administrator {
       yield this.#prng.below(1_000);
       other.powerOn();
     }
-    // Nothing else is given up before it votes again, and everybody who may have heard more of it
-    // is back
+    // Destroy no other store until this node votes again and all its peers have caught up
     const isWhole = (): boolean =>
       this.#world.names.every((name) => this.#hasCaughtUp(nodes.get(name)!, applied));
     while (!isWhole()) yield LOOK_MS;
@@ -251,8 +243,8 @@ export class Administrator {
   }
 
   /**
-   * Whether a majority without this node has all that it promised: its entries, and the term of its
-   * vote. Otherwise nobody may be left to notice the rollback (docs/adr/0025-old-stores.md).
+   * True if a majority without this node has all of its entries and its term. Otherwise no node may
+   * be left to notice the rollback (docs/adr/0025-old-stores.md).
    */
   #isCovered({ name, disk }: SimNode): boolean {
     const { lastIndex, term } = disk.log;
@@ -275,7 +267,7 @@ export class Administrator {
     return before;
   }
 
-  /** The directory of the policy-engine is gone; all else goes on. */
+  /** Deletes the policy-engine's store while the other services keep running. */
   *#emptyStore(): Chore {
     const node = this.#anyNode();
     this.#begin(`moves the store of ${node.name} away`);
@@ -284,7 +276,7 @@ export class Administrator {
     yield* this.#takeIn(node);
   }
 
-  /** A bit flips on the disk. It is found at the next start, and then the store is given up. */
+  /** Flips a bit on the disk. If the next start detects it, the store is discarded. */
   *#repairStore(): Chore {
     const node = this.#anyNode();
     if (!node.disk.log.spoil(this.#prng)) return;
@@ -298,7 +290,7 @@ export class Administrator {
     yield* this.#takeIn(node);
   }
 
-  /** A node with an empty store, until it votes. */
+  /** Readmits a node with an empty store, and waits until it votes. */
   *#takeIn(node: SimNode): Chore {
     node.unplugged = false;
     node.powerOn();
@@ -311,10 +303,7 @@ export class Administrator {
     yield* this.#vote(node);
   }
 
-  /**
-   * Nothing can fence the life that was lost before the store: somebody looks, and says that it is
-   * over.
-   */
+  /** Powers the node off and confirms that by hand, as its previous boot cannot be fenced. */
   *#vouchForLast(node: SimNode): Chore {
     node.unplugged = true;
     node.powerOff();
@@ -329,7 +318,7 @@ export class Administrator {
     while (this.#member(node)?.votes !== true) yield LOOK_MS;
   }
 
-  /** Again and again, of any node, until the cluster has it so. */
+  /** Repeats the request, through random nodes, until `isDone` is true. */
   *#ask(change: MemberChange, name: NodeName, isDone: () => boolean): Chore {
     while (!isDone()) {
       const isAnswered = this.#request(change, name);
@@ -344,7 +333,7 @@ export class Administrator {
     return this.#send(`${change} ${name}`, { kind: "members", change, node: name, by });
   }
 
-  /** To any node. Says whether there is an answer, or can be none any more. */
+  /** Sends through a random node. The returned function is true once answered or hopeless. */
   #send(what: string, command: Order): () => boolean {
     const asked = this.#anyNode();
     const { engineSession } = asked;
@@ -362,7 +351,7 @@ export class Administrator {
     return this.#world.checker.lists.latest[name];
   }
 
-  /** With the store that it has. */
+  /** True if the node is a member with its current store. */
   #isMember(node: SimNode): boolean {
     return this.#member(node)?.storeId === node.disk.log.identity.storeId;
   }

@@ -1,6 +1,5 @@
 /**
- * Clients that change the CIB and read it, several at once, on any node: cib-history.ts says what
- * they may count on.
+ * Concurrent clients that read and change the CIB on any node. cib-history.ts checks the results.
  */
 import { attribute, findById, serializeXml, withChildren } from "@quorate/cib";
 import type { Cib, CibOperation } from "@quorate/cib";
@@ -10,12 +9,12 @@ import { type Change, type ChangeKind, CibHistory, type Values } from "../checks
 import type { PolicyEngine } from "../daemons/policy-engine.ts";
 import type { World } from "../world.ts";
 
-/** So few that they get in each other's way. */
+/** Few names, so that changes conflict. */
 const NAMES = ["a", "b", "c"] as const;
 const KINDS: readonly ChangeKind[] = ["create", "create", "modify", "delete", "swap"];
 const CLIENTS = 3;
 const PAUSE_MS = 5_000;
-/** Of the cluster's options: nobody else writes there. */
+/** The id of a cluster property set that only these clients write. */
 const SET = "clients";
 
 export class Clients {
@@ -38,7 +37,7 @@ export class Clients {
   #pause(): void {
     this.#world.queue.after(1 + this.#prng.below(PAUSE_MS), () => {
       if (!this.#isWorking) return;
-      // Now and then two at the same moment, who know nothing of each other
+      // Sometimes two clients act at the same moment
       for (let together = this.#prng.below(3) === 0 ? 2 : 1; together > 0; together--) this.#act();
       this.#pause();
     });
@@ -99,7 +98,7 @@ function operationOf({ kind, name, value }: Change, cib: Cib): CibOperation {
   }
 }
 
-/** What somebody sends who has edited the document. */
+/** Returns the whole configuration with one value edited, as a client would send it. */
 function withValue({ root }: Cib, { name, xml }: { name: string; xml: string }): string {
   const configuration = root.children.filter((section) => section.name !== "status");
   const document = serializeXml(withChildren(root, configuration));

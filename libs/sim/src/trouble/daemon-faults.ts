@@ -29,7 +29,7 @@ const CALM_RUN_MS = 25_000;
 const DEVICE_CHECKS_MS = 30_000;
 const PROBLEM_MS = 12_000;
 
-/** Faults of any length, at any time, beside all other faults of the run. */
+/** Injects faults of random length at random times, in addition to the run's other faults. */
 export function injectDaemonFaults(
   world: World,
   prng: Prng,

@@ -1,6 +1,6 @@
 /**
- * Faults that make a machine look dead, and deaths to tell them from: pauses, disk stalls, total
- * network outages, power losses and wrong power status. They draw from a generator of their own.
+ * Faults that make a machine look dead, and real failures for contrast: pauses, disk stalls, total
+ * network outages, power losses and wrong power status. They use a separate PRNG.
  */
 import { Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
@@ -66,7 +66,7 @@ class Disturbances {
     faults[this.#prng.below(faults.length)]!();
   }
 
-  /** One machine, announced or not, or all together. */
+  /** Pauses one machine, with or without an announcement, or all machines together. */
   pause(): void {
     const prng = this.#prng;
     const node = this.#victim();
@@ -114,7 +114,7 @@ class Disturbances {
     this.#world.queue.after(afterMs, () => this.#pause(other, this.#silenceMs(15_000)));
   }
 
-  /** On one node or on all. */
+  /** Stalls the disk of one node, or of all nodes. */
   stallDisks(): void {
     const world = this.#world;
     const node = this.#victim();
@@ -138,7 +138,7 @@ class Disturbances {
     this.#work(this.#victim(), lastsMs);
   }
 
-  /** It loses power, or freezes with its power on. */
+  /** Cuts a machine's power, or freezes it with its power on. */
   killMachine(): void {
     const node = this.#victim();
     if (this.#prng.below(3) === 0) this.#pause(node, 12_000 + this.#prng.below(3_000));
@@ -166,7 +166,7 @@ class Disturbances {
     else this.#cut(node);
   }
 
-  /** Long enough for the monitors of the devices to notice. */
+  /** Refuses logins for long enough that the device monitors notice. */
   refuseLogins(): void {
     const { power, queue } = this.#world;
     const lastsMs = 3_000 + this.#prng.below(12_000);
@@ -184,7 +184,7 @@ class Disturbances {
     node.pause({ lastsMs, stopsClock, buffered, readsFirst: prng.below(2) === 0 });
   }
 
-  /** Most of the time the fence device can see that the power is gone. */
+  /** Cuts the node's power. Usually the fence device can see that. */
   #cut(node: SimNode): void {
     const world = this.#world;
     const lastsMs = 1_000 + this.#prng.below(14_000);
@@ -227,7 +227,7 @@ class Disturbances {
     return this.#world.names.map((name) => this.#world.nodes.get(name)!);
   }
 
-  /** The leader suffers more often than the others. */
+  /** Picks a node, with a bias towards the leader. */
   #victim(): SimNode {
     const machines = this.#machines();
     const leader = machines.find(({ engine }) => engine?.raftStatus.role === "leader");

@@ -1,6 +1,6 @@
 /**
- * A fault: somebody edits `nodes` in the configuration of one node, and its services start again
- * with that. It stays so to the end: the cluster must come to rest all the same.
+ * A fault: one node's services restart with an edited `nodes` list. The edit is never undone, and
+ * the cluster must still converge.
  */
 import { type NodeName, Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
@@ -9,10 +9,7 @@ import type { World } from "../world.ts";
 const ONE_RUN_OF = 6;
 const WITHIN_MS = 25_000;
 
-/**
- * In some runs, beside the other faults. It draws from a source of its own, so other runs stay as
- * they are.
- */
+/** Injects the fault in some runs. Uses a separate PRNG, so that other runs do not change. */
 export function editOneList(world: World, seed: number): void {
   const prng = new Prng(seed ^ 0x115_7ed);
   if (prng.below(ONE_RUN_OF) !== 0) return;
@@ -26,15 +23,15 @@ function restartWith(
   world: World,
   { node, listed, downMs }: { node: SimNode; listed: readonly NodeName[]; downMs: number },
 ): void {
-  // Where there is no cluster yet the list decides who is asked, and a wrong one is to be corrected
+  // Skip this before bootstrap, which really depends on a correct list
   if (node.disk.log.identity.clusterUuid === null) return;
-  world.note(`${node.name} starts again with the list ${listed.join(" ")}`);
+  world.note(`${node.name} restarts with the node list ${listed.join(" ")}`);
   node.crash();
   node.listed = listed;
   world.queue.after(downMs, () => node.start());
 }
 
-/** Half of the time itself alone, else with some of the others, or with one that does not exist. */
+/** Returns only the node itself, or a random subset, sometimes with a nonexistent node. */
 function editedList(own: NodeName, names: readonly NodeName[], prng: Prng): readonly NodeName[] {
   if (prng.below(2) === 0) return [own];
   const kept = names.filter((name) => name === own || prng.below(2) === 0);

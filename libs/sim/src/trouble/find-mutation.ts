@@ -1,4 +1,4 @@
-/** Looks for a seed that finds a deliberate fault. */
+/** Searches for a seed that detects a mutation. */
 import { runScenario } from "../scenario.ts";
 import { type Mutation, faultOf } from "./mutation.ts";
 
@@ -10,12 +10,12 @@ export interface MutationSearch {
 
 export interface FoundMutation {
   readonly mutation: Mutation;
-  /** Null: no seed found it. */
+  /** Null if no seed detected the mutation. */
   readonly seed: number | null;
   readonly violation: string;
 }
 
-/** A seed counts only if it holds without the fault. */
+/** A seed counts only if it passes without the mutation. */
 export function findMutation({ mutation, start, seeds }: MutationSearch): FoundMutation {
   const { profile, fencing = {} } = faultOf(mutation);
   for (let seed = start; seed < start + seeds; seed++) {

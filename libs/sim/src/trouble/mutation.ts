@@ -1,6 +1,6 @@
 /**
- * Deliberate faults of the program: each must be found by the checkers, or the checkers are worth
- * nothing. `profile` is the kind of trouble that shows the fault soonest.
+ * Mutations: deliberate bugs that the checkers must detect, which tests the checkers. `profile` is
+ * the fault profile that exposes the bug soonest.
  */
 import type { FencingWish } from "../world/power.ts";
 import type { Profile } from "./profile.ts";
@@ -81,7 +81,7 @@ export type Mutation =
 
 const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "vote-not-synced": {
-    fault: "a vote leaves before it is on the disk",
+    fault: "a vote is sent before it is on disk",
     profile: "elections",
   },
   "stale-term-obeyed": {
@@ -89,16 +89,16 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "deposed",
   },
   "fence-timeout-is-success": {
-    fault: "a fence device that did not answer counts as done",
+    fault: "a fence device timeout counts as success",
     profile: "fence",
   },
   "failure-is-success": {
-    fault: "a fence agent that ended counts as done, whatever it said",
+    fault: "any exit of a fence agent counts as success",
     profile: "fence",
     fencing: { fault: "login" },
   },
   "command-believed": {
-    fault: "a fence device that took the command is not asked what came of it",
+    fault: "a power command is not verified with a status read",
     profile: "fence",
     fencing: { fault: "idle" },
   },
@@ -113,17 +113,17 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     fencing: { fault: "stale", layout: "one" },
   },
   "one-supply-is-enough": {
-    fault: "of two devices that feed a node, one is enough",
+    fault: "only one of a node's two power supplies is switched off",
     profile: "fence",
     fencing: { layout: "pair" },
   },
   "one-gateway": {
-    fault: "one node commands all devices of a fencing, also those that it does not reach",
+    fault: "one gateway drives all devices of a fencing, even those it cannot reach",
     profile: "fence",
     fencing: { layout: "pair" },
   },
   "fenced-is-off": {
-    fault: "nobody listens for a node that was fenced",
+    fault: "heartbeats from a fenced node are ignored",
     profile: "fence",
     fencing: { fault: "crossed" },
   },
@@ -132,31 +132,31 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "fence",
   },
   "view-by-minority": {
-    fault: "a node is removed from the view on the word of less than a majority",
+    fault: "a minority's suspicion removes a node from the view",
     profile: "mixed",
   },
   "suspicion-outlives-life": {
-    fault: "who was missed before a reboot counts as missed after it",
+    fault: "a suspicion still counts after the suspect has rebooted",
     profile: "late",
   },
   "transition-first": {
-    fault: "nothing is decided while an agent works anywhere",
+    fault: "no decision is made while any agent is running",
     profile: "slow",
   },
   "no-hand-over": {
-    fault: "a DC that does not reach a node never lets another lead",
+    fault: "a DC that cannot reach a node never transfers leadership",
     profile: "path",
   },
   "voters-from-list": {
-    fault: "the node list in its configuration tells a node who votes",
+    fault: "a node takes the voters from its configuration file",
     profile: "mixed",
   },
   "any-store-votes": {
-    fault: "a vote counts by the name of its node, whatever store it comes from",
+    fault: "votes count by node name, without checking the store id",
     profile: "members",
   },
   "old-store-votes": {
-    fault: "a store from a backup votes as if it remembered what it promised",
+    fault: "a store restored from a backup votes immediately",
     profile: "backups",
   },
   "damage-unnoticed": {
@@ -168,7 +168,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "power",
   },
   "refused-write-ignored": {
-    fault: "a policy-engine goes on although its disk refused a write",
+    fault: "a policy-engine ignores a failed write",
     profile: "disks",
   },
   "engine-answers-early": {
@@ -176,7 +176,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "power",
   },
   "engine-loses-input": {
-    fault: "the loop of the policy-engine loses what arrives while it writes",
+    fault: "the policy-engine drops inputs that arrive during a write",
     profile: "disks",
   },
   "executor-answers-early": {
@@ -184,7 +184,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "power",
   },
   "executor-loses-input": {
-    fault: "the loop of the executor loses what arrives while it writes",
+    fault: "the executor drops inputs that arrive during a write",
     profile: "disks",
   },
   "gateway-answers-early": {
@@ -192,35 +192,35 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "fence",
   },
   "silence-is-success": {
-    fault: "a fencing-gateway that does not answer counts as done",
+    fault: "a fencing-gateway timeout counts as success",
     profile: "fence",
   },
   "roster-not-read": {
-    fault: "the loop of membership does not read who votes now",
+    fault: "membership does not reload the list of voters",
     profile: "members",
   },
   "cursor-before-delivery": {
-    fault: "an event counts as told before it has arrived",
+    fault: "the cursor is committed before the event is delivered",
     profile: "mail",
   },
   "only-new-events-told": {
-    fault: "a notifier that takes over begins with the next event",
+    fault: "a notifier that takes over skips undelivered events",
     profile: "mail",
   },
   "snapshot-without-members": {
-    fault: "a snapshot lacks who belongs to the cluster",
+    fault: "a snapshot omits the member list",
     profile: "members",
   },
   "snapshot-incomplete": {
-    fault: "a snapshot lacks which lives were sentenced",
+    fault: "a snapshot omits the fenced boot ids",
     profile: "fence",
   },
   "watchdog-counted-early": {
-    fault: "the DC waits for a watchdog for a third of the time that it needs",
+    fault: "the DC waits for only a third of a watchdog's reset time",
     profile: "watchdog",
   },
   "bad-config-ends-service": {
-    fault: "a service does not start with a configuration that it cannot use",
+    fault: "a service with an invalid configuration does not fall back to the last good one",
     profile: "mixed",
   },
   "tolerance-ignored": {
@@ -264,7 +264,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "suspects",
   },
   "power-check-not-aborted": {
-    fault: "a power check goes on beside a fencing on the same device",
+    fault: "a power check continues during a fencing on the same device",
     profile: "suspects",
   },
   "command-waits-in-pause": {
@@ -277,7 +277,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     fencing: { layout: "each" },
   },
   "stale-suspicion-counts": {
-    fault: "suspicions that waited out a pause count",
+    fault: "suspicions that were buffered during a pause still count",
     profile: "pauses",
   },
   "unclaimed-node-ignored": {
@@ -309,7 +309,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "stalls",
   },
   "isolated-node-accuses": {
-    fault: "a node that heard nobody accuses the peers that it does not hear first",
+    fault: "an isolated node accuses the peers that reconnect last",
     profile: "outage",
   },
   "own-pause-is-hang": {
@@ -317,7 +317,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "pauses",
   },
   "plan-skips-suspect": {
-    fault: "a plan goes on without the stops and probes that it needs on a suspect",
+    fault: "a transition skips the stops and probes that it needs on a suspect",
     profile: "pauses",
   },
   "no-proxy-heartbeats": {

@@ -1,4 +1,4 @@
-/** One seed for each deliberate fault; `npm run sim -- --mutations` looks for others. */
+/** One detecting seed per mutation. `npm run sim -- --mutations` searches for others. */
 import { expect, test } from "vitest";
 import { runScenario } from "../scenario.ts";
 import { MUTATIONS, faultOf } from "./mutation.ts";
@@ -9,39 +9,79 @@ const FOUND = [
   {
     mutation: "fence-timeout-is-success",
     seed: 3,
-    want: /^invariant 3: .* succeeded, and it runs/,
+    want: /^invariant 3: .* succeeded, but it still runs/,
   },
-  { mutation: "failure-is-success", seed: 3, want: /^invariant 3: .* succeeded, and it runs/ },
-  { mutation: "command-believed", seed: 3, want: /^invariant 3: .* succeeded, and it runs/ },
-  { mutation: "unread-status-is-off", seed: 20, want: /^invariant 3: .* succeeded, and it runs/ },
-  { mutation: "off-already", seed: 20, want: /^invariant 3: .* succeeded, and it runs/ },
-  { mutation: "one-supply-is-enough", seed: 2, want: /^invariant 3: .* succeeded, and it runs/ },
-  { mutation: "one-gateway", seed: 13, want: /^invariant 7: no rest: / },
-  { mutation: "fenced-is-off", seed: 3, want: /^invariant 3: n\d lives on after its fencing/ },
+  {
+    mutation: "failure-is-success",
+    seed: 3,
+    want: /^invariant 3: .* succeeded, but it still runs/,
+  },
+  { mutation: "command-believed", seed: 3, want: /^invariant 3: .* succeeded, but it still runs/ },
+  {
+    mutation: "unread-status-is-off",
+    seed: 20,
+    want: /^invariant 3: .* succeeded, but it still runs/,
+  },
+  { mutation: "off-already", seed: 20, want: /^invariant 3: .* succeeded, but it still runs/ },
+  {
+    mutation: "one-supply-is-enough",
+    seed: 2,
+    want: /^invariant 3: .* succeeded, but it still runs/,
+  },
+  { mutation: "one-gateway", seed: 13, want: /^invariant 7: no convergence: / },
+  { mutation: "fenced-is-off", seed: 3, want: /^invariant 3: n\d survived its fencing/ },
   { mutation: "start-before-claim", seed: 1, want: /^invariant 4: .* claimed is term 0 view 0/ },
   { mutation: "view-by-minority", seed: 11, want: /^view by minority: n\d was declared lost on/ },
-  { mutation: "suspicion-outlives-life", seed: 22, want: /^heard node lost: n\d hears n\d, and/ },
+  {
+    mutation: "suspicion-outlives-life",
+    seed: 22,
+    want: /^reachable node lost: n\d reaches n\d, but/,
+  },
   { mutation: "transition-first", seed: 41, want: /^invariant 9: n\d was lost, and not fenced/ },
   { mutation: "no-hand-over", seed: 4, want: /^invariant 8: n\d is lost: its executor did not/ },
   { mutation: "voters-from-list", seed: 279, want: /^invariant 1: n\d and n\d both lead term/ },
-  { mutation: "any-store-votes", seed: 52, want: /^invariant 7: no rest: / },
+  { mutation: "any-store-votes", seed: 52, want: /^invariant 7: no convergence: / },
   { mutation: "old-store-votes", seed: 42, want: /^invariant 1: n\d leads term \d+ by/ },
   { mutation: "damage-unnoticed", seed: 5, want: /^invariant 1: entry \d+ on n\d says/ },
   { mutation: "synced-too-early", seed: 1, want: /^invariant 1: n\d leads term \d+ without/ },
-  { mutation: "refused-write-ignored", seed: 3, want: /^invariant 7: no rest: .* replicas lag/ },
-  { mutation: "engine-answers-early", seed: 52, want: /^heard node lost: n\d hears n\d, and/ },
-  { mutation: "engine-loses-input", seed: 14, want: /^invariant 7: no rest: .* runs on 0 nodes/ },
+  {
+    mutation: "refused-write-ignored",
+    seed: 3,
+    want: /^invariant 7: no convergence: .* replicas lag/,
+  },
+  {
+    mutation: "engine-answers-early",
+    seed: 52,
+    want: /^reachable node lost: n\d reaches n\d, but/,
+  },
+  {
+    mutation: "engine-loses-input",
+    seed: 14,
+    want: /^invariant 7: no convergence: .* runs on 0 nodes/,
+  },
   { mutation: "executor-answers-early", seed: 1, want: /^invariant 4: n\d answers a claim for/ },
-  { mutation: "executor-loses-input", seed: 2, want: /^invariant 7: no rest: .* on 0 nodes/ },
+  {
+    mutation: "executor-loses-input",
+    seed: 2,
+    want: /^invariant 7: no convergence: .* on 0 nodes/,
+  },
   { mutation: "gateway-answers-early", seed: 1, want: /^off of n\d before it is in the ledger/ },
-  { mutation: "silence-is-success", seed: 131, want: /^invariant 3: .* succeeded, and it runs/ },
-  { mutation: "roster-not-read", seed: 9, want: /^invariant 7: no rest: the administrator/ },
+  {
+    mutation: "silence-is-success",
+    seed: 131,
+    want: /^invariant 3: .* succeeded, but it still runs/,
+  },
+  { mutation: "roster-not-read", seed: 9, want: /^invariant 7: no convergence: the administrator/ },
   { mutation: "cursor-before-delivery", seed: 2, want: /^invariant 6: \w+ is notified of event/ },
   { mutation: "only-new-events-told", seed: 1, want: /^invariant 6: \w+ is notified of event/ },
   { mutation: "snapshot-without-members", seed: 2, want: /^invariant 1: at entry \d+ roster of/ },
   { mutation: "snapshot-incomplete", seed: 1, want: /^invariant 1: .* fencedBootIds of the/ },
-  { mutation: "watchdog-counted-early", seed: 2, want: /^invariant 3: .* succeeded, and it runs/ },
-  { mutation: "bad-config-ends-service", seed: 15, want: /^invariant 7: no rest: / },
+  {
+    mutation: "watchdog-counted-early",
+    seed: 2,
+    want: /^invariant 3: .* succeeded, but it still runs/,
+  },
+  { mutation: "bad-config-ends-service", seed: 15, want: /^invariant 7: no convergence: / },
   {
     mutation: "tolerance-ignored",
     seed: 5,
@@ -71,7 +111,11 @@ const FOUND = [
   },
   { mutation: "any-status-is-off", seed: 4, want: /^invariant 10: .* powered off according to/ },
   { mutation: "power-checks-unbounded", seed: 1, want: /^invariant 10: .* 13 times in a minute/ },
-  { mutation: "power-check-is-fencing", seed: 2, want: /^invariant 3: .* succeeded, and it runs/ },
+  {
+    mutation: "power-check-is-fencing",
+    seed: 2,
+    want: /^invariant 3: .* succeeded, but it still runs/,
+  },
   {
     mutation: "power-check-not-aborted",
     seed: 34,
@@ -103,12 +147,20 @@ const FOUND = [
     want: /^invariant 7: .* fence device \S+ runs nowhere/,
   },
   { mutation: "lease-ignores-tolerance", seed: 1, want: /^invariant 7: .* within pause-tolerance/ },
-  { mutation: "lease-outlasts-notice", seed: 134, want: /^invariant 3: .* succeeded, and it runs/ },
+  {
+    mutation: "lease-outlasts-notice",
+    seed: 134,
+    want: /^invariant 3: .* succeeded, but it still runs/,
+  },
   { mutation: "lease-needs-leader", seed: 393006156, want: /^invariant 8: the watchdog of n3/ },
-  { mutation: "lease-without-majority", seed: 3, want: /^invariant 3: .* succeeded, and it runs/ },
+  {
+    mutation: "lease-without-majority",
+    seed: 3,
+    want: /^invariant 3: .* succeeded, but it still runs/,
+  },
   { mutation: "ticks-pile-up", seed: 1, want: /^unbounded queue: \d+ ticks waited on n\d/ },
-  { mutation: "isolated-node-accuses", seed: 2, want: /^invariant 10: n\d heard nobody in a/ },
-  { mutation: "own-pause-is-hang", seed: 59, want: /^heard node lost: .* shows no progress/ },
+  { mutation: "isolated-node-accuses", seed: 2, want: /^invariant 10: n\d was isolated in a/ },
+  { mutation: "own-pause-is-hang", seed: 59, want: /^reachable node lost: .* shows no progress/ },
   { mutation: "plan-skips-suspect", seed: 34, want: /^invariant 2: g\d-ip runs on n\d and on/ },
   { mutation: "no-proxy-heartbeats", seed: 3, want: /^invariant 11: membership .* is killed/ },
   { mutation: "hang-not-detected", seed: 19, want: /^invariant 11: membership .* hangs/ },
@@ -120,7 +172,7 @@ const FOUND = [
   { mutation: "cib-change-not-admitted", seed: 1, want: /^invariant 7: .* an invalid value/ },
 ] as const;
 
-test("every deliberate fault has a seed here", () => {
+test("every mutation has a seed here", () => {
   expect(FOUND.map(({ mutation }) => mutation)).toEqual(MUTATIONS);
 });
 
@@ -128,7 +180,7 @@ test("every deliberate fault has a seed here", () => {
 const passed = new Set<string>();
 
 test.each(FOUND)(
-  "$mutation: seed $seed fails for this reason, and holds without the fault",
+  "$mutation: seed $seed fails as expected, and passes without the mutation",
   ({ mutation, seed, want }) => {
     const { profile, fencing = {} } = faultOf(mutation);
     expect(runScenario({ seed, profile, fencing, mutation }).violation).toMatch(want);

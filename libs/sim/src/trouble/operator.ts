@@ -86,7 +86,7 @@ export class Operator {
     this.#send(requestId, (atMs) => ({ kind: "cib", atMs, requestId, by, operation }));
   }
 
-  /** Through any node that answers. The request may be refused or get lost. */
+  /** Sends the request through a random responsive node. It may be refused or get lost. */
   #send(requestId: string, command: (atMs: number) => RequestCommand): void {
     const { names, nodes } = this.#world;
     const usable = names

@@ -32,7 +32,7 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
       "onReport",
       (original) =>
         function (this: PauseAllowances, report) {
-          // Every peer counts as back as soon as quorum is
+          // Treat every peer as reachable as soon as quorum returns
           const peers = report.peers.map((peer) => ({ ...peer, mutual: true, suspectedBy: [] }));
           original.call(this, { ...report, peers });
         },

@@ -1,4 +1,4 @@
-/** Lets a simulated cluster suffer what its profile (profile.ts) says, and heals it. */
+/** Injects the faults of a profile (profile.ts) into a simulated cluster, and then heals them. */
 import type { BootId, NodeName, Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
@@ -11,7 +11,7 @@ interface Trouble {
   readonly prng: Prng;
 }
 
-/** Runs the world through `lastsMs` of trouble, and heals it. */
+/** Runs the world with faults for `lastsMs`, and then heals all faults. */
 export function suffer(
   world: World,
   { profile, prng, lastsMs }: { profile: Profile; prng: Prng; lastsMs: number },
@@ -124,7 +124,7 @@ function heal(world: World): void {
   }
 }
 
-/** Any one fault, and when it passes. */
+/** Injects one random fault, and schedules its end. */
 function strike(trouble: Trouble): void {
   const { world, prng } = trouble;
   const node = anyNode(trouble);
@@ -168,7 +168,7 @@ function losePower({ world, prng }: Trouble, node: SimNode): void {
   world.queue.after(lasts, () => node.powerOn());
 }
 
-/** Back in a new life before its silence is noticed. */
+/** Reboots the node before its peers notice the silence. */
 function rebootFast({ world, prng }: Trouble, node: SimNode): void {
   world.note(`${node.name} reboots fast`);
   node.powerOff();
@@ -181,7 +181,7 @@ function crashBriefly({ world }: Trouble, node: SimNode, lasts: number): void {
   world.queue.after(lasts, () => node.start());
 }
 
-/** All agents' resources on a node are gone: what a monitor is for. */
+/** Crashes one resource on a random node, for a monitor to detect. */
 function loseAgents(trouble: Trouble): void {
   const node = anyNode(trouble);
   const [resource] = node.active;
@@ -194,7 +194,7 @@ function part({ world, prng }: Trouble, lasts: number): void {
   const shuffled = shuffle(world.names, prng);
   if (prng.below(4) === 0) {
     const [from = "", to = ""] = shuffled;
-    world.note(`${to} does not hear ${from} for ${lasts} ms`);
+    world.note(`${to} receives nothing from ${from} for ${lasts} ms`);
     world.network.cut.add(`${from}>${to}`);
   } else {
     const side = shuffled.slice(0, 1 + prng.below(world.names.length - 1));
@@ -220,7 +220,7 @@ function slowDown({ world, prng }: Trouble, lasts: number): void {
   });
 }
 
-/** Writes take up to some seconds, while all else goes on. */
+/** Makes one node's writes take up to several seconds. */
 function slowDisk(trouble: Trouble): void {
   const { world, prng } = trouble;
   const { disk, name } = victim(trouble);
@@ -232,7 +232,7 @@ function slowDisk(trouble: Trouble): void {
     world.queue.after(prng.below(lasts), () => losePower(trouble, world.nodes.get(name)!));
 }
 
-/** The policy-engine's writes fail. */
+/** Makes the writes of one node's policy-engine fail. */
 function fullDisk(trouble: Trouble): void {
   const { world, prng } = trouble;
   const { disk, name } = victim(trouble);
@@ -242,16 +242,16 @@ function fullDisk(trouble: Trouble): void {
   world.queue.after(lasts, () => (disk.isFull = false));
 }
 
-/** Longer than every time-out of the others, most of the time. */
+/** Suspends a node's services, usually for longer than its peers' timeouts. */
 function standStill(trouble: Trouble): void {
   const { world, prng } = trouble;
   const node = victim(trouble);
   const lasts = prng.below(4) === 0 ? 100 + prng.below(900) : 1_000 + prng.below(14_000);
-  world.note(`${node.name} stands still for ${lasts} ms`);
+  world.note(`${node.name} hangs for ${lasts} ms`);
   node.standStill(lasts);
 }
 
-/** Somebody sets the time, or a time server does: by seconds, by hours, forwards or backwards. */
+/** Steps a node's wall clock forwards or backwards, by seconds or by hours. */
 function jumpClock(trouble: Trouble): void {
   const { world, prng } = trouble;
   const node = victim(trouble);
@@ -264,16 +264,16 @@ function loseAudience({ world, prng }: Trouble): void {
   const lasts = 500 + prng.below(12_000);
   const fault = prng.below(2) === 0 ? "away" : "mute";
   world.audience.fault = lasts % 3 === 0 ? "picky" : fault;
-  world.note(`who is notified of events is ${world.audience.fault} for ${lasts} ms`);
+  world.note(`event recipients are ${world.audience.fault} for ${lasts} ms`);
   world.queue.after(lasts, () => (world.audience.fault = "none"));
 }
 
-/** Who leads suffers more often than others. */
+/** Picks a node, with a bias towards the leader. */
 function victim(trouble: Trouble): SimNode {
   return trouble.prng.below(2) === 0 ? leader(trouble) : anyNode(trouble);
 }
 
-/** Between the leader and another node, most of the time, and in one way now and then. */
+/** Breaks the path between two nodes in one or both directions. One is usually the leader. */
 function breakPath(trouble: Trouble): void {
   const { world, prng } = trouble;
   const one = prng.below(3) === 0 ? anyNode(trouble) : leader(trouble);
@@ -288,7 +288,7 @@ function breakPath(trouble: Trouble): void {
   world.queue.after(lasts, () => world.network.cut.clear());
 }
 
-/** One of them, or all in the same way. */
+/** Gives one fence device, or all of them, the same fault. */
 function breakDevice({ world, prng }: Trouble, lasts: number): void {
   const { power } = world;
   const drawn = DEVICE_FAULTS[prng.below(DEVICE_FAULTS.length)]!;
@@ -304,10 +304,10 @@ function breakDevice({ world, prng }: Trouble, lasts: number): void {
   }
 }
 
-/** Cut off both ways, or in one. */
+/** Cuts a node off in one direction or both. */
 function isolate({ world, prng }: Trouble, { name }: SimNode, lasts: number): void {
   const ways = prng.below(3);
-  world.note(`${name} ${["is cut off", "is not heard", "does not hear"][ways]!} for ${lasts} ms`);
+  world.note(`${name} ${["is cut off", "cannot send", "cannot receive"][ways]!} for ${lasts} ms`);
   for (const other of world.names.filter((candidate) => candidate !== name)) {
     if (ways !== 2) world.network.cut.add(`${name}>${other}`);
     if (ways !== 1) world.network.cut.add(`${other}>${name}`);
@@ -315,7 +315,7 @@ function isolate({ world, prng }: Trouble, { name }: SimNode, lasts: number): vo
   world.queue.after(lasts, () => world.network.cut.clear());
 }
 
-/** It hears nobody, and nobody hears it. */
+/** Cuts a node off in both directions. */
 function cutOff({ world }: Trouble, { name }: SimNode, lasts: number): void {
   world.note(`${name} is cut off for ${lasts} ms`);
   world.network.part(new Set([name]), world.names);
@@ -323,8 +323,8 @@ function cutOff({ world }: Trouble, { name }: SimNode, lasts: number): void {
 }
 
 /**
- * The DC gives commands because resources have died, and then it, or somebody, is gone: a new view
- * while old commands are on their way.
+ * Crashes resources so that the DC sends commands, then takes out a node, usually the DC. A new
+ * view then forms while old commands are in flight.
  */
 function depose(trouble: Trouble): void {
   const { world, prng } = trouble;
@@ -336,7 +336,7 @@ function depose(trouble: Trouble): void {
   );
 }
 
-/** A node that lives must be fenced, and the device does not do as it is told. */
+/** Isolates a live node, so that it must be fenced while a device misbehaves. */
 function sparePrey(trouble: Trouble): void {
   const { world, prng } = trouble;
   breakDevice(trouble, 2_000 + prng.below(13_000));
@@ -345,7 +345,7 @@ function sparePrey(trouble: Trouble): void {
   if (prng.below(3) === 0) isolateAgain(trouble, { node: prey, bootId: prey.bootId, looks: 100 });
 }
 
-/** When it has been switched off and is back. */
+/** Isolates the node again once it has rebooted and rejoined. */
 function isolateAgain(
   trouble: Trouble,
   prey: { node: SimNode; bootId: BootId; looks: number },
@@ -360,10 +360,7 @@ function isolateAgain(
   });
 }
 
-/**
- * Once, in the middle of a fencing: the node that commands the device loses its power, and then the
- * DC does.
- */
+/** During the next fencing, cuts the power of the gateway node, and then of the DC. */
 function loseFencers(trouble: Trouble): void {
   const { world, prng } = trouble;
   world.power.onCommand = ({ gateway }) => {
@@ -375,8 +372,8 @@ function loseFencers(trouble: Trouble): void {
 }
 
 /**
- * The new leader is cut off before its first word, and the others lose their processes: whoever
- * voted must remember it.
+ * Partitions a new leader before its first message, and crashes other nodes, which must remember
+ * their votes.
  */
 function ambush({ world, prng }: Trouble, leader: NodeName): void {
   if (prng.below(2) === 0) return;
@@ -391,7 +388,7 @@ function ambush({ world, prng }: Trouble, leader: NodeName): void {
   }
 }
 
-/** Everybody at once, or all but one; sometimes again while they start. */
+/** Cuts the power of all nodes, or of all but one. */
 function blackout({ world, prng }: Trouble): void {
   const spared = prng.below(3) === 0 ? world.names[prng.below(world.names.length)] : undefined;
   world.note(`blackout${spared === undefined ? "" : `, but for ${spared}`}`);
@@ -402,7 +399,7 @@ function blackout({ world, prng }: Trouble): void {
   }
 }
 
-/** A cut of everything, after which one node is back 1 to 20 s after the others. */
+/** Cuts the power of all nodes. One boots 1 to 20 s after the others. */
 function bootOneLate(trouble: Trouble): void {
   const { world, prng } = trouble;
   const late = anyNode(trouble);

@@ -1,7 +1,4 @@
-/**
- * The configuration a simulated cluster starts with: groups with a home each, and its fence
- * devices.
- */
+/** The initial CIB of a simulated cluster: groups with a preferred node each, and fence devices. */
 import { type Cib, parseCib } from "@quorate/cib";
 import { type NodeName, assert } from "@quorate/core";
 import type { DevicePlan, PlannedDevice } from "./device-plan.ts";
@@ -10,11 +7,11 @@ export interface SimulatedCibOptions {
   readonly nodes: readonly NodeName[];
   readonly groups: number;
   readonly plan: DevicePlan;
-  /** A fault: the administrator forgot which devices only work together. */
+  /** Mutation: omits the fencing topology that groups the devices of redundant supplies. */
   readonly withoutTopology?: boolean;
-  /** Each node resets itself when the cluster does not want it. Default: none does. */
+  /** Enables watchdog self-fencing. Default: no. */
   readonly watchdogs?: boolean;
-  /** Default: there is at least one. */
+  /** Whether to configure fence devices. Default: yes. */
   readonly fenceDevice?: boolean;
   /** Default: 0, the property is absent. */
   readonly pauseToleranceMs?: number;
@@ -55,7 +52,7 @@ export function simulatedCib({
   return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="${OPTIONS_SET}"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/><nvpair id="o3" name="placement-strategy" value="balanced"/><nvpair id="o4" name="stonith-timeout" value="5s"/>${watchdog}${tolerance}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan, monitoredDevices) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1"><nvpair id="d2" name="resource-stickiness" value="10"/><nvpair id="d3" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults></configuration><status/></cib>`;
 }
 
-/** One for all is started on every node; of several each is started once. */
+/** A single device for all nodes is cloned. Otherwise each device is a plain primitive. */
 function devicesXml({ layout, devices }: DevicePlan, isMonitored: boolean): string {
   const all = devices.map(({ id, feeds }) => {
     const hosts = `<nvpair id="${id}-hosts" name="pcmk_host_list" value="${feeds.join(" ")}"/>`;
@@ -81,9 +78,7 @@ function topologyXml({ layout }: DevicePlan): string {
   return `<fencing-topology>${level(1, "left,right")}${second}</fencing-topology>`;
 }
 
-/**
- * The same cluster, with a fence device that must let each node in before anything starts there.
- */
+/** Returns the CIB with `provides=unfencing` set on the fence device. */
 export function withUnfencing(cib: string): string {
   const provides = `<nvpair id="pdu-provides" name="provides" value="unfencing"/>`;
   const device = `type="fence_simulated">`;
@@ -91,7 +86,7 @@ export function withUnfencing(cib: string): string {
   return cib.replace(device, `${device}${meta}`);
 }
 
-/** What a node knows before the first entry: nothing. */
+/** The CIB of a node before its first log entry. */
 export const EMPTY_CIB: Cib = emptyDocument("");
 /** The scheduler reads the fail counts of operations only in a CIB that has a feature set. */
 export const EMPTY_CIB_WITH_FAIL_COUNTS: Cib = emptyDocument(' crm_feature_set="3.16.1"');

@@ -1,7 +1,4 @@
-/**
- * Commands as bytes and back. What was encoded here is decoded once, and frozen: replicas share it,
- * and none may change it.
- */
+/** Encodes and decodes commands. Decoded commands are cached and frozen, as replicas share them. */
 import type { Command, ReplicaState } from "@quorate/replica";
 import type { CommandCodec, LogStoreOptions } from "@quorate/policy-engine";
 import type { Entry } from "@quorate/raft";
@@ -28,7 +25,7 @@ export const codec: CommandCodec = {
 
 const read = new WeakMap<Uint8Array, Entry>();
 
-/** Records of the log as services write them. Each is decoded once. */
+/** Encodes log records as the real services do, and caches the decoded entries. */
 export const storeCodec: LogStoreOptions["codec"] = {
   encodeEntry(entry) {
     const record = encodeEntry(entry);
@@ -46,7 +43,7 @@ export const storeCodec: LogStoreOptions["codec"] = {
   decodeText: textOf,
 };
 
-/** Two bytes for each UTF-16 unit: reversible, and needs nothing from outside the language. */
+/** Encodes two bytes per UTF-16 unit, which is reversible and needs no TextEncoder. */
 function bytesOf(text: string): Uint8Array {
   const { length } = text;
   const units = new Uint16Array(length);
@@ -68,7 +65,7 @@ function textOf(bytes: Uint8Array): string {
   return text;
 }
 
-/** The command, and the text that two equal entries have in common. */
+/** Returns the command, and its JSON text for comparing entries. */
 export function decode(bytes: Uint8Array): Decoded {
   const before = known.get(bytes);
   if (before !== undefined) return before;

@@ -1,34 +1,32 @@
-/**
- * How the machines of a simulated cluster are fed, which fence devices switch that, and who reaches
- * them.
- */
+/** The power wiring of a simulated cluster: its fence devices, and which nodes can reach them. */
 import { type NodeName, Prng } from "@quorate/core";
 
 /**
- * `one`: a device switches all. `each`: every founder has its own. `pair`: two supplies, each with
- * a device of its own, and hardly any node reaches both. `levels`: two supplies, and behind them
- * the management board of the machine, which is the second level.
+ * - `one`: one device switches all nodes.
+ * - `each`: every initial node has its own device.
+ * - `pair`: two supplies with one device each. Few nodes reach both.
+ * - `levels`: two supplies, and the management board as the second fencing level.
  */
 export type Layout = "one" | "each" | "pair" | "levels";
 
 export interface PlannedDevice {
   readonly id: string;
-  /** Machines that it feeds, by the configuration. */
+  /** The machines that the device powers, according to the configuration. */
   readonly feeds: readonly NodeName[];
-  /** Founders from which no way leads to it. */
+  /** The initial nodes that cannot reach the device. */
   readonly unreachedFrom: ReadonlySet<NodeName>;
 }
 
 export interface DevicePlan {
   readonly layout: Layout;
-  /** What the cluster does to a lost node: `stonith-action`. */
+  /** The value of `stonith-action`. */
   readonly action: "off" | "reboot";
   readonly devices: readonly PlannedDevice[];
-  /** A machine has power while in each of these at least one device feeds it. */
+  /** Groups of device ids. A machine has power while one device in every group powers it. */
   readonly circuits: readonly (readonly string[])[];
 }
 
-/** There is an outlet for each machine that may come. */
+/** Every machine that a run may add. Each has an outlet. */
 const MACHINES: readonly NodeName[] = Array.from({ length: 64 }, (_, index) => `n${index + 1}`);
 
 export interface DevicePlanOptions {
@@ -70,7 +68,7 @@ export function devicePlan({ layout, action, founders, prng }: DevicePlanOptions
   }
 }
 
-/** Drawn by the seed, from a source of its own. */
+/** Draws a plan from the seed, with a separate PRNG. */
 export function drawPlan(seed: number, nodes: number, wanted?: Layout): DevicePlan {
   const founders = MACHINES.slice(0, nodes);
   const prng = new Prng(seed ^ 0x8_a79);
@@ -80,7 +78,7 @@ export function drawPlan(seed: number, nodes: number, wanted?: Layout): DevicePl
   return devicePlan({ layout, action, founders, prng });
 }
 
-/** Fewer than half of the founders, and perhaps none. */
+/** Returns a random minority of the nodes, possibly empty. */
 function someOf(founders: readonly NodeName[], prng: Prng): ReadonlySet<NodeName> {
   const left = [...founders];
   const count = prng.below(Math.ceil(founders.length / 2));

@@ -1,6 +1,6 @@
 /**
- * The disk of one node: what survives. A write that was not synced when the power went is there or
- * is not. Each service has a store of its own on it.
+ * The disk of one node, with a store for each service. A write that was in progress at a power loss
+ * may or may not survive.
  */
 import type { NodeName, Prng } from "@quorate/core";
 import type { StoredRecord } from "@quorate/executor";
@@ -8,15 +8,15 @@ import type { LedgerEntry, StoredFencing } from "@quorate/fencing-gateway";
 import type { RecordDisk } from "./record-disk.ts";
 
 export class NodeDisk {
-  /** The directory of the policy-engine; another one when somebody moved it away. */
+  /** The policy-engine's store. Replaced when the administrator discards it. */
   log: RecordDisk;
   readonly executor: Map<string, string> = new Map();
   /** The cluster's addresses, as the policy engine last wrote them. */
   networkFile: string | null = null;
   fencing: StoredFencing = { authority: null, ledger: [] };
-  /** Most that a write takes while the disk is slow; 0: it is not. */
+  /** The longest duration of a write while the disk is slow, or 0 if it is not slow. */
   slowMs = 0;
-  /** The policy-engine has used up what it had set aside: its writes fail. */
+  /** True if the policy-engine has used up its reserve, so that its writes fail. */
   isFull = false;
   /** Stalls that have begun and not ended. */
   readonly #stalls = new Set<object>();
@@ -27,7 +27,7 @@ export class NodeDisk {
     this.log = log;
   }
 
-  /** A backup of all that is there. As in `copy` of record-disk.ts. */
+  /** Returns a backup of the disk. For `isNoticed`, see `copy` in record-disk.ts. */
   copy(isNoticed: boolean): NodeDisk {
     const copy = new NodeDisk(this.log.copy(isNoticed));
     for (const [key, value] of this.executor) copy.executor.set(key, value);
@@ -65,7 +65,7 @@ export class NodeDisk {
     return prng.below(40) === 0 ? 20 + prng.below(60) : 0.5 + prng.below(30) / 10;
   }
 
-  /** The gateway's ledger has an unfinished attempt to switch this node. */
+  /** True if the gateway's ledger has an unfinished attempt to switch this node. */
   isFencing(node: NodeName): boolean {
     return this.fencing.ledger.some(({ target, action, reply, powerOn }) => {
       const isRebooting = action === "reboot" && reply?.outcome === "succeeded" && powerOn === null;

@@ -1,4 +1,4 @@
-/** Virtual time: what is to happen, in order of time and then of entry. A binary heap. */
+/** Virtual time: a binary heap of timers, ordered by due time and then by insertion. */
 export interface Timer {
   readonly atMs: number;
   readonly order: number;

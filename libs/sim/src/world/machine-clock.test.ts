@@ -25,6 +25,6 @@ test("with a stopped clock, the machine cannot tell that it was paused", () => {
   expect(trace(true)).toEqual(["resumed 1100 100", "timer 1300 300", "work 1300 300"]);
 });
 
-test("a power loss discards what became due during the pause", () => {
+test("a power loss discards the timers that became due during the pause", () => {
   expect(trace(false, { losesPower: true })).not.toContainEqual(expect.stringMatching(/^timer/));
 });

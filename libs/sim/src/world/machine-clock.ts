@@ -1,12 +1,12 @@
 /**
- * The monotonic clock and the timers of one machine. A hypervisor can pause the machine; its clock
- * then either keeps running or stands still too.
+ * The monotonic clock and the timers of one machine. While a hypervisor pauses the machine, its
+ * clock either keeps running or stops too.
  */
 import type { EventQueue } from "./event-queue.ts";
 
 export interface ClockPause {
   readonly lastsMs: number;
-  /** The machine cannot tell afterwards that it was paused. */
+  /** If true, the machine cannot tell afterwards that it was paused. */
   readonly stopsClock: boolean;
 }
 
@@ -14,12 +14,12 @@ export class MachineClock {
   readonly #queue: EventQueue;
   /** Sum of all pauses, including the whole of the current one. */
   #pausedMs = 0;
-  /** The same for pauses that stopped the clock. */
+  /** Sum of the pauses that stopped the clock. */
   #stoppedMs = 0;
   /** How far the clock is behind virtual time once the current pause is over. */
   #behindMs = 0;
   #stoppedAtMs = 0;
-  /** What became due during the current pause, in order; null while the machine runs. */
+  /** The callbacks that became due during the current pause, or null while the machine runs. */
   #due: (() => void)[] | null = null;
 
   constructor(queue: EventQueue) {
@@ -75,7 +75,7 @@ export class MachineClock {
     for (const act of due) this.whenRunning(act);
   }
 
-  /** The machine has lost power. */
+  /** Resets the clock after a power loss. */
   reset(): void {
     this.#due = null;
     this.#behindMs = 0;

@@ -1,6 +1,6 @@
 /**
- * Deliberate faults of the program between a fencing-gateway and its devices: each trusts a device
- * in a way that looks reasonable, and that one of the faults in power.ts makes wrong.
+ * Mutations between a fencing-gateway and its devices. Each trusts a device in a plausible way that
+ * one of the faults in power.ts defeats.
  */
 import type { NodeName } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
@@ -14,7 +14,7 @@ export interface NaiveGatewayOptions {
 
 export class NaiveGateway {
   readonly #options: NaiveGatewayOptions;
-  /** What devices last said they have done, by gateway, device and target. */
+  /** The power state that each device last acknowledged, by gateway, device and target. */
   readonly #taken = new Map<string, boolean>();
 
   constructor(options: NaiveGatewayOptions) {
@@ -34,7 +34,7 @@ export class NaiveGateway {
       });
     }
     if (mutated("unread-status-is-off") && run.action === "status") {
-      return ask(run, (result) => answer(isRead(result) ? result : isOff("nothing is heard")));
+      return ask(run, (result) => answer(isRead(result) ? result : isOff("no readable status")));
     }
     if (mutated("off-already") && run.action === "off") {
       return ask({ ...run, action: "status" }, (result) => {
@@ -45,7 +45,7 @@ export class NaiveGateway {
     ask(run, answer);
   }
 
-  /** Who said "done" is not asked what came of it. */
+  /** Answers the status read from the last acknowledged command, without asking the device. */
   #believe(
     key: string,
     run: DeviceRun,

@@ -1,4 +1,7 @@
-/** A network that delays, drops, duplicates, reorders and parts. One-way cuts too. */
+/**
+ * A network that delays, drops, duplicates and reorders messages, and partitions in one or both
+ * directions.
+ */
 import type { NodeName, Prng } from "@quorate/core";
 import type { EventQueue } from "./event-queue.ts";
 
@@ -15,8 +18,8 @@ export interface NetworkFaults {
 export const CALM: NetworkFaults = { drop: 0, duplicate: 0, slow: 0, slowMs: 0 };
 
 /**
- * `command`: a request to an executor or gateway, or its answer. They have faults of their own,
- * because what comes late there is worst.
+ * `command` is a request to an executor or gateway, or its reply. Commands have separate fault
+ * settings, because their late delivery is the most dangerous.
  */
 export type Traffic = "message" | "command";
 
@@ -55,7 +58,7 @@ export class Network {
     return this.faults.message === CALM && this.faults.command === CALM;
   }
 
-  /** Every node reaches every other node. */
+  /** True if every node reaches every other node. */
   get isWhole(): boolean {
     return this.cut.size === 0 && this.#dark.size === 0;
   }

@@ -1,14 +1,14 @@
-/** The truth about the power of all machines: outlets, and what hangs on them. */
+/** The true state of all power outlets, and its effect on the machines. */
 import type { BootId, NodeName } from "@quorate/core";
 import type { DevicePlan } from "./device-plan.ts";
 
-/** The machines themselves. */
+/** Controls the simulated machines. */
 export interface PowerSwitch {
-  /** Null: it is off, or there is no such machine. */
+  /** Returns the node's boot id, or null if it is off or does not exist. */
   life(node: NodeName): BootId | null;
   off(node: NodeName): void;
   on(node: NodeName): void;
-  /** A device that can cut the node off from storage lets it in. */
+  /** Unfences the node. */
   letIn(node: NodeName): void;
 }
 
@@ -17,14 +17,14 @@ interface Change {
   readonly isOn: boolean;
 }
 
-/** More are never asked for: a status is some seconds old at most. */
+/** The history kept per outlet. A stale status is only a few seconds old. */
 const CHANGES_MAX = 16;
 
 export class Outlets {
   readonly #plan: DevicePlan;
   readonly #now: () => number;
   readonly #machines: PowerSwitch;
-  /** `device/node` -> what was done to it, oldest first. At first it is on. */
+  /** `device/node` -> the outlet's changes, oldest first. An outlet is initially on. */
   readonly #changes = new Map<string, readonly Change[]>();
 
   constructor(options: { plan: DevicePlan; now: () => number; machines: PowerSwitch }) {
@@ -33,7 +33,7 @@ export class Outlets {
     this.#machines = options.machines;
   }
 
-  /** As it was so long ago. */
+  /** Returns the state of the outlet `agoMs` ago. */
   isOn(device: string, node: NodeName, agoMs = 0): boolean {
     const changes = this.#changes.get(`${device}/${node}`) ?? [];
     const thenMs = this.#now() - agoMs;
@@ -51,13 +51,13 @@ export class Outlets {
     if (life === null && isFed && isOn) this.#machines.on(node);
   }
 
-  /** Somebody stands before the machine, and sees to it that it has power. */
+  /** Switches on all of the machine's outlets by hand. */
   plugIn(node: NodeName): void {
     for (const { id, feeds } of this.#plan.devices)
       if (feeds.includes(node) && !this.isOn(id, node)) this.#note(id, node, true);
   }
 
-  /** Somebody switches off all of the machine's outlets. The caller switches off the machine. */
+  /** Switches off all of the machine's outlets. The caller powers off the machine. */
   unplug(node: NodeName): void {
     for (const { id, feeds } of this.#plan.devices)
       if (feeds.includes(node) && this.isOn(id, node)) this.#note(id, node, false);

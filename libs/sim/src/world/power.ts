@@ -7,12 +7,16 @@ import { Logins } from "./logins.ts";
 import { Outlets, type PowerSwitch } from "./outlets.ts";
 
 /**
- * `login`: refuses whoever asks, at once. `unreachable`: no answer, and nothing is done. `hangs`:
- * not even its adapter answers. `drops`: the connection breaks midway; the command was carried out
- * or not. `idle`: says that it is done, and does nothing. `late`: no answer in time, and the outlet
- * changes seconds after that. `garbage`: answers what nobody can read. `stale`: its status is some
- * seconds old. `crossed`: it switches, and looks at, the outlet of another machine than it says.
- * `slow`: takes seconds.
+ * - `login`: refuses every request immediately.
+ * - `unreachable`: times out, and does nothing.
+ * - `hangs`: not even its adapter returns.
+ * - `drops`: the connection breaks; the command may or may not have been executed.
+ * - `idle`: reports success, but does nothing.
+ * - `late`: times out, and switches the outlet seconds later.
+ * - `garbage`: gives unreadable answers.
+ * - `stale`: reports a status that is some seconds old.
+ * - `crossed`: switches and reads the outlet of another machine.
+ * - `slow`: takes seconds.
  */
 export const DEVICE_FAULTS = [
   "login",
@@ -43,14 +47,14 @@ const FAILS_MONITOR: ReadonlySet<DeviceFault | undefined> = new Set([
   "garbage",
 ] as const);
 
-/** For a closer look at one kind of fence devices. */
+/** Fixes the fence device settings of a run, instead of drawing them. */
 export interface FencingWish {
   readonly layout?: Layout;
-  /** Whenever a device fails, it is this. */
+  /** The only fault that devices may have. */
   readonly fault?: DeviceFault;
 }
 
-/** One command that switches, from the moment when a device gets it to its answer. */
+/** A power command, from its arrival at a device until the answer. */
 export interface SwitchCommand {
   readonly device: string;
   readonly target: NodeName;
@@ -75,20 +79,20 @@ export class FenceDevices {
   readonly #outlets: Outlets;
   readonly #faults = new Map<string, DeviceFault>();
   readonly #staleMs = new Map<string, number>();
-  /** Lives that go on though a device showed them to be over, and which devices did. */
+  /** Boots that were falsely reported as off, and the devices that did so. */
   readonly #liars = new Map<BootId, Set<string>>();
   readonly plan: DevicePlan;
-  /** Null: a device may fail in every way. */
+  /** The only fault that devices may have, or null for any. */
   onlyFault: DeviceFault | null = null;
   /** Nodes whose outlets never answer. */
   readonly hung: Set<NodeName> = new Set();
-  /** The last ones, for tests. */
+  /** The most recent commands, for tests. */
   readonly commands: SwitchCommand[] = [];
-  /** What a scenario does when a device gets a command. */
+  /** Called when a device receives a command. */
   onCommand: (command: SwitchCommand) => void = () => {};
-  /** By device. */
+  /** The current status fault of each device. */
   readonly statusFaults: Map<string, StatusFault> = new Map();
-  /** Null: the devices allow any number of logins at a time. */
+  /** Null if the devices allow concurrent logins. */
   #logins: Logins | null = null;
   #hasEverFailed = false;
   readonly #shownOffAtMs = new Map<NodeName, number>();
@@ -117,7 +121,7 @@ export class FenceDevices {
     return this.#faults.size > 0;
   }
 
-  /** In this run some device has had a fault, or answered a query badly. */
+  /** True if any device has had a fault or distorted a status in this run. */
   get hasEverFailed(): boolean {
     return this.#hasEverFailed;
   }
@@ -127,7 +131,7 @@ export class FenceDevices {
     this.#logins = new Logins();
   }
 
-  /** The gateway has given up this run and logged out. */
+  /** Releases the login of a run that the gateway has aborted. */
   logOut(run: DeviceRun): void {
     this.#logins?.close(run);
   }
@@ -141,7 +145,7 @@ export class FenceDevices {
     return this.#shownOffAtMs.get(node) ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** The machine's power fails in a way that all its devices can see. */
+  /** Cuts the machine's power in a way that all its devices can see. */
   unplug(node: NodeName): void {
     this.#outlets.unplug(node);
   }
@@ -168,28 +172,25 @@ export class FenceDevices {
     this.statusFaults.clear();
   }
 
-  /** Somebody switches the machine on: both of its supplies, and whatever else it needs. */
+  /** Switches on all of the machine's outlets by hand. */
   plugIn(node: NodeName): void {
     this.#outlets.plugIn(node);
   }
 
-  /**
-   * Whether these devices vouched for the end of a life that went on, as none of their answers
-   * could show.
-   */
+  /** True if the given devices (default: any) undetectably reported a running boot as off. */
   liedAbout(bootId: BootId | null, devices: readonly string[] | null = null): boolean {
     const liars = bootId === null ? undefined : this.#liars.get(bootId);
     return liars !== undefined && (devices === null || devices.some((id) => liars.has(id)));
   }
 
-  /** The outlet of the machine at this device is off. */
+  /** True if the machine's outlet on this device is off. */
   isOff(device: string, node: NodeName): boolean {
     return !this.#outlets.isOn(device, node);
   }
 
   /**
-   * Not every node has a way to every device; but whoever takes machines out of use leaves two that
-   * have.
+   * True if the gateway can reach the device. Restrictions are lifted if fewer than two machines in
+   * service would reach it.
    */
   isReachedFrom(gateway: NodeName, device: string): boolean {
     const far = this.plan.devices.find(({ id }) => id === device)?.unreachedFrom;
@@ -288,14 +289,14 @@ export class FenceDevices {
     return this.#prng.below(2) === 0 ? { kind: "failed", detail } : { kind: "unverified", detail };
   }
 
-  /** Does it, and gives what the status says then. */
+  /** Performs the action, and returns the power status that the device then reports. */
   #act({ device, target, action }: DeviceRun): boolean | null {
     if (target === null) return null;
     const isCrossed = this.#faults.get(device.id) === "crossed";
     const meant = isCrossed ? neighbourOf(target) : target;
     const id = isCrossed ? this.#feederOf(meant, device.id) : device.id;
     if (action === "on") this.#machines.letIn(meant);
-    // A machine that lives on its other supply gets this one back, which was seen to be off
+    // This restores a supply that was already verified as off, so that report becomes false
     if (isCrossed && action === "on" && !this.#outlets.isOn(id, meant)) this.#noteLie(meant, id);
     if (action === "off" || action === "on") this.#outlets.set(id, meant, action === "on");
     const isStale = this.#faults.get(device.id) === "stale";
@@ -311,7 +312,7 @@ export class FenceDevices {
       this.#liars.set(bootId, (this.#liars.get(bootId) ?? new Set()).add(device));
   }
 
-  /** Of the devices that do the same work for other machines. */
+  /** Returns the device that powers `node` in the same circuit as the device `like`. */
   #feederOf(node: NodeName, like: string): string {
     const { circuits, devices } = this.plan;
     const circuit = circuits.find((ids) => ids.includes(like)) ?? [];
@@ -321,7 +322,7 @@ export class FenceDevices {
   }
 }
 
-/** Whose cable is where that of this one should be: n1 and n2, n3 and n4. */
+/** Returns the node whose cable is swapped with this one's: n1 and n2, n3 and n4, and so on. */
 function neighbourOf(node: NodeName): NodeName {
   const number = Number(node.slice(1));
   return `n${number % 2 === 1 ? number + 1 : number - 1}`;

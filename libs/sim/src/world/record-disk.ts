@@ -1,6 +1,6 @@
 /**
- * The directory of a policy-engine: records as lmdb keeps them. A batch is there whole or not at
- * all, and a record that is not what was written is found when somebody reads it.
+ * A policy-engine's simulated lmdb store. Batches are atomic, and a corrupt record is detected when
+ * it is read.
  */
 import { LogStore, type RecordChange, type StoredIdentity } from "@quorate/policy-engine";
 import {
@@ -23,7 +23,7 @@ const IDENTITY = "raft/identity";
 const PLACE = "raft/place";
 
 export interface RecordDiskOptions {
-  /** What tells these files from a copy of them. */
+  /** A fingerprint that distinguishes these files from a copy. */
   readonly place: string;
   readonly newStoreId: () => string;
   readonly isMutated: (mutation: Mutation) => boolean;
@@ -32,11 +32,11 @@ export interface RecordDiskOptions {
 export class RecordDisk {
   readonly #options: RecordDiskOptions;
   #records = new Map<string, Uint8Array>();
-  /** Keys of records that are not what was written. */
+  /** The keys of corrupted records. */
   readonly #spoilt = new Set<string>();
-  /** What the last batch has changed, as it was. */
+  /** The previous values of the records that the last batch changed. */
   #before: [key: string, value: Uint8Array | undefined][] = [];
-  /** What the policy-engine tells membership; null: nothing was told yet. */
+  /** The member list file that the policy-engine writes for membership, or null if absent. */
   roster: KnownRoster | null = null;
 
   constructor(options: RecordDiskOptions) {
@@ -47,7 +47,7 @@ export class RecordDisk {
     }).load(() => {});
   }
 
-  /** The store in it. `write` says how long it takes, and what becomes of it. */
+  /** Opens the log store. `write` controls the duration and the result of each write. */
   open(write: Write, hasRoom: () => boolean = () => true): LogStore {
     const { place, newStoreId } = this.#options;
     return new LogStore({
@@ -75,7 +75,7 @@ export class RecordDisk {
     }
   }
 
-  /** What was synced stays. */
+  /** Loses nothing, except with the `synced-too-early` mutation, which undoes the last batch. */
   losePower(): void {
     if (!this.#options.isMutated("synced-too-early")) return;
     for (const [key, value] of this.#before.splice(0).toReversed()) {
@@ -84,7 +84,7 @@ export class RecordDisk {
     }
   }
 
-  /** As it is now. `isNoticed`: a start finds that the files are others than they were. */
+  /** Returns a copy. With `isNoticed`, it has a new fingerprint, so a start detects the copy. */
   copy(isNoticed: boolean): RecordDisk {
     const { place } = this.#options;
     const copy = new RecordDisk({
@@ -96,7 +96,7 @@ export class RecordDisk {
     return copy;
   }
 
-  /** A bit flips in an entry. False: there is none yet. */
+  /** Flips a bit in a random log entry. Returns false if the log is empty. */
   spoil(prng: Prng): boolean {
     const keys = [...this.#records.keys()].filter((key) => key.startsWith(LOG_PREFIX));
     const key = keys[prng.below(Math.max(1, keys.length))];
@@ -106,7 +106,7 @@ export class RecordDisk {
     return true;
   }
 
-  /** What a start finds wrong; null: nothing. */
+  /** The error that loading the store would throw, or null. */
   get damage(): string | null {
     try {
       this.open(() => {}).load(() => {});
@@ -120,7 +120,7 @@ export class RecordDisk {
     return JSON.parse(this.#text(IDENTITY)) as StoredIdentity;
   }
 
-  /** A start finds that the files are others than they were, and the store does not say so yet. */
+  /** True if the fingerprint has changed, and the store has not recorded that yet. */
   get isCopy(): boolean {
     const { place, isMutated } = this.#options;
     return this.#text(PLACE) !== place && !isMutated("old-store-votes");
@@ -130,7 +130,7 @@ export class RecordDisk {
     return this.#records.has(SNAPSHOT);
   }
 
-  /** Of the last entry, or of the snapshot where there is none behind it. */
+  /** The index of the last entry, or of the snapshot if the log is empty. */
   get lastIndex(): LogIndex {
     const keys = [...this.#records.keys()].filter((key) => key.startsWith(LOG_PREFIX));
     const indexes = keys.map((key) => Number(key.slice(LOG_PREFIX.length)));
@@ -144,7 +144,7 @@ export class RecordDisk {
     return record === undefined ? 0 : storeCodec.decodeHardState(record).term;
   }
 
-  /** Null: it has none of that index. */
+  /** Returns null if there is no entry with that index. */
   entry(index: LogIndex): Entry | null {
     const record = this.#records.get(`${LOG_PREFIX}${String(index).padStart(16, "0")}`);
     return record === undefined ? null : storeCodec.decodeEntry(record);
@@ -167,7 +167,7 @@ export class RecordDisk {
   }
 }
 
-/** In a digit of the command, so that it can still be read, and says something else. */
+/** Flips a bit in a digit, so that the command still decodes but has a different value. */
 function withFlippedBit(record: Uint8Array, prng: Prng): Uint8Array {
   const flipped = Uint8Array.from(record);
   const digits = [...flipped.keys()].filter((at) => isDigit(flipped[at]!) && flipped[at + 1] === 0);
