@@ -28,7 +28,7 @@ import { share } from "./worker-pool.ts";
 
 /** Fewer seeds are not worth a thread. */
 const SEEDS_PER_JOB_MIN = 20;
-const NEWS_EVERY = 100;
+const PROGRESS_EVERY = 100;
 const SHOWN_MAX = 20;
 
 const values = readToolOptions({
@@ -72,8 +72,8 @@ async function replay(): Promise<number> {
     done += 1;
     if (result.violation !== null) failed.push(result.seed);
     if (result.restMs > (slowest?.restMs ?? 0)) slowest = result;
-    if (result.violation === null ? seeds === 1 : failed.length <= SHOWN_MAX) tell(result);
-    if (done % NEWS_EVERY === 0)
+    if (result.violation === null ? seeds === 1 : failed.length <= SHOWN_MAX) printResult(result);
+    if (done % PROGRESS_EVERY === 0)
       process.stderr.write(`${done} seeds, ${failed.length} with a violation, ${seconds()} s\n`);
   };
   if (jobs === 1 || seeds < jobs * SEEDS_PER_JOB_MIN) {
@@ -84,7 +84,7 @@ async function replay(): Promise<number> {
   return mutation === null ? close(failed, slowest) : closeMutation(mutation, failed);
 }
 
-function tell({ seed, profile: drawn, violation, virtualMs, notes }: ScenarioResult): void {
+function printResult({ seed, profile: drawn, violation, virtualMs, notes }: ScenarioResult): void {
   if (violation !== null)
     process.stdout.write(
       `seed ${seed} (${drawn}): ${violation} (at ${(virtualMs / 1000).toFixed(1)} s)\n`,

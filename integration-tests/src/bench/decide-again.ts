@@ -7,7 +7,7 @@
 import { readFileSync } from "node:fs";
 import { type Cib, type XmlElement, parseCib, updateStatus } from "@quorate/cib";
 import { silentLogger } from "@quorate/runtime";
-import { createSchedulerDesk } from "@quorate/service-policy-engine";
+import { createSchedulerClient } from "@quorate/service-policy-engine";
 
 const TIMEOUT_MS = 60_000;
 const WARM_UP_RUNS = 60;
@@ -18,7 +18,7 @@ if (!loaded.ok) throw new Error(loaded.error.issues.map(({ message }) => message
 let cib: Cib = loaded.value.cib;
 
 let onAnswer: (actions: number) => void = () => {};
-const desk = createSchedulerDesk({
+const scheduler = createSchedulerClient({
   log: silentLogger,
   timeoutMs: TIMEOUT_MS,
   post: (input) => {
@@ -27,7 +27,7 @@ const desk = createSchedulerDesk({
   },
 });
 // Warm up the JIT, as every policy-engine does after it starts
-for (let run = 0; run < WARM_UP_RUNS; run++) desk.rehearse(cib, Number(nowText));
+for (let run = 0; run < WARM_UP_RUNS; run++) scheduler.warmUp(cib, Number(nowText));
 const cpuMs: number[] = [];
 let actions = 0;
 for (let round = 0; round < Number(rounds); round++) {
@@ -35,12 +35,12 @@ for (let round = 0; round < Number(rounds); round++) {
   const before = process.cpuUsage();
   actions = await new Promise<number>((resolve) => {
     onAnswer = resolve;
-    desk.ask(round, cib, Number(nowText));
+    scheduler.ask(round, cib, Number(nowText));
   });
   const { user, system } = process.cpuUsage(before);
   cpuMs.push((user + system) / 1_000);
 }
-await desk.close();
+await scheduler.close();
 process.stdout.write(
   `${JSON.stringify({ actions, cpuMs, peakKb: process.resourceUsage().maxRSS })}\n`,
 );

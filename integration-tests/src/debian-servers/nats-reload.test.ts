@@ -22,9 +22,9 @@ import {
 } from "@quorate/runtime";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import {
-  type BusKeeper,
-  createBusKeeper,
-} from "../../../services/policy-engine/src/bus/bus-keeper.ts";
+  type BusConfigSync,
+  createBusConfigSync,
+} from "../../../services/policy-engine/src/bus/bus-config-sync.ts";
 import { freePorts } from "../../peers/free-ports.ts";
 import { type NatsServerHandle, runNatsServer } from "../../peers/nats-server.ts";
 import { SUITES, debianServer, enableLoopback } from "./packages.ts";
@@ -37,7 +37,7 @@ let dir: string;
 let paths: { readonly data: string };
 let binary: string;
 let ports: { readonly nats: number; readonly http: number };
-let keeper: BusKeeper;
+let configSync: BusConfigSync;
 let server: NatsServerHandle | null;
 let nowMs: number;
 let clockStepMs: number;
@@ -65,9 +65,9 @@ async function reload(): Promise<void> {
 
 async function pass(seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
-    await keeper.look(); // may join a poll that a timer already started
+    await configSync.poll(); // may join a poll that a timer already started
     nowMs += 1_000;
-    await keeper.look();
+    await configSync.poll();
   }
 }
 
@@ -118,7 +118,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     const node = { name: "n1", address: "127.0.0.1", witness: false };
     await writeNetwork(paths, { nodes: [node], links: [], ports: { ...DEFAULT_PORTS, nats } });
     const url = `tls://127.0.0.1:${nats}`;
-    keeper = createBusKeeper({
+    configSync = createBusConfigSync({
       config: { cluster: "web", node: "n1", nats: { servers: [url] }, paths } as never,
       configFile: join(dir, "quorate.yaml"),
       ring: keys,
@@ -137,7 +137,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     changes = [];
   });
   afterEach(async () => {
-    await keeper.close();
+    await configSync.close();
     await server?.stop();
     rmSync(dir, { recursive: true, force: true });
   });
@@ -149,8 +149,8 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     expect(await acceptedKeys()).toEqual([NEW]);
     expect(changes).toEqual(["restart", "reload", "reload", "reload"]);
     expect((await fetch(`http://127.0.0.1:${ports.http}/varz`)).status).toBe(200);
-    expect(keeper.keyStatus()).toEqual({ isLoaded: true, acceptsFormer: false, fault: null });
-    expect(keeper.problems()).toEqual([]);
+    expect(configSync.keyStatus()).toEqual({ isLoaded: true, acceptsFormer: false, fault: null });
+    expect(configSync.problems()).toEqual([]);
   });
 
   test("every setting that we treat as reloadable can be reloaded", async () => {
@@ -183,7 +183,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     await rotate();
     expect(await acceptedKeys()).toEqual([NEW]);
     expect(changes.filter((change) => change === "restart")).toHaveLength(1);
-    expect(keeper.problems()).toEqual([]);
+    expect(configSync.problems()).toEqual([]);
   });
 
   test("a server that cannot be restarted is reported until it has the new key", async () => {
@@ -193,12 +193,12 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     await rotate();
     expect(await acceptedKeys()).toEqual([OLD]);
     const fault = expect.stringContaining("has not loaded its configuration");
-    expect(keeper.keyStatus()).toEqual({ isLoaded: false, acceptsFormer: true, fault });
-    expect(keeper.problems()).toEqual([fault]);
+    expect(configSync.keyStatus()).toEqual({ isLoaded: false, acceptsFormer: true, fault });
+    expect(configSync.problems()).toEqual([fault]);
     await restart();
     await pass(11);
     expect(await acceptedKeys()).toEqual([NEW]);
-    expect([keeper.keyStatus().fault, keeper.problems()]).toEqual([null, []]);
+    expect([configSync.keyStatus().fault, configSync.problems()]).toEqual([null, []]);
   });
 
   test("detects when only the final reload, which revokes the old key, is rejected", async () => {
@@ -210,7 +210,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     setMore(http());
     await pass(60);
     expect(await acceptedKeys()).toEqual([OLD, NEW]);
-    expect(keeper.problems()).toEqual([expect.stringContaining("still accepts")]);
+    expect(configSync.problems()).toEqual([expect.stringContaining("still accepts")]);
   });
 
   test("detects a renewed certificate that the server has not loaded", async () => {
@@ -221,7 +221,7 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
     await pass(30);
     const { validToDate } = new X509Certificate(readFileSync(tlsFilesOf(paths).certFile));
     expect(validToDate.getTime()).toBeGreaterThan(Date.now() + 500 * DAY_MS);
-    expect(keeper.problems()).toEqual([expect.stringContaining("a different certificate")]);
+    expect(configSync.problems()).toEqual([expect.stringContaining("a different certificate")]);
   });
 
   test("rolls back settings that prevent the server from starting", async () => {
@@ -232,10 +232,10 @@ describe.each(SUITES)("nats-server of %s", (suite) => {
       await pass(30);
       expect(changes).toEqual(["restart", "restart"]);
       expect(await acceptedKeys()).toEqual([OLD]);
-      expect(keeper.problems()).toEqual([expect.stringContaining("did not start")]);
+      expect(configSync.problems()).toEqual([expect.stringContaining("did not start")]);
       setMore(http());
       await pass(2);
-      expect(keeper.problems()).toEqual([]);
+      expect(configSync.problems()).toEqual([]);
     } finally {
       occupier.close();
     }

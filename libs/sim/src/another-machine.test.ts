@@ -5,7 +5,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
-import type { Mutation } from "./trouble/mutation.ts";
+import type { Mutation } from "./faults/mutation.ts";
 import { World } from "./world.ts";
 
 class Cluster {

@@ -16,8 +16,8 @@ class Cluster {
   readonly #diedAtMs = new Map<NodeName, number>();
 
   constructor(action: "off" | "reboot") {
-    const founders = Array.from({ length: NODES }, (_, index) => `n${index + 1}`);
-    const plan = devicePlan({ layout: "levels", action, founders, prng: new Prng(3) });
+    const initialNodes = Array.from({ length: NODES }, (_, index) => `n${index + 1}`);
+    const plan = devicePlan({ layout: "levels", action, initialNodes, prng: new Prng(3) });
     this.world = new World({ seed: 12, nodes: NODES, groups: NODES, mutation: null, plan });
     for (const node of this.world.nodes.values()) node.powerOn();
     this.world.run(15_000);

@@ -13,7 +13,7 @@ export interface Machine {
   readonly bootId: BootId;
   readonly powered: boolean;
   /** True if the node has been unfenced since it booted. */
-  readonly isLetIn: boolean;
+  readonly isUnfenced: boolean;
   readonly disk: NodeDisk;
   readonly clock: MachineClock;
   readonly agents: Agents;
@@ -24,7 +24,7 @@ export interface Machine {
   /** True if its services are started. */
   readonly up: boolean;
   /** True if its services are impaired by a daemon fault, a hang or a disk fault. */
-  readonly isHampered: boolean;
+  readonly isImpaired: boolean;
   /** True if it sends no heartbeats because the machine is paused or membership hangs. */
   readonly isHeld: boolean;
   /** True if one of its daemons is down or hangs while others run. */

@@ -14,7 +14,7 @@ import { PolicyEngine } from "./daemons/policy-engine.ts";
 import { Process } from "./daemons/process.ts";
 import { Watchdog } from "./daemons/watchdog.ts";
 import type { Machine } from "./machine.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { Environment } from "./environment.ts";
 
 export const DAEMONS = ["membership", "policy-engine", "executor", "gateway", "notifier"] as const;
 export type Daemon = (typeof DAEMONS)[number];
@@ -41,7 +41,7 @@ export class NodeServices {
   gateway: (SimGateway & { readonly process: Process }) | null = null;
   engine: PolicyEngine | null = null;
   readonly #node: Host;
-  readonly #world: Surroundings;
+  readonly #world: Environment;
   #notifier: Process | null = null;
   /** Runs the timers that belong to no single daemon. Null while all are down. */
   #supervisor: Process | null = null;
@@ -54,7 +54,7 @@ export class NodeServices {
   #hasQuorum = false;
   #quorumAtMs = 0;
 
-  constructor(node: Host, world: Surroundings) {
+  constructor(node: Host, world: Environment) {
     this.#node = node;
     this.#world = world;
     this.watchdog = world.watchdogs ? new Watchdog(node, world) : null;
@@ -70,8 +70,8 @@ export class NodeServices {
   }
 
   get hasDaemonFault(): boolean {
-    if (this.#supervisor === null || this.#supervisor.standsStill) return false;
-    return this.#killed.size > 0 || this.processes.some((process) => process.standsStill);
+    if (this.#supervisor === null || this.#supervisor.isSuspended) return false;
+    return this.#killed.size > 0 || this.processes.some((process) => process.isSuspended);
   }
 
   get processes(): readonly Process[] {
@@ -219,7 +219,7 @@ export class NodeServices {
             this.#toMembership((loop) => loop.seed(members));
           },
           executeLocal: (operation) => this.#executeLocal(operation),
-          isMembershipResponsive: () => this.membership?.process.standsStill === false,
+          isMembershipResponsive: () => this.membership?.process.isSuspended === false,
         });
         return {
           engine,
@@ -303,7 +303,7 @@ export class NodeServices {
     world.checker.suspicions(node.name, original);
     world.heard.reported(original);
     if (node.bufferedSinceMs !== null) world.tolerance.suspicions.reported(original);
-    world.promises.reported(node, original);
+    world.survivors.reported(node, original);
     const report = this.#mutate(original);
     this.#toEngine({ kind: "membership", report });
     const { executor } = this;

@@ -2,7 +2,7 @@
 import { Prng } from "@quorate/core";
 import { expect, test } from "vitest";
 import type { SimNode } from "./sim-node.ts";
-import { Operator } from "./trouble/operator.ts";
+import { Operator } from "./faults/operator.ts";
 import { World } from "./world.ts";
 
 const TOLERANCE_MS = 6_000;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { runScenario } from "./scenario.ts";
-import { PROFILES } from "./trouble/profile.ts";
+import { PROFILES } from "./faults/profile.ts";
 
 test.each(
   Array.from({ length: 2 * PROFILES.length }, (_, index) => ({

@@ -2,21 +2,21 @@
 import { Prng } from "@quorate/core";
 import { converge } from "./checks/converge.ts";
 import { Violation } from "./checks/violation.ts";
-import { Administrator } from "./trouble/administrator.ts";
-import { spoilOneConfig } from "./trouble/bad-config.ts";
-import { Clients } from "./trouble/clients.ts";
-import { disturb } from "./trouble/disturbances.ts";
-import { editOneList } from "./trouble/edited-list.ts";
-import type { Mutation } from "./trouble/mutation.ts";
-import { drawTolerance } from "./trouble/operator.ts";
-import { applyPatch } from "./trouble/patches.ts";
-import { PROFILES, type Profile } from "./trouble/profile.ts";
-import { suffer } from "./trouble/trouble.ts";
+import { Administrator } from "./faults/administrator.ts";
+import { breakOneConfig } from "./faults/bad-config.ts";
+import { Clients } from "./faults/clients.ts";
+import { disturb } from "./faults/disturbances.ts";
+import { editOneList } from "./faults/edited-node-list.ts";
+import type { Mutation } from "./faults/mutation.ts";
+import { drawTolerance } from "./faults/operator.ts";
+import { applyPatch } from "./faults/patches.ts";
+import { PROFILES, type Profile } from "./faults/profile.ts";
+import { injectFaults } from "./faults/inject-faults.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 import { drawPlan } from "./world/device-plan.ts";
-import type { FencingWish } from "./world/power.ts";
-import { injectDaemonFaults, injectToleratedFaults } from "./trouble/daemon-faults.ts";
+import type { FencingOptions } from "./world/power.ts";
+import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-faults.ts";
 
 export interface ScenarioResult {
   readonly seed: number;
@@ -39,7 +39,7 @@ export interface ScenarioOptions {
   /** Whether nodes must be unfenced. Default: no. */
   readonly unfencing?: boolean;
   /** Fence device settings. Missing ones are drawn from the seed. */
-  readonly fencing?: FencingWish;
+  readonly fencing?: FencingOptions;
   /** The initial `pause-tolerance`; 0 leaves it unset. If null, it is drawn from the seed. */
   readonly pauseToleranceMs?: number | null;
   /**
@@ -125,13 +125,13 @@ function play({
     if (isCalm) injectToleratedFaults(world, daemonPrng);
     else {
       editOneList(world, seed);
-      spoilOneConfig(world, seed);
-      administrator = employed(world, { seed, profile });
+      breakOneConfig(world, seed);
+      administrator = drawAdministrator(world, { seed, profile });
       disturb(world, { seed, profile, lastsMs: FAULTS_MS });
       const count = profile === "daemons" ? 3 + daemonPrng.below(6) : daemonPrng.below(3);
       if (backgroundTasks) injectDaemonFaults(world, daemonPrng, { count, lastsMs: FAULTS_MS });
-      suffer(world, { profile, prng: shape, lastsMs: FAULTS_MS });
-      administrator?.goHome();
+      injectFaults(world, { profile, prng: shape, lastsMs: FAULTS_MS });
+      administrator?.stop();
     }
     clients.stop();
     const { violation, afterMs } = converge({ world, history: clients.history, administrator });
@@ -145,7 +145,7 @@ function play({
 }
 
 /** Adds an administrator to some runs. Uses a separate PRNG, so that other runs do not change. */
-function employed(
+function drawAdministrator(
   world: World,
   { seed, profile }: { seed: number; profile: Profile },
 ): Administrator | null {

@@ -15,7 +15,7 @@ import type { Beat } from "@quorate/membership";
 import { Agents } from "./daemons/agents.ts";
 import type { PolicyEngine } from "./daemons/policy-engine.ts";
 import type { Machine } from "./machine.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { Environment } from "./environment.ts";
 import { NodeDisk } from "./world/disk.ts";
 import { type ClockPause, MachineClock } from "./world/machine-clock.ts";
 import { RecordDisk } from "./world/record-disk.ts";
@@ -32,7 +32,7 @@ export interface Pause extends ClockPause {
 
 export class SimNode implements Machine {
   readonly name: NodeName;
-  readonly #world: Surroundings;
+  readonly #world: Environment;
   #disk: NodeDisk;
   #bootId: BootId = "";
   readonly services: NodeServices;
@@ -45,7 +45,7 @@ export class SimNode implements Machine {
   readonly log: Log;
   powered = false;
   /** True if the node has been unfenced since it booted. */
-  isLetIn = false;
+  isUnfenced = false;
   /** True while the machine is being serviced or is retired, and cannot be powered on. */
   unplugged = false;
   /** The `nodes` list in its configuration file, read at the next start. */
@@ -55,7 +55,7 @@ export class SimNode implements Machine {
   /** How far its wall clock is ahead. */
   clockSkewMs = 0;
 
-  constructor(name: NodeName, world: Surroundings, listed: readonly NodeName[]) {
+  constructor(name: NodeName, world: Environment, listed: readonly NodeName[]) {
     this.name = name;
     this.#world = world;
     this.listed = listed;
@@ -127,18 +127,18 @@ export class SimNode implements Machine {
   /** The policy-engine, or null while it does not answer calls. */
   get reachableEngine(): PolicyEngine | null {
     const engine = this.#engine;
-    return engine === null || engine.engine === null || engine.process.standsStill ? null : engine;
+    return engine === null || engine.engine === null || engine.process.isSuspended ? null : engine;
   }
 
   /** True if its services are impaired by a daemon fault, a hang or a disk fault. */
-  get isHampered(): boolean {
+  get isImpaired(): boolean {
     const { slowMs, isFull, isStalled } = this.#disk;
-    const isStuck = this.hasDaemonFault || this.services.processes.some((one) => one.standsStill);
+    const isStuck = this.hasDaemonFault || this.services.processes.some((one) => one.isSuspended);
     return isStuck || slowMs > 0 || isFull || isStalled;
   }
 
   get isHeld(): boolean {
-    return this.clock.isPaused || this.services.membership?.process.standsStill === true;
+    return this.clock.isPaused || this.services.membership?.process.isSuspended === true;
   }
 
   /** While messages that waited during a pause are delivered: when that pause began. */
@@ -175,7 +175,7 @@ export class SimNode implements Machine {
   powerOff(): void {
     if (!this.powered) return;
     this.powered = false;
-    this.isLetIn = false;
+    this.isUnfenced = false;
     this.crash();
     this.services.watchdog?.losePower();
     this.#disk.log.losePower();
@@ -199,11 +199,11 @@ export class SimNode implements Machine {
   }
 
   /** Suspends all services for `lastsMs`, like SIGSTOP. Agents keep running. */
-  standStill(lastsMs: number): void {
+  suspend(lastsMs: number): void {
     const { processes } = this.services;
-    for (const process of processes) process.standStill();
+    for (const process of processes) process.suspend();
     this.#world.queue.after(lastsMs, () => {
-      for (const process of processes) process.goOn();
+      for (const process of processes) process.resume();
     });
   }
 

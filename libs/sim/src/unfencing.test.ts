@@ -1,7 +1,7 @@
 /** With a fence device that provides unfencing, nothing starts on a node before it is unfenced. */
 import { expect, test } from "vitest";
 import { runScenario } from "./scenario.ts";
-import { PROFILES } from "./trouble/profile.ts";
+import { PROFILES } from "./faults/profile.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 

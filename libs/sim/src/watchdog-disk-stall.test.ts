@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Operator } from "./trouble/operator.ts";
+import { Operator } from "./faults/operator.ts";
 import { World } from "./world.ts";
 
 test.each([1, 2])("no watchdog resets its node while all disks stall for 25 s (%i)", (seed) => {

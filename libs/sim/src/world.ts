@@ -16,16 +16,16 @@ import {
 import type { ExecutorReply, ExecutorReport, ExecutorRequest, Operation } from "@quorate/executor";
 import type { FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import type { Beat, MembershipEffect } from "@quorate/membership";
-import { Audience } from "./checks/audience.ts";
+import { Recipients } from "./checks/event-delivery.ts";
 import { Checker, WALL_START_MS } from "./checks/checker.ts";
 import { Health } from "./checks/health.ts";
-import { HeardNodes } from "./checks/heard-nodes.ts";
-import { Promises } from "./checks/promises.ts";
+import { ReachableNodes } from "./checks/reachable-nodes.ts";
+import { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import { Tolerance } from "./checks/tolerance.ts";
 import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
-import type { Surroundings } from "./surroundings.ts";
-import type { Mutation } from "./trouble/mutation.ts";
+import type { Environment } from "./environment.ts";
+import type { Mutation } from "./faults/mutation.ts";
 import { simulatedCib } from "./world/cluster-cib.ts";
 import { type DevicePlan, devicePlan } from "./world/device-plan.ts";
 import { EventQueue } from "./world/event-queue.ts";
@@ -67,12 +67,12 @@ export interface WorldOptions {
   readonly backgroundTasks?: boolean;
 }
 
-export class World implements Surroundings {
+export class World implements Environment {
   readonly queue: EventQueue = new EventQueue();
   readonly prng: Prng;
   readonly network: Network;
   /** The nodes that bootstrapped the cluster. */
-  readonly founders: readonly NodeName[];
+  readonly initialNodes: readonly NodeName[];
   /** The machines in service: members, and machines about to be added. */
   names: readonly NodeName[];
   /** All machines, including retired ones. */
@@ -80,11 +80,11 @@ export class World implements Surroundings {
   readonly power: FenceDevices;
   /** The adapter through which fencing-gateways reach their devices. */
   readonly gateways: NaiveGateway;
-  readonly promises: Promises;
+  readonly survivors: FencingSurvivors;
   readonly checker: Checker;
-  readonly heard: HeardNodes;
+  readonly heard: ReachableNodes;
   readonly tolerance: Tolerance;
-  readonly audience: Audience;
+  readonly recipients: Recipients;
   readonly cibText: string;
   readonly witnesses: readonly NodeName[];
   /** Half of the runs use tiny limits, so that snapshots are taken. */
@@ -122,20 +122,20 @@ export class World implements Surroundings {
     this.prng = new Prng(seed);
     this.#mutation = mutation;
     this.groups = groups;
-    this.founders = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
-    this.names = this.founders;
+    this.initialNodes = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
+    this.names = this.initialNodes;
     this.snapshots =
       new Prng(seed ^ 0x10_9).below(2) === 0
         ? { entries: 15, bytes: 200_000 }
         : { entries: 10_000, bytes: 8_388_608 };
     this.comparedEvery = new Prng(seed ^ 0xc0_3).below(5) === 0 ? 10 : 100;
-    this.audience = new Audience(this.prng);
-    const { founders } = this;
-    const one = { layout: "one", action: "off", founders, prng: new Prng(seed) } as const;
+    this.recipients = new Recipients(this.prng);
+    const { initialNodes } = this;
+    const one = { layout: "one", action: "off", initialNodes, prng: new Prng(seed) } as const;
     const devices = plan ?? devicePlan(one);
     const withoutTopology = this.mutated("one-supply-is-enough");
     const { fenceDevice = true, edit = (cib) => cib } = options;
-    const shape = { nodes: founders, groups, plan: devices, withoutTopology };
+    const shape = { nodes: initialNodes, groups, plan: devices, withoutTopology };
     const { pauseToleranceMs = 0, monitoredDevices = false } = options;
     this.monitoredDevices = monitoredDevices;
     const features = { watchdogs, fenceDevice, pauseToleranceMs, monitoredDevices };
@@ -149,14 +149,14 @@ export class World implements Surroundings {
       nodes: () => [...this.nodes.values()],
       health,
       liedAbout: (bootId, by) => this.power.liedAbout(bootId, by),
-      founders: Object.fromEntries(
+      initialNodes: Object.fromEntries(
         [...this.nodes].map(([name, { disk }]) => [
           name,
           { storeId: disk.log.identity.storeId, votes: true },
         ]),
       ),
     });
-    this.heard = new HeardNodes({
+    this.heard = new ReachableNodes({
       now: () => this.queue.nowMs,
       nodes: () => [...this.nodes.values()],
       network: this.network,
@@ -174,14 +174,14 @@ export class World implements Surroundings {
         },
         off: (name) => this.#switchOff(this.nodes.get(name)!),
         on: (name) => this.nodes.get(name)?.boot(),
-        letIn: (name) => this.#letIn(name),
+        unfence: (name) => this.#unfence(name),
       },
     });
     const mutated = (fault: Mutation): boolean => this.mutated(fault);
     this.gateways = new NaiveGateway({ devices: this.power, mutated });
-    this.promises = new Promises(this);
+    this.survivors = new FencingSurvivors(this);
     this.tolerance = new Tolerance(this);
-    this.checker.needsLettingIn = this.cibText.includes(`value="unfencing"`);
+    this.checker.needsUnfencing = this.cibText.includes(`value="unfencing"`);
   }
 
   /** `pause-tolerance` now; while it is being changed, the lowest value that any node has. */
@@ -328,7 +328,7 @@ export class World implements Surroundings {
     const { engine } = this.nodes.get(from)!;
     if (engine !== null) {
       this.checker.commanded(node, request, engine.replica);
-      this.promises.commanded(request, engine.replica);
+      this.survivors.commanded(request, engine.replica);
     }
     const sent = { request, sentAtMs: this.queue.nowMs, isPromised: this.pauseToleranceMs > 0 };
     const deliver = (): void => {
@@ -354,7 +354,7 @@ export class World implements Surroundings {
   ): void {
     const gateway = this.mutated("one-gateway") ? this.#firstGateway(asked, request) : asked;
     const { engine, engineSession, clock } = this.nodes.get(from)!;
-    if (engine !== null) this.promises.asked(request, engine.replica);
+    if (engine !== null) this.survivors.asked(request, engine.replica);
     this.tolerance.queries.asked(engineSession ?? from, request, this.queue.nowMs);
     let answered = false;
     const answer = (reply: FenceReply | null): void => {
@@ -417,9 +417,9 @@ export class World implements Surroundings {
   }
 
   /** Unfences the node. Has no effect on a machine that is off. */
-  #letIn(name: NodeName): void {
+  #unfence(name: NodeName): void {
     const node = this.nodes.get(name);
-    if (node !== undefined) node.isLetIn = node.powered;
+    if (node !== undefined) node.isUnfenced = node.powered;
   }
 
   /** Reboots a machine whose watchdog has expired. */

@@ -4,7 +4,7 @@
  */
 import { type Logger, type QuorateConfig, type ServiceLock, lockService } from "@quorate/runtime";
 import { LiveConfig } from "./node/live-config.ts";
-import { createLives } from "./lives.ts";
+import { createSupervisor } from "./supervisor.ts";
 import { Shutdown } from "./startup/shutdown.ts";
 import type { PolicyEngineOptions } from "./startup/start-options.ts";
 import { startPolicyEngine } from "./startup/start-policy-engine.ts";
@@ -26,7 +26,7 @@ export function createPolicyEngine(options: PolicyEngineOptions): PolicyEngine {
   const { config, log, locked } = options;
   const live = new LiveConfig(config);
   let lock: ServiceLock | null = null;
-  const lives = createLives({
+  const supervisor = createSupervisor({
     log,
     clock: options.clock,
     crash: (error) => crash(log, error),
@@ -44,11 +44,11 @@ export function createPolicyEngine(options: PolicyEngineOptions): PolicyEngine {
     useNetwork: async (changed) => live.use(changed),
     start: async () => {
       if (locked !== true) lock = await lockService({ service: "policy-engine", config, log });
-      await lives.start();
+      await supervisor.start();
     },
-    stopIntake: () => lives.stopIntake(),
+    stopIntake: () => supervisor.stopIntake(),
     close: async () => {
-      await lives.close();
+      await supervisor.close();
       lock?.release();
     },
   };

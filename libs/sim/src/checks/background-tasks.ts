@@ -2,7 +2,7 @@
 import { findById } from "@quorate/cib";
 import { NETWORK_DOCUMENT, ownProblems } from "@quorate/policy-engine";
 import type { Replica } from "@quorate/replica";
-import { INVALID_PAIR } from "../trouble/operator.ts";
+import { INVALID_PAIR } from "../faults/operator.ts";
 import type { World } from "../world.ts";
 
 /** Returns the first unfinished task, or "" if there is none. */

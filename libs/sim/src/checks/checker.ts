@@ -30,7 +30,7 @@ const SUSPICION_MEMORY_MS = 5_000;
 const SPAWN_LAG_MS = 200;
 /** The number of log entries between replica comparisons. */
 const COMPARE_EVERY = 8;
-const MAY_ALONE: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
+const ALLOWED_WITHOUT_QUORUM: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
 
 /** True if the given devices (default: any) wrongly reported this boot as off. */
 type LiedAbout = (bootId: BootId | null, devices?: readonly string[]) => boolean;
@@ -51,7 +51,7 @@ export class Checker {
   readonly #newestIn = new Map<number, number>();
   readonly lists: MemberLists;
   /** If true, no resource may start on a node before it is unfenced. */
-  needsLettingIn = false;
+  needsUnfencing = false;
   /** Called when a CIB change is committed. */
   onChange: (requestId: string, index: number) => void = () => {};
   /** The virtual time at which each view was proposed, by its text. Node clocks may be wrong. */
@@ -59,7 +59,7 @@ export class Checker {
   readonly #decidedAtMs = new Map<number, number>();
   readonly #states = new Map<number, Readonly<Record<string, string>>>();
   readonly #events = new Map<string, string>();
-  readonly #sentences = new Map<
+  readonly #fenceIntents = new Map<
     string,
     { readonly target: NodeName; readonly bootId: BootId | null }
   >();
@@ -74,11 +74,11 @@ export class Checker {
     now: () => number;
     nodes: () => readonly Machine[];
     health: Health;
-    founders: MemberList;
+    initialNodes: MemberList;
     liedAbout?: LiedAbout;
   }) {
     this.#liedAbout = options.liedAbout ?? (() => false);
-    this.lists = new MemberLists(options.founders, options.now);
+    this.lists = new MemberLists(options.initialNodes, options.now);
     this.#health = options.health;
     this.#now = options.now;
     this.#nodes = options.nodes;
@@ -216,14 +216,14 @@ export class Checker {
   /** Invariant 3: a node that the log records as fenced is off, or has rebooted. */
   #committed(command: Command): void {
     if (command.kind === "fenceStarted") {
-      this.#sentences.set(command.fenceId, command);
-      this.#health.onSentence(command.target);
+      this.#fenceIntents.set(command.fenceId, command);
+      this.#health.onFenceIntent(command.target);
     }
     if (command.kind !== "fenceEnded" || command.outcome !== "succeeded") return;
-    const sentence = this.#sentences.get(command.fenceId);
-    const node = this.#nodes().find(({ name }) => name === sentence?.target);
-    if (this.#liedAbout(sentence?.bootId ?? null, command.device?.split(",") ?? [])) return;
-    if (sentence !== undefined && node?.powered === true && node.bootId === sentence.bootId) {
+    const intent = this.#fenceIntents.get(command.fenceId);
+    const node = this.#nodes().find(({ name }) => name === intent?.target);
+    if (this.#liedAbout(intent?.bootId ?? null, command.device?.split(",") ?? [])) return;
+    if (intent !== undefined && node?.powered === true && node.bootId === intent.bootId) {
       throw new Violation(
         `invariant 3: fencing of ${node.name} is in the log as succeeded, but it still runs`,
       );
@@ -300,15 +300,15 @@ export class Checker {
     { operation, authority }: { readonly operation: Operation; readonly authority: Authority },
   ): void {
     const what = `${operation.task} of ${operation.resource} on ${node.name}`;
-    if (this.needsLettingIn && operation.task === "start" && !node.isLetIn) {
+    if (this.needsUnfencing && operation.task === "start" && !node.isUnfenced) {
       throw new Violation(`${what} before its unfencing`);
     }
     const busy = node.runningOn(operation.resource);
     if (busy !== null) throw new Violation(`invariant 4: ${what} while ${busy} still works on it`);
-    if (!MAY_ALONE.has(operation.task) && node.quorumLostForMs > SPAWN_LAG_MS)
+    if (!ALLOWED_WITHOUT_QUORUM.has(operation.task) && node.quorumLostForMs > SPAWN_LAG_MS)
       throw new Violation(`invariant 4: ${what} without quorum`);
     if (operation.transitionKey.includes("alone-")) {
-      if (!MAY_ALONE.has(operation.task))
+      if (!ALLOWED_WITHOUT_QUORUM.has(operation.task))
         throw new Violation(`invariant 4: ${what}, decided without quorum`);
       return;
     }

@@ -4,11 +4,11 @@
  */
 import { watchdogView } from "@quorate/policy-engine";
 import { replicaDigest } from "@quorate/replica";
-import type { Administrator } from "../trouble/administrator.ts";
-import { valuesOf } from "../trouble/clients.ts";
+import type { Administrator } from "../faults/administrator.ts";
+import { valuesOf } from "../faults/clients.ts";
 import type { World } from "../world.ts";
 import type { CibHistory } from "./cib-history.ts";
-import { outOfReach } from "./out-of-reach.ts";
+import { outOfReach } from "./unfenceable-nodes.ts";
 import { unfinishedTasks } from "./background-tasks.ts";
 
 /**
@@ -17,10 +17,10 @@ import { unfinishedTasks } from "./background-tasks.ts";
  */
 const CONVERGE_MS = 60_000;
 /** The time allowed for the administrator's last task, which waits for the cluster. */
-const CHORE_MS = 120_000;
-const LOOK_MS = 500;
+const TASK_MS = 120_000;
+const POLL_MS = 500;
 /** The number of consecutive polls that must find the cluster converged. */
-const LOOKS = 4;
+const STABLE_POLLS = 4;
 /** The most transitions allowed after the faults end. Expiring failures cause some. */
 const TRANSITIONS_MAX = 100;
 
@@ -30,7 +30,7 @@ export interface Healed {
   readonly administrator: Administrator | null;
 }
 
-export interface Rest {
+export interface Convergence {
   /** The violation, or null if the cluster converged. */
   readonly violation: string | null;
   /** The time that convergence took. */
@@ -38,18 +38,18 @@ export interface Rest {
 }
 
 /** Runs until the cluster converges. Powers on nodes that are off, as an operator would. */
-export function converge(healed: Healed): Rest {
+export function converge(healed: Healed): Convergence {
   const { world, administrator } = healed;
   const healedAtMs = world.queue.nowMs;
-  while (administrator !== null && administrator.chore !== "") {
-    if (world.queue.nowMs > healedAtMs + CHORE_MS)
-      return failed(`the administrator still ${administrator.chore}`, CHORE_MS);
-    look(world);
+  while (administrator !== null && administrator.task !== "") {
+    if (world.queue.nowMs > healedAtMs + TASK_MS)
+      return failed(`the administrator still ${administrator.task}`, TASK_MS);
+    poll(world);
   }
-  return rest(healed);
+  return awaitConvergence(healed);
 }
 
-function rest(healed: Healed): Rest {
+function awaitConvergence(healed: Healed): Convergence {
   const { world, administrator } = healed;
   const beganAtMs = world.queue.nowMs;
   const before = transitions(world);
@@ -61,33 +61,33 @@ function rest(healed: Healed): Rest {
       world.note(`${node.name} is restarted: it obeyed an old request to leave`);
       node.powerOff();
     }
-    look(world);
-    missing = unrest(healed);
+    poll(world);
+    missing = whyNotConverged(healed);
     const now = transitions(world);
     if (now - before > TRANSITIONS_MAX)
       return failed(`${now - before} transitions after the faults`, world.queue.nowMs - beganAtMs);
     looks = missing === "" && now === last ? looks + 1 : 0;
     last = now;
-    const afterMs = world.queue.nowMs - beganAtMs - (LOOKS - 1) * LOOK_MS;
-    if (looks >= LOOKS) return { violation: brokenPromise(healed), afterMs };
+    const afterMs = world.queue.nowMs - beganAtMs - (STABLE_POLLS - 1) * POLL_MS;
+    if (looks >= STABLE_POLLS) return { violation: historyViolation(healed), afterMs };
   }
   return failed(`within ${CONVERGE_MS / 1000} s after the faults: ${missing}`, CONVERGE_MS);
 }
 
 /** Invariant 5: the answers that clients got about the CIB were correct. */
-function brokenPromise({ world, history }: Healed): string | null {
+function historyViolation({ world, history }: Healed): string | null {
   const { requests } = world.nodes.get(world.names[0]!)!.engine!.replica;
   const outcomes = new Map([...requests].map(([id, error]) => [id, error?.code ?? null]));
   const broken = history.verdict(outcomes);
   return broken === "" ? null : `invariant 5: ${broken}`;
 }
 
-function failed(why: string, afterMs: number): Rest {
+function failed(why: string, afterMs: number): Convergence {
   return { violation: `invariant 7: no convergence: ${why}`, afterMs };
 }
 
-function look(world: World): void {
-  for (const node of world.promises.toRestart) {
+function poll(world: World): void {
+  for (const node of world.survivors.toRestart) {
     world.note(`${node.name} is restarted: it survived its fencing`);
     node.powerOff();
   }
@@ -103,7 +103,7 @@ function look(world: World): void {
     else if (!node.up) node.start();
   }
   retryLetters(world);
-  world.run(world.queue.nowMs + LOOK_MS);
+  world.run(world.queue.nowMs + POLL_MS);
 }
 
 /** `quorate notify retry --all`, on any node. */
@@ -146,7 +146,7 @@ function stoppedDevice({ monitoredDevices, power, names, nodes }: World): string
 }
 
 /** Returns the first reason why the cluster has not converged, or "" if it has. */
-function unrest({ world, history }: Healed): string {
+function whyNotConverged({ world, history }: Healed): string {
   for (let group = 0; group < world.groups; group++) {
     for (const part of ["ip", "fs"]) {
       const on = [...world.nodes.values()].filter(({ active }) => active.has(`g${group}-${part}`));
@@ -175,5 +175,5 @@ function unrest({ world, history }: Healed): string {
   const unfinished = unfinishedTasks(world, replica);
   if (unfinished !== "") return unfinished;
   history.looked("at rest", { applied: replica.applied, values: valuesOf(replica.cib) });
-  return world.audience.missing;
+  return world.recipients.missing;
 }

@@ -14,7 +14,7 @@ const SAMPLE_MS = 100;
 /** Longest time in which a fault that is over may still have consequences for a node. */
 const AFTERMATH_MS = 12_000;
 /** The longest time from a node's loss to the start of its fencing, without other faults. */
-const SENTENCE_MS = 4_000;
+const FENCE_START_MS = 4_000;
 
 /** The parts of the world that this checker reads. */
 interface Observed {
@@ -35,7 +35,7 @@ interface Loss {
 export class Health {
   readonly #world: Observed;
   /** When each node last had a fault. */
-  readonly #troubledAtMs = new Map<NodeName, number>();
+  readonly #faultyAtMs = new Map<NodeName, number>();
   /** When each node last could not reach a leader. */
   readonly #unledAtMs = new Map<NodeName, number>();
   /** The process incarnations of each node's services at the last sample. */
@@ -53,7 +53,7 @@ export class Health {
 
   /** Invariant 8: a working node that a majority can reach is never declared lost. */
   onLost({ node, atMs }: Loss, why: string): void {
-    const soundMs = atMs - (this.#troubledAtMs.get(node) ?? atMs);
+    const soundMs = atMs - (this.#faultyAtMs.get(node) ?? atMs);
     if (soundMs > AFTERMATH_MS) {
       const sound = `it had been healthy for ${Math.round(soundMs)} ms`;
       throw new Violation(`invariant 8: ${why}; ${sound}`);
@@ -64,21 +64,21 @@ export class Health {
   /** Invariant 8: a healthy node that can reach a leader is never reset by its watchdog. */
   onReset(node: NodeName): void {
     const { nowMs } = this.#world.queue;
-    const troubledAtMs = this.#troubledAtMs.get(node) ?? nowMs;
-    const soundMs = nowMs - Math.max(troubledAtMs, this.#unledAtMs.get(node) ?? 0);
+    const faultyAtMs = this.#faultyAtMs.get(node) ?? nowMs;
+    const soundMs = nowMs - Math.max(faultyAtMs, this.#unledAtMs.get(node) ?? 0);
     if (soundMs <= AFTERMATH_MS) return;
     const sound = `it had been healthy for ${Math.round(soundMs)} ms`;
     throw new Violation(`invariant 8: the watchdog of ${node} resets it; ${sound}`);
   }
 
-  onSentence(node: NodeName): void {
+  onFenceIntent(node: NodeName): void {
     this.#losses = this.#losses.filter((loss) => loss.node !== node);
   }
 
   #sample(): void {
     const { nodes, queue } = this.#world;
     for (const name of nodes.keys())
-      if (this.#isTroubled(name)) this.#troubledAtMs.set(name, queue.nowMs);
+      if (this.#isFaulty(name)) this.#faultyAtMs.set(name, queue.nowMs);
     for (const name of nodes.keys()) if (!this.#isLed(name)) this.#unledAtMs.set(name, queue.nowMs);
     this.#losses = this.#losses.filter((loss) => this.#isOpen(loss));
   }
@@ -95,13 +95,13 @@ export class Health {
    * A broken path is no fault of a node that still reaches a majority of voters. Nodes that await
    * fencing do not count towards that majority.
    */
-  #isTroubled(name: NodeName): boolean {
+  #isFaulty(name: NodeName): boolean {
     const { nodes, network, checker } = this.#world;
     const node = nodes.get(name)!;
     const life = node.engineSession === null ? null : `${node.session}/${node.engineSession}`;
     const before = this.#lives.get(name);
     this.#lives.set(name, life);
-    if (life === null || life !== before || !network.isCalm || node.isHampered) return true;
+    if (life === null || life !== before || !network.isCalm || node.isImpaired) return true;
     const { voters } = checker.lists;
     const seen = node.engine?.replica.nodes;
     const isReached = (other: NodeName): boolean =>
@@ -117,10 +117,10 @@ export class Health {
     const { nodes, names, power, queue } = this.#world;
     const others = names.filter((name) => name !== node);
     const isDisturbed = others.some(
-      (name) => (this.#troubledAtMs.get(name) ?? 0) > atMs - AFTERMATH_MS,
+      (name) => (this.#faultyAtMs.get(name) ?? 0) > atMs - AFTERMATH_MS,
     );
     if (isDisturbed || power.isFaulty || nodes.get(node)!.powered) return false;
-    if (queue.nowMs - atMs <= SENTENCE_MS) return true;
-    throw new Violation(`invariant 9: ${node} was lost, and not fenced for ${SENTENCE_MS} ms`);
+    if (queue.nowMs - atMs <= FENCE_START_MS) return true;
+    throw new Violation(`invariant 9: ${node} was lost, and not fenced for ${FENCE_START_MS} ms`);
   }
 }

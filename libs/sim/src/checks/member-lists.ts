@@ -12,15 +12,15 @@ interface Term {
 /**
  * How long a node may still use the previous list, until its membership process has the new one.
  */
-const NEWS_MS = 5_000;
+const PROPAGATION_MS = 5_000;
 
 export class MemberLists {
   readonly #now: () => number;
   readonly #terms: Term[];
 
-  constructor(founders: MemberList, now: () => number) {
+  constructor(initialNodes: MemberList, now: () => number) {
     this.#now = now;
-    this.#terms = [{ changedAt: 0, sinceMs: 0, members: founders }];
+    this.#terms = [{ changedAt: 0, sinceMs: 0, members: initialNodes }];
   }
 
   /** Called once per entry, before any node applies it. A node in the view is not removed. */
@@ -53,7 +53,7 @@ export class MemberLists {
   /** True if `names` are a majority of any list that may have been in use since `sinceMs`. */
   isMajority(names: readonly NodeName[], sinceMs: number): boolean {
     const isOver = (at: number): boolean =>
-      (this.#terms[at + 1]?.sinceMs ?? Infinity) < sinceMs - NEWS_MS;
+      (this.#terms[at + 1]?.sinceMs ?? Infinity) < sinceMs - PROPAGATION_MS;
     return this.#terms.some(({ members }, at) => {
       const voters = votersOf(members);
       return (

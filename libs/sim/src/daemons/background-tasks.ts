@@ -8,14 +8,14 @@ import {
   unanswered,
 } from "@quorate/policy-engine";
 import type { Machine } from "../machine.ts";
-import type { Surroundings } from "../surroundings.ts";
+import type { Environment } from "../environment.ts";
 import { BEAT_MS, DEAD_MS } from "./membership.ts";
 import type { Process } from "./process.ts";
 import { afterSync } from "./writer.ts";
 
 export interface EngineProcess {
   readonly node: Machine;
-  readonly world: Surroundings;
+  readonly world: Environment;
   readonly process: Process;
   readonly session: SessionId;
   readonly timers: Timers;

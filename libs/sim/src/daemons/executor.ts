@@ -8,13 +8,13 @@ import {
   recordedAuthority,
 } from "@quorate/executor";
 import type { Machine } from "../machine.ts";
-import type { Surroundings } from "../surroundings.ts";
+import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
 import { Writer } from "./writer.ts";
 
 export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress"> {
   readonly node: Machine;
-  readonly world: Surroundings;
+  readonly world: Environment;
   readonly process: Process;
   readonly session: string;
 }

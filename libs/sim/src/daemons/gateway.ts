@@ -6,10 +6,10 @@ import {
   type StoredFencing,
   createFencingCore,
 } from "@quorate/fencing-gateway";
-import { CheckRuns } from "../checks/check-runs.ts";
+import { CheckRuns } from "../checks/power-check-overlap.ts";
 import { Violation } from "../checks/violation.ts";
 import type { Machine } from "../machine.ts";
-import type { Surroundings } from "../surroundings.ts";
+import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
 import { Writer } from "./writer.ts";
 
@@ -23,7 +23,7 @@ const CHANCES = 1_000;
 /** The time from aborting a run until its login is released. */
 const LOGOUT_MS = 20;
 
-export function startGateway(node: Machine, world: Surroundings, process: Process): SimGateway {
+export function startGateway(node: Machine, world: Environment, process: Process): SimGateway {
   const { name, disk } = node;
   const { prng } = world;
   const writer = new Writer(process, disk, prng);

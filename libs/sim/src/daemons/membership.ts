@@ -8,7 +8,7 @@ import {
 } from "@quorate/membership";
 import { IsolatedAccuser } from "../checks/isolated-accusers.ts";
 import type { Machine } from "../machine.ts";
-import type { Surroundings } from "../surroundings.ts";
+import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
 
 export const BEAT_MS = 100;
@@ -19,7 +19,7 @@ const LINKS = ["udp:lan", "nats"] as const;
 
 export interface MembershipParts {
   readonly node: Machine;
-  readonly world: Surroundings;
+  readonly world: Environment;
   readonly process: Process;
   readonly session: string;
   /** Passes a report to the node's other services. */

@@ -15,9 +15,9 @@ import {
   createDeliveryCore,
   positionOf,
 } from "@quorate/notifier";
-import { SINKS } from "../checks/audience.ts";
+import { SINKS } from "../checks/event-delivery.ts";
 import type { EngineCalls, Machine } from "../machine.ts";
-import type { Surroundings } from "../surroundings.ts";
+import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
 
 const REOPEN_MS = 500;
@@ -28,7 +28,7 @@ const RETRY_MS = { first: 500, max: 4_000 };
 
 export class Notifier {
   readonly #node: Machine;
-  readonly #world: Surroundings;
+  readonly #world: Environment;
   readonly #process: Process;
   readonly #core: DeliveryCore = createDeliveryCore({
     routes: SINKS,
@@ -36,7 +36,7 @@ export class Notifier {
   });
   readonly #loop: DeliveryLoop;
 
-  constructor(node: Machine, world: Surroundings, process: Process) {
+  constructor(node: Machine, world: Environment, process: Process) {
     this.#node = node;
     this.#world = world;
     this.#process = process;
@@ -137,11 +137,11 @@ export class Notifier {
   }
 
   #deliver(...[recipient, { event }, onOutcome]: Parameters<DeliveryPorts["deliver"]>): void {
-    const { audience, prng } = this.#world;
+    const { recipients, prng } = this.#world;
     if (this.#world.mutated("cursor-before-delivery"))
       this.#commit(recipient, positionOf(event), () => {});
     this.#process.after(5 + prng.below(40), () => {
-      const outcome = audience.deliver(recipient, event);
+      const outcome = recipients.deliver(recipient, event);
       this.#process.after(prng.below(20), () => onOutcome(outcome));
     });
   }

@@ -31,7 +31,7 @@ import type { Operation } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";
 import { checkTicksCoalesced } from "../checks/bounded-queues.ts";
 import type { Machine } from "../machine.ts";
-import type { Surroundings } from "../surroundings.ts";
+import type { Environment } from "../environment.ts";
 import { EMPTY_CIB, EMPTY_CIB_WITH_FAIL_COUNTS } from "../world/cluster-cib.ts";
 import { codec, decode } from "../world/codec.ts";
 import { Process } from "./process.ts";
@@ -52,7 +52,7 @@ export interface EngineNeighbours {
 
 export interface EngineHost extends InstanceHooks, EngineNeighbours {
   readonly node: Machine;
-  readonly world: Surroundings;
+  readonly world: Environment;
 }
 
 type Outcome = Answer["outcome"];
@@ -147,7 +147,7 @@ export class PolicyEngine {
       time: node.time(),
     });
     if (world.mutated("voters-from-list") && !disk.log.hasSnapshot)
-      restoreNodes(engine.replica, world.founders);
+      restoreNodes(engine.replica, world.initialNodes);
     const timers = this.process.timers(() => node.time(), world.prng);
     const { log } = node;
     const { roster: names, learners } = engine.electorate;
@@ -173,7 +173,7 @@ export class PolicyEngine {
     this.#loop = loop;
     loop.outbox.follow((events) => {
       world.checker.events(events);
-      for (const event of events) world.audience.committed(event);
+      for (const event of events) world.recipients.committed(event);
       if (engine.raftStatus.role !== "leader") return;
       for (const event of events) world.note(`event ${event.type}: ${event.message}`);
     });
@@ -319,7 +319,7 @@ export class PolicyEngine {
 /** The timings of services/policy-engine, except where shorter ones speed up a run. */
 function engineConfig(
   { name, listed }: Machine,
-  world: Surroundings,
+  world: Environment,
   session: SessionId,
 ): EngineConfig {
   return {
@@ -329,7 +329,7 @@ function engineConfig(
     witnesses: world.witnesses,
     voters: listed,
     configHash: "same",
-    bootstrapListenMs: listed === world.founders ? 0 : 3_000,
+    bootstrapListenMs: listed === world.initialNodes ? 0 : 3_000,
     electionTicks: 20,
     heartbeatTicks: 2,
     campaignStaggerMs: 60,
@@ -339,7 +339,7 @@ function engineConfig(
     initialCib: world.cibText,
     snapshots: world.snapshots,
     // Compare less often in large clusters, as each comparison serializes every replica
-    comparedEvery: world.comparedEvery * Math.ceil(world.founders.length / 8),
+    comparedEvery: world.comparedEvery * Math.ceil(world.initialNodes.length / 8),
     commandDeadTimeMs: 5_000,
     admitProgressMs: 2_000,
     initialDeadTimeMs: 8_000,

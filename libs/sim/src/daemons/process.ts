@@ -23,7 +23,7 @@ export class Process {
     return this.#isAlive;
   }
 
-  get standsStill(): boolean {
+  get isSuspended(): boolean {
     return this.#due !== null || this.#clock.isPaused;
   }
 
@@ -68,11 +68,11 @@ export class Process {
     this.do(act);
   }
 
-  standStill(): void {
+  suspend(): void {
     if (this.#isAlive) this.#due ??= [];
   }
 
-  goOn(): void {
+  resume(): void {
     const due = this.#due ?? [];
     this.#due = null;
     this.#messages = 0;

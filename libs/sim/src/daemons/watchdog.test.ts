@@ -2,7 +2,7 @@
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";
 import type { SimNode } from "../sim-node.ts";
-import type { Mutation } from "../trouble/mutation.ts";
+import type { Mutation } from "../faults/mutation.ts";
 import { World } from "../world.ts";
 
 interface Started {
@@ -63,7 +63,7 @@ test("detects a DC that does not wait long enough", () => {
 
 test("the watchdog resets a node whose policy-engine hangs", () => {
   const { world, node } = start();
-  node.reachableEngine?.process.standStill();
+  node.reachableEngine?.process.suspend();
   world.run(world.queue.nowMs + 5_000);
   expect(resets(world)).toHaveLength(1);
 });

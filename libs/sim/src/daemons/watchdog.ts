@@ -11,7 +11,7 @@ import {
   resetsWithinMs,
 } from "@quorate/watchdog";
 import type { Machine } from "../machine.ts";
-import type { Surroundings } from "../surroundings.ts";
+import type { Environment } from "../environment.ts";
 import { Process } from "./process.ts";
 
 const LEASE_MS = 3_000;
@@ -29,13 +29,13 @@ interface Question {
 
 export class Watchdog {
   readonly #node: Machine;
-  readonly #world: Surroundings;
+  readonly #world: Environment;
   /** When the device will fire, or null if it is disarmed. */
   #resetsAtMs: number | null = null;
   #process: Process | null = null;
   readonly #queries = new WeakMap<PolicyLoop, WatchdogQueries>();
 
-  constructor(node: Machine, world: Surroundings) {
+  constructor(node: Machine, world: Environment) {
     this.#node = node;
     this.#world = world;
   }
@@ -83,11 +83,11 @@ export class Watchdog {
     const { prng, queue } = this.#world;
     const process = this.#process;
     if (process === null || prng.below(1_000) >= this.#world.heldUp) return this.#countAnew();
-    process.standStill();
+    process.suspend();
     const { bootId } = this.#node;
     queue.after(prng.below(2 * TIMEOUT_MS), () => {
       if (process.isAlive && this.#node.bootId === bootId) this.#countAnew();
-      process.goOn();
+      process.resume();
     });
   }
 

@@ -32,31 +32,35 @@ const MACHINES: readonly NodeName[] = Array.from({ length: 64 }, (_, index) => `
 export interface DevicePlanOptions {
   readonly layout: Layout;
   readonly action: "off" | "reboot";
-  readonly founders: readonly NodeName[];
+  readonly initialNodes: readonly NodeName[];
   readonly prng: Prng;
 }
 
-export function devicePlan({ layout, action, founders, prng }: DevicePlanOptions): DevicePlan {
-  const far = (): ReadonlySet<NodeName> => someOf(founders, prng);
+export function devicePlan({ layout, action, initialNodes, prng }: DevicePlanOptions): DevicePlan {
+  const far = (): ReadonlySet<NodeName> => someOf(initialNodes, prng);
   switch (layout) {
     case "one": {
       const pdu = { id: "pdu", feeds: MACHINES, unreachedFrom: new Set<NodeName>() };
       return { layout, action, devices: [pdu], circuits: [["pdu"]] };
     }
     case "each": {
-      const own = founders.map((node) => ({
+      const own = initialNodes.map((node) => ({
         id: `board-${node}`,
         feeds: [node],
         unreachedFrom: far(),
       }));
-      const rest = MACHINES.filter((node) => !founders.includes(node));
+      const rest = MACHINES.filter((node) => !initialNodes.includes(node));
       const devices = [...own, { id: "board-rest", feeds: rest, unreachedFrom: far() }];
       return { layout, action, devices, circuits: [devices.map(({ id }) => id)] };
     }
     case "pair": {
-      const half = Math.floor(founders.length / 2);
-      const left = { id: "left", feeds: MACHINES, unreachedFrom: new Set(founders.slice(0, half)) };
-      const others = new Set(founders.slice(half, 2 * half));
+      const half = Math.floor(initialNodes.length / 2);
+      const left = {
+        id: "left",
+        feeds: MACHINES,
+        unreachedFrom: new Set(initialNodes.slice(0, half)),
+      };
+      const others = new Set(initialNodes.slice(half, 2 * half));
       const devices = [left, { id: "right", feeds: MACHINES, unreachedFrom: others }];
       return { layout, action, devices, circuits: [["left", "right"]] };
     }
@@ -70,17 +74,17 @@ export function devicePlan({ layout, action, founders, prng }: DevicePlanOptions
 
 /** Draws a plan from the seed, with a separate PRNG. */
 export function drawPlan(seed: number, nodes: number, wanted?: Layout): DevicePlan {
-  const founders = MACHINES.slice(0, nodes);
+  const initialNodes = MACHINES.slice(0, nodes);
   const prng = new Prng(seed ^ 0x8_a79);
   const drawn = (["one", "one", "each", "pair", "levels"] as const)[prng.below(5)]!;
   const layout = wanted ?? drawn;
   const action = prng.below(3) === 0 ? "reboot" : "off";
-  return devicePlan({ layout, action, founders, prng });
+  return devicePlan({ layout, action, initialNodes, prng });
 }
 
 /** Returns a random minority of the nodes, possibly empty. */
-function someOf(founders: readonly NodeName[], prng: Prng): ReadonlySet<NodeName> {
-  const left = [...founders];
-  const count = prng.below(Math.ceil(founders.length / 2));
+function someOf(initialNodes: readonly NodeName[], prng: Prng): ReadonlySet<NodeName> {
+  const left = [...initialNodes];
+  const count = prng.below(Math.ceil(initialNodes.length / 2));
   return new Set(Array.from({ length: count }, () => left.splice(prng.below(left.length), 1)[0]!));
 }

@@ -4,7 +4,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
-import type { Mutation } from "../trouble/mutation.ts";
+import type { Mutation } from "../faults/mutation.ts";
 import type { FenceDevices } from "./power.ts";
 
 export interface NaiveGatewayOptions {

@@ -9,7 +9,7 @@ export interface PowerSwitch {
   off(node: NodeName): void;
   on(node: NodeName): void;
   /** Unfences the node. */
-  letIn(node: NodeName): void;
+  unfence(node: NodeName): void;
 }
 
 interface Change {

@@ -11,7 +11,7 @@ function bench({ isFencing = false } = {}) {
     queue,
     prng: new Prng(1),
     plan: drawPlan(1, 3, "one"),
-    machines: { life: () => "boot", off: () => {}, on: () => {}, letIn: () => {} },
+    machines: { life: () => "boot", off: () => {}, on: () => {}, unfence: () => {} },
     inService: () => ["n1", "n2", "n3"],
     isFencing: () => isFencing,
   });

@@ -48,7 +48,7 @@ const FAILS_MONITOR: ReadonlySet<DeviceFault | undefined> = new Set([
 ] as const);
 
 /** Fixes the fence device settings of a run, instead of drawing them. */
-export interface FencingWish {
+export interface FencingOptions {
   readonly layout?: Layout;
   /** The only fault that devices may have. */
   readonly fault?: DeviceFault;
@@ -295,7 +295,7 @@ export class FenceDevices {
     const isCrossed = this.#faults.get(device.id) === "crossed";
     const meant = isCrossed ? neighbourOf(target) : target;
     const id = isCrossed ? this.#feederOf(meant, device.id) : device.id;
-    if (action === "on") this.#machines.letIn(meant);
+    if (action === "on") this.#machines.unfence(meant);
     // This restores a supply that was already verified as off, so that report becomes false
     if (isCrossed && action === "on" && !this.#outlets.isOn(id, meant)) this.#noteLie(meant, id);
     if (action === "off" || action === "on") this.#outlets.set(id, meant, action === "on");

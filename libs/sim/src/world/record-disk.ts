@@ -11,7 +11,7 @@ import {
   type Written,
 } from "@quorate/core";
 import type { Entry, Snapshot } from "@quorate/raft";
-import type { Mutation } from "../trouble/mutation.ts";
+import type { Mutation } from "../faults/mutation.ts";
 import { storeCodec } from "./codec.ts";
 
 type Write = (batch: readonly RecordChange[], written: Written) => void;

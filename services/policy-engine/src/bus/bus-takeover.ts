@@ -55,7 +55,7 @@ export function createBusTakeover(options: BusTakeoverOptions): BusTakeover {
     return clock.nowMs() >= readySinceMs + SETTLE_MS;
   }
 
-  async function isAlone(): Promise<boolean> {
+  async function haveOthersSwitched(): Promise<boolean> {
     if (clock.nowMs() < askedAtMs + ASK_MS) return false;
     askedAtMs = clock.nowMs();
     return haveOthersLeft();
@@ -65,7 +65,7 @@ export function createBusTakeover(options: BusTakeoverOptions): BusTakeover {
     async stage() {
       isOwn ||= (await readPreviousBus(paths)) === null;
       if (isOwn) return "own";
-      if (!(await isReady()) && !(await isAlone())) return "former";
+      if (!(await isReady()) && !(await haveOthersSwitched())) return "former";
       await rename(configFile, `${configFile}.before-adopt`).catch((error: unknown) => {
         if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       });

@@ -6,7 +6,7 @@ import { busSubjects } from "@quorate/core";
 import { type LiveRing, keepCommonKey, keyId, openKeyRing, silentLogger } from "@quorate/runtime";
 import type { KeyProgress } from "@quorate/wire";
 import { afterAll, expect, test } from "vitest";
-import type { BusKeyStatus } from "./bus-keeper.ts";
+import type { BusKeyStatus } from "./bus-config-sync.ts";
 import { type KeyExchange, createKeyExchange } from "./key-exchange.ts";
 
 const OLD = "the key that all nodes have";
@@ -73,8 +73,8 @@ class Nodes {
           config: { cluster: "t", node, paths: paths as never },
           engine: { electorate: { voters: NAMES, learners: [] }, report } as never,
           ring,
-          busKeeper: { keyStatus: () => this.buses.get(node) ?? LOADED },
-          detours: { busTo: () => ({ request }) },
+          busConfig: { keyStatus: () => this.buses.get(node) ?? LOADED },
+          fallbackRoutes: { busTo: () => ({ request }) },
           subjects,
           log: silentLogger,
         }),

@@ -35,8 +35,8 @@ import {
   encodeKeyBoxes,
   encodeKeyOrder,
 } from "@quorate/wire";
-import type { BusKeeper } from "./bus-keeper.ts";
-import type { Detours } from "./detours.ts";
+import type { BusConfigSync } from "./bus-config-sync.ts";
+import type { FallbackRoutes } from "./fallback-routes.ts";
 
 export interface KeyExchange {
   /** Advances the rotation by one step. With `begin`, starts a new one if none is in progress. */
@@ -50,8 +50,8 @@ export interface KeyExchangeParts {
   readonly engine: Pick<Engine, "electorate" | "report">;
   readonly ring: LiveRing;
   /** Null without `secure: true`: the bus does not depend on the cluster key then. */
-  readonly busKeeper: Pick<BusKeeper, "keyStatus"> | null;
-  readonly detours: Pick<Detours, "busTo">;
+  readonly busConfig: Pick<BusConfigSync, "keyStatus"> | null;
+  readonly fallbackRoutes: Pick<FallbackRoutes, "busTo">;
   readonly subjects: Pick<BusSubjects, "keys">;
   readonly log: Logger;
 }
@@ -84,7 +84,10 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
       for (const [node, answer] of answers) taken.set(node, answer);
       if ([...answers.values()].some(hasProblem)) break;
     }
-    const holders = [...taken].map(([node, answer]) => ({ node, ...standingOf(answer, target) }));
+    const holders = [...taken].map(([node, answer]) => ({
+      node,
+      ...rotationStatusOf(answer, target),
+    }));
     return {
       name: NAME,
       done: holders.every(({ standing }) => standing === "done"),
@@ -124,7 +127,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
     const boxes = keys.map((one) => closeBox(one, context, encodeKeyOrder(order)));
     const subject = parts.subjects.keys(node);
     try {
-      const bus = parts.detours.busTo(node);
+      const bus = parts.fallbackRoutes.busTo(node);
       const sealed = await bus.request(subject, encodeKeyBoxes(boxes), ASK_TIMEOUT_MS);
       for (const [at, one] of keys.entries()) {
         const content = openBox(one, answerContext(context, boxes[at]!), sealed);
@@ -162,7 +165,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
     const { key, former } = await ring.reload();
     // Membership signs the heartbeats in another process, so check which key it reports
     const inUse = engine.report?.key?.id === keyId(key);
-    const bus = parts.busKeeper?.keyStatus();
+    const bus = parts.busConfig?.keyStatus();
     return {
       key,
       hasFormer: former !== null || bus?.acceptsFormer === true,
@@ -201,7 +204,7 @@ function isAnswer(answer: Answer): answer is KeyAnswerProto {
   return "key" in answer;
 }
 
-function standingOf(answer: Answer, target: string): Silence {
+function rotationStatusOf(answer: Answer, target: string): Silence {
   if (!isAnswer(answer)) return answer;
   if (answer.problem !== undefined && answer.problem !== null) {
     return { standing: "failed", detail: answer.problem };

@@ -17,8 +17,8 @@ test.each(["QUORATE_DISCONNECTED", "QUORATE_TIMEOUT"] as const)(
   "a fence request that fails with %s has an unknown outcome, as it may have been delivered",
   async (code) => {
     const bus = { request: () => Promise.reject(new QuorateError(code, "the connection broke")) };
-    const detours = { busTo: () => bus };
-    const parts = { bus, detours, subjects: busSubjects("c"), log: silentLogger };
+    const fallbackRoutes = { busTo: () => bus };
+    const parts = { bus, fallbackRoutes, subjects: busSubjects("c"), log: silentLogger };
     const options = parts as unknown as NodePortOptions;
     expect(await askGateway(options, "n2", REQUEST)).toMatchObject({ outcome: "unknown" });
     const told = await new Promise<string>((resolve) => {

@@ -11,11 +11,11 @@ import {
   encodeFenceRequest,
   encodeRaftPacket,
 } from "@quorate/wire";
-import type { Detours } from "./detours.ts";
+import type { FallbackRoutes } from "./fallback-routes.ts";
 
 export interface NodePortOptions {
   readonly bus: Pick<Bus, "publish">;
-  readonly detours: Pick<Detours, "busTo">;
+  readonly fallbackRoutes: Pick<FallbackRoutes, "busTo">;
   readonly subjects: BusSubjects;
   readonly log: Logger;
 }
@@ -57,23 +57,25 @@ export async function askGateway(
 }
 
 async function askExecutor(
-  { detours, subjects }: NodePortOptions,
+  { fallbackRoutes, subjects }: NodePortOptions,
   { node, request, timeoutMs }: OutgoingRequest,
 ): Promise<ExecutorReply> {
   const asked = encodeExecutorRequest(request);
-  const answer = await detours.busTo(node).request(subjects.executor(node), asked, timeoutMs);
+  const answer = await fallbackRoutes
+    .busTo(node)
+    .request(subjects.executor(node), asked, timeoutMs);
   return decodeExecutorReply(answer);
 }
 
 async function sendToGateway(
-  { detours, subjects, log }: NodePortOptions,
+  { fallbackRoutes, subjects, log }: NodePortOptions,
   gateway: NodeName,
   request: FenceRequest,
 ): Promise<FenceReply> {
   const timeoutMs = request.timeoutMs + FENCE_SLACK_MS;
   try {
     const asked = encodeFenceRequest(request);
-    const bus = detours.busTo(gateway);
+    const bus = fallbackRoutes.busTo(gateway);
     return decodeFenceReply(await bus.request(subjects.fencing(gateway), asked, timeoutMs));
   } catch (error) {
     const fields = { gateway, node: request.target, why: reasonOf(error) };

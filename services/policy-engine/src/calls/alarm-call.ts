@@ -36,16 +36,19 @@ export function alarmCall(
       message,
       data: Object.fromEntries(data),
     };
-    const flaw = flawOf(event, cluster);
+    const flaw = findError(event, cluster);
     if (flaw !== null) throw new QuorateError("QUORATE_USAGE", `no alarm was raised: ${flaw}`);
     // Releases before 0.3.0 would deliver this event, and raise another if that fails too
-    if (isGivenUpNews(event) && engine.replica.featureLevel < DOCUMENTS_LEVEL) return {};
+    if (isNotifierDeadLetter(event) && engine.replica.featureLevel < DOCUMENTS_LEVEL) return {};
     await requests.submit((requestId) => ({ kind: "alarm", requestId, ...event }));
     return {};
   };
 }
 
-function flawOf(event: Omit<AlarmCommand, "kind" | "requestId">, cluster: string): string | null {
+function findError(
+  event: Omit<AlarmCommand, "kind" | "requestId">,
+  cluster: string,
+): string | null {
   const flaw = isOfNotifier(event) ? null : alarmTypeError(event.type);
   if (flaw !== null) return flaw;
   const text = JSON.stringify(eventToCloudEvent({ index: 0, ordinal: 0, ...event }, cluster));
@@ -60,6 +63,6 @@ function isOfNotifier({ type, data }: Pick<AlarmCommand, "type" | "data">): bool
   );
 }
 
-function isGivenUpNews({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {
+function isNotifierDeadLetter({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {
   return type === "notifier.dead-letter" && data["type"]?.startsWith("notifier.") === true;
 }

@@ -32,7 +32,7 @@ export interface AttributeCallParts {
   readonly node: NodeName;
   readonly nodes: () => ReadonlySet<NodeName>;
   /** Transient attributes, which are lost when the node reboots. */
-  readonly desk: Pick<AttributeWriter, "get" | "set">;
+  readonly transient: Pick<AttributeWriter, "get" | "set">;
   /** Attributes stored in the configuration section of the CIB. */
   readonly permanent: PermanentAttributes;
 }
@@ -51,7 +51,7 @@ export async function answerAttributeCall(
   if (lifetime !== "reboot" && lifetime !== "private" && lifetime !== "forever") {
     return failure(EXIT.usage, `invalid lifetime ${lifetime}: use reboot, private or forever`);
   }
-  const attributes = lifetime === "forever" ? parts.permanent : parts.desk;
+  const attributes = lifetime === "forever" ? parts.permanent : parts.transient;
   const stored = lifetime === "forever" ? name : storedName(name, lifetime === "private", parts);
   const present = attributes.get(node, stored);
   if (verb === "get") return present === null ? "none" : say("ok", present);
@@ -82,10 +82,10 @@ export async function answerAttributeCall(
 function storedName(
   name: string,
   isPrivate: boolean,
-  { desk, nodes }: Pick<AttributeCallParts, "desk" | "nodes">,
+  { transient, nodes }: Pick<AttributeCallParts, "transient" | "nodes">,
 ): string {
   const has = (stored: string): boolean => {
-    return [...nodes()].some((node) => desk.get(node, stored) !== null);
+    return [...nodes()].some((node) => transient.get(node, stored) !== null);
   };
   const hidden = privateName(name);
   return has(hidden) || (isPrivate && !has(name)) ? hidden : name;

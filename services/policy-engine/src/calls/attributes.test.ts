@@ -24,11 +24,11 @@ const run = promisify(execFile);
 
 let directory: string;
 let server: LineServer;
-let desk: AttributeWriter;
+let transient: AttributeWriter;
 /** The commands that were submitted to the log. */
 let asked: Command[];
 /** While true, every submission fails for lack of quorum. */
-let isAlone: boolean;
+let lacksQuorum: boolean;
 /** Simulates a reboot of node2. */
 let reboot: () => void;
 
@@ -49,9 +49,9 @@ beforeEach(async () => {
     applyCommand(replica, 99, { kind: "view", atMs: 0, dc: "node1", members: again, gone: [] });
   };
   asked = [];
-  isAlone = false;
+  lacksQuorum = false;
   const submit = async (make: (requestId: string) => Command): Promise<never> => {
-    if (isAlone) throw new QuorateError("QUORATE_NO_QUORUM", "no majority");
+    if (lacksQuorum) throw new QuorateError("QUORATE_NO_QUORUM", "no majority");
     const command = make(String(asked.length));
     asked.push(command);
     const outcome = applyCommand(replica, asked.length + 2, command);
@@ -64,7 +64,7 @@ beforeEach(async () => {
     clock: systemClock,
     log: silentLogger,
   };
-  desk = new AttributeWriter({
+  transient = new AttributeWriter({
     node: "node1",
     engine: { replica } as never,
     timers: systemTimers(systemClock),
@@ -77,12 +77,12 @@ beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), "quorate-attributes-"));
   server = await serveLines({
     path: join(directory, "attributes.sock"),
-    answer: (line) => answerAttributeCall(line, { node: "node1", nodes, desk, permanent }),
+    answer: (line) => answerAttributeCall(line, { node: "node1", nodes, transient, permanent }),
     log: silentLogger,
   });
 });
 afterEach(async () => {
-  desk.stop();
+  transient.stop();
   await server.close();
   await rm(directory, { recursive: true });
 });
@@ -236,18 +236,18 @@ test("setting an unchanged value writes no log entry", async () => {
 });
 
 test("does not block an agent without quorum, and submits the last value when quorum returns", async () => {
-  isAlone = true;
+  lacksQuorum = true;
   expect([await call("crm_master -v 1"), await call("crm_master -v 2")]).toEqual(["", ""]);
   expect(await call("crm_master -G -q"), "it holds here").toBe("2");
-  isAlone = false;
+  lacksQuorum = false;
   await expect.poll(() => asked).toMatchObject([{ name: "master-pgsql", value: "2" }]);
 });
 
 test("drops a pending score for a node that has rebooted since", async () => {
-  isAlone = true;
+  lacksQuorum = true;
   for (const node of ["node2", "node1"]) await call(`crm_master -N ${node} -v 1000`);
   reboot();
-  isAlone = false;
+  lacksQuorum = false;
   await expect.poll(() => asked).toMatchObject([{ node: "node1" }]);
   expect(await call("crm_master -N node2 -G -q -d none")).toBe("none");
 });

@@ -26,7 +26,7 @@ import {
   type ProveOwnerRequestProto,
   type ProveOwnerResponseProto,
 } from "@quorate/wire";
-import type { OwnerProof } from "../doors/owner-proof.ts";
+import type { OwnerProof } from "../listeners/local-user-auth.ts";
 import type { Requests } from "./requests.ts";
 
 export interface LoginParts {
@@ -41,7 +41,7 @@ export interface LoginParts {
 }
 
 /** The means of authentication that a listener supports. */
-export interface LoginWay {
+export interface LoginMethods {
   readonly proofs?: OwnerProof;
   readonly certificateOf?: (call: object) => PeerCertificate | null;
 }
@@ -49,7 +49,7 @@ export interface LoginWay {
 const VALID_SECONDS_MAX = 7 * 86_400;
 const FROM_LENGTH_MAX = 100;
 
-export function createLoginService(parts: LoginParts, way: LoginWay): RpcService {
+export function createLoginService(parts: LoginParts, way: LoginMethods): RpcService {
   const { cluster, engine, requests, ring, addresses, clock, log } = parts;
   const { proofs, certificateOf } = way;
 

@@ -87,7 +87,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
       throw new QuorateError("QUORATE_NOT_FOUND", message);
     }
     if (ids.length === 0) return {};
-    if (!forget) demandTakers(engine.replica.deadLetters.filter(({ id }) => ids.includes(id)));
+    if (!forget) requireRecipients(engine.replica.deadLetters.filter(({ id }) => ids.includes(id)));
     const atMs = clock.wallMs();
     const command = { kind: "letters", atMs, ids: [...ids], forget, by } as const;
     await requests.submit((requestId) => ({ ...command, requestId }));
@@ -95,7 +95,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
   }
 
   /** Throws if a recipient no longer exists, as redelivery goes only to the original one. */
-  function demandTakers(letters: readonly DeadLetter[]): void {
+  function requireRecipients(letters: readonly DeadLetter[]): void {
     const all = recipients();
     const isGone = ({ recipient }: DeadLetter): boolean =>
       !all.some(({ route }) => isNamed(route, recipient));

@@ -46,13 +46,13 @@ async function outcomeOf(
       ({ type, data }) => type === "notifier.test-ended" && data["event"]?.split("-")[0] === place,
     );
   const { promise, resolve } = deferred<ClusterEvent | null>();
-  const look = (): void => {
+  const poll = (): void => {
     const found = find();
     if (found !== undefined) resolve(found);
   };
-  const stop = outbox.follow(look);
+  const stop = outbox.follow(poll);
   const timer = setTimeout(() => resolve(null), WAIT_MS);
-  look();
+  poll();
   try {
     return await promise;
   } finally {

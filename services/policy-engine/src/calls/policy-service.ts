@@ -23,7 +23,7 @@ import { alarmCall } from "./alarm-call.ts";
 import { decisionCalls } from "./decision-calls.ts";
 import type { DecisionStore } from "../store/decision-store.ts";
 import { fenceCall } from "./fence-call.ts";
-import { type RehearseCallParts, rehearseCall } from "./rehearse-call.ts";
+import { type FenceTestParts, fenceTestCall } from "./fence-test-call.ts";
 import type { Requests } from "./requests.ts";
 import { maskedStatus } from "../status/masked-status.ts";
 import type { StatusReader } from "../status/status-reader.ts";
@@ -36,7 +36,7 @@ export interface PolicyServiceOptions {
   readonly outbox: Outbox;
   readonly decisions: DecisionStore;
   readonly status: StatusReader;
-  readonly askGateway: RehearseCallParts["askGateway"];
+  readonly askGateway: FenceTestParts["askGateway"];
   /** Identifies the caller. If absent, every caller is an administrator. */
   readonly callerOf?: (call: object) => Caller;
   readonly clock: Clock;
@@ -83,7 +83,7 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       return {};
     }, log),
     rehearseFencing: rpcHandler(
-      rehearseCall({ engine, askGateway, newId: randomUUID, requests, clock, log }),
+      fenceTestCall({ engine, askGateway, newId: randomUUID, requests, clock, log }),
       log,
     ),
     fenceHistory: rpcHandler(({ node }: FenceHistoryRequestProto) => {

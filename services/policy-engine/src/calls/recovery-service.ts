@@ -29,7 +29,7 @@ export function createRecoveryService(parts: RecoveryParts): {
 } {
   const { engine, requests, bus, clock, log } = parts;
   /** Without the bus, the engine would wrongly see all other policy-engines as unreachable. */
-  const deaf = (): string | null =>
+  const busRefusal = (): string | null =>
     bus.connected()
       ? null
       : "cannot check for other nodes, because no nats-server answers. " +
@@ -37,11 +37,11 @@ export function createRecoveryService(parts: RecoveryParts): {
 
   function plan(): PlanRecoveryResponseProto {
     const { cutOff, refused, ...known } = engine.recoveryPlan(clock.nowMs());
-    return { ...known, refused: deaf() ?? refused, cutOff: [...cutOff] };
+    return { ...known, refused: busRefusal() ?? refused, cutOff: [...cutOff] };
   }
 
   async function recover({ cluster, by }: RecoverRequestProto): Promise<RecoverResponseProto> {
-    const why = deaf();
+    const why = busRefusal();
     if (why !== null) throw new QuorateError("QUORATE_UNSAFE", why);
     log.warn({ by }, "recovery requested: creating a new cluster from this node's store");
     const clusterUuid = randomUUID();

@@ -16,13 +16,13 @@ export interface ResignLimits {
 }
 
 const LIMITS: ResignLimits = { handOverMs: 1_000, settleMs: 500 };
-const LOOK_MS = 10;
+const POLL_MS = 10;
 
 export async function resign({ engine, post, limits = LIMITS }: ResignParts): Promise<void> {
   const leads = (): boolean => engine.raftStatus.role === "leader";
   if (!leads()) return;
   post({ kind: "resign" });
   const untilMs = performance.now() + limits.handOverMs;
-  while (leads() && performance.now() < untilMs) await sleep(LOOK_MS);
+  while (leads() && performance.now() < untilMs) await sleep(POLL_MS);
   if (!leads()) await sleep(limits.settleMs);
 }

@@ -31,7 +31,7 @@ const WAITING_MAX = 1_000;
 export function withCommitTimes({ engine, clock, save, observe }: CommitTimesOptions): Measured {
   const waiting: { readonly index: number; readonly sinceMs: number }[] = [];
 
-  function look(nowMs: number): void {
+  function poll(nowMs: number): void {
     if (engine.raftStatus.role !== "leader") waiting.length = 0;
     while (waiting[0] !== undefined && waiting[0].index <= engine.replica.applied) {
       observe((nowMs - waiting.shift()!.sinceMs) / 1_000);
@@ -45,7 +45,7 @@ export function withCommitTimes({ engine, clock, save, observe }: CommitTimesOpt
       },
       step(inputs, time) {
         const effects = engine.step(inputs, time);
-        if (waiting.length > 0) look(time.nowMs);
+        if (waiting.length > 0) poll(time.nowMs);
         return effects;
       },
     },
@@ -55,7 +55,7 @@ export function withCommitTimes({ engine, clock, save, observe }: CommitTimesOpt
       save(effect, (failure) => {
         if (failure === null && index !== undefined && waiting.length < WAITING_MAX) {
           waiting.push({ index, sinceMs });
-          look(clock.nowMs()); // a single-node cluster commits immediately
+          poll(clock.nowMs()); // a single-node cluster commits immediately
         }
         written(failure);
       });

@@ -7,7 +7,7 @@ import { Histogram, Registry } from "prom-client";
 import { recipientReports } from "../calls/notify-service.ts";
 import { type CommitTimesOptions, type Measured, withCommitTimes } from "./commit-times.ts";
 import type { MetricFamily } from "./family.ts";
-import { type MetricsDoor, openMetricsDoor } from "./metrics-door.ts";
+import { type MetricsListener, openMetricsListener } from "./metrics-listener.ts";
 import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { pacemakerMetrics } from "./pacemaker-metrics.ts";
 import { quorateMetrics } from "./quorate-metrics.ts";
@@ -18,7 +18,7 @@ import { writeMetrics } from "./write-metrics.ts";
 export interface NodeMetrics {
   /** Wrappers for the engine and the store that measure commit latency. */
   readonly measured: Measured;
-  open(status: () => ClusterStatus): Promise<MetricsDoor>;
+  open(status: () => ClusterStatus): Promise<MetricsListener>;
 }
 
 export interface NodeMetricsOptions extends Pick<CommitTimesOptions, "save"> {
@@ -51,7 +51,7 @@ export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {
       observe: (seconds) => commits.observe(seconds),
     }),
     open: (status) =>
-      openMetricsDoor({
+      openMetricsListener({
         address,
         log,
         render: async () => {

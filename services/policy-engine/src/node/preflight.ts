@@ -30,7 +30,7 @@ import {
   encodePreflightAnswer,
   encodePreflightQuestion,
 } from "@quorate/wire";
-import type { Detours } from "../bus/detours.ts";
+import type { FallbackRoutes } from "../bus/fallback-routes.ts";
 import type { LiveConfig } from "./live-config.ts";
 
 export interface Preflight {
@@ -52,7 +52,7 @@ export interface PreflightParts {
   readonly config: Pick<QuorateConfig, "cluster" | "node" | "paths">;
   readonly live: Pick<LiveConfig, "present">;
   readonly engine: Pick<Engine, "electorate" | "replica" | "report">;
-  readonly detours: Pick<Detours, "busTo">;
+  readonly fallbackRoutes: Pick<FallbackRoutes, "busTo">;
   readonly subjects: Pick<BusSubjects, "preflight">;
   readonly askFenceDevices: () => Promise<readonly DeviceCheckResult[]>;
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
@@ -68,7 +68,7 @@ const FACTS_TIMEOUT_MS = GATHER_MS + 15_000;
 export function createPreflight(parts: PreflightParts): Preflight {
   const { config, live, engine, clock, log } = parts;
   const version = programVersion();
-  let underWay: Promise<NodeFacts> | null = null;
+  let inProgress: Promise<NodeFacts> | null = null;
 
   function needs(): PreflightNeeds {
     const known = live.present.nodes;
@@ -86,10 +86,10 @@ export function createPreflight(parts: PreflightParts): Preflight {
 
   /** Concurrent callers share one result. */
   function ownFacts(): Promise<NodeFacts> {
-    underWay ??= gather().finally(() => {
-      underWay = null;
+    inProgress ??= gather().finally(() => {
+      inProgress = null;
     });
-    return underWay;
+    return inProgress;
   }
 
   async function gather(): Promise<NodeFacts> {
@@ -144,7 +144,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
     question: Parameters<typeof encodePreflightQuestion>[0],
     timeoutMs: number,
   ): Promise<ReturnType<typeof decodePreflightAnswer>> {
-    const bus = parts.detours.busTo(node);
+    const bus = parts.fallbackRoutes.busTo(node);
     const payload = encodePreflightQuestion(question);
     const subject = parts.subjects.preflight(node);
     return decodePreflightAnswer(await bus.request(subject, payload, timeoutMs));

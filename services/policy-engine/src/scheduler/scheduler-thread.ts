@@ -8,8 +8,8 @@ import type { DecisionAbout, DecisionInBrief } from "@quorate/policy-engine";
 import type { Finding } from "@quorate/core";
 import { type Decision, schedule } from "@quorate/scheduler";
 import { type DecisionRecord, recordDecision } from "../store/decision-record.ts";
-import { quickenCollection } from "./garbage.ts";
-import { createRehearsal } from "./rehearsal.ts";
+import { tuneGarbageCollector } from "./gc-tuning.ts";
+import { createWarmUp } from "./warm-up.ts";
 
 /**
  * A CIB, sent as the difference from the previous one. The thread keeps the previous CIB, so the
@@ -29,7 +29,7 @@ export type ScheduleRequest =
       readonly about: DecisionAbout | null;
     }
   /** A warm-up run, without a reply. See warm-up.ts. */
-  | { readonly kind: "rehearse"; readonly cib: CibMessage; readonly wallMs: number };
+  | { readonly kind: "warmUp"; readonly cib: CibMessage; readonly wallMs: number };
 
 export type ScheduleReply =
   /** The record for the history, sent after the decision itself. */
@@ -43,8 +43,8 @@ export type ScheduleReply =
   /** The scheduler failed on this CIB. */
   | { readonly token: number; readonly decision: null; readonly problem: string };
 
-const collect = quickenCollection();
-const rehearsal = createRehearsal(() => performance.now());
+const collect = tuneGarbageCollector();
+const warmUp = createWarmUp(() => performance.now());
 let root: XmlElement | null = null;
 
 parentPort?.on("message", (request: ScheduleRequest) => {
@@ -52,7 +52,7 @@ parentPort?.on("message", (request: ScheduleRequest) => {
   setImmediate(collect);
   const { wallMs } = request,
     cib = receive(request.cib);
-  if (request.kind === "rehearse") return rehearsal.run(cib, wallMs);
+  if (request.kind === "warmUp") return warmUp.run(cib, wallMs);
   const { token, about } = request;
   const decision = decide(cib, wallMs);
   reply(

@@ -6,7 +6,7 @@ import {
   openKeyRing,
   probeBusServer,
 } from "@quorate/runtime";
-import { type BusKeeper, createBusKeeper } from "../bus/bus-keeper.ts";
+import { type BusConfigSync, createBusConfigSync } from "../bus/bus-config-sync.ts";
 import { createBusServer } from "../bus/bus-server.ts";
 import type { BusState } from "../status/status-warnings.ts";
 import type { StartOptions } from "./start-options.ts";
@@ -16,7 +16,7 @@ export interface BusConnection {
   readonly bus: Bus;
   readonly ring: Awaited<ReturnType<typeof openKeyRing>>;
   /** Null unless the cluster is configured with `secure: true`. */
-  readonly busKeeper: BusKeeper | null;
+  readonly busConfig: BusConfigSync | null;
   readonly busState: () => BusState;
 }
 
@@ -28,10 +28,10 @@ export async function connectBus(
   const ring = await openKeyRing({ paths: config.paths, log });
   shutdown.on("key ring", () => ring.close());
   const ownServer = (): string => live.present.nats.servers[0] ?? "";
-  let busKeeper: BusKeeper | null = null;
+  let busConfig: BusConfigSync | null = null;
   if (config.secure) {
     const { paths } = config;
-    const keeper = createBusKeeper({
+    const configSync = createBusConfigSync({
       config,
       configFile: configFileOf(process.env),
       ring,
@@ -43,9 +43,9 @@ export async function connectBus(
       clock,
       log,
     });
-    shutdown.on("bus configuration", () => keeper.close());
-    await keeper.look();
-    busKeeper = keeper;
+    shutdown.on("bus configuration", () => configSync.close());
+    await configSync.poll();
+    busConfig = configSync;
   }
   const bus = await connectServiceBus({ service: "policy-engine", config, log });
   shutdown.on("bus connection", () => bus.close());
@@ -59,5 +59,5 @@ export async function connectBus(
     usesOwn,
     ownServer: ownServer(),
   });
-  return { bus, ring, busKeeper, busState };
+  return { bus, ring, busConfig, busState };
 }

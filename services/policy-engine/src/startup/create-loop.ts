@@ -3,26 +3,26 @@ import { type EngineInput, type PersistEffect, PolicyLoop } from "@quorate/polic
 import type { Written } from "@quorate/core";
 import { systemTimers } from "@quorate/runtime";
 import type { NodeMetrics, NodeMetricsOptions } from "../metrics/node-metrics.ts";
-import { createNeighbours } from "../node/neighbours.ts";
+import { createLocalServices } from "../node/local-services.ts";
 import { createNodePort } from "../bus/node-port.ts";
 import { rebootMachine } from "../node/reboot-machine.ts";
-import { createSchedulerDesk } from "../scheduler/scheduler-desk.ts";
-import { startProxyHeartbeats } from "../node/stand-in.ts";
+import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
+import { startProxyHeartbeats } from "../node/proxy-heartbeats.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { Storage } from "./open-storage.ts";
 import type { BusConnection } from "./connect-bus.ts";
 
 export interface LoopParts extends Storage, BusConnection {
   readonly nodePort: Parameters<typeof createNodePort>[0];
-  readonly scheduler: ReturnType<typeof createSchedulerDesk>;
-  readonly onReport: Parameters<typeof createNeighbours>[0]["onReport"];
+  readonly scheduler: ReturnType<typeof createSchedulerClient>;
+  readonly onReport: Parameters<typeof createLocalServices>[0]["onReport"];
   /** Called when the Raft status changes. */
   readonly onStatus: () => void;
 }
 
 export interface ConnectedLoop {
   readonly loop: PolicyLoop;
-  readonly neighbours: ReturnType<typeof createNeighbours>;
+  readonly localServices: ReturnType<typeof createLocalServices>;
   readonly metrics: NodeMetrics | null;
 }
 
@@ -31,7 +31,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
   const { engine, logStore, roster, restoredIndex, bus, ring } = parts;
   const { nodePort, scheduler, onReport, onStatus } = parts;
   const post = (input: EngineInput): void => loop.post(input);
-  const neighbours = createNeighbours({
+  const localServices = createLocalServices({
     config,
     log,
     proxy: startProxyHeartbeats({ config, bus, seal: ring, clock, log, signs: signs ?? null }),
@@ -40,7 +40,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
     post,
     diskWaitMs: () => loop.diskWaitMs,
   });
-  shutdown.on("local services", () => neighbours.close());
+  shutdown.on("local services", () => localServices.close());
   const save = (effect: PersistEffect, written: Written): void =>
     logStore.log.save(effect, written);
   const metrics = await loadMetrics({ config, engine, save, clock, log });
@@ -65,8 +65,8 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
       },
       roster,
       nodes: createNodePort(nodePort),
-      seed: (members) => neighbours.seed(members),
-      executeLocal: (operation) => neighbours.executeLocal(operation),
+      seed: (members) => localServices.seed(members),
+      executeLocal: (operation) => localServices.executeLocal(operation),
       schedule: ({ token, cib, wallMs, about = null }) => scheduler.ask(token, cib, wallMs, about),
       reboot: (why) => void rebootMachine({ reboot, why, log }),
       onStatus,
@@ -75,7 +75,7 @@ export async function createLoop(options: StartOptions, parts: LoopParts): Promi
     },
   );
   shutdown.on("policy loop", () => new Promise<void>((resolve) => loop.stop(resolve)));
-  return { loop, neighbours, metrics };
+  return { loop, localServices, metrics };
 }
 
 /** Loads the metrics library only if metrics are enabled. */

@@ -11,10 +11,10 @@ import {
   runProcess,
 } from "@quorate/runtime";
 import { CibServiceService, EventServiceService, PolicyServiceService } from "@quorate/wire";
-import type { CallerOf } from "../doors/access-guard.ts";
+import type { CallerOf } from "../listeners/access-guard.ts";
 import { answerAttributeCall } from "../calls/attribute-calls.ts";
 import { createCibService } from "../calls/cib-service.ts";
-import { controlAddresses, openControlDoors } from "../doors/control-doors.ts";
+import { controlAddresses, openControlListeners } from "../listeners/control-listeners.ts";
 import { openDecisionStore } from "../store/decision-store.ts";
 import { createDocumentService } from "../calls/document-service.ts";
 import { createEventService } from "../calls/event-service.ts";
@@ -30,7 +30,7 @@ import type { Preflight } from "../node/preflight.ts";
 import { createPreflightService } from "../calls/preflight-service.ts";
 import { createAgentSecrets } from "../node/agent-secrets.ts";
 import { createRecoveryService } from "../calls/recovery-service.ts";
-import type { RehearseCallParts } from "../calls/rehearse-call.ts";
+import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { closedAddressText } from "../status/status-warnings.ts";
 import { createWatchdogService } from "../calls/watchdog-service.ts";
 import type { StartOptions } from "./start-options.ts";
@@ -46,7 +46,7 @@ export interface ApiParts extends StartedTasks, Pick<BusConnection, "bus" | "rin
   readonly decisions: Awaited<ReturnType<typeof openDecisionStore>>;
   readonly preflight: Preflight;
   readonly keys: KeyExchange;
-  readonly askGateway: RehearseCallParts["askGateway"];
+  readonly askGateway: FenceTestParts["askGateway"];
 }
 
 export async function serveApi(options: StartOptions, given: ApiParts): Promise<void> {
@@ -76,7 +76,7 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const attributes = {
     node,
     nodes: () => new Set(engine.replica.nodes.keys()),
-    desk: tasks.attributes,
+    transient: tasks.attributes,
     permanent,
   };
   const lines = await serveLines({
@@ -99,17 +99,17 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   const machines = createPreflightService({ preflight, log });
   const addresses = (): readonly string[] => controlAddresses({ config, engine });
   const login = { cluster: config.cluster, engine, requests, ring, addresses, clock, log };
-  const doors = await openControlDoors({
+  const listeners = await openControlListeners({
     config,
     engine,
     control,
     services: (callerOf) => [...servicesFor(callerOf), documents, alerts, machines],
-    strangers: [createJoinService({ config, engine, requests, ring, preflight, clock, log })],
+    publicServices: [createJoinService({ config, engine, requests, ring, preflight, clock, log })],
     login,
     clock,
     log,
   });
-  shutdown.on("control listeners", () => doors.close(CLOSE_DEADLINE_MS));
+  shutdown.on("control listeners", () => listeners.close(CLOSE_DEADLINE_MS));
   const local = await serve(serviceAddress(config.paths.run, "policy-engine"), [
     ...services,
     recovery,

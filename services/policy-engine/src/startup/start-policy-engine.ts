@@ -5,16 +5,16 @@ import type { EngineInput, Engine } from "@quorate/policy-engine";
 import { busSubjects } from "@quorate/core";
 import { type Bus, createReadiness, every } from "@quorate/runtime";
 import { openDecisionStore } from "../store/decision-store.ts";
-import { createDetours } from "../bus/detours.ts";
+import { createFallbackRoutes } from "../bus/fallback-routes.ts";
 import { createKeyExchange } from "../bus/key-exchange.ts";
 import { listedNodes } from "../node/live-config.ts";
 import { askGateway } from "../bus/node-port.ts";
 import { type Preflight, createPreflight } from "../node/preflight.ts";
-import { type RehearseCallParts, proveAll } from "../calls/rehearse-call.ts";
+import { type FenceTestParts, checkAllDevices } from "../calls/fence-test-call.ts";
 import { resign } from "../leader/resign.ts";
 import { createRequests } from "../calls/requests.ts";
-import { createSchedulerDesk } from "../scheduler/scheduler-desk.ts";
-import { CLUSTER, tellStanding } from "../status/standing.ts";
+import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
+import { CLUSTER, updateReadiness } from "../status/readiness-status.ts";
 import type { StartOptions } from "./start-options.ts";
 import { connectBus } from "./connect-bus.ts";
 import { createLoop } from "./create-loop.ts";
@@ -24,10 +24,10 @@ import { startTasks } from "./start-tasks.ts";
 import { listen } from "./subscriptions.ts";
 
 /** The warm-up interval. A run is skipped if the log has grown, to leave the CPU to real work. */
-const REHEARSE_MS = 250;
+const WARM_UP_MS = 250;
 
 /** How often the readiness status for systemd is updated. */
-const STANDING_MS = 250;
+const READINESS_MS = 250;
 
 /** The time limit for one decision. The largest clusters take about a second. */
 const SCHEDULE_TIMEOUT_MS = 60_000;
@@ -41,13 +41,13 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   const storage = await openStorage(options);
   const connection = await connectBus(options, readiness);
   const { engine } = storage;
-  const { bus, ring, busKeeper } = connection;
+  const { bus, ring, busConfig } = connection;
   const subjects = busSubjects(config.cluster);
 
   const post = (input: EngineInput): void => loop.post(input);
   const decisions = await openDecisionStore({ folder: join(config.paths.data, "decisions"), log });
   shutdown.on("decision store", () => decisions.close());
-  const scheduler = createSchedulerDesk({
+  const scheduler = createSchedulerClient({
     post,
     log,
     keep: (record) => decisions.keep(record),
@@ -64,50 +64,50 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
       answerPreflight: (payload) => preflight.answer(payload),
       log,
     });
-  const detours = createDetours({ config, log, clock, bus, listen: hear });
-  shutdown.on("fallback routes", () => detours.close());
+  const fallbackRoutes = createFallbackRoutes({ config, log, clock, bus, listen: hear });
+  shutdown.on("fallback routes", () => fallbackRoutes.close());
   live.follow((present) => {
     bus.useServers(present.nats.servers);
-    detours.useNetwork(present);
+    fallbackRoutes.useNetwork(present);
     engine.list(listedNodes(present));
   });
   const keys = createKeyExchange({
     config,
     engine,
     ring,
-    busKeeper,
-    detours,
+    busConfig,
+    fallbackRoutes,
     subjects,
     log,
   });
 
-  const nodePort = { bus, detours, subjects, log };
-  const onStatus = (): void => tellStanding(engine, config.node, readiness);
-  const { loop, neighbours, metrics } = await createLoop(options, {
+  const nodePort = { bus, fallbackRoutes, subjects, log };
+  const onStatus = (): void => updateReadiness(engine, config.node, readiness);
+  const { loop, localServices, metrics } = await createLoop(options, {
     ...storage,
     ...connection,
     nodePort,
     scheduler,
-    onReport: (report) => detours.onReport(report),
+    onReport: (report) => fallbackRoutes.onReport(report),
     onStatus,
   });
   hear(bus);
   loop.start();
-  const timers = [every(STANDING_MS, onStatus), warmUpWhenIdle(engine, scheduler, clock)];
+  const timers = [every(READINESS_MS, onStatus), warmUpWhenIdle(engine, scheduler, clock)];
   shutdown.on("timers", () => timers.forEach((cancel) => cancel()));
 
   const requests = createRequests(loop);
-  const ask: RehearseCallParts["askGateway"] = (gateway, request) =>
+  const ask: FenceTestParts["askGateway"] = (gateway, request) =>
     askGateway(nodePort, gateway, request);
   const preflight: Preflight = createPreflight({
     config,
     engine,
     live,
-    detours,
+    fallbackRoutes,
     subjects,
     clock,
     log,
-    askFenceDevices: () => proveAll({ engine, askGateway: ask, newId: randomUUID }, null),
+    askFenceDevices: () => checkAllDevices({ engine, askGateway: ask, newId: randomUUID }, null),
   });
   const shared = { ...connection, loop, askGateway: ask };
   const started = startTasks(options, shared);
@@ -116,20 +116,20 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   shutdown.on("metrics listener", () => metricsListener?.close());
   shutdown.on("leadership", () => resign({ engine, post }));
   readiness.set("rpc", true, "");
-  neighbours.start();
+  localServices.start();
 }
 
 /** Returns the function that stops the timer. */
 function warmUpWhenIdle(
   engine: Engine,
-  scheduler: ReturnType<typeof createSchedulerDesk>,
+  scheduler: ReturnType<typeof createSchedulerClient>,
   clock: StartOptions["clock"],
 ): () => void {
   let lastApplied = 0;
-  return every(REHEARSE_MS, () => {
+  return every(WARM_UP_MS, () => {
     const { applied, cib } = engine.replica;
     const isIdle = applied === lastApplied && engine.raftStatus.leader !== null;
     lastApplied = applied;
-    if (isIdle) scheduler.rehearse(cib, clock.wallMs());
+    if (isIdle) scheduler.warmUp(cib, clock.wallMs());
   });
 }

@@ -6,17 +6,17 @@ import { detectPlatform } from "@quorate/machine";
 import { createDiskWatch } from "../store/disk-watch.ts";
 import { configNotes } from "../node/config-notes.ts";
 import { createPauseNotes } from "../node/pause-notes.ts";
-import { ownFindings } from "../node/own-findings.ts";
-import type { RehearseCallParts } from "../calls/rehearse-call.ts";
+import { ownFindings } from "../node/local-problems.ts";
+import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { createStatusReader } from "../status/status-reader.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import { readNetwork, writeNetwork } from "@quorate/runtime";
 import type { NetworkFilePorts } from "@quorate/policy-engine";
 
-export interface TaskParts extends Pick<BusConnection, "busKeeper" | "busState"> {
+export interface TaskParts extends Pick<BusConnection, "busConfig" | "busState"> {
   readonly loop: PolicyLoop;
-  readonly askGateway: RehearseCallParts["askGateway"];
+  readonly askGateway: FenceTestParts["askGateway"];
 }
 
 export interface StartedTasks {
@@ -27,7 +27,7 @@ export interface StartedTasks {
 
 export function startTasks(options: StartOptions, parts: TaskParts): StartedTasks {
   const { config, live, clock, log, shutdown } = options;
-  const { loop, busKeeper, busState, askGateway: ask } = parts;
+  const { loop, busConfig, busState, askGateway: ask } = parts;
   const { node } = config;
   const { engine } = loop;
   const disk = createDiskWatch({ path: config.paths.data, node, log });
@@ -49,7 +49,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
           disk,
           stalls,
           bus: busState,
-          busProblems: () => busKeeper?.problems() ?? [],
+          busProblems: () => busConfig?.problems() ?? [],
           configTrouble: () => readConfigProblems(config.paths),
         }),
       deviceChecks: {

@@ -63,14 +63,14 @@ export function statusWarnings(source: WarningSource): string[] {
 }
 
 /** Problem kinds that already have a more detailed warning, on all nodes or on the affected one. */
-const TOLD_EVERYWHERE: ReadonlySet<string> = new Set(["fencing", "old-store"]);
-const TOLD_THERE: ReadonlySet<string> = new Set(["disk", "bus", "config", "two-clusters"]);
+const SHOWN_ON_ALL_NODES: ReadonlySet<string> = new Set(["fencing", "old-store"]);
+const SHOWN_ON_OWN_NODE: ReadonlySet<string> = new Set(["disk", "bus", "config", "two-clusters"]);
 
 /** Returns the texts of the problems that no other warning on this node covers. */
 export function problemLines(problems: readonly Problem[], self: NodeName): string[] {
-  const isOwn = ({ kind, node }: Problem): boolean => node === self && TOLD_THERE.has(kind);
+  const isOwn = ({ kind, node }: Problem): boolean => node === self && SHOWN_ON_OWN_NODE.has(kind);
   return problems
-    .filter((problem) => !isOwn(problem) && !TOLD_EVERYWHERE.has(problem.kind))
+    .filter((problem) => !isOwn(problem) && !SHOWN_ON_ALL_NODES.has(problem.kind))
     .filter((problem) => !isDiskStall(problem))
     .map(({ text }) => text);
 }

@@ -28,7 +28,7 @@ const MIB = 1_048_576;
 const LOW_BYTES = 128 * MIB;
 /** Below this much free space, services depend on the reserves of their stores. */
 const FULL_BYTES = 16 * MIB;
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 
 type Level = "enough" | "low" | "full";
 
@@ -38,8 +38,8 @@ export function createDiskWatch({
   log,
   freeBytes = () => freeDiskBytes(path),
 }: DiskWatchOptions): DiskWatch {
-  let told: Level = "enough";
-  const look = (): { readonly level: Level; readonly text: string } => {
+  let loggedLevel: Level = "enough";
+  const poll = (): { readonly level: Level; readonly text: string } => {
     const free = freeBytes() ?? LOW_BYTES;
     const left = `the disk with ${path} has ${Math.floor(free / MIB)} MiB left`;
     if (free >= LOW_BYTES) return { level: "enough", text: left };
@@ -51,21 +51,21 @@ export function createDiskWatch({
       text: `THE DISK IS FULL: ${left}. Free some space; until then ${consequence}`,
     };
   };
-  const tell = (): void => {
-    const { level, text } = look();
-    if (level === told) return;
-    told = level;
+  const logLevelChange = (): void => {
+    const { level, text } = poll();
+    if (level === loggedLevel) return;
+    loggedLevel = level;
     log[level === "enough" ? "info" : "warn"]({}, text);
   };
-  tell();
-  const timer = setInterval(tell, LOOK_MS).unref();
+  logLevelChange();
+  const timer = setInterval(logLevelChange, POLL_MS).unref();
   return {
     warning() {
-      const { level, text } = look();
+      const { level, text } = poll();
       return level === "enough" ? null : text.replace(/^./, (first) => first.toUpperCase());
     },
     finding() {
-      const { level } = look();
+      const { level } = poll();
       if (level === "enough") return null;
       const bytes = level === "low" ? LOW_BYTES : FULL_BYTES;
       const left = `the disk with ${path} has less than ${bytes / MIB} MiB left`;
@@ -77,7 +77,7 @@ export function createDiskWatch({
       };
     },
     demandRoom() {
-      const { level, text } = look();
+      const { level, text } = poll();
       if (level !== "full") return;
       throw new QuorateError("QUORATE_STORE_FAILED", `nothing was changed on ${node}: ${text}`);
     },

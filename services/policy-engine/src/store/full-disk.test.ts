@@ -21,7 +21,7 @@ import {
 
 const MOUNT = ["--mount", "--propagation", "private"];
 const canMount = process.getuid?.() === 0 && spawnSync("unshare", [...MOUNT, "true"]).status === 0;
-const PATIENCE = { timeout: 90_000, interval: 200 };
+const POLL_OPTIONS = { timeout: 90_000, interval: 200 };
 
 let dir: string;
 let nats: NatsServerHandle;
@@ -108,7 +108,7 @@ test.runIf(canMount)(
       );
     };
     try {
-      await expect.poll(() => note(10), PATIENCE).toBe("done");
+      await expect.poll(() => note(10), POLL_OPTIONS).toBe("done");
       const file = `/proc/${node.pid}/root${dir}/data/other`;
       const fill = (): unknown => spawnSync("dd", ["if=/dev/zero", `of=${file}`, "bs=64k"]);
       fill();
@@ -125,8 +125,8 @@ test.runIf(canMount)(
       expect(node.exitCode, "the process with membership and executor lives").toBeNull();
 
       rmSync(file);
-      await expect.poll(() => note(30), PATIENCE).toBe("done");
-      await expect.poll(change, PATIENCE).toBe("done");
+      await expect.poll(() => note(30), POLL_OPTIONS).toBe("done");
+      await expect.poll(change, POLL_OPTIONS).toBe("done");
       expect(node.exitCode).toBeNull();
     } finally {
       policy.close();

@@ -1,0 +1,87 @@
+/**
+ * Simulated event recipients. Checks invariant 6: each recipient gets every event that it
+ * subscribes to at least once, and first deliveries are in order.
+ */
+import { type ClusterEvent, type Prng, compareEvents, eventId } from "@quorate/core";
+import { type DeliveryOutcome, type Route, wants } from "@quorate/notifier";
+import { Violation } from "./violation.ts";
+
+export const SINKS: readonly Route[] = [
+  { name: "mail", match: ["node.*", "fencing.*", "cib.changed"], severityMin: "info" },
+  { name: "everything", match: ["*"], severityMin: "info" },
+];
+
+/**
+ * - `away`: deliveries fail.
+ * - `mute`: events arrive, but the notifier gets no acknowledgement.
+ * - `picky`: most events are refused permanently, and redelivered after the faults end.
+ */
+export type RecipientFault = "none" | "away" | "mute" | "picky";
+
+interface Owed {
+  readonly event: ClusterEvent;
+  readonly sink: string;
+  /** If true, later events may be delivered before this one. */
+  isRefused: boolean;
+}
+
+export class Recipients {
+  readonly #prng: Prng;
+  /** Committed events that have not been delivered yet, by sink and id. */
+  readonly #owed = new Map<string, Owed>();
+  readonly #known = new Set<string>();
+  /** Events delivered before `committed` was called, which a slow disk can delay. */
+  readonly #early = new Set<string>();
+  fault: RecipientFault = "none";
+
+  constructor(prng: Prng) {
+    this.#prng = prng;
+  }
+
+  /** Records that the event is in the log. */
+  committed(event: ClusterEvent): void {
+    const id = eventId(event);
+    if (this.#known.has(id) || event.original !== undefined) return;
+    this.#known.add(id);
+    for (const sink of SINKS) {
+      const key = `${sink.name} ${id}`;
+      if (!this.#early.delete(key) && wants(sink, event)) {
+        this.#owed.set(key, { event, sink: sink.name, isRefused: false });
+      }
+    }
+  }
+
+  /** Returns the outcome that the notifier sees. One delivery in four succeeds despite a fault. */
+  deliver(sink: string, event: ClusterEvent): DeliveryOutcome {
+    const hasFault = this.fault !== "none" && this.#prng.below(4) > 0;
+    if (hasFault && this.fault === "picky") return this.#refused(sink, event);
+    if (!hasFault || this.fault === "mute") this.#arrived(sink, event);
+    return hasFault ? { kind: "failed", reason: "no answer" } : { kind: "delivered" };
+  }
+
+  #refused(sink: string, event: ClusterEvent): DeliveryOutcome {
+    const owed = this.#owed.get(`${sink} ${eventId(event)}`);
+    if (owed !== undefined) owed.isRefused = true;
+    return { kind: "refused", reason: "not taken" };
+  }
+
+  /** Describes the first undelivered event, or returns "" if there is none. */
+  get missing(): string {
+    const [first] = this.#owed.values();
+    if (first === undefined) return "";
+    const { event, sink } = first;
+    return `${sink} did not receive event ${eventId(event)} (${event.type})`;
+  }
+
+  #arrived(sink: string, event: ClusterEvent): void {
+    const id = eventId(event);
+    if (!this.#known.has(id)) this.#early.add(`${sink} ${id}`);
+    if (!this.#owed.delete(`${sink} ${id}`)) return;
+    for (const owed of this.#owed.values()) {
+      if (owed.sink !== sink || owed.isRefused || compareEvents(owed.event, event) > 0) continue;
+      throw new Violation(
+        `invariant 6: ${sink} is notified of event ${id} before ${eventId(owed.event)}`,
+      );
+    }
+  }
+}

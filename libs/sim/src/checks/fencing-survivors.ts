@@ -1,0 +1,114 @@
+/**
+ * Checks the handling of a node that survives a successful fencing, because its fence device
+ * switched another machine. The DC must notice the node's heartbeats and report it. It must then
+ * start nothing until the node is off or restarted, and not use that device for it again. Until the
+ * DC notices, resources may run twice (decision D5).
+ */
+import type { Replica } from "@quorate/replica";
+import type { BootId, NodeName } from "@quorate/core";
+import type { ExecutorRequest } from "@quorate/executor";
+import type { FenceRequest } from "@quorate/fencing-gateway";
+import type { MembershipReport } from "@quorate/membership";
+import type { Machine } from "../machine.ts";
+import type { EventQueue } from "../world/event-queue.ts";
+import type { Network } from "../world/network.ts";
+import { Violation } from "./violation.ts";
+
+/** The time allowed to notice. The DC itself waits 3 s, to ignore heartbeats still in flight. */
+const NOTICED_MS = 6_000;
+
+/** The parts of the world that this checker reads. */
+interface Observed {
+  readonly queue: EventQueue;
+  readonly network: Network;
+  readonly nodes: ReadonlyMap<NodeName, Machine>;
+}
+
+export class FencingSurvivors {
+  readonly #world: Observed;
+  /** For each boot that the log records as fenced: since when the DC has seen it alive. */
+  readonly #heard = new Map<BootId, { readonly dc: string; readonly sinceMs: number }>();
+
+  constructor(world: Observed) {
+    this.#world = world;
+  }
+
+  /** Checks that the DC notices a survivor in time. */
+  reported(observer: Machine, { peers, connectedQuorum }: MembershipReport): void {
+    const { engine, engineSession } = observer;
+    if (engine?.raftStatus.role !== "leader" || engineSession === null) return;
+    const { nowMs } = this.#world.queue;
+    for (const { node, bootId, state } of peers) {
+      if (bootId === null) continue;
+      const record = engine.replica.nodes.get(node);
+      const isMissed = record?.condition === "fenced" && record.bootId === bootId;
+      if (!isMissed || state !== "alive" || !connectedQuorum || !this.#isCalm) {
+        this.#heard.delete(bootId);
+        continue;
+      }
+      const known = this.#heard.get(bootId);
+      if (known?.dc !== engineSession) {
+        this.#heard.set(bootId, { dc: engineSession, sinceMs: nowMs });
+      } else if (nowMs - known.sinceMs > NOTICED_MS) {
+        const heard = `${observer.name} has reached it for ${NOTICED_MS} ms`;
+        throw new Violation(`invariant 3: ${node} survived its fencing, and ${heard}`);
+      }
+    }
+  }
+
+  /** Checks that no resource starts while a survivor is known. */
+  commanded(request: ExecutorRequest, replica: Replica): void {
+    if (request.kind !== "execute" || request.operation.task !== "start") return;
+    const { resource, agent } = request.operation;
+    if (agent.class === "stonith") return;
+    const [node] = exposed(replica);
+    if (node === undefined) return;
+    throw new Violation(`invariant 3: start of ${resource} although ${node} survived its fencing`);
+  }
+
+  /** Checks that a device that gave a false report is not used again for that boot. */
+  asked({ target, devices, action }: FenceRequest, replica: Replica): void {
+    if (action === "on") return;
+    const life = replica.nodes.get(target ?? "")?.bootId ?? null;
+    const liars = replica.fences
+      .filter((fence) => fence.contradicted === true && fence.target === target)
+      .filter(({ bootId }) => bootId === life)
+      .flatMap(({ device }) => device?.split(",") ?? []);
+    const again = devices.find(({ id }) => liars.includes(id));
+    if (again === undefined) return;
+    throw new Violation(
+      `invariant 3: ${again.id} is used again for ${target}, which it failed to switch off`,
+    );
+  }
+
+  /** The survivors, which an administrator would restart after reading the events. */
+  get toRestart(): readonly Machine[] {
+    const { nodes } = this.#world;
+    const replicas = [...nodes.values()].flatMap(({ engine }) => engine?.replica ?? []);
+    // Check both in the same replica, because a removed node's replica has outdated boot ids
+    return [...nodes.values()].filter(({ name, powered, bootId }) =>
+      replicas.some((replica) => {
+        const isPresent = replica.nodes.get(name)?.bootId === bootId;
+        return powered && isPresent && exposed(replica).includes(name);
+      }),
+    );
+  }
+
+  get #isCalm(): boolean {
+    const { network, nodes } = this.#world;
+    const isImpaired = [...nodes.values()].some((node) => node.isImpaired);
+    return network.isCalm && network.isWhole && !isImpaired;
+  }
+}
+
+/** Returns the nodes that, according to the log, survived their fencing. */
+function exposed({ fences, nodes }: Replica): readonly NodeName[] {
+  return fences
+    .filter(({ contradicted }) => contradicted === true)
+    .filter(({ target, bootId }) => {
+      const record = nodes.get(target);
+      const isOpen = record?.condition === "lost" || record?.condition === "fencing";
+      return isOpen && record.bootId === bootId;
+    })
+    .map(({ target }) => target);
+}

@@ -1,0 +1,88 @@
+/**
+ * Checks that a node is not declared lost if the DC receives its heartbeats and it has not failed
+ * since it booted. Neither a suspicion of its previous boot nor a late boot justifies a loss.
+ */
+import { type Command, type Replica, hasFenceIntent } from "@quorate/replica";
+import type { BootId, NodeName, SessionId } from "@quorate/core";
+import type { MembershipReport } from "@quorate/membership";
+import { CALM, type Network } from "../world/network.ts";
+import { Violation } from "./violation.ts";
+
+/** The true state of a node. */
+export interface NodeLife {
+  readonly name: NodeName;
+  readonly powered: boolean;
+  readonly bootId: BootId;
+  /** Null while its daemons are down. */
+  readonly session: SessionId | null;
+  /** True if its services run but are impaired, so they may act on old information. */
+  readonly isImpaired: boolean;
+}
+
+/** Messages delayed by a bad network or a hung node may arrive this long after the fault. */
+const AFTERMATH_MS = 6_000;
+/** With one heartbeat interval on each side, a pause of this length reaches the dead time. */
+const SUSPECTED_PAUSE_MS = 400;
+/** For this long after such a pause, the suspicions that it caused may still be on their way. */
+const RESUMING_MS = 300;
+
+export class ReachableNodes {
+  readonly #now: () => number;
+  readonly #nodes: () => readonly NodeLife[];
+  readonly #network: Network;
+  /** `observer>target` -> the target's session, as the observer's policy-engine knows it. */
+  readonly #heard = new Map<string, SessionId | null>();
+  /** The first session seen for each boot. A different session means that its daemons restarted. */
+  readonly #first = new Map<BootId, SessionId | null>();
+  readonly #resumedAtMs = new Map<NodeName, number>();
+  #faultyAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: { now: () => number; nodes: () => readonly NodeLife[]; network: Network }) {
+    this.#now = options.now;
+    this.#nodes = options.nodes;
+    this.#network = options.network;
+  }
+
+  reported({ peers }: MembershipReport): void {
+    const { isWhole, faults } = this.#network;
+    const isCalm = isWhole && faults.message === CALM && faults.command === CALM;
+    if (!isCalm || this.#nodes().some(({ isImpaired }) => isImpaired))
+      this.#faultyAtMs = this.#now();
+    for (const { bootId, session } of peers) {
+      if (bootId !== null && !this.#first.has(bootId)) this.#first.set(bootId, session);
+    }
+  }
+
+  /** `reported` sees a pause only if some node makes a report during it. */
+  resumed(node: NodeName, pausedMs: number): void {
+    if (pausedMs >= SUSPECTED_PAUSE_MS) this.#resumedAtMs.set(node, this.#now());
+  }
+
+  /** Records that the observer's policy-engine has processed the report. */
+  read(observer: NodeName, { peers }: MembershipReport): void {
+    for (const { node, session, state } of peers) {
+      this.#heard.set(`${observer}>${node}`, state === "alive" ? session : null);
+    }
+  }
+
+  /** Called when the DC proposes a view, as a node may really fail before the commit. */
+  proposed(dc: NodeName, command: Command, known: Pick<Replica, "fencedBootIds">): void {
+    if (command.kind !== "view" || this.#now() - this.#faultyAtMs < AFTERMATH_MS) return;
+    for (const { node, reason, how } of command.gone) {
+      const life = this.#nodes().find(({ name }) => name === node);
+      if (how !== "lost" || reason.includes("being fenced") || life?.powered !== true) continue;
+      const isResuming = this.#now() - (this.#resumedAtMs.get(node) ?? -Infinity) < RESUMING_MS;
+      if (isResuming && reason.startsWith("not heard by")) continue;
+      // This boot has a fence intent, and a device falsely reported it as off
+      if (hasFenceIntent(known, { node, bootId: life.bootId })) continue;
+      // The DC acted on an earlier report, in which the previous boot was silent
+      if (reason.startsWith("silent on")) continue;
+      const { session, bootId } = life;
+      const isHeard = session !== null && this.#heard.get(`${dc}>${node}`) === session;
+      if (!isHeard || this.#first.get(bootId) !== session) continue;
+      throw new Violation(
+        `reachable node lost: ${dc} reaches ${node}, but declares it lost: ${reason}`,
+      );
+    }
+  }
+}

@@ -1,0 +1,92 @@
+/** The simulated world, as a machine and its services see it. */
+import type { Finding, LogFields, NodeName, Prng, Time } from "@quorate/core";
+import type { ExecutorReply, ExecutorReport, Operation } from "@quorate/executor";
+import type { FenceRequest } from "@quorate/fencing-gateway";
+import type { MembershipEffect } from "@quorate/membership";
+import type {
+  GatewayAnswer,
+  OutgoingRequest,
+  Packet,
+  SnapshotLimits,
+} from "@quorate/policy-engine";
+import type { Recipients } from "./checks/event-delivery.ts";
+import type { Checker } from "./checks/checker.ts";
+import type { ReachableNodes } from "./checks/reachable-nodes.ts";
+import type { FencingSurvivors } from "./checks/fencing-survivors.ts";
+import type { Tolerance } from "./checks/tolerance.ts";
+import type { Mutation } from "./faults/mutation.ts";
+import type { EventQueue } from "./world/event-queue.ts";
+import type { NaiveGateway } from "./world/naive-gateway.ts";
+import type { Network } from "./world/network.ts";
+import type { FenceDevices } from "./world/power.ts";
+
+export interface Environment {
+  readonly queue: EventQueue;
+  readonly prng: Prng;
+  readonly power: FenceDevices;
+  /** The adapter through which fencing-gateways reach their devices. */
+  readonly gateways: NaiveGateway;
+  readonly recipients: Recipients;
+
+  // Configuration shared by all nodes
+  /** The nodes that bootstrapped the cluster. */
+  readonly initialNodes: readonly NodeName[];
+  /** The machines in service. */
+  readonly names: readonly NodeName[];
+  readonly witnesses: readonly NodeName[];
+  readonly cibText: string;
+  readonly snapshots: SnapshotLimits;
+  /** The number of log entries between the nodes' own replica comparisons. */
+  readonly comparedEvery: number;
+  readonly watchdogs: boolean;
+  /** The fence devices have monitors, and a failed start bans a resource from its node. */
+  readonly monitoredDevices: boolean;
+  /** The policy engines run their background tasks and send proxy heartbeats. */
+  readonly backgroundTasks: boolean;
+  /** The problems that nodes find on their own machines. */
+  readonly ownProblems: ReadonlyMap<NodeName, readonly Finding[]>;
+
+  // Checkers
+  readonly checker: Checker;
+  readonly survivors: FencingSurvivors;
+  readonly heard: ReachableNodes;
+  readonly tolerance: Tolerance;
+  /** Called when a node becomes leader, before its first messages are sent. */
+  readonly onLeader: (node: NodeName) => void;
+  note(text: string): void;
+  /** Adds a service's log line to the notes. */
+  noteLog(node: NodeName, fields: LogFields, message: string): void;
+  /** Ends the run with this error, even if the caller catches exceptions. */
+  fail(error: unknown): void;
+
+  time(): Time;
+  nextNumber(): number;
+
+  // Faults
+  mutated(mutation: Mutation): boolean;
+  /** True if an agent is running on any node. */
+  readonly busy: boolean;
+  /** The chance, per thousand, that the watchdog daemon hangs just before it feeds the device. */
+  readonly heldUp: number;
+  /** Returns an injected exit code for the operation, or null if the agent should work. */
+  agentFault(operation: Operation): number | null;
+  /** Reboots a machine whose watchdog has expired. */
+  resetByWatchdog(name: NodeName): void;
+
+  // The network
+  readonly network: Network;
+  sendBeat(from: NodeName, effect: Extract<MembershipEffect, { kind: "sendBeat" }>): void;
+  sendPacket(from: NodeName, to: NodeName, packet: Packet): void;
+  sendReport(from: NodeName, to: NodeName, report: ExecutorReport): void;
+  sendExecutorRequest(
+    from: NodeName,
+    request: OutgoingRequest,
+    onReply: (reply: ExecutorReply) => void,
+  ): void;
+  sendFenceRequest(
+    from: NodeName,
+    asked: NodeName,
+    request: FenceRequest,
+    answer: GatewayAnswer,
+  ): void;
+}

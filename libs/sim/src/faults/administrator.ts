@@ -1,0 +1,369 @@
+/**
+ * A simulated administrator who adds machines, replaces disks and retires machines during other
+ * faults. Tasks run one at a time, like `quorate node add`, `replace` and `remove`, and never
+ * destroy a store that the cluster needs. A node that gets an empty store also gets a current node
+ * list, because it contacts the listed nodes.
+ */
+import type { MemberChange } from "@quorate/replica";
+import type { RequestCommand } from "@quorate/policy-engine";
+import type { NodeName, Prng } from "@quorate/core";
+import type { SimNode } from "../sim-node.ts";
+import type { World } from "../world.ts";
+
+/** A task. Each yielded number is a delay in milliseconds. */
+type Task = Generator<number, void>;
+
+type Order = OrderOf<"members"> | OrderOf<"attribute"> | OrderOf<"fenceConfirmed">;
+type OrderOf<K extends RequestCommand["kind"]> = Omit<
+  Extract<RequestCommand, { kind: K }>,
+  "atMs" | "requestId"
+>;
+
+const MACHINES_MAX = 7;
+const POLL_MS = 100;
+/** Longer than the policy-engine's own request timeout. */
+const ANSWER_MS_MAX = 11_000;
+const RETRY_MS = 1_000;
+/** After this time, the administrator confirms by hand that an unfenceable machine is off. */
+const VOUCHED_AFTER_MS = 30_000;
+/** The time in which every node tells its peers what it remembers of their stores. */
+const REMINDED_MS = 11_000;
+/** The time until all nodes see a powered-off machine as silent. */
+const SILENT_MS = 3_000;
+/** The longest wait for a node to leave. */
+const LEAVE_MS_MAX = 10_000;
+
+export class Administrator {
+  readonly #world: World;
+  readonly #prng: Prng;
+  /** The current task, or "" if idle. */
+  task = "";
+  #isAtWork = true;
+  /** Nodes that were asked to leave but did not in time. The request may still reach them. */
+  readonly #stopped = new Set<NodeName>();
+
+  readonly #onlyBackups: boolean;
+
+  constructor(world: World, prng: Prng, { onlyBackups }: { readonly onlyBackups: boolean }) {
+    this.#onlyBackups = onlyBackups;
+    this.#world = world;
+    this.#prng = prng;
+    this.#pause();
+  }
+
+  /** Starts no further tasks. */
+  stop(): void {
+    this.#isAtWork = false;
+  }
+
+  #pause(): void {
+    this.#world.queue.after(this.#prng.below(6_000), () => {
+      if (this.#isAtWork) this.#perform(this.#next());
+    });
+  }
+
+  #perform(task: Task): void {
+    const { value, done } = task.next();
+    if (done !== true) {
+      this.#world.queue.after(value, () => this.#perform(task));
+      return;
+    }
+    this.task = "";
+    this.#pause();
+  }
+
+  #next(): Task {
+    const { names } = this.#world;
+    const isSmall = names.length < 4;
+    if (this.#onlyBackups) return this.#restoreDisk();
+    switch (this.#prng.below(8)) {
+      case 0:
+        return names.length < MACHINES_MAX ? this.#add() : this.#remove();
+      case 1:
+        return isSmall ? this.#add() : this.#remove();
+      case 2:
+        return this.#replaceDisks();
+      case 3:
+        return this.#replaceDisk();
+      case 4:
+        return this.#emptyStore();
+      case 5:
+        return this.#reboot();
+      case 6:
+        return this.#restoreDisk();
+      default:
+        return this.#repairStore();
+    }
+  }
+
+  #begin(task: string): void {
+    this.task = task;
+    this.#world.note(`administrator: ${task}`);
+  }
+
+  *#add(): Task {
+    const node = this.#world.addMachine();
+    this.#begin(`adds ${node.name}`);
+    node.powerOn();
+    yield* this.#ask("add", node.name, () => this.#isMember(node));
+    yield* this.#vote(node);
+  }
+
+  /** Removes a node. Half of the time, it is powered on again afterwards with its old store. */
+  *#remove(): Task {
+    const node = this.#anyNode();
+    this.#begin(`removes ${node.name}`);
+    if (this.#prng.below(2) === 0) yield* this.#leave(node);
+    node.powerOff();
+    this.#world.scrap(node);
+    const sinceMs = this.#world.queue.nowMs;
+    yield* this.#ask("remove", node.name, () => {
+      const isGone = this.#member(node) === undefined;
+      if (!isGone && this.#world.queue.nowMs - sinceMs > VOUCHED_AFTER_MS) this.#vouchFor(node);
+      return isGone;
+    });
+    if (this.#prng.below(2) === 0) return;
+    yield this.#prng.below(3_000);
+    this.#world.note(`${node.name} is switched on again`);
+    node.unplugged = false;
+    node.powerOn();
+  }
+
+  #vouchFor({ name: target }: SimNode): void {
+    const by = "the administrator";
+    this.#send(`confirm that ${target} is off`, { kind: "fenceConfirmed", target, by });
+  }
+
+  /** Reboots a node cleanly: it leaves first. */
+  *#reboot(): Task {
+    const node = this.#anyNode();
+    this.#begin(`reboots ${node.name}`);
+    yield* this.#leave(node);
+    node.powerOff();
+    yield 500 + this.#prng.below(5_000);
+    node.powerOn();
+  }
+
+  /** Acts like `quorate node stop`, but gives up after `LEAVE_MS_MAX`. */
+  *#leave(node: SimNode): Task {
+    const { name } = node;
+    this.#send(`stop ${name}`, { kind: "attribute", node: name, name: "shutdown", value: "1" });
+    const until = this.#world.queue.nowMs + LEAVE_MS_MAX;
+    while (!this.#hasLeft(node) && this.#world.queue.nowMs < until) yield POLL_MS;
+    if (!this.#hasLeft(node)) this.#stopped.add(name);
+  }
+
+  /**
+   * Returns each node once that left because of a delayed request, so the caller can restart it.
+   * Such a request waited in a hung node, and took effect on the next boot.
+   */
+  takeLateLeavers(): readonly SimNode[] {
+    const late = [...this.#world.nodes.values()].filter(
+      (node) => node.powered && this.#stopped.has(node.name) && this.#hasLeft(node),
+    );
+    for (const { name } of late) this.#stopped.delete(name);
+    return late;
+  }
+
+  /** True if the node has left during its current boot, not an earlier one. */
+  #hasLeft({ name, bootId }: SimNode): boolean {
+    return this.#world.names.some((other) => {
+      const known = this.#world.nodes.get(other)!.engine?.replica.nodes.get(name);
+      return known?.condition === "left" && known.bootId === bootId;
+    });
+  }
+
+  /** Replaces as many disks at once as the cluster can lose. */
+  *#replaceDisks(): Task {
+    const lost = this.#shuffled().slice(0, Math.floor((this.#world.names.length - 1) / 2));
+    this.#begin(`replaces the disks of ${lost.map(({ name }) => name).join(" ")}`);
+    for (const node of lost) {
+      node.unplugged = true;
+      node.powerOff();
+      node.listed = this.#world.names;
+      node.swapDisk();
+    }
+    for (const node of lost) {
+      yield this.#prng.below(3_000);
+      yield* this.#takeIn(node);
+    }
+  }
+
+  /**
+   * Replaces a disk, then briefly puts the old one back, before or after the new one is admitted.
+   */
+  *#replaceDisk(): Task {
+    const node = this.#anyNode();
+    this.#begin(`replaces the disk of ${node.name}`);
+    const old = yield* this.#exchange(node, undefined);
+    if (this.#prng.below(2) === 0) yield* this.#takeIn(node);
+    else this.#request("replace", node.name);
+    yield this.#prng.below(1_500);
+    this.#world.note(`the old disk of ${node.name} comes back`);
+    const disk = yield* this.#exchange(node, old);
+    yield 500 + this.#prng.below(6_000);
+    this.#world.note(`the old disk is removed again`);
+    yield* this.#exchange(node, disk);
+    yield* this.#takeIn(node);
+  }
+
+  /**
+   * Restores a backup of the disk, or a machine snapshot, which only peers can detect. Sometimes
+   * all machines are powered off for it.
+   */
+  *#restoreDisk(): Task {
+    const node = this.#anyNode();
+    const isNoticed = this.#prng.below(3) > 0;
+    this.#begin(`restores a ${isNoticed ? "backup" : "snapshot"} of ${node.name}`);
+    const backup = node.disk.copy(isNoticed);
+    yield this.#prng.below(8_000);
+    while (!isNoticed && !this.#isCovered(node)) yield POLL_MS;
+    const { nodes } = this.#world;
+    const applied = Math.max(...[...nodes.values()].map((one) => one.engine?.replica.applied ?? 0));
+    const isForAll = this.#prng.below(3) === 0;
+    const others = isForAll ? this.#shuffled().filter((other) => other !== node) : [];
+    for (const other of others) other.powerOff();
+    this.#world.note(`the old disk of ${node.name} is back`);
+    yield* this.#exchange(node, backup);
+    for (const other of others) {
+      yield this.#prng.below(1_000);
+      other.powerOn();
+    }
+    // Destroy no other store until this node votes again and all its peers have caught up
+    const isWhole = (): boolean =>
+      this.#world.names.every((name) => this.#hasCaughtUp(nodes.get(name)!, applied));
+    while (!isWhole()) yield POLL_MS;
+    yield REMINDED_MS;
+    while (!isWhole()) yield POLL_MS;
+  }
+
+  #hasCaughtUp({ engine, disk }: SimNode, applied: number): boolean {
+    if (engine === null || disk.log.isCopy || engine.staleStoreWhy !== "") return false;
+    return engine.replica.applied >= applied;
+  }
+
+  /**
+   * True if a majority without this node has all of its entries and its term. Otherwise no node may
+   * be left to notice the rollback (docs/adr/0025-old-stores.md).
+   */
+  #isCovered({ name, disk }: SimNode): boolean {
+    const { lastIndex, term } = disk.log;
+    const { length } = this.#world.names;
+    const holders = this.#shuffled().filter(
+      (other) =>
+        other.name !== name && other.disk.log.lastIndex >= lastIndex && other.disk.log.term >= term,
+    );
+    return holders.length * 2 > length;
+  }
+
+  *#exchange(node: SimNode, disk: SimNode["disk"] | undefined): Generator<number, SimNode["disk"]> {
+    node.unplugged = true;
+    node.powerOff();
+    node.listed = this.#world.names;
+    const before = node.swapDisk(disk);
+    yield 100 + this.#prng.below(2_000);
+    node.unplugged = false;
+    node.powerOn();
+    return before;
+  }
+
+  /** Deletes the policy-engine's store while the other services keep running. */
+  *#emptyStore(): Task {
+    const node = this.#anyNode();
+    this.#begin(`moves the store of ${node.name} away`);
+    node.listed = this.#world.names;
+    node.emptyStore();
+    yield* this.#takeIn(node);
+  }
+
+  /** Flips a bit on the disk. If the next start detects it, the store is discarded. */
+  *#repairStore(): Task {
+    const node = this.#anyNode();
+    if (!node.disk.log.spoil(this.#prng)) return;
+    this.#begin(`finds the store of ${node.name} damaged`);
+    node.crash();
+    node.listed = this.#world.names;
+    yield 100 + this.#prng.below(1_000);
+    node.start();
+    yield this.#prng.below(4_000);
+    if (node.disk.log.damage !== null) node.emptyStore();
+    yield* this.#takeIn(node);
+  }
+
+  /** Readmits a node with an empty store, and waits until it votes. */
+  *#takeIn(node: SimNode): Task {
+    node.unplugged = false;
+    node.powerOn();
+    while (!this.#isMember(node)) {
+      const untilMs = this.#world.queue.nowMs + VOUCHED_AFTER_MS;
+      const isLate = (): boolean => this.#world.queue.nowMs > untilMs;
+      yield* this.#ask("replace", node.name, () => this.#isMember(node) || isLate());
+      if (!this.#isMember(node)) yield* this.#vouchForLast(node);
+    }
+    yield* this.#vote(node);
+  }
+
+  /** Powers the node off and confirms that by hand, as its previous boot cannot be fenced. */
+  *#vouchForLast(node: SimNode): Task {
+    node.unplugged = true;
+    node.powerOff();
+    yield SILENT_MS;
+    this.#vouchFor(node);
+    yield RETRY_MS;
+    node.unplugged = false;
+    node.powerOn();
+  }
+
+  *#vote(node: SimNode): Task {
+    while (this.#member(node)?.votes !== true) yield POLL_MS;
+  }
+
+  /** Repeats the request, through random nodes, until `isDone` is true. */
+  *#ask(change: MemberChange, name: NodeName, isDone: () => boolean): Task {
+    while (!isDone()) {
+      const isAnswered = this.#request(change, name);
+      const until = this.#world.queue.nowMs + ANSWER_MS_MAX;
+      while (!isAnswered() && this.#world.queue.nowMs < until) yield POLL_MS;
+      if (!isDone()) yield RETRY_MS;
+    }
+  }
+
+  #request(change: MemberChange, name: NodeName): () => boolean {
+    const by = "the administrator";
+    return this.#send(`${change} ${name}`, { kind: "members", change, node: name, by });
+  }
+
+  /** Sends through a random node. The returned function is true once answered or hopeless. */
+  #send(what: string, command: Order): () => boolean {
+    const asked = this.#anyNode();
+    const { engineSession } = asked;
+    const requestId = `order-${this.#world.nextNumber()}`;
+    const { wallMs } = asked.time();
+    let isAnswered = false;
+    asked.request(requestId, { ...command, atMs: wallMs, requestId }, ({ error }) => {
+      isAnswered = true;
+      this.#world.note(`${what}: ${error?.message ?? "done"}`);
+    });
+    return () => isAnswered || asked.engineSession !== engineSession || engineSession === null;
+  }
+
+  #member({ name }: SimNode): { readonly storeId: string; readonly votes: boolean } | undefined {
+    return this.#world.checker.lists.latest[name];
+  }
+
+  /** True if the node is a member with its current store. */
+  #isMember(node: SimNode): boolean {
+    return this.#member(node)?.storeId === node.disk.log.identity.storeId;
+  }
+
+  #anyNode(): SimNode {
+    return this.#shuffled()[0]!;
+  }
+
+  #shuffled(): readonly SimNode[] {
+    const left = [...this.#world.names];
+    return this.#world.names.map(() =>
+      this.#world.nodes.get(left.splice(this.#prng.below(left.length), 1)[0]!)!,
+    );
+  }
+}

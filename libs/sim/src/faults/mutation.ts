@@ -1,0 +1,355 @@
+/**
+ * Mutations: deliberate bugs that the checkers must detect, which tests the checkers. `profile` is
+ * the fault profile that exposes the bug soonest.
+ */
+import type { FencingOptions } from "../world/power.ts";
+import type { Profile } from "./profile.ts";
+
+interface Fault {
+  readonly fault: string;
+  readonly profile: Profile;
+  readonly fencing?: FencingOptions;
+}
+
+export type Mutation =
+  | "vote-not-synced"
+  | "stale-term-obeyed"
+  | "fence-timeout-is-success"
+  | "failure-is-success"
+  | "command-believed"
+  | "unread-status-is-off"
+  | "off-already"
+  | "one-supply-is-enough"
+  | "one-gateway"
+  | "fenced-is-off"
+  | "start-before-claim"
+  | "view-by-minority"
+  | "suspicion-outlives-life"
+  | "transition-first"
+  | "no-hand-over"
+  | "voters-from-list"
+  | "any-store-votes"
+  | "old-store-votes"
+  | "damage-unnoticed"
+  | "synced-too-early"
+  | "refused-write-ignored"
+  | "engine-answers-early"
+  | "engine-loses-input"
+  | "executor-answers-early"
+  | "executor-loses-input"
+  | "gateway-answers-early"
+  | "silence-is-success"
+  | "roster-not-read"
+  | "cursor-before-delivery"
+  | "only-new-events-told"
+  | "snapshot-without-members"
+  | "snapshot-incomplete"
+  | "watchdog-counted-early"
+  | "bad-config-ends-service"
+  | "tolerance-ignored"
+  | "tolerance-never-ends"
+  | "quorum-not-awaited"
+  | "outage-suspicion-counts"
+  | "disk-wait-is-hang"
+  | "announcement-ignored"
+  | "power-not-checked"
+  | "any-status-is-off"
+  | "power-checks-unbounded"
+  | "power-check-is-fencing"
+  | "power-check-not-aborted"
+  | "command-waits-in-pause"
+  | "order-waits-in-pause"
+  | "stale-suspicion-counts"
+  | "unclaimed-node-ignored"
+  | "device-not-retried"
+  | "lease-ignores-tolerance"
+  | "lease-outlasts-notice"
+  | "lease-needs-leader"
+  | "lease-without-majority"
+  | "ticks-pile-up"
+  | "isolated-node-accuses"
+  | "own-pause-is-hang"
+  | "plan-skips-suspect"
+  | "no-proxy-heartbeats"
+  | "hang-not-detected"
+  | "restart-not-announced"
+  | "problem-never-ends"
+  | "problem-not-announced"
+  | "devices-not-checked"
+  | "network-file-stale"
+  | "cib-change-not-admitted";
+
+const FAULTS: Readonly<Record<Mutation, Fault>> = {
+  "vote-not-synced": {
+    fault: "a vote is sent before it is on disk",
+    profile: "elections",
+  },
+  "stale-term-obeyed": {
+    fault: "an executor obeys an authority that is older than the one it knows",
+    profile: "deposed",
+  },
+  "fence-timeout-is-success": {
+    fault: "a fence device timeout counts as success",
+    profile: "fence",
+  },
+  "failure-is-success": {
+    fault: "any exit of a fence agent counts as success",
+    profile: "fence",
+    fencing: { fault: "login" },
+  },
+  "command-believed": {
+    fault: "a power command is not verified with a status read",
+    profile: "fence",
+    fencing: { fault: "idle" },
+  },
+  "unread-status-is-off": {
+    fault: "a status that cannot be read counts as off",
+    profile: "fence",
+    fencing: { fault: "garbage" },
+  },
+  "off-already": {
+    fault: "a node whose status says off is not switched off",
+    profile: "fence",
+    fencing: { fault: "stale", layout: "one" },
+  },
+  "one-supply-is-enough": {
+    fault: "only one of a node's two power supplies is switched off",
+    profile: "fence",
+    fencing: { layout: "pair" },
+  },
+  "one-gateway": {
+    fault: "one gateway drives all devices of a fencing, even those it cannot reach",
+    profile: "fence",
+    fencing: { layout: "pair" },
+  },
+  "fenced-is-off": {
+    fault: "heartbeats from a fenced node are ignored",
+    profile: "fence",
+    fencing: { fault: "crossed" },
+  },
+  "start-before-claim": {
+    fault: "the DC commands executors that did not answer its claim",
+    profile: "fence",
+  },
+  "view-by-minority": {
+    fault: "a minority's suspicion removes a node from the view",
+    profile: "mixed",
+  },
+  "suspicion-outlives-life": {
+    fault: "a suspicion still counts after the suspect has rebooted",
+    profile: "late",
+  },
+  "transition-first": {
+    fault: "no decision is made while any agent is running",
+    profile: "slow",
+  },
+  "no-hand-over": {
+    fault: "a DC that cannot reach a node never transfers leadership",
+    profile: "path",
+  },
+  "voters-from-list": {
+    fault: "a node takes the voters from its configuration file",
+    profile: "mixed",
+  },
+  "any-store-votes": {
+    fault: "votes count by node name, without checking the store id",
+    profile: "members",
+  },
+  "old-store-votes": {
+    fault: "a store restored from a backup votes immediately",
+    profile: "backups",
+  },
+  "damage-unnoticed": {
+    fault: "a store does not compare checksums",
+    profile: "members",
+  },
+  "synced-too-early": {
+    fault: "a write counts as synced while a power cut can still undo it",
+    profile: "power",
+  },
+  "refused-write-ignored": {
+    fault: "a policy-engine ignores a failed write",
+    profile: "disks",
+  },
+  "engine-answers-early": {
+    fault: "the loop of the policy-engine does not wait for the disk",
+    profile: "power",
+  },
+  "engine-loses-input": {
+    fault: "the policy-engine drops inputs that arrive during a write",
+    profile: "disks",
+  },
+  "executor-answers-early": {
+    fault: "the loop of the executor does not wait for the disk",
+    profile: "power",
+  },
+  "executor-loses-input": {
+    fault: "the executor drops inputs that arrive during a write",
+    profile: "disks",
+  },
+  "gateway-answers-early": {
+    fault: "the loop of the fencing-gateway does not wait for the disk",
+    profile: "fence",
+  },
+  "silence-is-success": {
+    fault: "a fencing-gateway timeout counts as success",
+    profile: "fence",
+  },
+  "roster-not-read": {
+    fault: "membership does not reload the list of voters",
+    profile: "members",
+  },
+  "cursor-before-delivery": {
+    fault: "the cursor is committed before the event is delivered",
+    profile: "mail",
+  },
+  "only-new-events-told": {
+    fault: "a notifier that takes over skips undelivered events",
+    profile: "mail",
+  },
+  "snapshot-without-members": {
+    fault: "a snapshot omits the member list",
+    profile: "members",
+  },
+  "snapshot-incomplete": {
+    fault: "a snapshot omits the fenced boot ids",
+    profile: "fence",
+  },
+  "watchdog-counted-early": {
+    fault: "the DC waits for only a third of a watchdog's reset time",
+    profile: "watchdog",
+  },
+  "bad-config-ends-service": {
+    fault: "a service with an invalid configuration does not fall back to the last good one",
+    profile: "mixed",
+  },
+  "tolerance-ignored": {
+    fault: "a silent node is lost without regard to pause-tolerance",
+    profile: "pauses",
+  },
+  "tolerance-never-ends": {
+    fault: "a silent node that has power is waited for without end",
+    profile: "suspects",
+  },
+  "quorum-not-awaited": {
+    fault: "a node without quorum stops its resources at once",
+    profile: "outage",
+  },
+  "outage-suspicion-counts": {
+    fault: "suspicions from a total outage count once quorum is back",
+    profile: "outage",
+  },
+  "disk-wait-is-hang": {
+    fault: "an executor that waits for its disk counts as hung",
+    profile: "stalls",
+  },
+  "announcement-ignored": {
+    fault: "an announced pause is not waited for",
+    profile: "pauses",
+  },
+  "power-not-checked": {
+    fault: "the DC does not ask whether a suspect has power",
+    profile: "suspects",
+  },
+  "any-status-is-off": {
+    fault: "any answer to a power check ends the wait",
+    profile: "pauses",
+  },
+  "power-checks-unbounded": {
+    fault: "power checks follow each other without a pause",
+    profile: "suspects",
+  },
+  "power-check-is-fencing": {
+    fault: "a suspect that its device shows as off is not switched off",
+    profile: "suspects",
+  },
+  "power-check-not-aborted": {
+    fault: "a power check continues during a fencing on the same device",
+    profile: "suspects",
+  },
+  "command-waits-in-pause": {
+    fault: "commands are sent to a machine that may be paused",
+    profile: "pauses",
+  },
+  "order-waits-in-pause": {
+    fault: "an order to cut power is sent to a gateway that may be paused",
+    profile: "suspects",
+    fencing: { layout: "each" },
+  },
+  "stale-suspicion-counts": {
+    fault: "suspicions that were buffered during a pause still count",
+    profile: "pauses",
+  },
+  "unclaimed-node-ignored": {
+    fault: "a new DC starts what the previous one may have sent to a paused node",
+    profile: "pauses",
+  },
+  "device-not-retried": {
+    fault: "a fence device that failed stays banned",
+    profile: "pauses",
+  },
+  "lease-ignores-tolerance": {
+    fault: "the watchdog's lease does not follow pause-tolerance",
+    profile: "watchdog",
+  },
+  "lease-outlasts-notice": {
+    fault: "a watchdog uses a longer lease that the log does not hold",
+    profile: "watchdog",
+  },
+  "lease-needs-leader": {
+    fault: "only a read through the leader renews a watchdog's lease",
+    profile: "watchdog",
+  },
+  "lease-without-majority": {
+    fault: "a node renews its watchdog's lease without asking the voters",
+    profile: "watchdog",
+  },
+  "ticks-pile-up": {
+    fault: "ticks are not coalesced while a loop waits for its disk",
+    profile: "stalls",
+  },
+  "isolated-node-accuses": {
+    fault: "an isolated node accuses the peers that reconnect last",
+    profile: "outage",
+  },
+  "own-pause-is-hang": {
+    fault: "membership counts its own pause as time without progress of the other services",
+    profile: "pauses",
+  },
+  "plan-skips-suspect": {
+    fault: "a transition skips the stops and probes that it needs on a suspect",
+    profile: "pauses",
+  },
+  "no-proxy-heartbeats": {
+    fault: "the policy engine sends no heartbeats while membership is down",
+    profile: "daemons",
+  },
+  "hang-not-detected": {
+    fault: "proxy heartbeats start only when membership exits, not when it hangs",
+    profile: "daemons",
+  },
+  "restart-not-announced": {
+    fault: "membership restarts without announcing a pause",
+    profile: "daemons",
+  },
+  "problem-never-ends": {
+    fault: "a node keeps reporting a problem that is over",
+    profile: "daemons",
+  },
+  "problem-not-announced": {
+    fault: "the DC raises no event for a node's problem",
+    profile: "daemons",
+  },
+  "devices-not-checked": { fault: "the DC never checks the fence devices", profile: "daemons" },
+  "network-file-stale": {
+    fault: "the cluster's addresses are not written to a node's file",
+    profile: "daemons",
+  },
+  "cib-change-not-admitted": { fault: "a CIB change skips admission", profile: "daemons" },
+};
+
+export const MUTATIONS: readonly Mutation[] = Object.keys(FAULTS) as Mutation[];
+
+export function faultOf(mutation: Mutation): Fault {
+  return FAULTS[mutation];
+}

@@ -1,0 +1,154 @@
+/**
+ * Clients for the other services on this node. Membership reports which peers are reachable. The
+ * executor runs this node's own operations while there is no quorum.
+ */
+import type { EngineInput, ProxyHeartbeats } from "@quorate/policy-engine";
+import { type NodeName, reasonOf } from "@quorate/core";
+import type { Operation } from "@quorate/executor";
+import type { MembershipReport } from "@quorate/membership";
+import {
+  type LivenessSignals,
+  type Logger,
+  type QuorateConfig,
+  createRpcClient,
+  every,
+  followStream,
+  serviceAddress,
+  unaryCall,
+} from "@quorate/runtime";
+import {
+  ExecutorServiceClient,
+  MembershipServiceClient,
+  type WatchResponseProto,
+  type WatchResultsResponseProto,
+  executorRequestToProto,
+  membershipReportFromProto,
+  operationResultFromProto,
+  partToProto,
+} from "@quorate/wire";
+
+export interface LocalServices {
+  start(): void;
+  seed(members: readonly NodeName[]): void;
+  executeLocal(operation: Operation): void;
+  close(): void;
+}
+
+const RETRY_MS = 100;
+const CALL_TIMEOUT_MS = 1_000;
+const PROGRESS_MS = 500;
+
+export interface LocalServicesOptions {
+  readonly config: QuorateConfig;
+  readonly log: Logger;
+  readonly proxy: ProxyHeartbeats;
+  /** Shared-memory liveness signals within one process, or null to use gRPC. */
+  readonly signs: LivenessSignals | null;
+  /** Called before the report is posted to the engine. */
+  readonly onReport: (report: MembershipReport) => void;
+  readonly post: (input: EngineInput) => void;
+  /** How long a stalled write has blocked the policy-engine's loop; 0 if none does. */
+  readonly diskWaitMs: () => number;
+}
+
+export function createLocalServices({
+  config,
+  log,
+  proxy,
+  signs,
+  onReport: notifyReport,
+  post,
+  diskWaitMs,
+}: LocalServicesOptions): LocalServices {
+  const membership = createRpcClient(
+    MembershipServiceClient,
+    serviceAddress(config.paths.run, "membership"),
+  );
+  const executor = createRpcClient(
+    ExecutorServiceClient,
+    serviceAddress(config.paths.run, "executor"),
+  );
+  const closers: (() => void)[] = [];
+  let members: readonly NodeName[] = [];
+
+  function logFailure(what: string, call: Promise<unknown>): void {
+    call.catch((error: unknown) =>
+      log.debug({ what, why: reasonOf(error) }, "a local service did not answer"),
+    );
+  }
+  const sendSeed = (): void => {
+    if (members.length > 0)
+      logFailure("seed", unaryCall(membership, "seed", { members: [...members] }, CALL_TIMEOUT_MS));
+  };
+
+  function onReport(report: MembershipReport): void {
+    proxy.onReport(report);
+    notifyReport(report);
+    post({ kind: "membership", report });
+  }
+
+  function start(): void {
+    const reports = followStream<WatchResponseProto>({
+      open: () =>
+        membership.watch({
+          signIntervalMs: signs === null ? config.membership.beatIntervalMs : 0,
+          part: partToProto("policyEngine"),
+        }),
+      onMessage: ({ report }) => {
+        if (report === undefined || report === null) proxy.onLivenessSignal();
+        else onReport(membershipReportFromProto(report));
+      },
+      onState: (state) => {
+        log.info({ state }, "membership stream");
+        if (state === "closed") proxy.onStreamClosed();
+        // A restarted membership process needs the member list again
+        if (state === "open") sendSeed();
+      },
+      retryMs: RETRY_MS,
+    });
+    const results = followStream<WatchResultsResponseProto>({
+      open: () => executor.watchResults({}),
+      onMessage: ({ result }) =>
+        void (
+          result !== undefined &&
+          post({ kind: "localResult", result: operationResultFromProto(result) })
+        ),
+      onState: () => {},
+      retryMs: RETRY_MS,
+    });
+    const stopProgress = every(PROGRESS_MS, () => {
+      if (signs !== null) return signs.signal("policyEngine", diskWaitMs());
+      const request = { part: partToProto("policyEngine"), diskWaitMs: diskWaitMs() };
+      logFailure("progress", unaryCall(membership, "reportProgress", request, CALL_TIMEOUT_MS));
+    });
+    closers.push(
+      () => reports.close(),
+      () => results.close(),
+      stopProgress,
+    );
+  }
+
+  return {
+    start,
+    seed(next) {
+      members = next;
+      sendSeed();
+    },
+    executeLocal: (operation) =>
+      logFailure(
+        "executeLocal",
+        unaryCall(
+          executor,
+          "submit",
+          { request: executorRequestToProto({ kind: "executeLocal", operation }) },
+          CALL_TIMEOUT_MS,
+        ),
+      ),
+    close() {
+      proxy.stop();
+      for (const close of closers) close();
+      membership.close();
+      executor.close();
+    },
+  };
+}

@@ -1,0 +1,53 @@
+/** Membership runs as a thread here, so its liveness signals are in shared memory. */
+import { LivenessSignals, createRingSeal, loadConfig, silentLogger } from "@quorate/runtime";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, expect, test, vi } from "vitest";
+import { startProxyHeartbeats } from "./proxy-heartbeats.ts";
+
+const dir = mkdtempSync(join(tmpdir(), "quorate-signs-"));
+afterEach(() => {
+  vi.useRealTimers();
+  rmSync(dir, { recursive: true, force: true });
+});
+
+test("sends proxy heartbeats only while the membership thread hangs", () => {
+  const file = join(dir, "quorate.yaml");
+  const nodes = [{ name: "n1", address: "127.0.0.1" }];
+  const nats = { servers: ["nats://127.0.0.1:1"] };
+  writeFileSync(file, JSON.stringify({ cluster: "t", node: "n1", nodes, nats }));
+  vi.useFakeTimers();
+  const signs = new LivenessSignals();
+  let sent = 0;
+  const proxy = startProxyHeartbeats({
+    config: loadConfig({ file, env: {} }),
+    bus: { publish: () => void (sent += 1) },
+    seal: createRingSeal({ key: "only-for-this-test", former: null }),
+    clock: { nowMs: () => Date.now(), wallMs: () => Date.now() },
+    log: silentLogger,
+    signs,
+  });
+  const session = "s";
+  proxy.onReport({
+    node: "n1",
+    bootId: "b",
+    session,
+    sequence: 1,
+    connectedQuorum: true,
+    peers: [],
+  });
+  const pass = (ms: number, isAlive: boolean): number => {
+    const before = sent;
+    for (let at = 0; at < ms; at += 20) {
+      if (isAlive) signs.signal("membership");
+      vi.advanceTimersByTime(20);
+    }
+    return sent - before;
+  };
+  expect(pass(3_000, true)).toBe(0);
+  const made = pass(1_000, false);
+  expect([8, 9]).toContain(made); // one per 100 ms, after a third of the dead time
+  expect(pass(1_000, true)).toBe(0);
+  proxy.stop();
+});

@@ -1,0 +1,228 @@
+/**
+ * Runs three real membership processes and a nats-server. The test process sends the proxy
+ * heartbeats of n1. No node may suspect n1 while its membership hangs or restarts.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { EngineInput } from "@quorate/policy-engine";
+import type { MembershipReport } from "@quorate/membership";
+import {
+  type Bus,
+  connectBus,
+  createRingSeal,
+  createRpcClient,
+  followStream,
+  loadConfig,
+  silentLogger,
+  systemClock,
+} from "@quorate/runtime";
+import {
+  MembershipServiceClient,
+  type WatchResponseProto,
+  membershipReportFromProto,
+} from "@quorate/wire";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
+import {
+  type NatsServerHandle,
+  findNatsServer,
+  startNatsServer,
+} from "../../../../integration-tests/peers/nats-server.ts";
+import { createLocalServices } from "./local-services.ts";
+import { startProxyHeartbeats } from "./proxy-heartbeats.ts";
+
+const KEY = "0123456789abcdef0123456789abcdef";
+const NAMES = ["n1", "n2", "n3"];
+/** Far above the default, so that a process that waits for a CPU is not suspected. */
+const DEAD_MS = 3_000;
+const WITHIN_MS = 60_000;
+const MAIN = join(import.meta.dirname, "../../../membership/src/main.ts");
+
+let root: string;
+let nats: NatsServerHandle;
+let bus: Bus;
+let nodes: Node[];
+const closers: (() => void)[] = [];
+
+class Node {
+  readonly name: string;
+  readonly configFile: string;
+  readonly reports: MembershipReport[] = [];
+  #child: ChildProcess | null = null;
+
+  constructor(name: string, ports: { readonly udp: number; readonly nats: number }) {
+    const dir = join(root, name);
+    this.name = name;
+    this.configFile = join(dir, "quorate.yaml");
+    const store = join(dir, "data", "policy-engine");
+    for (const folder of [store, join(dir, "run")]) mkdirSync(folder, { recursive: true });
+    // No policy-engine runs here, so the test writes the list of voters
+    writeFileSync(join(store, "roster.json"), JSON.stringify({ voters: NAMES }));
+    writeFileSync(join(dir, "key"), `${KEY}\n`, { mode: 0o600 });
+    writeFileSync(join(dir, "boot_id"), `boot-${name}\n`);
+    const addresses = Object.fromEntries(NAMES.map((each, at) => [each, `127.0.0.${at + 1}`]));
+    const config = {
+      cluster: "t",
+      node: name,
+      nodes: NAMES.map((each) => ({ name: each, address: addresses[each] })),
+      paths: {
+        data: `${dir}/data`,
+        run: `${dir}/run`,
+        bootId: `${dir}/boot_id`,
+        keyFile: `${dir}/key`,
+      },
+      nats: { servers: [`nats://127.0.0.1:${ports.nats}`] },
+      membership: { deadTimeMs: DEAD_MS, links: [{ name: "udp:lan", port: ports.udp, addresses }] },
+    };
+    writeFileSync(this.configFile, JSON.stringify(config));
+    const client = createRpcClient(MembershipServiceClient, `unix:${dir}/run/membership.sock`);
+    const watch = followStream<WatchResponseProto>({
+      open: () => client.watch({ signIntervalMs: 0, part: 0 }),
+      onMessage: ({ report }) => void this.reports.push(membershipReportFromProto(report)),
+      onState: () => {},
+      retryMs: 50,
+    });
+    closers.push(
+      () => watch.close(),
+      () => client.close(),
+    );
+  }
+
+  get last(): MembershipReport | undefined {
+    return this.reports.at(-1);
+  }
+
+  launch(): void {
+    const args = ["--conditions=@quorate/source", "--disable-warning=ExperimentalWarning", MAIN];
+    const env = {
+      PATH: process.env["PATH"],
+      NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+      QUORATE_CONFIG: this.configFile,
+    };
+    this.#child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "inherit"] });
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child?.kill(signal);
+  }
+
+  async end(signal: NodeJS.Signals): Promise<void> {
+    const child = this.#child;
+    if (child === null || child.exitCode !== null || child.signalCode !== null) return;
+    const exited = new Promise((resolve) => void child.once("exit", resolve));
+    child.kill(signal);
+    await exited;
+  }
+}
+
+async function until(holds: () => boolean, what: string): Promise<void> {
+  const deadline = performance.now() + WITHIN_MS;
+  while (!holds()) {
+    if (performance.now() > deadline) throw new Error(`not seen within ${WITHIN_MS} ms: ${what}`);
+    await sleep(20);
+  }
+}
+
+function isWhole({ last }: Pick<Node, "last">): boolean {
+  return (
+    last !== undefined &&
+    last.peers.every(({ mutual, suspectedBy }) => mutual && suspectedBy.length === 0)
+  );
+}
+
+/** Returns the suspicions and quorum losses that any node reported after `marks`. */
+function complaints(marks: readonly number[]): string[] {
+  return nodes.flatMap(({ name, reports }, index) =>
+    reports
+      .slice(marks[index])
+      .flatMap(({ peers, connectedQuorum }) => [
+        ...(connectedQuorum ? [] : [`${name} has no quorum`]),
+        ...peers.flatMap(({ node, suspectedBy }) =>
+          suspectedBy.map((by) => `${by} suspects ${node}`),
+        ),
+      ]),
+  );
+}
+
+beforeAll(async () => {
+  root = mkdtempSync(join(tmpdir(), "quorate-stand-in-"));
+  const [udp = 0, port = 0] = await freePorts(2);
+  const binary = await findNatsServer(join(import.meta.dirname, "../../../../.cache"));
+  const listen = `127.0.0.1:${port}`;
+  nats = await startNatsServer({
+    name: "n1",
+    cluster: "t",
+    listen,
+    clusterListen: null,
+    routes: [],
+    storeDir: join(root, "js"),
+    jetStream: false,
+    binary,
+    dir: join(root, "nats"),
+  });
+  nodes = NAMES.map((name) => new Node(name, { udp, nats: port }));
+  bus = await connectBus({ servers: [nats.url], name: "policy-engine.n1", log: silentLogger });
+  const config = loadConfig({ file: nodes[0]!.configFile, env: {} });
+  const seal = createRingSeal({ key: KEY, former: null });
+  const proxy = startProxyHeartbeats({
+    config,
+    bus,
+    seal,
+    clock: systemClock,
+    log: silentLogger,
+    signs: null,
+  });
+  // Proxy heartbeats repeat the last report, so the test waits for a complete one
+  let heard: MembershipReport | undefined;
+  const post = (input: EngineInput): void => {
+    if (input.kind === "membership") heard = input.report;
+  };
+  const localServices = createLocalServices({
+    config,
+    log: silentLogger,
+    proxy: proxy,
+    signs: null,
+    onReport: () => {},
+    diskWaitMs: () => 0,
+    post,
+  });
+  localServices.start();
+  localServices.seed(NAMES);
+  closers.push(() => localServices.close());
+  for (const node of nodes) node.launch();
+  await until(() => nodes.every(isWhole) && isWhole({ last: heard }), "everybody");
+});
+
+afterAll(async () => {
+  for (const close of closers) close();
+  for (const node of nodes) node.signal("SIGCONT");
+  await Promise.all(nodes.map((node) => node.end("SIGKILL")));
+  await bus.close();
+  await nats.kill();
+  rmSync(root, { recursive: true, force: true });
+});
+
+test("no node is suspected while a membership process hangs past the dead time", async () => {
+  const marks = nodes.map(({ reports }) => reports.length);
+  nodes[0]!.signal("SIGSTOP");
+  await sleep(DEAD_MS + 1_500);
+  nodes[0]!.signal("SIGCONT");
+  await until(() => nodes[0]!.reports.length > marks[0]! + 1 && nodes.every(isWhole), "n1 back");
+  expect(complaints(marks)).toEqual([]);
+});
+
+test("no node is suspected during a planned restart, not even by the new process", async () => {
+  const marks = nodes.map(({ reports }) => reports.length);
+  const before = nodes[0]!.last!.session;
+  await nodes[0]!.end("SIGTERM");
+  await sleep(DEAD_MS + 1_500);
+  expect(complaints(marks)).toEqual([]);
+  nodes[0]!.launch(); // on a busy machine, startup may outlast the peers' wait
+  const isNew = ({ last }: Node): boolean =>
+    last?.node === "n1" ? last.session !== before : last?.peers[0]?.session !== before;
+  await until(() => nodes.every((node) => isNew(node) && isWhole(node)), "a new process of n1");
+  expect(complaints(marks).filter((text) => text.startsWith("n1"))).toEqual([]);
+});

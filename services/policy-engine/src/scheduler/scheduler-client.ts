@@ -1,0 +1,154 @@
+/**
+ * The client for the scheduler's worker thread. Every request gets a decision or an error, even if
+ * the thread crashes or hangs. A scheduler failure must not crash the policy-engine, because the
+ * next DC would schedule the same CIB and crash too.
+ */
+import type { DecisionAbout, EngineInput } from "@quorate/policy-engine";
+import { type Cib, type XmlElement, differenceOf } from "@quorate/cib";
+import type { Finding } from "@quorate/core";
+import { type Logger, TimeLimit, type WorkerHandle, startWorker } from "@quorate/runtime";
+import type { DecisionRecord } from "../store/decision-record.ts";
+import type { CibMessage, ScheduleReply, ScheduleRequest } from "./scheduler-thread.ts";
+
+/**
+ * The size of V8's young generation. It fits one decision about some 4000 resources, because
+ * objects promoted to the old space stay there for a long time.
+ */
+const YOUNG_MB = 384;
+
+/** More warm-up runs do not speed up decisions, and each wakes the thread. */
+const WARM_UPS_MAX = 60;
+
+export interface SchedulerClient {
+  /**
+   * Posts `scheduled` or `scheduleFailed` with the same token within the time limit. `about` is
+   * stored with the decision in the history; if it is null, the decision is not stored.
+   */
+  ask(token: number, cib: Cib, wallMs: number, about?: DecisionAbout | null): void;
+  /** Requests a warm-up run (see warm-up.ts). There is no reply. */
+  warmUp(cib: Cib, wallMs: number): void;
+  close(): Promise<void>;
+}
+
+export interface SchedulerClientOptions {
+  readonly log: Logger;
+  readonly post: (input: EngineInput) => void;
+  /** Entry module of the thread; by default the scheduler's. */
+  readonly url?: URL;
+  readonly timeoutMs: number;
+  /** Receives the record of each decision for the history. */
+  readonly keep?: (record: DecisionRecord) => void;
+  /** Receives the problems that remain after a decision of the DC. */
+  readonly onFindings?: (findings: readonly Finding[]) => void;
+}
+
+export function createSchedulerClient(options: SchedulerClientOptions): SchedulerClient {
+  const client = new ThreadClient(options);
+  return {
+    ask: (token, cib, wallMs, about = null) => client.ask(token, cib, wallMs, about),
+    warmUp: (cib, wallMs) => client.warmUp(cib, wallMs),
+    close: () => client.close(),
+  };
+}
+
+class ThreadClient {
+  readonly #options: SchedulerClientOptions;
+  readonly #open: Map<number, TimeLimit> = new Map();
+  /** Null after a failure, until the next request starts a new thread. */
+  #thread: WorkerHandle<ScheduleRequest> | null = null;
+  /** The CIB last sent to the thread, or null if none was sent yet. */
+  #sent: XmlElement | null = null;
+  /** The number of warm-up runs requested from the current thread. */
+  #warmUps = 0;
+  #closed = false;
+
+  constructor(options: SchedulerClientOptions) {
+    this.#options = options;
+    this.#thread = this.#start();
+  }
+
+  ask(token: number, cib: Cib, wallMs: number, about: DecisionAbout | null): void {
+    if (this.#closed) return;
+    const { timeoutMs } = this.#options;
+    const onExpiry = (): void => this.#replace(`it took more than ${timeoutMs} ms`);
+    this.#open.set(token, new TimeLimit(timeoutMs, { onExpiry }));
+    this.#thread ??= this.#start();
+    this.#thread.post({ kind: "schedule", token, cib: this.#diffToSend(cib), wallMs, about });
+  }
+
+  warmUp(cib: Cib, wallMs: number): void {
+    if (this.#warmUps === WARM_UPS_MAX) return;
+    this.#warmUps += 1;
+    this.#thread?.post({ kind: "warmUp", cib: this.#diffToSend(cib), wallMs });
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    for (const limit of this.#open.values()) limit.cancel();
+    this.#open.clear();
+    await this.#thread?.terminate();
+  }
+
+  /** Returns the difference from the last CIB sent. The caller must post it to the thread. */
+  #diffToSend({ root, version }: Cib): CibMessage {
+    const difference =
+      this.#sent === null
+        ? { kind: "new" as const, element: root }
+        : differenceOf(this.#sent, root);
+    this.#sent = root;
+    return { difference, version };
+  }
+
+  #start(): WorkerHandle<ScheduleRequest> {
+    this.#sent = null;
+    this.#warmUps = 0;
+    const thread: WorkerHandle<ScheduleRequest> = startWorker<ScheduleRequest, ScheduleReply>({
+      url:
+        this.#options.url ??
+        new URL(
+          `./scheduler-thread${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`,
+          import.meta.url,
+        ),
+      name: "scheduler",
+      data: null,
+      youngMb: YOUNG_MB,
+      onMessage: (reply) => this.#onReply(reply),
+      onExit: ({ code, error }) => {
+        if (this.#thread === thread)
+          this.#replace(error?.message ?? `its thread exited with code ${code}`);
+      },
+    });
+    return thread;
+  }
+
+  #onReply(reply: ScheduleReply): void {
+    if ("record" in reply) return this.#options.keep?.(reply.record);
+    if (!this.#forget(reply.token)) return;
+    const { log, post } = this.#options;
+    if (reply.decision === null)
+      return post({ kind: "scheduleFailed", token: reply.token, why: reply.problem });
+    if (reply.findings !== null) this.#options.onFindings?.(reply.findings);
+    log.debug(
+      { request: reply.token, actions: reply.decision.graph.actions.length },
+      "scheduler answered",
+    );
+    post({ kind: "scheduled", token: reply.token, decision: reply.decision });
+  }
+
+  #forget(token: number): boolean {
+    this.#open.get(token)?.cancel();
+    return this.#open.delete(token);
+  }
+
+  /** Terminates the thread and fails all pending requests. */
+  #replace(why: string): void {
+    const { log, post } = this.#options;
+    const thread = this.#thread;
+    this.#thread = null;
+    void thread?.terminate();
+    log.error({ why }, "the scheduler thread failed; the next request starts a new one");
+    const lost = [...this.#open.keys()];
+    for (const token of lost) this.#forget(token);
+    for (const token of lost) post({ kind: "scheduleFailed", token, why });
+  }
+}
