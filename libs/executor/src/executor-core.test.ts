@@ -20,7 +20,7 @@ import type { ExecutorRequest, Operation } from "./types.ts";
 class Node {
   readonly disk = new Map<string, string>();
   #core!: ExecutorCore;
-  #life = 0;
+  #incarnation = 0;
   #boot = 1;
   #nowMs = 0;
   #session = "";
@@ -42,12 +42,12 @@ class Node {
   }
 
   #restart(): string {
-    this.#life += 1;
+    this.#incarnation += 1;
     const stored: StoredRecord[] = [...this.disk].map(([key, value]) => ({ key, value }));
     this.#core = createExecutorCore({
       node: "n1",
       bootId: `boot${this.#boot}`,
-      session: `life${this.#life}`,
+      session: `life${this.#incarnation}`,
       config: { parallelMax: 4, membershipLossMs: 5_000 },
       stored,
     });
@@ -192,7 +192,11 @@ describe("command admission", () => {
       script: `quorum+ claim(1.1) 1:start:a`,
       want: "* claimed() | ok(1) * spawn1",
     },
-    { name: "refuses commands before a claim", script: "quorum+ 1:start:a", want: "no(not-claimed,1)" },
+    {
+      name: "refuses commands before a claim",
+      script: "quorum+ 1:start:a",
+      want: "no(not-claimed,1)",
+    },
     {
       name: "an older authority is refused, by term and by view",
       script: "claim(2.5) claim(1.9) claim(2.4)",

@@ -3,27 +3,27 @@
  * repeats monitors and reports results to the DC. Pure: `step` takes one input and returns effects
  * to perform in order (effect.ts).
  *
- * See also gate.ts (command admission), resource-queues.ts (scheduling) and stored.ts (persistent
- * state). Source: decision D4.
+ * See also command-gate.ts (command admission), resource-queues.ts (scheduling) and
+ * store-records.ts (persistent state). Source: decision D4.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
-import { Gate, type Refusal } from "./gate.ts";
+import { Gate, type Refusal } from "./command-gate.ts";
 import { History, changesState, isTask } from "./history.ts";
-import { type Job, Lanes, type Run } from "./lanes.ts";
-import { Recurring } from "./recurring.ts";
+import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
+import { RecurringMonitors } from "./recurring-monitors.ts";
 import { ReportWindow } from "./report-window.ts";
-import { isPutOff, remainingDelayMs } from "./start-delay.ts";
+import { hasDelayedFirstRun, remainingDelayMs } from "./start-delay.ts";
 import {
   type FlightRecord,
   type Stored,
   flightRecord,
   gateRecord,
-  landedRecord,
-  lifeRecord,
+  flightRemoval,
+  bootRecord,
   operationKey,
   readStored,
-} from "./stored.ts";
+} from "./store-records.ts";
 import type { ExecutorReply, ExecutorRequest, Operation, OperationResult } from "./types.ts";
 
 export interface ExecutorConfig {
@@ -57,19 +57,19 @@ export function createExecutorCore(options: ExecutorCoreOptions): ExecutorCore {
 
 type Sequenced = Extract<ExecutorRequest, { sequence: number }>;
 
-const ALONE: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
+const ALLOWED_WITHOUT_QUORUM: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
 const CLOSERS_MAX = 8;
 const QUORUM_LOST = "quorum was lost before the operation could start";
 
 class Core implements ExecutorCore {
   readonly #node: NodeName;
   readonly #bootId: BootId;
-  readonly #life: SessionId;
+  readonly #incarnation: SessionId;
   readonly #stored: Stored;
   readonly #gate: Gate;
   readonly #history: History;
-  readonly #lanes: Lanes;
-  readonly #recurring = new Recurring();
+  readonly #queues: ResourceQueues;
+  readonly #recurring = new RecurringMonitors();
   readonly #reports = new ReportWindow();
   /** Runs started before an executor restart that may still be alive, by call id. */
   readonly #leftovers = new Map<number, FlightRecord>();
@@ -82,16 +82,16 @@ class Core implements ExecutorCore {
   constructor({ node, bootId, session, config, stored }: ExecutorCoreOptions) {
     this.#node = node;
     this.#bootId = bootId;
-    this.#life = session;
+    this.#incarnation = session;
     this.#stored = readStored(stored);
     const sameBoot = this.#stored.bootId === bootId;
     this.#gate = new Gate({
       record: this.#stored.gate,
-      life: session,
+      incarnation: session,
       membershipLossMs: config.membershipLossMs,
     });
     this.#history = new History(sameBoot ? this.#stored.history : []);
-    this.#lanes = new Lanes(config.parallelMax);
+    this.#queues = new ResourceQueues(config.parallelMax);
     this.#lastCallId = Math.max(
       0,
       ...[...this.#stored.history, ...this.#stored.flights].map(({ callId }) => callId),
@@ -99,8 +99,8 @@ class Core implements ExecutorCore {
   }
 
   step(input: ExecutorInput, time: Time): ExecutorEffect[] {
-    this.#take(input, time);
-    this.#startWhatMay(time);
+    this.#handle(input, time);
+    this.#startRunnable(time);
     this.#report(time);
     this.#answerClosers();
     const effects = this.#effects;
@@ -113,10 +113,10 @@ class Core implements ExecutorCore {
   }
 
   mayBegin({ task }: Operation, nowMs: MonotonicMs): boolean {
-    return ALONE.has(task) || this.#gate.hasQuorum(nowMs);
+    return ALLOWED_WITHOUT_QUORUM.has(task) || this.#gate.hasQuorum(nowMs);
   }
 
-  #take(input: ExecutorInput, time: Time): void {
+  #handle(input: ExecutorInput, time: Time): void {
     switch (input.kind) {
       case "restored":
         return this.#restore(time);
@@ -142,7 +142,7 @@ class Core implements ExecutorCore {
   #restore(time: Time): void {
     if (this.#stored.bootId !== this.#bootId) {
       this.#persist([
-        lifeRecord(this.#bootId),
+        bootRecord(this.#bootId),
         ...this.#stored.volatileKeys.map((key) => ({ key, value: null })),
       ]);
       return;
@@ -150,7 +150,7 @@ class Core implements ExecutorCore {
     this.#restoredAtMs = time.nowMs;
     for (const flight of this.#stored.flights) {
       this.#leftovers.set(flight.callId, flight);
-      this.#lanes.block(flight.operation.resource, flight.callId);
+      this.#queues.block(flight.operation.resource, flight.callId);
       const { callId, session, operation, pid, startTime } = flight;
       this.#effects.push({ kind: "reap", callId, session, operation, pid, startTime });
     }
@@ -200,7 +200,7 @@ class Core implements ExecutorCore {
       this.#persist([gateRecord(this.#gate.record)]);
     this.#reports.restart(session !== this.#gate.session);
     if (record.closed) this.#dismissClosers();
-    const running = this.#lanes
+    const running = this.#queues
       .runs()
       .filter((run) => !run.repeat && !run.cancelled)
       .map(({ operation }) => operation);
@@ -214,21 +214,21 @@ class Core implements ExecutorCore {
       session: this.#gate.session,
       authority: this.#gate.record.authority,
       history: this.#history.relevant(),
-      inFlight: [...leftover, ...running, ...this.#lanes.waiting()],
+      inFlight: [...leftover, ...running, ...this.#queues.waiting()],
     };
   }
 
   #command(request: Sequenced, time: Time): ExecutorReply {
     const refusal = this.#gate.check(request);
     if (refusal !== null) return this.#refused(refusal);
-    const place = this.#gate.order(request.sequence);
-    if (place === "taken") return this.#accepted();
-    if (place !== "next") return this.#refused(place);
+    const order = this.#gate.order(request.sequence);
+    if (order === "taken") return this.#accepted();
+    if (order !== "next") return this.#refused(order);
     if (this.#gate.record.closed)
       return this.#refused({ reason: "closed", message: "this node is leaving the cluster" });
     if (!this.#gate.hasQuorum(time.nowMs))
       return this.#refused({ reason: "no-quorum", message: "this node has no quorum" });
-    if (request.kind === "execute" && this.#lanes.isFull(request.operation.resource))
+    if (request.kind === "execute" && this.#queues.isFull(request.operation.resource))
       return this.#refused(overload(request.operation));
     this.#gate.take();
     if (request.kind === "execute")
@@ -252,12 +252,12 @@ class Core implements ExecutorCore {
         reason: "invalid",
         message: "local operations are not accepted while this node has quorum",
       });
-    if (!ALONE.has(operation.task))
+    if (!ALLOWED_WITHOUT_QUORUM.has(operation.task))
       return this.#refused({
         reason: "no-quorum",
         message: `${operation.task} requires quorum`,
       });
-    if (this.#lanes.isFull(operation.resource)) return this.#refused(overload(operation));
+    if (this.#queues.isFull(operation.resource)) return this.#refused(overload(operation));
     this.#submit(operation, null, time);
     return this.#accepted();
   }
@@ -272,15 +272,15 @@ class Core implements ExecutorCore {
       resource === operation.resource &&
       task === operation.task;
     if (
-      this.#lanes.waiting().some(same) ||
-      this.#lanes.runs().some((run) => same(run.operation) && !run.cancelled)
+      this.#queues.waiting().some(same) ||
+      this.#queues.runs().some((run) => same(run.operation) && !run.cancelled)
     )
       return;
     if ([...this.#leftovers.values()].some((flight) => same(flight.operation))) return;
     const last = this.#history.last(operation);
-    if (last !== null && same(last.operation)) return this.#tellAgain(last);
-    const flaw = flawOf(operation);
-    if (flaw !== null) return this.#decline(operation, flaw, time);
+    if (last !== null && same(last.operation)) return this.#reportAgain(last);
+    const problem = validationError(operation);
+    if (problem !== null) return this.#failInvalid(operation, problem, time);
     const dueAtMs = this.#firstDueAtMs(operation, time);
     this.#recurring.remove((other) => operationKey(other) === operationKey(operation));
     if (changesState(operation.task)) this.#killMonitor(operation.resource, () => true);
@@ -289,8 +289,8 @@ class Core implements ExecutorCore {
         operation.resource,
         (other) => operationKey(other) === operationKey(operation),
       );
-    if (dueAtMs > time.nowMs) return this.#putOff(operation, dueAtMs);
-    this.#lanes.add({ operation, acceptedAtMs: time.nowMs, expiresAtMs });
+    if (dueAtMs > time.nowMs) return this.#delayFirstRun(operation, dueAtMs);
+    this.#queues.add({ operation, acceptedAtMs: time.nowMs, expiresAtMs });
   }
 
   /**
@@ -298,7 +298,7 @@ class Core implements ExecutorCore {
    * not restart its delay.
    */
   #firstDueAtMs(operation: Operation, { nowMs, wallMs }: Time): MonotonicMs {
-    if (!isPutOff(operation)) return nowMs;
+    if (!hasDelayedFirstRun(operation)) return nowMs;
     const changedAtMs = this.#history.lastChangeAtMs(operation.resource);
     const waiting =
       this.#history.last(operation) === null ? this.#recurring.dueAtMs(operation) : null;
@@ -312,7 +312,7 @@ class Core implements ExecutorCore {
    * Schedules a monitor's first run for later; the DC does not wait for it. Clears the monitor's
    * history so that its first result counts as a change and is reported.
    */
-  #putOff(operation: Operation, dueAtMs: MonotonicMs): void {
+  #delayFirstRun(operation: Operation, dueAtMs: MonotonicMs): void {
     this.#persist(this.#history.forget((other) => operationKey(other) === operationKey(operation)));
     this.#recurring.set(operation, dueAtMs);
   }
@@ -321,14 +321,14 @@ class Core implements ExecutorCore {
    * Ends an invalid operation with an error result. The command is still accepted, because a
    * permanently refused sequence number would block all later commands.
    */
-  #decline(operation: Operation, flaw: string, time: Time): void {
+  #failInvalid(operation: Operation, problem: string, time: Time): void {
     const times = { startedAtMs: time.wallMs, rcChangedAtMs: time.wallMs, execMs: 0, queueMs: 0 };
     const result: OperationResult = {
       operation,
       callId: this.#nextCallId(),
       status: "error",
       rc: 1,
-      exitReason: flaw,
+      exitReason: problem,
       ...times,
     };
     // // a recurring operation in the history would be resumed after a restart
@@ -337,7 +337,7 @@ class Core implements ExecutorCore {
     this.#effects.push({ kind: "result", result });
   }
 
-  #tellAgain(result: OperationResult): void {
+  #reportAgain(result: OperationResult): void {
     const { transitionKey, resource } = result.operation;
     if (!this.#reports.has(transitionKey, resource)) this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
@@ -347,9 +347,9 @@ class Core implements ExecutorCore {
   #cancel(which: (operation: Operation) => boolean, time: Time): void {
     const recurs = (operation: Operation): boolean => operation.intervalMs > 0 && which(operation);
     this.#recurring.remove(recurs);
-    for (const job of this.#lanes.remove(({ operation }) => recurs(operation)))
+    for (const job of this.#queues.remove(({ operation }) => recurs(operation)))
       this.#drop(job, "cancelled before it started", time);
-    for (const run of this.#lanes.runs()) if (recurs(run.operation)) this.#kill(run);
+    for (const run of this.#queues.runs()) if (recurs(run.operation)) this.#kill(run);
     this.#persist(this.#history.forget(recurs));
   }
 
@@ -364,14 +364,14 @@ class Core implements ExecutorCore {
       this.#persist([gateRecord(this.#gate.record)]);
     }
     this.#cancel(() => true, time);
-    for (const job of this.#lanes.remove(() => true))
+    for (const job of this.#queues.remove(() => true))
       this.#drop(job, "this node is leaving the cluster", time);
     this.#closers = [...this.#closers, token].slice(-CLOSERS_MAX);
     return null;
   }
 
   #answerClosers(): void {
-    if (!this.#lanes.isEmpty()) return;
+    if (!this.#queues.isEmpty()) return;
     for (const token of this.#closers)
       this.#effects.push({ kind: "reply", token, reply: this.#accepted() });
     this.#closers = [];
@@ -387,13 +387,13 @@ class Core implements ExecutorCore {
   }
 
   #spawned({ callId, pid, startTime }: Extract<ExecutorInput, { kind: "spawned" }>): void {
-    const run = this.#lanes.run(callId);
+    const run = this.#queues.run(callId);
     if (run !== null && !run.repeat)
       this.#persist([flightRecord({ ...this.#flight(run), pid, startTime })]);
   }
 
   #withheld(callId: number, time: Time): void {
-    const run = this.#lanes.run(callId);
+    const run = this.#queues.run(callId);
     if (run === null) return;
     run.cancelled = true;
     const outcome = { status: "error", rc: 1, exitReason: QUORUM_LOST } as const;
@@ -404,13 +404,13 @@ class Core implements ExecutorCore {
     { callId, outcome, lingering }: Extract<ExecutorInput, { kind: "ended" }>,
     time: Time,
   ): void {
-    const run = this.#lanes.run(callId);
+    const run = this.#queues.run(callId);
     if (run === null) return;
-    this.#lanes.end(run, lingering);
+    this.#queues.end(run, lingering);
     const result = this.#resultOf(run, outcome, time);
     if (run.repeat) return this.#repeated(run, result, time);
-    const landed = lingering ? [] : [landedRecord(run.operation.resource)];
-    this.#persist([...this.#history.put(result), ...landed]);
+    const removal = lingering ? [] : [flightRemoval(run.operation.resource)];
+    this.#persist([...this.#history.put(result), ...removal]);
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
     if (run.operation.intervalMs > 0 && !run.cancelled)
@@ -420,7 +420,7 @@ class Core implements ExecutorCore {
   /** Handles a repeat run of a monitor. The result is stored and reported only if it changed. */
   #repeated(run: Run, result: OperationResult, time: Time): void {
     const wanted = this.#recurring.has(run.operation);
-    this.#recurring.putOff(run.operation, time.nowMs + run.operation.intervalMs);
+    this.#recurring.reschedule(run.operation, time.nowMs + run.operation.intervalMs);
     if (!wanted || run.cancelled) return;
     const last = this.#history.last(run.operation);
     this.#effects.push({ kind: "result", result });
@@ -450,19 +450,19 @@ class Core implements ExecutorCore {
   }
 
   #gone(callId: number): void {
-    const resource = this.#lanes.release(callId);
+    const resource = this.#queues.release(callId);
     if (resource === null) return;
-    const landed = landedRecord(resource);
+    const removal = flightRemoval(resource);
     const flight = this.#leftovers.get(callId);
     this.#leftovers.delete(callId);
-    const lost = flight === undefined ? [] : this.#lose(flight);
-    this.#persist([...lost, landed]);
+    const lost = flight === undefined ? [] : this.#reportLost(flight);
+    this.#persist([...lost, removal]);
   }
 
   /**
    * Reports a run whose outcome was lost in an executor restart. Returns the records to persist.
    */
-  #lose({ callId, operation, startedAtMs, queueMs }: FlightRecord): readonly StoredRecord[] {
+  #reportLost({ callId, operation, startedAtMs, queueMs }: FlightRecord): readonly StoredRecord[] {
     if (operation.intervalMs > 0 || this.#history.last(operation)?.callId === callId) return [];
     // // A read-only operation can simply be repeated. Any other leaves the resource in an unknown
     // state.
@@ -482,7 +482,7 @@ class Core implements ExecutorCore {
   }
 
   #expire(time: Time): void {
-    const late = this.#lanes.remove(
+    const late = this.#queues.remove(
       ({ expiresAtMs }) => expiresAtMs !== null && expiresAtMs <= time.nowMs,
     );
     for (const job of late)
@@ -492,12 +492,12 @@ class Core implements ExecutorCore {
     for (const flight of this.#leftovers.values()) {
       if (time.nowMs - this.#restoredAtMs < flight.operation.timeoutMs) continue;
       this.#leftovers.delete(flight.callId);
-      this.#persist(this.#lose(flight));
+      this.#persist(this.#reportLost(flight));
     }
   }
 
-  #startWhatMay(time: Time): void {
-    for (let job = this.#lanes.takeNext(); job !== null; job = this.#lanes.takeNext()) {
+  #startRunnable(time: Time): void {
+    for (let job = this.#queues.takeNext(); job !== null; job = this.#queues.takeNext()) {
       const { operation } = job;
       if (job.expiresAtMs !== null && job.expiresAtMs <= time.nowMs)
         this.#drop(job, "the operation timed out in the queue before it could start", time);
@@ -510,8 +510,8 @@ class Core implements ExecutorCore {
         );
     }
     for (const operation of this.#recurring.due(time.nowMs)) {
-      if (!this.#lanes.hasPlace(true)) return;
-      if (this.#lanes.isIdle(operation.resource))
+      if (!this.#queues.hasFreeSlot(true)) return;
+      if (this.#queues.isIdle(operation.resource))
         this.#begin(operation, { repeat: true, queueMs: 0 }, time);
     }
   }
@@ -538,12 +538,12 @@ class Core implements ExecutorCore {
       : [];
     if (changesState(operation.task))
       this.#recurring.remove((other) => other.resource === operation.resource);
-    this.#lanes.begin(run);
+    this.#queues.begin(run);
     this.#persist([flightRecord(this.#flight(run)), ...ended]);
     this.#effects.push({
       kind: "spawn",
       callId,
-      session: this.#life,
+      session: this.#incarnation,
       authority: this.#gate.record.authority,
       operation,
       active,
@@ -558,7 +558,7 @@ class Core implements ExecutorCore {
   #drop({ operation, acceptedAtMs }: Job, why: string, time: Time): void {
     const queueMs = Math.max(0, Math.round(time.nowMs - acceptedAtMs));
     const times = { startedAtMs: time.wallMs, rcChangedAtMs: time.wallMs, execMs: 0, queueMs };
-    const hung = changesState(operation.task) && this.#lanes.isBlocked(operation.resource);
+    const hung = changesState(operation.task) && this.#queues.isBlocked(operation.resource);
     const outcome = hung
       ? ({
           status: "timeout",
@@ -581,7 +581,7 @@ class Core implements ExecutorCore {
    * Kills a running monitor that would delay a command. The monitor may hang if its resource does.
    */
   #killMonitor(resource: string, which: (operation: Operation) => boolean): void {
-    const run = this.#lanes.running(resource);
+    const run = this.#queues.running(resource);
     if (run !== null && run.operation.intervalMs > 0 && which(run.operation)) this.#kill(run);
   }
 
@@ -612,7 +612,7 @@ class Core implements ExecutorCore {
   #flight({ callId, operation, startedAtMs, queueMs }: Run): FlightRecord {
     return {
       callId,
-      session: this.#life,
+      session: this.#incarnation,
       operation,
       pid: null,
       startTime: null,
@@ -647,7 +647,7 @@ class Core implements ExecutorCore {
   }
 }
 
-function flawOf({ task, intervalMs, timeoutMs }: Operation): string | null {
+function validationError({ task, intervalMs, timeoutMs }: Operation): string | null {
   if (!isTask(task)) return `unknown task: ${task}`;
   if (intervalMs > 0 && task !== "monitor") return `${task} cannot be a recurring operation`;
   return timeoutMs > 0 ? null : "the operation has no timeout";

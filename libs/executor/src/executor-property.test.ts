@@ -2,7 +2,7 @@ import { type Authority, Prng, compareAuthority } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import type { ExecutorEffect, ExecutorInput, StoredRecord } from "./effect.ts";
 import { type ExecutorCore, createExecutorCore } from "./executor-core.ts";
-import { recordedAuthority } from "./stored.ts";
+import { recordedAuthority } from "./store-records.ts";
 import type { ExecutorReply, ExecutorRequest, Operation } from "./types.ts";
 
 const RESOURCES = ["a", "b", "c"];
@@ -23,7 +23,7 @@ class World {
   readonly prng: Prng;
   readonly disk = new Map<string, string>();
   core!: ExecutorCore;
-  life = 0;
+  incarnation = 0;
   nowMs = 0;
   authority: Authority = { term: 1, view: 1 };
   session: string | null = null;
@@ -45,12 +45,12 @@ class World {
   }
 
   restart(): void {
-    this.life += 1;
+    this.incarnation += 1;
     const stored: StoredRecord[] = [...this.disk].map(([key, value]) => ({ key, value }));
     this.core = createExecutorCore({
       node: "n",
       bootId: "boot",
-      session: `life${this.life}`,
+      session: `life${this.incarnation}`,
       config: { parallelMax: 2, membershipLossMs: 5_000 },
       stored,
     });
@@ -79,7 +79,7 @@ class World {
         this.durable = recordedAuthority({ key, value }) ?? this.durable;
       }
     }
-    if (effect.kind === "reply") this.heard(effect.reply);
+    if (effect.kind === "reply") this.onReply(effect.reply);
     if (effect.kind === "reap" && !this.processes.some(({ callId }) => callId === effect.callId)) {
       this.processes.push({
         callId: effect.callId,
@@ -110,7 +110,7 @@ class World {
     const alive = this.processes.filter((process) => process.resource === resource);
     expect(alive, `run ${callId} of ${resource} begins while others live`).toEqual([]);
     // // allow for processes left by earlier incarnations
-    expect(this.processes.filter(({ ended }) => !ended).length).toBeLessThan(2 + this.life);
+    expect(this.processes.filter(({ ended }) => !ended).length).toBeLessThan(2 + this.incarnation);
     this.spawned += 1;
     if (operation.intervalMs === 0) {
       const times = (this.started.get(`${transitionKey}/${resource}`) ?? 0) + 1;
@@ -119,7 +119,7 @@ class World {
     this.processes.push({ callId, resource, ended: false });
   }
 
-  heard(reply: ExecutorReply): void {
+  onReply(reply: ExecutorReply): void {
     const request = this.request!;
     if (reply.kind === "refused") this.refused(request, reply);
     if (reply.kind === "refused" || !("authority" in request)) return;

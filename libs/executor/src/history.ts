@@ -2,7 +2,7 @@
 import type { ResourceId, WallMs } from "@quorate/core";
 import { type StoredRecord } from "./effect.ts";
 import { isFailure } from "./failure.ts";
-import { forgottenRecord, historyRecord, operationKey } from "./stored.ts";
+import { historyRemoval, historyRecord, operationKey } from "./store-records.ts";
 import type { Operation, OperationResult } from "./types.ts";
 
 /** Tasks that change a resource's state. As in Pacemaker, they end its recurring monitors. */
@@ -100,7 +100,7 @@ export class History {
       .filter(([, { operation }]) => which(operation))
       .map(([key]) => key);
     for (const key of keys) this.#results.delete(key);
-    return keys.map(forgottenRecord);
+    return keys.map(historyRemoval);
   }
 
   /**

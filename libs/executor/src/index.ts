@@ -12,8 +12,8 @@ export type {
 } from "./executor-loop.ts";
 export { isDefinite, isFailure } from "./failure.ts";
 export { changesState } from "./history.ts";
-export { isPutOff, startDelayMs } from "./start-delay.ts";
-export { recordedAuthority } from "./stored.ts";
+export { hasDelayedFirstRun, startDelayMs } from "./start-delay.ts";
+export { recordedAuthority } from "./store-records.ts";
 export type {
   AgentName,
   ExecutorReply,

@@ -4,7 +4,7 @@
  * leaves no gap.
  */
 import type { MonotonicMs } from "@quorate/core";
-import { operationKey } from "./stored.ts";
+import { operationKey } from "./store-records.ts";
 import type { OperationResult } from "./types.ts";
 
 interface Pending {

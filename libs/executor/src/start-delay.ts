@@ -17,7 +17,7 @@ export function startDelayMs({ meta }: Pick<Operation, "meta">): number {
 }
 
 /** True for a recurring operation whose first run is delayed. */
-export function isPutOff(operation: Pick<Operation, "meta" | "intervalMs">): boolean {
+export function hasDelayedFirstRun(operation: Pick<Operation, "meta" | "intervalMs">): boolean {
   return operation.intervalMs > 0 && startDelayMs(operation) > 0;
 }
 

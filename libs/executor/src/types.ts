@@ -65,7 +65,8 @@ export type ExecutorRequest =
       readonly authority: Authority;
       readonly session: SessionId;
       readonly sequence: number;
-      /** Time from receipt within which the command must start, or be `cancelled`. */ readonly budgetMs: number;
+      /** Time from receipt within which the command must start, or be `cancelled`. */
+      readonly budgetMs: number;
       readonly operation: Operation;
     }
   /** Stop a recurring operation. */

@@ -3,7 +3,7 @@
  * other event.
  */
 import { type ClusterEvent, type EventSeverity, type EventType, eventId } from "@quorate/core";
-import { type Route, toldTo } from "./routing.ts";
+import { type Route, eventToDeliver } from "./routing.ts";
 
 export interface Alarm {
   readonly type: Extract<EventType, `notifier.${string}`>;
@@ -12,7 +12,7 @@ export interface Alarm {
   readonly data: Readonly<Record<string, string>>;
 }
 
-export interface Trouble {
+export interface DeliveryFailure {
   /** The event that could not be delivered. */
   readonly event: ClusterEvent;
   /** Number of consecutive failures. */
@@ -22,31 +22,31 @@ export interface Trouble {
 
 const TYPE_MAX = 100;
 
-export function failingAlarm(route: Route, trouble: Trouble): Alarm {
-  const message = `deliveries to ${route.name} are failing: ${trouble.reason}`;
-  const alarm = errorOf(route, trouble, { type: "notifier.delivery-failing", message });
+export function failingAlarm(route: Route, failure: DeliveryFailure): Alarm {
+  const message = `deliveries to ${route.name} are failing: ${failure.reason}`;
+  const alarm = errorOf(route, failure, { type: "notifier.delivery-failing", message });
   // // A delayed archive copy does not keep anyone from being notified.
   return route.isCopy === true ? { ...alarm, severity: "warning" } : alarm;
 }
 
-export function deadLetterAlarm(route: Route, trouble: Trouble): Alarm {
-  const event = toldTo(route, trouble.event);
+export function deadLetterAlarm(route: Route, failure: DeliveryFailure): Alarm {
+  const event = eventToDeliver(route, failure.event);
   const type = event.type.slice(0, TYPE_MAX);
   const what = `event ${eventId(event)} (${type})`;
-  const message = `gave up delivering ${what} to ${route.name}: ${trouble.reason}`;
-  const alarm = errorOf(route, trouble, { type: "notifier.dead-letter", message });
+  const message = `gave up delivering ${what} to ${route.name}: ${failure.reason}`;
+  const alarm = errorOf(route, failure, { type: "notifier.dead-letter", message });
   return { ...alarm, data: { ...alarm.data, type } };
 }
 
-export function endedAlarm(route: Route, trouble: Trouble): Alarm {
-  const message = `${route.name} has unsubscribed and gets no more events: ${trouble.reason}`;
-  return errorOf(route, trouble, { type: "notifier.recipient-ended", message });
+export function endedAlarm(route: Route, failure: DeliveryFailure): Alarm {
+  const message = `${route.name} has unsubscribed and gets no more events: ${failure.reason}`;
+  return errorOf(route, failure, { type: "notifier.recipient-ended", message });
 }
 
 export function recoveredAlarm(route: Route, failures: number): Alarm {
   const after = failures === 0 ? "" : ` after ${failures} failures`;
   const message = `deliveries to ${route.name} have recovered${after}`;
-  const data = { ...who(route), failures: String(failures) };
+  const data = { ...recipientFields(route), failures: String(failures) };
   return { type: "notifier.delivery-recovered", severity: "info", message, data };
 }
 
@@ -57,20 +57,20 @@ export function repeatedAlarm(route: Route, first: ClusterEvent): Alarm {
     type: "notifier.events-repeated",
     severity: "info",
     message,
-    data: { ...who(route), first: id },
+    data: { ...recipientFields(route), first: id },
   };
 }
 
 function errorOf(
   route: Route,
-  { event, failures, reason }: Trouble,
+  { event, failures, reason }: DeliveryFailure,
   what: Pick<Alarm, "type" | "message">,
 ): Alarm {
-  const id = eventId(toldTo(route, event));
-  const data = { ...who(route), event: id, failures: String(failures), reason };
+  const id = eventId(eventToDeliver(route, event));
+  const data = { ...recipientFields(route), event: id, failures: String(failures), reason };
   return { ...what, severity: "error", data };
 }
 
-function who({ name, sink = name }: Route): Readonly<Record<string, string>> {
+function recipientFields({ name, sink = name }: Route): Readonly<Record<string, string>> {
   return { sink, recipient: name };
 }

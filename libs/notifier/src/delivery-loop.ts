@@ -1,7 +1,7 @@
 /**
  * The notifier's event loop. It feeds events and delivery outcomes into the core, and performs the
  * core's effects concurrently on the recipients and the local policy-engine. All decisions are made
- * in core.ts.
+ * in delivery-core.ts.
  */
 import {
   type ClusterEvent,
@@ -14,7 +14,7 @@ import {
   reasonOf,
 } from "@quorate/core";
 import type { Alarm } from "./alarm.ts";
-import type { DeliveryCore, DeliveryEffect, DeliveryInput } from "./core.ts";
+import type { DeliveryCore, DeliveryEffect, DeliveryInput } from "./delivery-core.ts";
 import type { Position } from "./position.ts";
 import type { Delivery, DeliveryOutcome } from "./sink.ts";
 
@@ -45,7 +45,7 @@ export interface DeliveryPorts {
     onOutcome: (outcome: DeliveryOutcome) => void,
   ) => void;
   /** Called when another notifier may have become the active one. */
-  readonly onDoubt: () => void;
+  readonly recheckActive: () => void;
   /** Called after every delivery attempt. */
   readonly onTried: (recipient: string, event: ClusterEvent, outcome: DeliveryOutcome) => void;
   readonly onCrash: (error: unknown) => void;
@@ -69,7 +69,7 @@ export class DeliveryLoop {
   /** The function that closes each recipient's outbox subscription. */
   readonly #following = new Map<string, () => void>();
   readonly #deliveredAtMs = new Map<string, WallMs>();
-  #underWay = 0;
+  #inProgress = 0;
 
   constructor(core: DeliveryCore, ports: DeliveryPorts) {
     this.#core = core;
@@ -99,7 +99,7 @@ export class DeliveryLoop {
 
   /** True while a delivery or a commit is in progress. */
   get isBusy(): boolean {
-    return this.#underWay > 0;
+    return this.#inProgress > 0;
   }
 
   stop(): void {
@@ -143,7 +143,7 @@ export class DeliveryLoop {
     const { timers, deliver, onTried } = this.#ports;
     const startedMs = timers.nowMs();
     const id = eventId(event);
-    this.#underWay += 1;
+    this.#inProgress += 1;
     const delivery = { event, id, after, ...(next === undefined ? {} : { next }) };
     deliver(recipient, delivery, (outcome) => {
       const tookMs = Math.round(timers.nowMs() - startedMs);
@@ -176,8 +176,8 @@ export class DeliveryLoop {
   }
 
   #commit({ recipient, position }: Of<"commitCursor">): void {
-    const { outbox, log, onDoubt } = this.#ports;
-    this.#underWay += 1;
+    const { outbox, log, recheckActive } = this.#ports;
+    this.#inProgress += 1;
     outbox.commit(recipient, position, (failure, isElsewhere) => {
       const ok = failure === null;
       if (!ok)
@@ -185,7 +185,7 @@ export class DeliveryLoop {
           { sink: recipient, reason: reasonOf(failure) },
           "could not commit the delivery cursor",
         );
-      if (!ok || isElsewhere) onDoubt();
+      if (!ok || isElsewhere) recheckActive();
       this.#end({ kind: "committed", recipient, position, ok });
     });
   }
@@ -199,7 +199,7 @@ export class DeliveryLoop {
     const { outbox, log } = this.#ports;
     const { type, message, data } = alarm;
     log.warn({ ...data, type }, message);
-    this.#underWay += 1;
+    this.#inProgress += 1;
     outbox.raise(alarm, (failure) => {
       if (failure !== null)
         log.debug(
@@ -207,7 +207,7 @@ export class DeliveryLoop {
           "could not write the notifier event to the log",
         );
       onRaised(failure === null);
-      this.#underWay -= 1;
+      this.#inProgress -= 1;
     });
   }
 
@@ -217,6 +217,6 @@ export class DeliveryLoop {
    */
   #end(input: DeliveryInput): void {
     this.post(input);
-    this.#underWay -= 1;
+    this.#inProgress -= 1;
   }
 }

@@ -1,6 +1,6 @@
 import type { ClusterEvent } from "@quorate/core";
 import { expect, test } from "vitest";
-import { parseRecipients, recipientsText } from "./listed-recipients.ts";
+import { parseRecipients, recipientsText } from "./recipients-document.ts";
 import { reportRecipients } from "./recipient-report.ts";
 import type { Route } from "./routing.ts";
 
@@ -65,7 +65,12 @@ test("takes the state from the latest notifier event and counts wanted events af
 test.each([
   { name: "that succeeded", outcome: "delivered", place: 1, want: "ok" },
   { name: "that failed", outcome: "failed", place: 3, want: "failing" },
-  { name: "that failed, followed by a successful delivery", outcome: "failed", place: 4, want: "ok" },
+  {
+    name: "that failed, followed by a successful delivery",
+    outcome: "failed",
+    place: 4,
+    want: "ok",
+  },
 ])("after a test $name, the state is $want", ({ outcome, place, want }) => {
   const ended = { recipient: "tickets", outcome, reason: "401" };
   const [report] = reportRecipients({

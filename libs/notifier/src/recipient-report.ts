@@ -1,7 +1,7 @@
 /** Derives each recipient's status from replicated state: events, cursors and dead letters. */
 import type { ClusterEvent, WallMs } from "@quorate/core";
-import type { KeptCursor } from "./first-place.ts";
-import type { ListedRecipient } from "./listed-recipients.ts";
+import type { KeptCursor } from "./start-position.ts";
+import type { ListedRecipient } from "./recipients-document.ts";
 import { type Position, comparePositions, positionOf } from "./position.ts";
 import { type Route, isNamed, wants } from "./routing.ts";
 import { inForce } from "./silence-list.ts";
@@ -37,9 +37,9 @@ const STATES: Readonly<Record<string, RecipientState>> = {
 };
 
 export function reportRecipients(known: Known): readonly RecipientReport[] {
-  const news = known.outbox.filter(({ type }) => Object.hasOwn(STATES, type));
+  const stateEvents = known.outbox.filter(({ type }) => Object.hasOwn(STATES, type));
   return known.recipients.map(({ kind, route }) => {
-    const last = news.findLast(({ data }) => data["recipient"] === route.name);
+    const last = stateEvents.findLast(({ data }) => data["recipient"] === route.name);
     const isOver = last === undefined || (isTest(last) && hasPassed(route, last, known));
     const state = isOver ? "ok" : (STATES[last.type] ?? "ok");
     const isWell = state === "ok" || last === undefined;
@@ -64,23 +64,23 @@ function isTest({ type }: ClusterEvent): boolean {
 /** True if the recipient accepted the test or a later event. */
 function hasPassed(route: Route, test: ClusterEvent, { cursors, outbox }: Known): boolean {
   if (test.data["outcome"] === "delivered") return true;
-  const place = placeOf(route, cursors);
-  if (place === null) return false;
+  const position = positionFor(route, cursors);
+  if (position === null) return false;
   return outbox.some((event) => {
     const at = positionOf(event);
     const isBetween =
-      comparePositions(at, positionOf(test)) > 0 && comparePositions(at, place) <= 0;
+      comparePositions(at, positionOf(test)) > 0 && comparePositions(at, position) <= 0;
     return isBetween && wants(route, event);
   });
 }
 
 function waitingFor(route: Route, { cursors, outbox }: Known): number {
-  const place = placeOf(route, cursors);
-  if (place === null) return 0; // // no cursor yet: delivery has not started
-  const later = outbox.filter((event) => comparePositions(positionOf(event), place) > 0);
+  const position = positionFor(route, cursors);
+  if (position === null) return 0; // // no cursor yet: delivery has not started
+  const later = outbox.filter((event) => comparePositions(positionOf(event), position) > 0);
   return later.filter((event) => wants(route, event)).length;
 }
 
-function placeOf({ name }: Route, cursors: readonly KeptCursor[]): Position | null {
+function positionFor({ name }: Route, cursors: readonly KeptCursor[]): Position | null {
   return cursors.find(({ recipient }) => recipient === name)?.position ?? null;
 }

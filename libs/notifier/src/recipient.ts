@@ -20,8 +20,8 @@ import {
   repeatedAlarm,
 } from "./alarm.ts";
 import { type CommitEffect, Cursor } from "./cursor.ts";
-import { GivenUp, type LetterEffect } from "./given-up.ts";
-import { Holding } from "./holding.ts";
+import { PendingDeadLetters, type LetterEffect } from "./pending-dead-letters.ts";
+import { HeldEvents } from "./held-events.ts";
 import { BEGINNING, type Position, comparePositions, positionOf } from "./position.ts";
 import {
   type Failure,
@@ -30,7 +30,7 @@ import {
   type Verdict,
   verdictOn,
 } from "./retry-policy.ts";
-import { type Route, isAddressed, isEndFor, toldTo, wants } from "./routing.ts";
+import { type Route, isAddressed, isEndFor, eventToDeliver, wants } from "./routing.ts";
 import type { Silence } from "./silence.ts";
 import type { DeliveryOutcome } from "./sink.ts";
 
@@ -84,7 +84,7 @@ export interface RecipientStatus {
  */
 const COPY_COMMIT_MS = 1_000;
 /** Maximum batch size for an archive copy. */
-const TOGETHER_MAX = 64;
+const BATCH_MAX = 64;
 /**
  * After a delivery to an archive copy, info events are batched for this long, because every write
  * costs work on all its servers. More severe events are sent at once.
@@ -98,8 +98,8 @@ export class Recipient {
   readonly #limits: DeliveryLimits;
   readonly #nextId: () => number;
   readonly #cursor: Cursor;
-  readonly #holding: Holding;
-  readonly #givenUp = new GivenUp();
+  readonly #heldEvents: HeldEvents;
+  readonly #pendingDeadLetters = new PendingDeadLetters();
   /**
    * Delivery starts after this position. Earlier events are read only to rebuild the held events.
    */
@@ -136,7 +136,7 @@ export class Recipient {
   #sinceMs: MonotonicMs = 0;
   #retryAtMs: MonotonicMs = 0;
   /** From this time on, a new event triggers an immediate retry. */
-  #newsAtMs: MonotonicMs = 0;
+  #retryOnNewEventAtMs: MonotonicMs = 0;
   /** Queued events are batched until this time. */
   #gathersUntilMs: MonotonicMs = 0;
   #alarmed = false;
@@ -155,7 +155,7 @@ export class Recipient {
     this.#limits = limits;
     this.#nextId = options.nextId;
     const mayHold = route.hold !== undefined || (silences.length > 0 && route.isCopy !== true);
-    this.#holding = new Holding(route, silences);
+    this.#heldEvents = new HeldEvents(route, silences);
     this.#read = mayHold ? BEGINNING : position;
     this.#first = position;
     this.#done = position;
@@ -170,16 +170,16 @@ export class Recipient {
   /** Replaces the route with one of the same name. Events already read are not filtered again. */
   useRoute(route: Route): void {
     this.#route = route;
-    this.#holding.useRoute(route);
+    this.#heldEvents.useRoute(route);
   }
 
   useSilences(silences: readonly Silence[]): void {
-    this.#holding.useSilences(silences);
+    this.#heldEvents.useSilences(silences);
   }
 
   /** All events up to this position are delivered, dead-lettered or unwanted. */
   get done(): Position {
-    return this.#givenUp.settled(this.#done);
+    return this.#pendingDeadLetters.settled(this.#done);
   }
 
   /**
@@ -194,17 +194,17 @@ export class Recipient {
     if (comparePositions(this.#read, this.#first) <= 0) return;
     if (isWanted) {
       this.#queue.push(event);
-      this.#retryAtMs = Math.min(this.#retryAtMs, this.#newsAtMs);
-      if (this.#gathersUntilMs > 0 && this.#isPressing()) this.#gathersUntilMs = 0;
+      this.#retryAtMs = Math.min(this.#retryAtMs, this.#retryOnNewEventAtMs);
+      if (this.#gathersUntilMs > 0 && this.#isUrgent()) this.#gathersUntilMs = 0;
     } else if (this.#queue.length === 0) this.#done = this.#read;
   }
 
   /** True if the recipient wants the event and it is not held for a summary. */
   #isForNow(event: ClusterEvent, wallMs: WallMs): boolean {
     if (!wants(this.#route, event)) return false;
-    if (event.type === "notifier.summary") this.#holding.told(event);
+    if (event.type === "notifier.summary") this.#heldEvents.onSummary(event);
     if (isAddressed(event) || isEndFor(this.#route, event)) return true;
-    return !this.#holding.holds(event, wallMs);
+    return !this.#heldEvents.holds(event, wallMs);
   }
 
   answered(
@@ -219,7 +219,7 @@ export class Recipient {
     this.#isOvertaking = false;
     if (outcome.kind === "behind") {
       this.#isLossExpected = outcome.isExpected === true;
-      return this.#goBack(event, outcome.after, nowMs);
+      return this.#rewind(event, outcome.after, nowMs);
     }
     if (outcome.kind === "off") {
       this.#passHead();
@@ -232,17 +232,17 @@ export class Recipient {
       this.#overtaker += 1;
       return [];
     }
-    const repeated = this.#tellRepeated(event);
+    const repeated = this.#reportResend(event);
     if (hasOvertaken) this.#passOvertaker(nowMs);
     else for (let count = outcome.more ?? 0; count >= 0; count -= 1) this.#passHead();
-    const isGathering = this.#route.isCopy === true && !this.#isPressing();
+    const isGathering = this.#route.isCopy === true && !this.#isUrgent();
     this.#gathersUntilMs = isGathering ? nowMs + COPY_PAUSE_MS : 0;
     return [...repeated, ...this.#recovered()];
   }
 
   /** Handles the result of writing a dead letter to the log. */
   recorded(letterId: number, ok: boolean, nowMs: MonotonicMs): void {
-    this.#givenUp.recorded(letterId, ok, nowMs);
+    this.#pendingDeadLetters.recorded(letterId, ok, nowMs);
   }
 
   /** Records that another notifier has already reported this recipient as failing. */
@@ -289,8 +289,8 @@ export class Recipient {
       const deliveryId = this.#nextId();
       this.#deliveryId = deliveryId;
       if (this.#failures === 0) this.#sinceMs = nowMs;
-      const told = toldTo(this.#route, event);
-      const next = this.#nextTogether();
+      const told = eventToDeliver(this.#route, event);
+      const next = this.#restOfBatch();
       effects.push({
         kind: "deliver",
         recipient,
@@ -300,23 +300,23 @@ export class Recipient {
         ...(next.length === 0 ? {} : { next }),
       });
     }
-    const summaries = this.#draining ? [] : this.#holding.due(wallMs).map(raise);
-    effects.push(...this.#givenUp.advance(nowMs));
+    const summaries = this.#draining ? [] : this.#heldEvents.due(wallMs).map(raise);
+    effects.push(...this.#pendingDeadLetters.advance(nowMs));
     const commits = this.#cursor.advance(this.done, nowMs);
-    return [...effects, ...summaries, ...this.#missAnswer(nowMs), ...commits];
+    return [...effects, ...summaries, ...this.#alarmIfSlow(nowMs), ...commits];
   }
 
   /**
    * Publishes all pending summaries at once, because the next notifier may have different rules.
    */
   flush(wallMs: WallMs): readonly RecipientEffect[] {
-    return this.#holding.flush(wallMs).map(raise);
+    return this.#heldEvents.flush(wallMs).map(raise);
   }
 
   /** `aheadMs` is wall-clock time minus monotonic time. */
   nextWakeMs(aheadMs: number): MonotonicMs | null {
-    const wakes = [this.#cursor.wakeMs(this.done), this.#givenUp.nextWakeMs()];
-    const dueMs = this.#draining ? null : this.#holding.nextDueMs();
+    const wakes = [this.#cursor.wakeMs(this.done), this.#pendingDeadLetters.nextWakeMs()];
+    const dueMs = this.#draining ? null : this.#heldEvents.nextDueMs();
     if (dueMs !== null) wakes.push(dueMs - aheadMs);
     if (this.#queue.length > 0 && this.#mayDeliver()) wakes.push(this.#dueAtMs());
     if (this.#isUnanswered()) wakes.push(this.#sinceMs + this.#limits.failingAfterMs);
@@ -335,17 +335,17 @@ export class Recipient {
     };
   }
 
-  #nextTogether(): readonly ClusterEvent[] {
+  #restOfBatch(): readonly ClusterEvent[] {
     const isOne = this.#route.isCopy !== true || this.#isOvertaking || this.#lostUntil !== null;
     if (isOne) return [];
-    const waiting = this.#queue.slice(1, TOGETHER_MAX);
+    const waiting = this.#queue.slice(1, BATCH_MAX);
     // // A redelivered event has a different position, so it ends the batch.
-    const end = waiting.findIndex((event) => toldTo(this.#route, event) !== event);
+    const end = waiting.findIndex((event) => eventToDeliver(this.#route, event) !== event);
     return end < 0 ? waiting : waiting.slice(0, end);
   }
 
   #mayDeliver(): boolean {
-    return !this.#draining && this.#deliveryId === null && !this.#givenUp.isFull;
+    return !this.#draining && this.#deliveryId === null && !this.#pendingDeadLetters.isFull;
   }
 
   #dueAtMs(): MonotonicMs {
@@ -353,21 +353,21 @@ export class Recipient {
   }
 
   /** True if the queue holds a full batch or an event above info severity. */
-  #isPressing(): boolean {
+  #isUrgent(): boolean {
     const isSerious = this.#queue.some(({ severity }) => severity !== "info");
-    return isSerious || this.#queue.length >= TOGETHER_MAX;
+    return isSerious || this.#queue.length >= BATCH_MAX;
   }
 
   /**
    * Raises the failing alarm during a slow delivery attempt, which may take minutes to time out.
    */
-  #missAnswer(nowMs: MonotonicMs): readonly RecipientEffect[] {
+  #alarmIfSlow(nowMs: MonotonicMs): readonly RecipientEffect[] {
     const [event] = this.#queue;
     const isLate = nowMs - this.#sinceMs >= this.#limits.failingAfterMs;
     if (event === undefined || !this.#isUnanswered() || !isLate) return [];
     this.#alarmed = true;
-    const trouble = { event, failures: this.#failures, reason: "no response yet" };
-    return [{ kind: "raiseAlarm", alarm: failingAlarm(this.#route, trouble) }];
+    const details = { event, failures: this.#failures, reason: "no response yet" };
+    return [{ kind: "raiseAlarm", alarm: failingAlarm(this.#route, details) }];
   }
 
   /**
@@ -382,23 +382,23 @@ export class Recipient {
    * Rewinds to resend the events that the recipient lost. A second loss report with no delivery in
    * between counts as a failure, to avoid an endless loop.
    */
-  #goBack(event: ClusterEvent, place: Position, nowMs: MonotonicMs): readonly RecipientEffect[] {
-    if (this.#lostUntil !== null || comparePositions(place, this.#done) >= 0) {
+  #rewind(event: ClusterEvent, position: Position, nowMs: MonotonicMs): readonly RecipientEffect[] {
+    if (this.#lostUntil !== null || comparePositions(position, this.#done) >= 0) {
       const reason = "the recipient is missing earlier events and does not accept them";
       return this.#failed(event, { kind: "failed", reason }, nowMs);
     }
     this.#lostUntil = this.#done;
     this.#queue = [];
-    this.#first = place;
-    this.#read = place;
-    this.#done = place;
+    this.#first = position;
+    this.#read = position;
+    this.#done = position;
     this.#followId = null;
     this.#beginHead();
     return [];
   }
 
   /** Reports that lost events are being resent, unless the recipient wanted none of them. */
-  #tellRepeated(event: ClusterEvent): readonly RecipientEffect[] {
+  #reportResend(event: ClusterEvent): readonly RecipientEffect[] {
     const lostUntil = this.#lostUntil;
     this.#lostUntil = null;
     if (lostUntil === null || comparePositions(positionOf(event), lostUntil) > 0) return [];
@@ -426,7 +426,7 @@ export class Recipient {
     switch (verdict.kind) {
       case "again":
         this.#retryAtMs = nowMs + verdict.waitMs;
-        this.#newsAtMs = nowMs + verdict.newsWaitMs;
+        this.#retryOnNewEventAtMs = nowMs + verdict.waitOnNewEventMs;
         this.#isOvertaking = verdict.mayOvertake && this.#queue.length > 1;
         if (this.#overtaker >= this.#queue.length) this.#overtaker = 1;
         break;
@@ -443,10 +443,13 @@ export class Recipient {
   }
 
   #giveUp(event: ClusterEvent, { kind }: Failure): RecipientEffect {
-    const trouble = { event, failures: this.#failures, reason: this.#lastError ?? "" };
-    const alarm = deadLetterAlarm(this.#route, trouble);
+    const details = { event, failures: this.#failures, reason: this.#lastError ?? "" };
+    const alarm = deadLetterAlarm(this.#route, details);
     const about = { recipient: this.#route.name, letterId: this.#nextId() };
-    const effect = this.#givenUp.add({ kind: "keepLetter", ...about, alarm }, this.#done);
+    const effect = this.#pendingDeadLetters.add(
+      { kind: "keepLetter", ...about, alarm },
+      this.#done,
+    );
     this.#deadLetters += 1;
     if (kind === "refused") this.#refused += 1;
     this.#passHead();
@@ -458,16 +461,16 @@ export class Recipient {
     failure: Failure,
     { verdict, nowMs }: { readonly verdict: Verdict; readonly nowMs: MonotonicMs },
   ): Alarm | null {
-    const trouble = { event, failures: this.#failures, reason: this.#lastError ?? "" };
+    const details = { event, failures: this.#failures, reason: this.#lastError ?? "" };
     switch (verdict.kind) {
       case "again":
         if (this.#alarmed || !this.#isFailing(failure, nowMs + verdict.waitMs)) return null;
         this.#alarmed = true;
-        return failingAlarm(this.#route, trouble);
+        return failingAlarm(this.#route, details);
       case "deadLetter":
         return null;
       case "end":
-        return endedAlarm(this.#route, trouble);
+        return endedAlarm(this.#route, details);
     }
   }
 
@@ -494,7 +497,7 @@ export class Recipient {
     this.#overtaken = 0;
     this.#overtaker = 1;
     this.#retryAtMs = 0;
-    this.#newsAtMs = 0;
+    this.#retryOnNewEventAtMs = 0;
   }
 
   /**
@@ -504,7 +507,7 @@ export class Recipient {
     this.#queue.splice(this.#overtaker, 1);
     this.#overtaken += 1;
     this.#retryAtMs = nowMs + this.#limits.retryMs.first;
-    this.#newsAtMs = nowMs;
+    this.#retryOnNewEventAtMs = nowMs;
   }
 }
 

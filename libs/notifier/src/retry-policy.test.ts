@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { type Failure, type RetryLimits, type SoFar, verdictOn } from "./retry-policy.ts";
+import { type Failure, type RetryLimits, type AttemptHistory, verdictOn } from "./retry-policy.ts";
 
 const LIMITS: RetryLimits = { retryMs: { first: 500, max: 30_000 }, deadLetterAfter: null };
-const FIRST: SoFar = { tries: 1, overtaken: 0, refused: 0 };
+const FIRST: AttemptHistory = { tries: 1, overtaken: 0, refused: 0 };
 const BUSY: Failure = { kind: "failed", reason: "451", isOfEvent: true };
 const AWAY: Failure = { kind: "failed", reason: "ECONNREFUSED" };
 const LOGIN: Failure = { kind: "misconfigured", reason: "535" };
@@ -27,13 +27,13 @@ test.each([
   { name: "years away", retryAfterMs: 1e15, want: 86_400_000 },
 ])("bounds a Retry-After that is $name", ({ retryAfterMs, want }) => {
   const verdict = verdictOn({ ...AWAY, retryAfterMs }, FIRST, LIMITS);
-  expect(verdict).toMatchObject({ kind: "again", waitMs: want, newsWaitMs: want });
+  expect(verdict).toMatchObject({ kind: "again", waitMs: want, waitOnNewEventMs: want });
 });
 
 test("backs off to hourly retries for a misconfiguration, but retries sooner for a new event", () => {
   expect(waits(LOGIN, 15).slice(-3)).toEqual([2_048, 3_600, 3_600]);
   const verdict = verdictOn(LOGIN, { ...FIRST, tries: 99 }, LIMITS);
-  expect(verdict).toMatchObject({ newsWaitMs: 30_000 });
+  expect(verdict).toMatchObject({ waitOnNewEventMs: 30_000 });
 });
 
 test.each([

@@ -22,7 +22,7 @@ export interface RetryLimits {
   readonly deadLetterAfter: number | null;
 }
 
-export interface SoFar {
+export interface AttemptHistory {
   /** Attempts for this event, including the one that just failed. */
   readonly tries: number;
   /** Number of later events that the recipient accepted since this event was first tried. */
@@ -36,7 +36,7 @@ export type Verdict =
       readonly kind: "again";
       readonly waitMs: number;
       /** The wait that applies instead if a new event arrives. */
-      readonly newsWaitMs: number;
+      readonly waitOnNewEventMs: number;
       /** True if the next queued event should be tried immediately. */
       readonly mayOvertake: boolean;
     }
@@ -57,7 +57,7 @@ const SLOW_MS_MAX = 3_600_000;
 /** Caps Retry-After, so that a date far in the future cannot suspend delivery indefinitely. */
 const RETRY_AFTER_MS_MAX = 86_400_000;
 
-export function verdictOn(failure: Failure, soFar: SoFar, limits: RetryLimits): Verdict {
+export function verdictOn(failure: Failure, soFar: AttemptHistory, limits: RetryLimits): Verdict {
   if (failure.kind === "gone") return { kind: "end" };
   if (isGivenUp(failure, soFar, limits)) return { kind: "deadLetter" };
   const { retryMs } = limits;
@@ -67,17 +67,17 @@ export function verdictOn(failure: Failure, soFar: SoFar, limits: RetryLimits): 
     const asked = Math.min(failure.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX);
     const waitMs = Math.max(doubled(retryMs, tries - 1), asked);
     const mayOvertake = isLate && failure.isOfEvent === true;
-    return { kind: "again", waitMs, newsWaitMs: overtaken > 0 ? 0 : waitMs, mayOvertake };
+    return { kind: "again", waitMs, waitOnNewEventMs: overtaken > 0 ? 0 : waitMs, mayOvertake };
   }
   const waitMs = doubled({ ...retryMs, max: Math.max(retryMs.max, SLOW_MS_MAX) }, tries - 1);
-  const newsWaitMs = overtaken > 0 ? 0 : Math.min(waitMs, retryMs.max);
+  const waitOnNewEventMs = overtaken > 0 ? 0 : Math.min(waitMs, retryMs.max);
   const mayOvertake = isLate || failure.kind === "refused";
-  return { kind: "again", waitMs, newsWaitMs, mayOvertake };
+  return { kind: "again", waitMs, waitOnNewEventMs, mayOvertake };
 }
 
 function isGivenUp(
   { kind }: Failure,
-  { tries, overtaken, refused }: SoFar,
+  { tries, overtaken, refused }: AttemptHistory,
   { deadLetterAfter }: RetryLimits,
 ): boolean {
   if (kind === "refused" && (refused < REFUSED_MAX || overtaken > 0)) return true;

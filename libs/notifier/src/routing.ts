@@ -1,7 +1,7 @@
 /** Decides which events each recipient gets. */
 import { type ClusterEvent, EVENT_SEVERITIES, type EventSeverity } from "@quorate/core";
 import type { HoldRules } from "./hold-rules.ts";
-import { endedBy } from "./trouble.ts";
+import { endedBy } from "./alert-lifecycle.ts";
 
 export interface Route {
   /** The recipient's name, which is also the name of its cursor. */
@@ -44,7 +44,7 @@ const ADDRESSED: ReadonlySet<string> = new Set([
  * Event types that bypass the delivery queues. Tests are delivered directly, and the other types
  * are only for clients that follow the event stream.
  */
-const OUTSIDE: ReadonlySet<string> = new Set([
+const UNQUEUED: ReadonlySet<string> = new Set([
   "notifier.test",
   "notifier.test-ended",
   "notifier.silences-changed",
@@ -52,7 +52,7 @@ const OUTSIDE: ReadonlySet<string> = new Set([
 
 export function wants(route: Route, event: ClusterEvent): boolean {
   if (route.isCopy === true) return true;
-  if (OUTSIDE.has(event.type)) return false;
+  if (UNQUEUED.has(event.type)) return false;
   if (isAddressed(event)) return isMeant(route, event);
   if (hasMissed(route, event) || isAsked(route, event)) return true;
   return route.wantsEnds === true && endedBy(event).some((begun) => isAsked(route, begun));
@@ -84,7 +84,7 @@ function isAsked(route: Route, { type, severity, node, resource, group }: Cluste
  * Returns the event to deliver: the original for a redelivery to this recipient, else `event`
  * itself.
  */
-export function toldTo(route: Route, event: ClusterEvent): ClusterEvent {
+export function eventToDeliver(route: Route, event: ClusterEvent): ClusterEvent {
   return isMeant(route, event) ? (event.original ?? event) : event;
 }
 

@@ -20,7 +20,7 @@ interface Line {
   message: string;
 }
 
-const SEEN: Readonly<Record<HoldReason, string>> = {
+const REASON_TEXT: Readonly<Record<HoldReason, string>> = {
   "quiet hours": "in quiet hours",
   silence: "during a silence",
   limit: "over the rate limit",
@@ -31,7 +31,7 @@ const LINES_MAX = 20;
 const MESSAGE_MAX = 200;
 const NAMED_MAX = 3;
 
-export class Gathered {
+export class SummaryBuilder {
   readonly #lines = new Map<string, Line>();
   #count = 0;
   #others = 0;
@@ -57,8 +57,8 @@ export class Gathered {
   }
 
   /** True if no collected event comes after the given log position. */
-  isWithin(place: Position): boolean {
-    return this.#last === null || comparePositions(this.#last, place) <= 0;
+  isWithin(position: Position): boolean {
+    return this.#last === null || comparePositions(this.#last, position) <= 0;
   }
 
   alarm({ name, sink = name }: Route, why: HoldReason, period: string): Alarm {
@@ -71,7 +71,7 @@ export class Gathered {
     return {
       type: "notifier.summary",
       severity: this.#severity,
-      message: `${events} ${SEEN[why]}: ${named.join(", ")}${more}`,
+      message: `${events} ${REASON_TEXT[why]}: ${named.join(", ")}${more}`,
       data: {
         sink,
         recipient: name,

@@ -12,7 +12,7 @@ import { deferred, openStore, parseConfig, silentLogger, systemClock } from "@qu
 import { expect, test } from "vitest";
 import { settled } from "./agents/agent-run.ts";
 import { hostExecutor } from "./executor-host.ts";
-import { reap } from "./agents/leftover.ts";
+import { reap } from "./agents/reap-leftover-agents.ts";
 
 test("reports progress after each command, so that a burst is not mistaken for a hang", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-loop-"));

@@ -43,7 +43,7 @@ export function followMembership({
   onState: (open: boolean) => void;
 }): MembershipLink {
   const client = createRpcClient(MembershipServiceClient, serviceAddress(run, "membership"));
-  let toldAtMs = Number.NEGATIVE_INFINITY;
+  let reportedAtMs = Number.NEGATIVE_INFINITY;
   let quorum: boolean | null = null;
   let isClosed = false;
   const stream = followStream<WatchResponseProto>({
@@ -60,8 +60,8 @@ export function followMembership({
   });
   return {
     progress(diskWaitMs) {
-      if (isClosed || performance.now() - toldAtMs < PROGRESS_MS) return;
-      toldAtMs = performance.now();
+      if (isClosed || performance.now() - reportedAtMs < PROGRESS_MS) return;
+      reportedAtMs = performance.now();
       if (signs !== null) return signs.signal("executor", diskWaitMs);
       const request = { part: partToProto("executor"), diskWaitMs };
       unaryCall(client, "reportProgress", request, CALL_TIMEOUT_MS).catch((error: unknown) => {

@@ -29,17 +29,17 @@ import {
   encodeExecutorReport,
 } from "@quorate/wire";
 import { shareClients } from "./clients/address-clients.ts";
-import { type AgentHelpers, NO_HELPERS, createAgentHelpers } from "./tools/agent-helpers.ts";
+import { type AgentHelpers, NO_HELPERS, createAgentHelpers } from "./tools/send-arp-fallback.ts";
 import { type AgentRunner, notInstalled } from "./agents/agent-run.ts";
 import { createAgentTools } from "./tools/agent-tools.ts";
-import { awaitAgents, knownAgents } from "./agents/await-agent.ts";
+import { awaitAgents, knownAgents } from "./agents/wait-for-missing-agent.ts";
 import { type ExecutorHost, hostExecutor, storedRecords } from "./executor-host.ts";
 import { createExecutorService } from "./executor-service.ts";
 import { createFenceDeviceRunner } from "./agents/fence-device-agent.ts";
 import { BOOTED_MARK, createInitRunners } from "./agents/init-agent.ts";
 import { followMembership } from "./membership-link.ts";
 import { createOcfRunner } from "./agents/ocf-agent.ts";
-import { stopAsStarted } from "./agents/stop-as-started.ts";
+import { stopAsStarted } from "./agents/stop-with-start-parameters.ts";
 import { serveToolCalls } from "./tools/tool-calls.ts";
 import { UnitOverrides, knownUnits } from "./agents/unit-overrides.ts";
 
@@ -132,12 +132,12 @@ async function startExecutor({
   const isSystemd = existsSync(BOOTED_MARK);
   if (isSystemd) void overrides.releaseUnknown(knownUnits(store));
   const context = { config, log, closers, ...(isSystemd ? { overrides } : {}) };
-  const patient = awaitAgents(createRunners(context), {
+  const retrying = awaitAgents(createRunners(context), {
     log,
     absences: knownAgents(store),
     mayBegin,
   });
-  const runners = stopAsStarted(patient, store);
+  const runners = stopAsStarted(retrying, store);
   const service = createExecutorService({
     log,
     request: (request, answer) => host.loop.request(request, "local", answer),

@@ -26,7 +26,7 @@ import {
   startPrometheus,
 } from "../../../integration-tests/peers/prometheus.ts";
 
-const PATIENCE = { timeout: 120_000, interval: 100 };
+const WAIT = { timeout: 120_000, interval: 100 };
 const SECRET = "only-the-fence-device-knows";
 const project = join(import.meta.dirname, "..", "..", "..");
 
@@ -150,14 +150,14 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
       if (node.exitCode !== null)
         throw new Error(`the node has ended: ${readFileSync(errorsOf(process.execPath), "utf8")}`);
       return (await metrics()).includes(runs);
-    }, PATIENCE);
-  }, PATIENCE.timeout);
+    }, WAIT);
+  }, WAIT.timeout);
 
   afterAll(async () => {
     for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
-  }, PATIENCE.timeout);
+  }, WAIT.timeout);
 
-  test("pass promtool's checks and contain no secret", PATIENCE, async () => {
+  test("pass promtool's checks and contain no secret", WAIT, async () => {
     const text = await metrics();
     const check = { input: text, encoding: "utf8", timeout: 30_000 } as const;
     const { status, stdout, stderr } = spawnSync(promtool ?? "", ["check", "metrics"], check);
@@ -169,13 +169,13 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
     expect(text).toMatch(/quorate_commit_seconds_count [1-9]/);
   });
 
-  test("provide data for the ha_cluster_exporter dashboard", PATIENCE, async () => {
+  test("provide data for the ha_cluster_exporter dashboard", WAIT, async () => {
     const named = "label_replace(label_replace(0 * node_uname_info{job='web'}, 'node', '$1', ";
     const instance =
       "label_replace((ha_cluster_pacemaker_nodes{job='web',status='dc'} == 1), 'ip', '$1', " +
       `'instance', '(.*):.*') + on(node, ip) group_left ${named}'nodename', '(.*)'), 'ip', ` +
       "'$1', 'instance','(.*):.*')";
-    await expect.poll(() => ask(instance), PATIENCE).toHaveLength(1);
+    await expect.poll(() => ask(instance), WAIT).toHaveLength(1);
     const [dc] = await ask(instance);
     expect(dc?.metric["instance"]).toBe(`127.0.0.1:${metricsPort}`);
     const at = `instance="${dc?.metric["instance"]}"`;
@@ -204,14 +204,14 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
       );
     };
     // The resource may have started after the last scrape
-    await expect.poll(found, PATIENCE).toEqual(wanted);
+    await expect.poll(found, WAIT).toEqual(wanted);
     expect(await ask(`sum(${nodes}{${at}}) by (status)`)).toHaveLength(9);
     expect(await ask(`sum(${resources}{${at}}) by (status)`)).toHaveLength(5);
     const [change] = await ask(`ha_cluster_pacemaker_config_last_change{${at}} * 1000`);
-    expect(Math.abs(Date.now() - Number(change?.value[1]))).toBeLessThan(PATIENCE.timeout);
+    expect(Math.abs(Date.now() - Number(change?.value[1]))).toBeLessThan(WAIT.timeout);
   });
 
-  test("work with Quorate's dashboard and alert rules", PATIENCE, async () => {
+  test("work with Quorate's dashboard and alert rules", WAIT, async () => {
     const folder = join(project, "deploy", "monitoring");
     for (const words of [
       ["check", "rules", "alerts.yml"],
@@ -238,7 +238,7 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
     // // A single node has no peers, fence devices or failovers.
     const needPeers = ["Last failover of each group", "Last successful fence device check"];
     await expect
-      .poll(empty, PATIENCE)
+      .poll(empty, WAIT)
       .toEqual([...needPeers, "Heartbeats lost", "Longest silence of each node"]);
   });
 });

@@ -43,7 +43,7 @@ nats:
 interface Ended {
   readonly code: number | null;
   /** Standard error output. */
-  readonly said: string;
+  readonly stderrText: string;
   readonly log: string;
 }
 
@@ -63,7 +63,7 @@ function start(service: Service, text: string | null): Ended {
     timeout: 110_000,
   });
   const clean = (output: string): string => output.replaceAll(dir, "DIR").trim();
-  return { code: status, said: clean(stderr), log: clean(stdout) };
+  return { code: status, stderrText: clean(stderr), log: clean(stdout) };
 }
 
 /** Returns the single fatal log line, which explains why the service did not start. */
@@ -75,9 +75,9 @@ function reasonIn(log: string): { readonly code: string; readonly message: strin
 }
 
 test.each(SERVICES)("%s: no configuration", (service) => {
-  const said = `quorate-${service} cannot start (QUORATE_CONFIG_INVALID):
+  const stderrText = `quorate-${service} cannot start (QUORATE_CONFIG_INVALID):
 DIR/quorate.yaml: cannot be read (ENOENT)`;
-  expect(start(service, null)).toEqual({ code: 78, said, log: "" });
+  expect(start(service, null)).toEqual({ code: 78, stderrText, log: "" });
 });
 
 test.each<{ name: string; service: Service; text: () => string; line: string }>([
@@ -112,16 +112,16 @@ test.each<{ name: string; service: Service; text: () => string; line: string }>(
     line: "DIR/quorate.yaml:13: nats.passwordFile: DIR/none cannot be read: there is no such file",
   },
 ])("$service: $name", ({ service, text, line }) => {
-  const { code, said } = start(service, text());
-  const [head, problem, ...more] = said.split("\n");
+  const { code, stderrText } = start(service, text());
+  const [head, problem, ...more] = stderrText.split("\n");
   expect([code, head]).toEqual([78, `quorate-${service} cannot start (QUORATE_CONFIG_INVALID):`]);
   expect([problem, more]).toEqual([expect.stringContaining(line), []]);
 });
 
 test("exits with a code that prevents a systemd restart if the data directory is missing", () => {
   const text = `cluster: c\nnode: n1\nsecure: true\npaths:\n  data: ${dir}/data\n  run: ${dir}/run\n  keyFile: ${dir}/key\n`;
-  const { code, said } = start("membership", text);
-  expect([code, said]).toEqual([72, expect.stringContaining("mount")]);
+  const { code, stderrText } = start("membership", text);
+  expect([code, stderrText]).toEqual([72, expect.stringContaining("mount")]);
   for (const service of [...SERVICES, "watchdog"]) {
     const unit = join(import.meta.dirname, `../../../deploy/systemd/quorate-${service}.service`);
     expect(readFileSync(unit, "utf8"), service).toContain("\nRestartPreventExitStatus=72\n");

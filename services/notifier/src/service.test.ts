@@ -512,9 +512,15 @@ test("delivers a test ahead of queued events and reports its outcome", async () 
     "org.quorate.notifier.test",
   ]);
   peer.publish({ ...about, index: 4, data: { recipient: "jetstream", by: "root" } });
-  await until(() => peer.alarms.includes("notifier.test-ended jetstream"), "the outcome for the archive");
+  await until(
+    () => peer.alarms.includes("notifier.test-ended jetstream"),
+    "the outcome for the archive",
+  );
   peer.publish({ ...about, index: 5, data: { recipient: "nobody", by: "root" } });
-  await until(() => peer.alarms.includes("notifier.test-ended nobody"), "the outcome for an unknown recipient");
+  await until(
+    () => peer.alarms.includes("notifier.test-ended nobody"),
+    "the outcome for an unknown recipient",
+  );
   const mails = mail.mails().map(({ headers }) => headers["x-quorate-event"]);
   expect(mails).not.toContain("notifier.test");
 });

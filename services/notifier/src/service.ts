@@ -22,16 +22,16 @@ import {
   NotifierServiceService,
   type NotifierStatusResponseProto,
 } from "@quorate/wire";
-import { ActivePart } from "./cluster/active-part.ts";
-import { watchActive } from "./cluster/active-watch.ts";
+import { ActiveRole } from "./cluster/active-role.ts";
+import { watchActive } from "./cluster/active-notifier-watch.ts";
 import { agentEnvironment } from "./programs/agent-environment.ts";
 import { createClusterClient } from "./cluster/cluster-client.ts";
-import { DeliveryDesk } from "./delivery-desk.ts";
-import { watchFormerServers } from "./bus/former-servers.ts";
+import { DeliveryHost } from "./delivery-host.ts";
+import { watchDepartedServers } from "./bus/remove-departed-servers.ts";
 import { JETSTREAM_SINK, createJetStreamSink } from "./bus/jetstream-sink.ts";
 import { createOutboxClient } from "./cluster/outbox-client.ts";
-import { ProgramRuns } from "./programs/program-runs.ts";
-import { RecipientBook } from "./recipients/recipient-book.ts";
+import { ProgramRunner } from "./programs/program-runner.ts";
+import { RecipientRegistry } from "./recipients/recipient-registry.ts";
 import type { Recipient } from "./recipients/recipient.ts";
 import { recipientsOf } from "./recipients/sink-kinds.ts";
 import { sinkStatuses } from "./recipients/sink-status.ts";
@@ -56,7 +56,7 @@ type Closer = () => Promise<void> | void;
 type UseNetwork = (config: QuorateConfig) => void;
 
 interface Started {
-  readonly desk: DeliveryDesk;
+  readonly deliveries: DeliveryHost;
   readonly useNetwork: UseNetwork;
 }
 
@@ -67,19 +67,19 @@ export function createNotifier(options: ServiceOptions): Notifier {
   const readiness = createReadiness(["rpc"]);
   const intake: Closer[] = [];
   const closers: Closer[] = [];
-  let desk: DeliveryDesk | null = null;
+  let deliveries: DeliveryHost | null = null;
   let useNetwork: UseNetwork | null = null;
   const endIntake = async (isReplaced: boolean): Promise<void> => {
     for (const stop of intake) await stop();
-    desk?.drain({ isReplaced });
+    deliveries?.drain({ isReplaced });
   };
   const close = async (): Promise<void> => {
-    desk?.stop();
+    deliveries?.stop();
     for (const closer of closers.toReversed()) await closer();
   };
   return {
     async start() {
-      ({ desk, useNetwork } = await startNotifier({ ...options, intake, closers }));
+      ({ deliveries, useNetwork } = await startNotifier({ ...options, intake, closers }));
       readiness.set("rpc", true, "");
     },
     useNetwork: async (config) => useNetwork?.(config),
@@ -87,11 +87,11 @@ export function createNotifier(options: ServiceOptions): Notifier {
       readiness.stopping();
       await endIntake(false);
     },
-    settle: async () => desk?.settle(SETTLE_MS),
+    settle: async () => deliveries?.settle(SETTLE_MS),
     close,
     async retire() {
       await endIntake(true);
-      await desk?.settle(SETTLE_MS);
+      await deliveries?.settle(SETTLE_MS);
       await close();
     },
     ready: () => readiness.ready(),
@@ -118,7 +118,7 @@ async function startNotifier({
   const { timeoutMs, retryMs } = config.notifier;
   const programs = {
     node: config.node,
-    runs: new ProgramRuns(log),
+    runs: new ProgramRunner(log),
     environment: agentEnvironment(config),
   };
   closers.push(() => programs.runs.close());
@@ -132,21 +132,29 @@ async function startNotifier({
   });
   const routes = configured.map(({ route }) => route);
   const core = createDeliveryCore({ routes, limits: { ...DELIVERY_DEFAULTS, retryMs } });
-  const notes = createClusterClient(config.paths.run);
-  closers.push(() => notes.close());
+  const clusterClient = createClusterClient(config.paths.run);
+  closers.push(() => clusterClient.close());
   const { node } = config;
-  const desk = new DeliveryDesk({
+  const deliveries = new DeliveryHost({
     core,
     recipients: configured,
     outbox,
     node,
     log,
     clock,
-    onDoubt: () => watch.check(),
+    recheckActive: () => watch.check(),
   });
-  const book = new RecipientBook({ configured, programs, desk, outbox, log });
-  closers.push(() => book.close());
-  const active = new ActivePart({ book, desk, outbox, cluster: notes, node, clock, log });
+  const registry = new RecipientRegistry({ configured, programs, deliveries, outbox, log });
+  closers.push(() => registry.close());
+  const active = new ActiveRole({
+    registry,
+    deliveries,
+    outbox,
+    cluster: clusterClient,
+    node,
+    clock,
+    log,
+  });
   const onChange = async (isActive: boolean): Promise<void> =>
     isActive ? active.begin() : active.end();
   const watch = watchActive({ outbox, node, log, clock, onChange });
@@ -154,16 +162,20 @@ async function startNotifier({
     () => watch.close(),
     () => active.pause(),
   );
-  const former = watchFormerServers({ cluster: () => present, isActive: () => core.active(), log });
-  intake.push(() => former.close());
-  const status = (): NotifierStatusResponseProto => statusOf(core, book.all(), desk);
+  const departedServers = watchDepartedServers({
+    cluster: () => present,
+    isActive: () => core.active(),
+    log,
+  });
+  intake.push(() => departedServers.close());
+  const status = (): NotifierStatusResponseProto => statusOf(core, registry.all(), deliveries);
   const rpc = await serve(config, status, log);
   closers.push(() => rpc.close(CLOSE_DEADLINE_MS));
   const useNetwork: UseNetwork = (changed) => {
     bus.useServers(changed.nats.servers);
     present = changed;
   };
-  return { desk, useNetwork };
+  return { deliveries, useNetwork };
 }
 
 /** The built-in JetStream recipient, which archives every event regardless of the configuration. */
@@ -175,12 +187,16 @@ function everyEvent(sink: EventSink): Recipient {
 function statusOf(
   core: ReturnType<typeof createDeliveryCore>,
   recipients: readonly Recipient[],
-  desk: DeliveryDesk,
+  deliveries: DeliveryHost,
 ): NotifierStatusResponseProto {
   const known = new Map(core.status().map((status) => [status.name, status]));
   const states = recipients.map((recipient) => {
     const { name } = recipient.route;
-    return { recipient, status: known.get(name) ?? null, deliveredAtMs: desk.deliveredAtMs(name) };
+    return {
+      recipient,
+      status: known.get(name) ?? null,
+      deliveredAtMs: deliveries.deliveredAtMs(name),
+    };
   });
   return { active: core.active(), sinks: sinkStatuses(states) };
 }

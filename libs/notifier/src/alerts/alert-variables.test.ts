@@ -13,7 +13,7 @@ const RECIPIENT: AlertRecipient = {
   kinds: ALERT_KINDS,
   attributes: null,
 };
-const PLACE = {
+const CONTEXT = {
   node: "node1",
   offsetMinutes: 60,
   nodeId: (name: string): string => (name === "node2" ? "2" : ""),
@@ -28,7 +28,7 @@ const example = (type: EventType, data: Readonly<Record<string, string>> = {}): 
 };
 
 const variables = (event: ClusterEvent, recipient = RECIPIENT): Readonly<Record<string, string>> =>
-  alertVariables(event, recipient, PLACE) ?? {};
+  alertVariables(event, recipient, CONTEXT) ?? {};
 
 /** Returns the event's variables, except for those common to all alerts. */
 const own = (event: ClusterEvent): Readonly<Record<string, string>> => {
@@ -125,7 +125,7 @@ test("produces variables for exactly the event types that belong to an alert kin
   const told = Object.values(EVENTS_OF_ALERTS).flat();
   const types = Object.keys(EVENT_CATALOGUE) as EventType[];
   const speaking: readonly string[] = types.filter(
-    (type) => alertVariables(example(type), RECIPIENT, PLACE) !== null,
+    (type) => alertVariables(example(type), RECIPIENT, CONTEXT) !== null,
   );
   expect(speaking.filter((type) => type !== "notifier.test").toSorted()).toEqual(told.toSorted());
 });

@@ -8,7 +8,7 @@ import { PACEMAKER_VERSION, nodeNumber, ocfExitName } from "@quorate/ocf";
 import type { AlertKind, AlertRecipient } from "./alert-recipients.ts";
 import { formatTime } from "./format-time.ts";
 
-export interface AlertPlace {
+export interface AlertContext {
   /** The local node. Used for test events, which have no node although agents expect one. */
   readonly node: string;
   /** This machine's UTC offset at the time of the event. */
@@ -38,9 +38,9 @@ const FENCING_TIMED_OUT = "-62";
 export function alertVariables(
   event: ClusterEvent,
   recipient: AlertRecipient,
-  place: AlertPlace,
+  context: AlertContext,
 ): Readonly<Record<string, string>> | null {
-  const about = valuesOf(event, place);
+  const about = valuesOf(event, context);
   if (about === null || !isAbout(recipient, about)) return null;
   const { atMs, index, ordinal } = event;
   const values: Values = {
@@ -48,7 +48,10 @@ export function alertVariables(
     version: PACEMAKER_VERSION,
     recipient: recipient.value,
     node_sequence: String(index * EVENTS_OF_ENTRY_MAX + ordinal),
-    timestamp: formatTime(recipient.timestampFormat, { atMs, offsetMinutes: place.offsetMinutes }),
+    timestamp: formatTime(recipient.timestampFormat, {
+      atMs,
+      offsetMinutes: context.offsetMinutes,
+    }),
     timestamp_epoch: String(Math.floor(atMs / 1_000)),
     timestamp_usec: String((Math.floor(atMs) % 1_000) * 1_000).padStart(6, "0"),
   };
@@ -62,20 +65,20 @@ function isAbout({ attributes }: AlertRecipient, about: Values): boolean {
   return name === undefined || attributes === null || attributes.includes(name);
 }
 
-function valuesOf(event: ClusterEvent, place: AlertPlace): Values | null {
+function valuesOf(event: ClusterEvent, context: AlertContext): Values | null {
   const { type, data } = event;
   switch (type) {
     case "node.up":
-      return nodeValues(event, "member", place);
+      return nodeValues(event, "member", context);
     case "notifier.test": // // a truthful alert that makes the agent do something visible
-      return nodeValues({ ...event, node: place.node }, "member", place);
+      return nodeValues({ ...event, node: context.node }, "member", context);
     case "node.left":
     case "node.lost":
-      return nodeValues(event, "lost", place);
+      return nodeValues(event, "lost", context);
     case "node.attribute-changed":
       return {
         ...aboutNode("attribute", event),
-        nodeid: nodeNumber(place.nodeId(event.node ?? "")),
+        nodeid: nodeNumber(context.nodeId(event.node ?? "")),
         attribute_name: data["name"] ?? "",
         attribute_value: data["value"] ?? "",
       };
@@ -90,7 +93,7 @@ function aboutNode(kind: AlertKind, { node }: ClusterEvent): Values {
   return { kind, node: node ?? "" };
 }
 
-function nodeValues(event: ClusterEvent, desc: string, { nodeId }: AlertPlace): Values {
+function nodeValues(event: ClusterEvent, desc: string, { nodeId }: AlertContext): Values {
   return { ...aboutNode("node", event), nodeid: nodeNumber(nodeId(event.node ?? "")), desc };
 }
 

@@ -57,7 +57,7 @@ export class Notifier {
       log,
       outbox: this.#outbox(),
       deliver: (...delivery) => this.#deliver(...delivery),
-      onDoubt: () => watch.check(),
+      recheckActive: () => watch.check(),
       onTried: () => {},
       onCrash: (error) => world.fail(error),
     });

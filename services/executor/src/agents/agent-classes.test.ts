@@ -33,10 +33,10 @@ import {
 } from "@quorate/wire";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { AgentRunner } from "./agent-run.ts";
-import { awaitAgents } from "./await-agent.ts";
+import { awaitAgents } from "./wait-for-missing-agent.ts";
 import { createFenceDeviceRunner } from "./fence-device-agent.ts";
 import { createInitRunners } from "./init-agent.ts";
-import { reap, runMarker } from "./leftover.ts";
+import { reap, runMarker } from "./reap-leftover-agents.ts";
 import { createOcfRunner } from "./ocf-agent.ts";
 import { redact } from "./redact.ts";
 

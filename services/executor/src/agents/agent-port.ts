@@ -12,7 +12,7 @@ import {
 } from "@quorate/executor";
 import { type Logger, processStartTime } from "@quorate/runtime";
 import type { AgentRunner } from "./agent-run.ts";
-import { type MarkedProcesses, findMarked, killUntilGone, reap } from "./leftover.ts";
+import { type MarkedProcesses, findMarked, killUntilGone, reap } from "./reap-leftover-agents.ts";
 
 export interface AgentPortOptions {
   readonly run: AgentRunner;
@@ -21,7 +21,7 @@ export interface AgentPortOptions {
   readonly end: AbortSignal;
 }
 
-interface Said {
+interface AgentOutput {
   readonly outcome: RunOutcome;
   readonly stderr: string;
 }
@@ -37,8 +37,8 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
    * all.
    */
   let marked: MarkedProcesses | null = null;
-  const whenGone = (gone: Promise<void>, tell: () => void): void => {
-    void gone.then(() => void (end.aborted || tell()));
+  const whenGone = (gone: Promise<void>, callback: () => void): void => {
+    void gone.then(() => void (end.aborted || callback()));
   };
 
   return {
@@ -76,11 +76,11 @@ function logLeftover(log: Logger, { operation, callId, pid }: ReapRequest): void
 }
 
 /** Logs stderr at the level of the result, so that successful recurring monitors stay at debug. */
-function logStderr(log: Logger, request: SpawnRequest, said: Said, message: string): void {
+function logStderr(log: Logger, request: SpawnRequest, output: AgentOutput, message: string): void {
   const { callId, operation } = request;
-  const text = said.stderr.trim();
+  const text = output.stderr.trim();
   if (text === "") return;
-  const level = levelOf({ operation, ...said.outcome });
+  const level = levelOf({ operation, ...output.outcome });
   const loud = level === "info" && REPORTS_ERROR.test(text) ? "error" : level;
   const { resource, task } = operation;
   log[loud]({ resource, task, callId, stderr: text.slice(-STDERR_LENGTH_MAX) }, message);

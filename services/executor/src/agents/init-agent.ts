@@ -7,8 +7,8 @@ import { join } from "node:path";
 import type { RunOutcome } from "@quorate/executor";
 import { AGENT_PATH, OCF_EXIT, ocfCodeOfLsb } from "@quorate/ocf";
 import { type AgentRunner, notInstalled, processRun, settled } from "./agent-run.ts";
-import { runMarker } from "./leftover.ts";
-import { runPatiently } from "./patient-run.ts";
+import { runMarker } from "./reap-leftover-agents.ts";
+import { spawnWithRetry } from "./spawn-with-retry.ts";
 import { createSystemdRunner } from "./systemd-agent.ts";
 import type { UnitOverrides } from "./unit-overrides.ts";
 
@@ -55,7 +55,7 @@ export function createInitRunners({
     const action = LSB_ACTIONS[operation.task];
     if (action === undefined) return settled(UNIMPLEMENTED);
     const env = { PATH: AGENT_PATH, LC_ALL: "C", ...runMarker(request) };
-    const process = runPatiently({
+    const process = spawnWithRetry({
       command,
       args: [action],
       env,

@@ -15,7 +15,7 @@ import { createOcfRunner } from "./ocf-agent.ts";
 
 const SHIPPED = join(import.meta.dirname, "../../../../deploy/ocf/quorate/PVFS2-notify");
 const ALARM = "deploy/power/fs-instance-alarm.pl";
-const TOLD =
+const EXPECTED_ALARM =
   "--fs-name pvfs2-ha --ce node1 --type PVFS2_HA --msg server0 from node1 is starting on failover ce node2\n";
 
 let dir: string;
@@ -39,7 +39,7 @@ function alarmDoes(script: string): void {
   writeFileSync(join(dir, ALARM), `#!/bin/sh\n${note}\n${script}\n`, { mode: 0o755 });
 }
 
-const told = (): string =>
+const alarmCalls = (): string =>
   existsSync(join(dir, "told")) ? readFileSync(`${dir}/told`, "utf8") : "";
 
 interface Options {
@@ -94,32 +94,35 @@ async function start(options: Options = {}): Promise<string> {
 test("raises one alarm through the local socket when started on a failover node", async () => {
   const log = await start();
   expect(log).toMatch(/: server0 from node1 is starting on node2, a failover compute element$/);
-  expect(told()).toBe(TOLD);
+  expect(alarmCalls()).toBe(EXPECTED_ALARM);
   expect(readFileSync(`${dir}/socket`, "utf8")).toBe(`${dir}/run/policy-engine.sock\n`);
   await start();
-  expect(told()).toBe(TOLD);
+  expect(alarmCalls()).toBe(EXPECTED_ALARM);
 });
 
 test("raises no alarm when started on the group's primary node", async () => {
   const log = await start({ node: "node1" });
   expect(log).toMatch(/: server0 is starting on node1, its normal compute element$/);
-  expect(told()).toBe("");
+  expect(alarmCalls()).toBe("");
 });
 
 test("the quiet flag silences one start", async () => {
   const flag = `${dir}/conf/pvfs2-notify-quiet.flag`;
   writeFileSync(flag, "");
   await start();
-  expect({ told: told(), isLeft: existsSync(flag) }).toEqual({ told: "", isLeft: false });
+  expect({ alarmCalls: alarmCalls(), isLeft: existsSync(flag) }).toEqual({
+    alarmCalls: "",
+    isLeft: false,
+  });
   await run("stop");
   await start();
-  expect(told()).toBe(TOLD);
+  expect(alarmCalls()).toBe(EXPECTED_ALARM);
 });
 
 test("still raises the alarm if the quiet flag cannot be removed", async () => {
   mkdirSync(`${dir}/conf/pvfs2-notify-quiet.flag`);
   expect(await start()).toContain("ERROR: ");
-  expect(told()).toBe(TOLD);
+  expect(alarmCalls()).toBe(EXPECTED_ALARM);
 });
 
 test.each([
@@ -166,5 +169,5 @@ test("fails to start without firsthost or without a state directory", async () =
   rmSync(`${dir}/run/agents`, { recursive: true });
   writeFileSync(`${dir}/run/agents`, "");
   expect((await run("start")).rc).toBe(1);
-  expect(told()).toBe("");
+  expect(alarmCalls()).toBe("");
 });

@@ -11,11 +11,11 @@ import {
   runProcess,
   withAgentEnvironment,
 } from "@quorate/runtime";
-import { type AgentHelpers, NO_HELPERS } from "../tools/agent-helpers.ts";
+import { type AgentHelpers, NO_HELPERS } from "../tools/send-arp-fallback.ts";
 import { type AgentRunner, notInstalled, processRun } from "./agent-run.ts";
-import { runMarker } from "./leftover.ts";
-import { runPatiently } from "./patient-run.ts";
-import { createPrivateValueHider } from "./private-output.ts";
+import { runMarker } from "./reap-leftover-agents.ts";
+import { spawnWithRetry } from "./spawn-with-retry.ts";
+import { createPrivateValueHider } from "./redact-private-parameters.ts";
 
 /**
  * Allows no separators or leading dot, so that a name from the CIB cannot escape the agent
@@ -68,7 +68,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
     };
     const { task, timeoutMs } = operation;
     const run = {
-      command: inItsFolder(command),
+      command: withResolvedDirectory(command),
       args: [task],
       env,
       timeoutMs,
@@ -81,7 +81,7 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
       return (start ?? runProcess)({ ...plain, args: [call.task], ...META_DATA_LIMITS }).result;
     };
     const output = { command, parameters: operation.parameters, askMetaData };
-    return processRun(hidePrivateValues(runPatiently(run, start), output), { operation, active });
+    return processRun(hidePrivateValues(spawnWithRetry(run, start), output), { operation, active });
   };
 }
 
@@ -95,7 +95,7 @@ function isAgent(file: string): boolean {
  * a symlink is switched to another version. Keeps the file name, because some agents behave
  * differently depending on the name they are called by.
  */
-function inItsFolder(file: string): string {
+function withResolvedDirectory(file: string): string {
   try {
     return join(realpathSync(dirname(file)), basename(file));
   } catch {

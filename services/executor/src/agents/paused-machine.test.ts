@@ -26,7 +26,7 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { type AgentRunner, processRun } from "./agent-run.ts";
 import { createFenceDeviceRunner } from "./fence-device-agent.ts";
 import { createInitRunners } from "./init-agent.ts";
-import { runPatiently } from "./patient-run.ts";
+import { spawnWithRetry } from "./spawn-with-retry.ts";
 
 const TIMEOUT_MS = 2_000;
 /** Longer than the timeout, and than the fence device's gRPC deadline. */
@@ -74,7 +74,8 @@ test.each([
   onTestFinished(() => starter.close());
   const command = install("agent", `${PAUSE}; ${rest}`);
   const options = { command, args: [], env: { PATH: "/usr/bin:/bin" }, timeoutMs: TIMEOUT_MS };
-  const runner: AgentRunner = (request) => processRun(runPatiently(options, starter.run), request);
+  const runner: AgentRunner = (request) =>
+    processRun(spawnWithRetry(options, starter.run), request);
   const agent = { class: "ocf", provider: "test", type: "agent" } as const;
   expect(await monitor(runner, agent)).toMatchObject(want);
 });

@@ -122,20 +122,20 @@ describe.concurrent("recurring monitors and probes", () => {
       name: "a bus error",
       states: "-",
       code: 1,
-      said: "Failed to connect to bus: Host is down",
+      output: "Failed to connect to bus: Host is down",
     },
     {
       name: "no output with exit code 0",
       states: "-",
       code: 0,
-      said: "Failed to connect to bus: Host is down",
+      output: "Failed to connect to bus: Host is down",
     },
-    { name: "the state 'unknown'", states: "unknown", code: 4, said: "unknown" },
-    { name: "an unrecognised state", states: "constructor", code: 3, said: "constructor" },
-  ])("$name is an error: neither running nor stopped", async ({ states, code, said }) => {
+    { name: "the state 'unknown'", states: "unknown", code: 4, output: "unknown" },
+    { name: "an unrecognised state", states: "constructor", code: 3, output: "constructor" },
+  ])("$name is an error: neither running nor stopped", async ({ states, code, output }) => {
     const dir = newDirectory();
     fakeSystemctl(dir, { states, code });
-    const exitReason = `cannot determine the state of web.service: systemctl printed ${said}`;
+    const exitReason = `cannot determine the state of web.service: systemctl printed ${output}`;
     expect(await run(dir, "monitor")).toEqual({ ...done(1), exitReason });
   });
 

@@ -19,9 +19,9 @@ import {
   outcomeOf,
   settled,
 } from "./agent-run.ts";
-import { runMarker } from "./leftover.ts";
+import { runMarker } from "./reap-leftover-agents.ts";
 import { type Missing, whatIsMissing } from "./missing-agent.ts";
-import { runPatiently } from "./patient-run.ts";
+import { spawnWithRetry } from "./spawn-with-retry.ts";
 import { unitOf } from "./unit-name.ts";
 import type { UnitOverrides } from "./unit-overrides.ts";
 
@@ -113,7 +113,7 @@ class UnitRun {
     };
     const ended = outcome.then((result) => {
       this.#limit.cancel();
-      this.#tellSystemd(result);
+      this.#updateDropIn(result);
       const lingeringGroup = this.#lingeringGroup();
       return { outcome: result, lingeringGroup, missing: this.#missing };
     });
@@ -131,7 +131,7 @@ class UnitRun {
   /**
    * Installs or removes the unit's drop-in in the background, so that the next resource can start.
    */
-  #tellSystemd({ status, rc }: RunOutcome): void {
+  #updateDropIn({ status, rc }: RunOutcome): void {
     const { task, intervalMs, targetRc } = this.#request.operation;
     const { overrides } = this.#options;
     if (overrides === undefined || status !== "done") return;
@@ -203,12 +203,13 @@ class UnitRun {
   }
 
   #unknown({ stdout, stderr, code }: RunResult): string {
-    const said = `${stdout}\n${stderr}`
+    const output = `${stdout}\n${stderr}`
       .split("\n")
       .map((line) => line.trim())
       .filter((line) => line !== "")
       .join(" ");
-    const answer = said === "" ? `nothing, exit code ${code}` : said.slice(0, REASON_LENGTH_MAX);
+    const answer =
+      output === "" ? `nothing, exit code ${code}` : output.slice(0, REASON_LENGTH_MAX);
     return `cannot determine the state of ${this.#unit}: systemctl printed ${answer}`;
   }
 
@@ -219,7 +220,7 @@ class UnitRun {
   #systemctl(args: readonly string[]): RunningProcess {
     const timeoutMs = Math.max(1, Math.ceil(this.#limit.leftMs()));
     const env = { PATH: AGENT_PATH, LC_ALL: "C", ...runMarker(this.#request) };
-    this.#process = runPatiently({
+    this.#process = spawnWithRetry({
       command: this.#options.systemctl,
       args,
       env,

@@ -66,14 +66,14 @@ function environment(): () => Readonly<Record<string, string>> {
   });
 }
 
-interface Said {
+interface ToolResult {
   readonly code: number;
   readonly out: string;
   readonly errors: string;
 }
 
 /** Calls a tool the way an agent would. */
-function call(tool: string, ...args: readonly string[]): Promise<Said> {
+function call(tool: string, ...args: readonly string[]): Promise<ToolResult> {
   const env: Record<string, string> = {
     ...environment()(),
     QUORATE_NODE: join(folder, "command"),

@@ -7,7 +7,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { AGENT_PATH } from "@quorate/ocf";
 import { type Logger, toolEnvironment } from "@quorate/runtime";
-import { linkAll } from "./link-folder.ts";
+import { linkAll } from "./symlink-directory.ts";
 
 const SYSTEM_PROGRAMS = "/usr/sbin";
 

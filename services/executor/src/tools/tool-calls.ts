@@ -58,13 +58,13 @@ export async function serveToolCalls({
 }: ToolCallOptions): Promise<LineServer | null> {
   const module = THREAD.map((path) => join(programs, path)).find((path) => existsSync(path));
   if (module === undefined) return null;
-  const desk = new Desk(pathToFileURL(module), log, idleMs);
-  const answer = (line: string): Promise<string> => desk.ask(line);
+  const toolThread = new ToolThread(pathToFileURL(module), log, idleMs);
+  const answer = (line: string): Promise<string> => toolThread.ask(line);
   const server = await serveLines({ path: join(run, "tools.sock"), answer, log, mode: MODE });
   return {
     async close() {
       await server.close();
-      await desk.close();
+      await toolThread.close();
     },
   };
 }
@@ -75,7 +75,7 @@ interface Open {
   readonly limit: TimeLimit;
 }
 
-class Desk {
+class ToolThread {
   readonly #module: URL;
   readonly #log: Logger;
   readonly #idleMs: number;

@@ -12,13 +12,13 @@ import {
 } from "@quorate/core";
 import {
   BEGINNING,
-  type CopyEnd,
+  type ArchiveEnd,
   type Delivery,
   type DeliveryOutcome,
   type EventSink,
   type Position,
   comparePositions,
-  copyLacks,
+  findArchiveGap,
   positionOf,
 } from "@quorate/notifier";
 import { type Bus, type EventStream, ensureEventStream } from "@quorate/runtime";
@@ -33,14 +33,14 @@ export interface JetStreamSinkOptions {
   readonly servers: () => number;
 }
 
-interface Way {
+interface OpenStream {
   readonly stream: EventStream;
   /** The number of servers when the stream was opened. */
   readonly servers: number;
   /** The stream's end when it was opened. Null once it has been compared with the cursor. */
-  end: CopyEnd | null;
+  end: ArchiveEnd | null;
   /** True once a written message has been read back successfully. */
-  isProven: boolean;
+  isVerified: boolean;
   /**
    * Sequence of the last message. A mismatch means that another client wrote or the stream was
    * lost.
@@ -55,36 +55,36 @@ interface Way {
 const OFF_AFTER = 5;
 
 export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOptions): EventSink {
-  let way: Way | null = null;
+  let opened: OpenStream | null = null;
   let timesOff = 0;
   /** A single nats-server runs unclustered, and drops its streams when a second one joins it. */
   let wasUnclustered = false;
 
-  async function open(): Promise<Way> {
+  async function open(): Promise<OpenStream> {
     const present = servers();
     wasUnclustered ||= present === 1;
-    if (way?.servers === present) return way;
+    if (opened?.servers === present) return opened;
     const stream = await ensureEventStream({ bus, cluster, servers: present });
     const end = await stream.end();
     timesOff = 0;
-    return { stream, servers: present, end, isProven: false, sequence: end.sequence };
+    return { stream, servers: present, end, isVerified: false, sequence: end.sequence };
   }
 
   /**
    * Publishes an event and resolves with its sequence. `last` is the expected previous sequence.
    */
-  function send({ stream }: Way, delivery: Delivery, last: number): Promise<number> {
+  function send({ stream }: OpenStream, delivery: Delivery, last: number): Promise<number> {
     const { event } = delivery;
     const payload = new TextEncoder().encode(JSON.stringify(eventToCloudEvent(event, cluster)));
     const subject = busSubjects(cluster).events(event.type);
     return stream.publishEvent(subject, messageId(delivery), payload, last);
   }
 
-  async function publish(to: Way, delivery: Delivery): Promise<void> {
+  async function publish(to: OpenStream, delivery: Delivery): Promise<void> {
     const sequence = await send(to, delivery, to.sequence);
     // // a duplicate returns the sequence of the older message
     to.sequence = Math.max(to.sequence, sequence);
-    if (to.isProven) return;
+    if (to.isVerified) return;
     if (!(await to.stream.hasMessage(sequence))) {
       await to.stream.remove();
       throw new QuorateError(
@@ -92,14 +92,14 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
         "the stream was damaged and will be recreated",
       );
     }
-    to.isProven = true;
+    to.isVerified = true;
   }
 
   /**
    * Publishes consecutive events without waiting for each acknowledgement. Each is accepted only
    * directly after its predecessor, so there can be no gap. Returns how many were stored.
    */
-  async function publishNext(to: Way, events: readonly ClusterEvent[]): Promise<number> {
+  async function publishNext(to: OpenStream, events: readonly ClusterEvent[]): Promise<number> {
     const { sequence } = to;
     const sent = events.map((event, at) => send(to, { event, id: eventId(event) }, sequence + at));
     const answers = await Promise.allSettled(sent);
@@ -108,21 +108,21 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     const failed = answers.findIndex((answer, at) => !isNext(answer, at));
     const taken = failed < 0 ? events.length : failed;
     to.sequence = sequence + taken;
-    if (failed >= 0) way = null; // // reopen the stream and compare its end again
+    if (failed >= 0) opened = null; // // reopen the stream and compare its end again
     return taken;
   }
 
-  function behind({ servers: present, sequence }: Way, after: Position): DeliveryOutcome {
+  function behind({ servers: present, sequence }: OpenStream, after: Position): DeliveryOutcome {
     const isExpected = wasUnclustered && present > 1 && sequence === 0;
     wasUnclustered = false;
     return { kind: "behind", after, ...(isExpected && { isExpected }) };
   }
 
-  function troubleOf(error: unknown): DeliveryOutcome {
+  function failureOutcome(error: unknown): DeliveryOutcome {
     const reason = reasonOf(error);
     const code = isQuorateError(error) ? error.code : null;
     if (code === "QUORATE_WIRE_INVALID") return { kind: "refused", reason };
-    way = null; // // reopen the stream and compare its end again
+    opened = null; // // reopen the stream and compare its end again
     timesOff = code === "QUORATE_NOT_FOUND" ? timesOff + 1 : 0;
     return timesOff > OFF_AFTER ? { kind: "off", reason } : { kind: "failed", reason };
   }
@@ -130,19 +130,19 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
   return {
     async deliver(delivery) {
       try {
-        way = await open();
-        const lacks = way.end === null ? "nothingBefore" : copyLacks(way.end, delivery);
+        opened = await open();
+        const lacks = opened.end === null ? "nothingBefore" : findArchiveGap(opened.end, delivery);
         if (lacks === "notThis") return { kind: "delivered" };
-        way.end = null;
-        if (lacks !== "nothingBefore") return behind(way, lacks);
-        await publish(way, delivery);
+        opened.end = null;
+        if (lacks !== "nothingBefore") return behind(opened, lacks);
+        await publish(opened, delivery);
         const { next = [] } = delivery;
         return {
           kind: "delivered",
-          ...(next.length > 0 && { more: await publishNext(way, next) }),
+          ...(next.length > 0 && { more: await publishNext(opened, next) }),
         };
       } catch (error) {
-        return troubleOf(error);
+        return failureOutcome(error);
       }
     },
   };

@@ -31,7 +31,7 @@ let binary: string;
 let listen: string;
 let server: NatsServerHandle;
 let reader: Bus;
-let heard: string[];
+let received: string[];
 let sink: EventSink | null = null;
 
 beforeAll(async () => {
@@ -50,11 +50,11 @@ beforeAll(async () => {
   await start();
 });
 beforeEach(async () => {
-  heard = [];
+  received = [];
   const login = { user: "reader", password: "read", inbox: "" };
   reader = await connectBus({ servers: [server.url], name: "reader", log: silentLogger, ...login });
   reader.subscribe("ops.>", (payload, { subject }) => {
-    heard.push(
+    received.push(
       `${subject} ${(JSON.parse(new TextDecoder().decode(payload)) as { id: string }).id}`,
     );
   });
@@ -75,7 +75,7 @@ async function start(): Promise<void> {
   server = await runNatsServer({ binary, file, dir: directory, name: "other", listen });
 }
 
-function made(given: Partial<NatsSinkConfig> = {}): EventSink {
+function createSink(given: Partial<NatsSinkConfig> = {}): EventSink {
   const login = { user: "alerts", passwordFile: join(directory, "password"), credsFile: null };
   const common = { name: "ops", kind: "nats", match: ["*"], servers: [server.url] } as const;
   const config = {
@@ -89,15 +89,16 @@ function made(given: Partial<NatsSinkConfig> = {}): EventSink {
   return sink;
 }
 
-const tell = (to: EventSink): Promise<DeliveryOutcome> => to.deliver({ event: EVENT, id: "7.0" });
+const deliverTo = (to: EventSink): Promise<DeliveryOutcome> =>
+  to.deliver({ event: EVENT, id: "7.0" });
 
 test("publishes to the configured subject in another account", async () => {
-  expect(await tell(made())).toEqual({ kind: "delivered" });
-  await expect.poll(() => heard).toEqual(["ops.web.node.lost 7.0"]);
+  expect(await deliverTo(createSink())).toEqual({ kind: "delivered" });
+  await expect.poll(() => received).toEqual(["ops.web.node.lost 7.0"]);
 });
 
 test("reports a forbidden subject as a misconfiguration", async () => {
-  const outcome = await tell(made({ subject: "else.{{severity}}" }));
+  const outcome = await deliverTo(createSink({ subject: "else.{{severity}}" }));
   expect(outcome).toMatchObject({
     kind: "misconfigured",
     reason: expect.stringMatching(/else\.error/),
@@ -106,7 +107,7 @@ test("reports a forbidden subject as a misconfiguration", async () => {
 
 test("reports a wrong password without revealing it", async () => {
   await writeFile(join(directory, "wrong"), "letmein\n");
-  const outcome = await tell(made({ passwordFile: join(directory, "wrong") }));
+  const outcome = await deliverTo(createSink({ passwordFile: join(directory, "wrong") }));
   expect(outcome).toMatchObject({
     kind: "failed",
     reason: expect.stringMatching(/authori[sz]ation/i),
@@ -115,13 +116,13 @@ test("reports a wrong password without revealing it", async () => {
 });
 
 test("with a stream, succeeds only if the event is stored, and stores it once", async () => {
-  const own = made({ stream: true, subject: "kept.{{type}}" });
+  const own = createSink({ stream: true, subject: "kept.{{type}}" });
   const missing = { kind: "misconfigured", reason: "no stream listens to kept.node.lost" };
-  expect(await tell(own)).toEqual(missing);
+  expect(await deliverTo(own)).toEqual(missing);
   const limits = { max_consumers: -1, max_msgs: -1, max_bytes: -1, max_age: 0, num_replicas: 1 };
   const kept = { retention: "limits", storage: "file", discard: "old", ...limits };
   await ask("$JS.API.STREAM.CREATE.OPS", { name: "OPS", subjects: ["kept.>"], ...kept });
-  expect([await tell(own), await tell(own)]).toEqual([
+  expect([await deliverTo(own), await deliverTo(own)]).toEqual([
     { kind: "delivered" },
     { kind: "delivered" },
   ]);
@@ -129,14 +130,14 @@ test("with a stream, succeeds only if the event is stored, and stores it once", 
 });
 
 test("resumes delivery after the server restarts", async () => {
-  const own = made();
-  await tell(own);
+  const own = createSink();
+  await deliverTo(own);
   await server.kill();
   // A message that is sent before the connections have closed waits for the whole timeout
   await expect.poll(() => reader.connected()).toBe(false);
-  expect(await tell(own)).toMatchObject({ kind: "failed" });
+  expect(await deliverTo(own)).toMatchObject({ kind: "failed" });
   await start();
-  expect(await tell(own)).toEqual({ kind: "delivered" });
+  expect(await deliverTo(own)).toEqual({ kind: "delivered" });
 });
 
 async function ask(subject: string, question: object): Promise<unknown> {

@@ -38,7 +38,7 @@ export class AlertWatch {
   #stream: { close(): void } | null = null;
   /** The earliest unprocessed change. `at` is null if its position is unknown. */
   #due: { readonly at: Position | null } | null = null;
-  #isLooking = false;
+  #isChecking = false;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(options: AlertWatchOptions) {
@@ -71,10 +71,10 @@ export class AlertWatch {
       () => read,
       (event) => {
         read = positionOf(event);
-        if (isChange(event)) this.#look(read);
+        if (isChange(event)) this.#scheduleCheck(read);
       },
     );
-    if (this.#alerts === null) this.#look(null);
+    if (this.#alerts === null) this.#scheduleCheck(null);
   }
 
   stop(): void {
@@ -85,13 +85,13 @@ export class AlertWatch {
     this.#timer = null;
   }
 
-  #look(at: Position | null): void {
+  #scheduleCheck(at: Position | null): void {
     this.#due ??= { at };
-    if (!this.#isLooking && this.#timer === null) void this.#lookNow();
+    if (!this.#isChecking && this.#timer === null) void this.#checkNow();
   }
 
-  async #lookNow(): Promise<void> {
-    this.#isLooking = true;
+  async #checkNow(): Promise<void> {
+    this.#isChecking = true;
     this.#timer = null;
     while (this.#due !== null) {
       const { at } = this.#due;
@@ -103,11 +103,11 @@ export class AlertWatch {
         log.debug({ reason: reasonOf(error) }, "could not apply the CIB's alerts; retrying");
         if (this.#stream === null) break;
         this.#due = { at };
-        this.#timer = setTimeout(() => void this.#lookNow(), RETRY_MS);
+        this.#timer = setTimeout(() => void this.#checkNow(), RETRY_MS);
         break;
       }
     }
-    this.#isLooking = false;
+    this.#isChecking = false;
   }
 
   async #compare(at: Position | null): Promise<void> {

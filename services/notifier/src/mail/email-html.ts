@@ -4,7 +4,7 @@
  * because mail clients drop style sheets.
  */
 import { type ClusterEvent, type EventSeverity, eventId } from "@quorate/core";
-import { type Fact, readableFacts, timeInWords } from "../cluster/readable-facts.ts";
+import { type Fact, readableFacts, timeInWords } from "../cluster/format-event-data.ts";
 
 const COLOURS: Readonly<Record<EventSeverity, string>> = {
   info: "#2563a8",

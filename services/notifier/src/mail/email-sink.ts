@@ -2,10 +2,10 @@
 import type { EmailSinkConfig } from "@quorate/runtime";
 import { composeEmail } from "./email-message.ts";
 import type { Recipient, SinkContext } from "../recipients/recipient.ts";
-import { SharedMail } from "./shared-mail.ts";
+import { CombinedMail } from "./combined-mail.ts";
 import { routeOf } from "../recipients/sink-route.ts";
 import { mailboxesOf, sendBySmtp } from "./smtp-client.ts";
-import type { SmtpLimits } from "./smtp-limits.ts";
+import type { SmtpLimits } from "./smtp-timeouts.ts";
 
 export function emailRecipients(
   config: EmailSinkConfig,
@@ -14,7 +14,7 @@ export function emailRecipients(
 ): readonly Recipient[] {
   const { name, from, to, smtp } = config;
   const mailboxes = mailboxesOf(to);
-  const mail = new SharedMail({
+  const mail = new CombinedMail({
     size: mailboxes.length,
     send({ event }, some) {
       const message = composeEmail(event, { cluster, from });

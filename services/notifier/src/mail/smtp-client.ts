@@ -13,9 +13,9 @@ import { type NodemailerError, createTransport } from "nodemailer";
 import MimeNode from "nodemailer/lib/mime-node";
 import type { EmailMessage } from "./email-message.ts";
 import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
-import { addressLiteral, fullName } from "./own-name.ts";
-import type { OutcomeByMailbox } from "./shared-mail.ts";
-import { AnswerWatch, SMTP_LIMITS, type SmtpLimits } from "./smtp-limits.ts";
+import { addressLiteral, fullName } from "./ehlo-name.ts";
+import type { OutcomeByMailbox } from "./combined-mail.ts";
+import { AnswerWatch, SMTP_LIMITS, type SmtpLimits } from "./smtp-timeouts.ts";
 import { smtpOutcome } from "./smtp-outcome.ts";
 
 export interface Mail extends EmailMessage {
@@ -106,7 +106,7 @@ async function converse(
     greetingTimeout: 2 * limits.answerMs + SPARE_MS,
     socketTimeout: 2 * limits.acceptMs + SPARE_MS,
     transactionLog: true,
-    logger: { log: (entry: object) => watch.heard(entry) },
+    logger: { log: (entry: object) => watch.onLogEntry(entry) },
     disableFileAccess: true,
     disableUrlAccess: true,
   });
@@ -154,13 +154,13 @@ function outcomeOf(error: unknown, { smtp, password }: Login): DeliveryOutcome {
   const { code, command, responseCode } = error as NodemailerError;
   const secrets = password === null ? [] : formsOfLogin(user, password);
   // // Redact the user name only in login errors. Elsewhere it may be a relevant mail address.
-  const said = hideSecrets(reasonOf(error), code === "EAUTH" ? [...secrets, user] : secrets);
+  const response = hideSecrets(reasonOf(error), code === "EAUTH" ? [...secrets, user] : secrets);
   if (code !== "ETLS" || secure || !mustEncrypt(smtp, password)) {
-    return smtpOutcome({ code, command, responseCode }, said);
+    return smtpOutcome({ code, command, responseCode }, response);
   }
   const what = password === null ? "TLS is required" : "the password is sent only over TLS";
   const reason =
-    `${host}:${port} offers no working TLS, and ${what} (${said}). ` +
+    `${host}:${port} offers no working TLS, and ${what} (${response}). ` +
     "Enable STARTTLS on the server, or use its TLS port with secure: true";
   return { kind: "misconfigured", reason };
 }

@@ -32,12 +32,12 @@ const root = join(import.meta.dirname, "../../../..");
 let directory: string;
 let port: number;
 let receiver: ChildProcess | null;
-let said: string;
+let output: string;
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), "quorate-snmp-"));
   port = await freePort();
   receiver = null;
-  said = "";
+  output = "";
   await writeFile(join(directory, "auth"), `${USER.auth}\n`);
   await writeFile(join(directory, "privacy"), `${USER.privacy}\n`);
 });
@@ -73,9 +73,9 @@ async function startReceiver(path: string): Promise<void> {
   const show = ["-m", "QUORATE-MIB", "-F", "%N|%v\n", "-Lo", "-n"];
   const args = ["-f", "-C", "-c", file, ...show, `udp:127.0.0.1:${port}`];
   receiver = spawn(path, args, { env, stdio: ["ignore", "pipe", "pipe"] });
-  receiver.stdout?.on("data", (part: Buffer) => (said += part.toString()));
-  receiver.stderr?.on("data", (part: Buffer) => (said += part.toString()));
-  await expect.poll(() => said).toContain("NET-SNMP version");
+  receiver.stdout?.on("data", (part: Buffer) => (output += part.toString()));
+  receiver.stderr?.on("data", (part: Buffer) => (output += part.toString()));
+  await expect.poll(() => output).toContain("NET-SNMP version");
 }
 
 const NOW_MS = Date.UTC(2027, 0, 4);
@@ -108,12 +108,12 @@ test.skipIf(program === null).each([
 ])("$name matches the MIB", async ({ given }) => {
   await startReceiver(program ?? "");
   expect(await deliver(given())).toEqual({ kind: "delivered" });
-  await expect.poll(() => said).toContain("quorateEventFacts");
-  expect(said).toContain("QUORATE-MIB::quorateCritical");
-  expect(said).toContain("quorateEventSeverity.0 = INTEGER: critical(4)");
-  expect(said).toContain("quorateEventTime.0 = STRING: 2027-1-4,2:30:26.4,+0:0");
-  expect(said).toContain("quorateEventNode.0 = STRING: node2");
-  expect(said).toContain("device: pdu\noutcome: unknown");
+  await expect.poll(() => output).toContain("quorateEventFacts");
+  expect(output).toContain("QUORATE-MIB::quorateCritical");
+  expect(output).toContain("quorateEventSeverity.0 = INTEGER: critical(4)");
+  expect(output).toContain("quorateEventTime.0 = STRING: 2027-1-4,2:30:26.4,+0:0");
+  expect(output).toContain("quorateEventNode.0 = STRING: node2");
+  expect(output).toContain("device: pdu\noutcome: unknown");
 });
 
 test.skipIf(program === null)(
@@ -122,7 +122,7 @@ test.skipIf(program === null)(
     await startReceiver(program ?? "");
     const trap = { ...secured("auth"), inform: false, engineId: ENGINE };
     const ids = (): readonly unknown[] =>
-      [...said.matchAll(/quorateEventId\.0 = STRING: (\w+)/g)].map(([, id]) => id);
+      [...output.matchAll(/quorateEventId\.0 = STRING: (\w+)/g)].map(([, id]) => id);
     await deliver(trap, { id: "first" });
     await expect.poll(ids).toEqual(["first"]);
     await deliver(trap, { id: "old", wallMs: NOW_MS - 1_000_000 });

@@ -10,7 +10,7 @@ import { silentLogger } from "@quorate/runtime";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { findDebianProgram } from "../../../../integration-tests/peers/debian-programs.ts";
 import { freePorts } from "../../../../integration-tests/peers/free-ports.ts";
-import { ProgramRuns } from "../programs/program-runs.ts";
+import { ProgramRunner } from "../programs/program-runner.ts";
 import { syslogMessage } from "./syslog-message.ts";
 import { createSyslogSink } from "./syslog-sink.ts";
 
@@ -31,10 +31,10 @@ const EVENT: ClusterEvent = {
 let dir: string;
 let daemon: ChildProcess | null = null;
 let port = 0;
-let runs: ProgramRuns;
+let runs: ProgramRunner;
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), "quorate-syslog-"));
-  runs = new ProgramRuns(silentLogger);
+  runs = new ProgramRunner(silentLogger);
   if (rsyslogd === null) return;
   [port = 0] = await freePorts(1);
   const form = "%pri-text%|%timestamp:::date-rfc3339%|%hostname%|%app-name%|%msgid%";
@@ -79,11 +79,11 @@ const received = (): readonly string[] => readFileSync(join(dir, "all"), "utf8")
 
 test.skipIf(rsyslogd === null).each(["udp", "tcp"])(
   "rsyslog parses all fields over %s",
-  async (way) => {
-    const message = `${way}: node2 is lost:\nsilent on l'été`;
-    const address = `${way}://127.0.0.1:${port}`;
+  async (protocol) => {
+    const message = `${protocol}: node2 is lost:\nsilent on l'été`;
+    const address = `${protocol}://127.0.0.1:${port}`;
     expect(await deliver(address, { ...EVENT, message })).toEqual({ kind: "delivered" });
-    const text = `${way}: node2 is lost: silent on l'été`;
+    const text = `${protocol}: node2 is lost: silent on l'été`;
     await vi.waitFor(() => expect(received().at(-1)).toContain(text), 60_000);
     const about = `[quorate@32473 id="812.1" cluster="web" node="node2"]`;
     const [, time = "", ...rest] = received().at(-1)!.split("|");

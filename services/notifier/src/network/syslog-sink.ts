@@ -32,10 +32,11 @@ const PRIORITIES = { critical: "crit", error: "err", warning: "warning", info: "
 export function createSyslogSink(options: SyslogSinkOptions): EventSink {
   const { config, cluster, timeoutMs } = options;
   const { address, facility } = config;
-  const [, way, host = "", port] = /^(udp|tcp):\/\/\[?([^\]]*?)\]?(?::(\d+))?$/.exec(address) ?? [];
-  if (way === undefined) return { deliver: ({ event }) => logLocally(event, options) };
-  const server = { host, port: Number(port ?? PORTS[way]) };
-  const send = way === "udp" ? sendDatagram : sendByStream;
+  const [, protocol, host = "", port] =
+    /^(udp|tcp):\/\/\[?([^\]]*?)\]?(?::(\d+))?$/.exec(address) ?? [];
+  if (protocol === undefined) return { deliver: ({ event }) => logLocally(event, options) };
+  const server = { host, port: Number(port ?? PORTS[protocol]) };
+  const send = protocol === "udp" ? sendDatagram : sendByStream;
   return {
     async deliver({ event }): Promise<DeliveryOutcome> {
       const message = syslogMessage(event, { cluster, host: hostname(), facility });

@@ -1,7 +1,7 @@
 /** Runs a Pacemaker alert agent from the CIB's `alerts` section, the way Pacemaker does. */
 import { parameterSecrets } from "@quorate/core";
 import { type AlertRecipient, type EventSink, alertRoute, alertVariables } from "@quorate/notifier";
-import { patientSink } from "../recipients/patient-sink.ts";
+import { withRetryLimit } from "../recipients/retry-limit.ts";
 import type { ProgramHost } from "./program-sink.ts";
 import type { Recipient } from "../recipients/recipient.ts";
 import { findSystemUser } from "./system-user.ts";
@@ -15,7 +15,7 @@ export interface AlertAgentHost extends ProgramHost {
 const USER = "hacluster";
 
 export function alertAgent(alert: AlertRecipient, host: AlertAgentHost): Recipient {
-  return { kind: "alert", route: alertRoute(alert), sink: patientSink(sinkOf(alert, host)) };
+  return { kind: "alert", route: alertRoute(alert), sink: withRetryLimit(sinkOf(alert, host)) };
 }
 
 function sinkOf(alert: AlertRecipient, host: AlertAgentHost): EventSink {

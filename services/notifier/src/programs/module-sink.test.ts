@@ -37,7 +37,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-async function made(text: string, more: Partial<ModuleSinkConfig> = {}): Promise<EventSink> {
+async function createSink(text: string, more: Partial<ModuleSinkConfig> = {}): Promise<EventSink> {
   const file = join(directory, "own.mjs");
   await writeFile(file, text);
   const log = { info: (_: object, line: string) => void printed.push(line) } as unknown as Logger;
@@ -46,7 +46,7 @@ async function made(text: string, more: Partial<ModuleSinkConfig> = {}): Promise
   return sink;
 }
 
-const tell = (to: EventSink): ReturnType<EventSink["deliver"]> =>
+const deliverTo = (to: EventSink): ReturnType<EventSink["deliver"]> =>
   to.deliver({ event: EVENT, id: "7.0" });
 
 interface Call {
@@ -79,14 +79,14 @@ test("the example in docs/notify.md reports delivered, failed and refused events
     const keyFile = join(directory, "key");
     await writeFile(keyFile, "k3y\n");
     const url = `http://127.0.0.1:${(gateway.address() as AddressInfo).port}/send`;
-    const own = await made(text, { settings: { url, keyFile, to: "+49 30 1234567" } });
-    expect(await tell(own)).toEqual({ kind: "delivered" });
+    const own = await createSink(text, { settings: { url, keyFile, to: "+49 30 1234567" } });
+    expect(await deliverTo(own)).toEqual({ kind: "delivered" });
     const body = "to=%2B49+30+1234567&text=web%3A+node2+is+lost";
     expect(calls).toEqual([{ key: "Bearer k3y", id: "7.0", body }]);
     status = 503;
-    expect(await tell(own)).toEqual({ kind: "failed", reason: "the gateway answers 503" });
+    expect(await deliverTo(own)).toEqual({ kind: "failed", reason: "the gateway answers 503" });
     status = 400;
-    expect(await tell(own)).toEqual({ kind: "refused", reason: "no such number" });
+    expect(await deliverTo(own)).toEqual({ kind: "refused", reason: "no such number" });
   } finally {
     gateway.closeAllConnections();
     await new Promise((resolve) => void gateway.close(resolve));
@@ -105,13 +105,13 @@ test("an endless loop ends only the module's thread, which the next attempt rest
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const settings = { mark: join(directory, "mark") };
-  const own = await made(FIRST_FAILS("for (;;);"), { settings, timeoutMs: 1_500 });
-  const first = tell(own);
+  const own = await createSink(FIRST_FAILS("for (;;);"), { settings, timeoutMs: 1_500 });
+  const first = deliverTo(own);
   while (!existsSync(settings.mark)) await sleep(10);
   vi.advanceTimersByTime(1_500);
   const reason = expect.stringMatching(/timed out after 1500 ms/);
   expect(await first).toEqual({ kind: "failed", reason });
-  expect(await tell(own)).toEqual({ kind: "delivered" });
+  expect(await deliverTo(own)).toEqual({ kind: "delivered" });
 });
 
 test.each([
@@ -130,17 +130,20 @@ test.each([
   "$name ends only the module's thread, which the next attempt restarts",
   async ({ fault, says }) => {
     const settings = { mark: join(directory, "mark") };
-    const own = await made(FIRST_FAILS(fault), { settings });
-    expect(await tell(own)).toMatchObject({ kind: "failed", reason: expect.stringMatching(says) });
-    expect(await tell(own)).toEqual({ kind: "delivered" });
+    const own = await createSink(FIRST_FAILS(fault), { settings });
+    expect(await deliverTo(own)).toMatchObject({
+      kind: "failed",
+      reason: expect.stringMatching(says),
+    });
+    expect(await deliverTo(own)).toEqual({ kind: "delivered" });
   },
 );
 
 test("reports an invalid module, and loads it as soon as it is fixed", async () => {
-  const own = await made("export const x = 1;");
+  const own = await createSink("export const x = 1;");
   const wrong = { kind: "misconfigured", reason: expect.stringMatching(/default export/) };
-  expect(await tell(own)).toEqual(wrong);
+  expect(await deliverTo(own)).toEqual(wrong);
   await writeFile(join(directory, "own.mjs"), "export default () => { console.log('hello\\n') };");
-  expect(await tell(own)).toEqual({ kind: "delivered" });
+  expect(await deliverTo(own)).toEqual({ kind: "delivered" });
   await expect.poll(() => printed).toEqual(["hello"]);
 });

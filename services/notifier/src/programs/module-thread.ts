@@ -24,11 +24,11 @@ async function answer(request: ModuleRequest): Promise<ModuleReply> {
   const module = await loaded;
   if (typeof module === "string") return { kind: "misconfigured", reason: module };
   try {
-    const said = await module({ ...request, cluster, settings });
-    if (typeof said !== "object" || said === null || !("refused" in said)) {
+    const response = await module({ ...request, cluster, settings });
+    if (typeof response !== "object" || response === null || !("refused" in response)) {
       return { kind: "delivered" };
     }
-    return { kind: "refused", reason: String(said.refused) };
+    return { kind: "refused", reason: String(response.refused) };
   } catch (error) {
     return { kind: "failed", reason: reasonOf(error) };
   }

@@ -5,14 +5,14 @@ import type { ClusterEvent } from "@quorate/core";
 import type { DeliveryOutcome } from "@quorate/notifier";
 import { type ProgramSinkConfig, silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { ProgramRuns } from "./program-runs.ts";
+import { ProgramRunner } from "./program-runner.ts";
 import { createProgramSink } from "./program-sink.ts";
 
 let dir: string;
-let runs: ProgramRuns;
+let runs: ProgramRunner;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "quorate-program-"));
-  runs = new ProgramRuns(silentLogger);
+  runs = new ProgramRunner(silentLogger);
 });
 afterEach(() => {
   runs.close();
@@ -32,7 +32,7 @@ const LOST: ClusterEvent = {
 };
 
 /** Delivers the event to the shell script `text` and returns what it wrote to the file `$1`. */
-async function told(
+async function outputOf(
   text: string,
   more: Partial<ProgramSinkConfig>,
   event = LOST,
@@ -52,7 +52,7 @@ async function told(
 }
 
 test("the json style passes the CloudEvent on stdin", async () => {
-  const text = await told(`cat > "$out"`, {});
+  const text = await outputOf(`cat > "$out"`, {});
   expect(JSON.parse(text as string)).toMatchObject({
     specversion: "1.0",
     source: "/quorate/web",
@@ -64,9 +64,9 @@ test("the json style passes the CloudEvent on stdin", async () => {
 test("the pacemaker style passes alert agent variables", async () => {
   const style = "pacemaker";
   const text = `echo "$CRM_alert_kind $CRM_alert_node $CRM_alert_desc $CRM_alert_recipient" > "$out"`;
-  expect(await told(text, { style, recipient: "ada" })).toBe("node node2 lost ada\n");
+  expect(await outputOf(text, { style, recipient: "ada" })).toBe("node node2 lost ada\n");
   const elected = { ...LOST, type: "dc.elected" };
-  expect(await told(text, { style }, elected)).toMatchObject({ kind: "off" });
+  expect(await outputOf(text, { style }, elected)).toMatchObject({ kind: "off" });
 });
 
 test("the fs-instance-alarm style passes the options of the 2007 alarm command", async () => {
@@ -74,18 +74,23 @@ test("the fs-instance-alarm style passes the options of the 2007 alarm command",
   const text = `for word; do echo "$word"; done > "$out"`;
   const lines = (fs: string, ce: string, type: string, { message }: ClusterEvent): string =>
     ["--fs-name", fs, "--ce", ce, "--type", type, "--msg", message, ""].join("\n");
-  expect(await told(text, { style })).toBe(lines("web", "node2", "node.lost", LOST));
+  expect(await outputOf(text, { style })).toBe(lines("web", "node2", "node.lost", LOST));
   const moved = { ...LOST, type: "resource.started", resource: "pvfs", group: "server1" };
-  expect(await told(text, { style }, moved)).toBe(
+  expect(await outputOf(text, { style }, moved)).toBe(
     lines("server1", "node2", "resource.started", moved),
   );
   const data = { "fs-name": "pvfs2-fs", ce: "node1", type: "PVFS2_HA" };
   const alarm = { ...LOST, type: "resource.alarm", data };
-  expect(await told(text, { style }, alarm)).toBe(lines("pvfs2-fs", "node1", "PVFS2_HA", alarm));
+  expect(await outputOf(text, { style }, alarm)).toBe(
+    lines("pvfs2-fs", "node1", "PVFS2_HA", alarm),
+  );
 });
 
 test("Quorate's own fs-instance-alarm.pl refuses to run as a sink, which would loop", async () => {
   const own = join(import.meta.dirname, "../../../../deploy/power/fs-instance-alarm.pl");
-  const outcome = await told(`exec ${own} "$@"`, { style: "fs-instance-alarm" });
-  expect(outcome).toMatchObject({ kind: "failed", reason: expect.stringMatching(/exited with code 64$/) });
+  const outcome = await outputOf(`exec ${own} "$@"`, { style: "fs-instance-alarm" });
+  expect(outcome).toMatchObject({
+    kind: "failed",
+    reason: expect.stringMatching(/exited with code 64$/),
+  });
 });

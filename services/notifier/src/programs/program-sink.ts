@@ -8,13 +8,13 @@ import {
 } from "@quorate/notifier";
 import type { ProgramSinkConfig } from "@quorate/runtime";
 import { eventToCloudEvent } from "@quorate/wire";
-import { patientSink } from "../recipients/patient-sink.ts";
-import type { ProgramCall, ProgramRuns } from "./program-runs.ts";
+import { withRetryLimit } from "../recipients/retry-limit.ts";
+import type { ProgramCall, ProgramRunner } from "./program-runner.ts";
 
 export interface ProgramHost {
   /** Name of this node. */
   readonly node: string;
-  readonly runs: ProgramRuns;
+  readonly runs: ProgramRunner;
   /** Returns the base environment for all programs. */
   readonly environment: () => Readonly<Record<string, string>>;
 }
@@ -26,7 +26,7 @@ export interface ProgramSinkOptions {
   readonly programs: ProgramHost;
 }
 
-type Told = Pick<ProgramCall, "stdin"> & Partial<Pick<ProgramCall, "args" | "env">>;
+type ProgramInput = Pick<ProgramCall, "stdin"> & Partial<Pick<ProgramCall, "args" | "env">>;
 
 /** A fixed timestamp format. An agent that needs another one can be configured as a CIB alert. */
 const TIMESTAMP_FORMAT = "%Y-%m-%d %H:%M:%S";
@@ -39,12 +39,12 @@ export function createProgramSink({
 }: ProgramSinkOptions): EventSink {
   const { timeoutMs = usualMs } = config;
   const [command = "", ...first] = config.command;
-  return patientSink({
+  return withRetryLimit({
     async deliver(delivery) {
-      const told = tellOf(delivery, config, { cluster, node });
-      if (told === null)
+      const input = inputFor(delivery, config, { cluster, node });
+      if (input === null)
         return { kind: "off", reason: "alert agents do not receive this type of event" };
-      const { args = [], env = {}, ...more } = told;
+      const { args = [], env = {}, ...more } = input;
       const call = { command, args: [...first, ...args], timeoutMs, user: null, secrets: [] };
       // // QUORATE_EVENT lets a program that raises alarms detect that it would cause a loop.
       const whole = { ...environment(), QUORATE_EVENT: delivery.id, ...env };
@@ -54,11 +54,11 @@ export function createProgramSink({
 }
 
 /** Returns the program's input for an event, or null if the style cannot express the event. */
-function tellOf(
+function inputFor(
   { event }: Delivery,
   { style, ...config }: ProgramSinkConfig,
   { cluster, node }: { readonly cluster: string; readonly node: string },
-): Told | null {
+): ProgramInput | null {
   switch (style) {
     case "json":
       return { stdin: JSON.stringify(eventToCloudEvent(event, cluster)) };

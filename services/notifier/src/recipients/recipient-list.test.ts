@@ -1,6 +1,6 @@
 import { DOCUMENTS_LEVEL, QuorateError } from "@quorate/core";
 import { expect, test } from "vitest";
-import { tellRecipients } from "./recipient-list.ts";
+import { publishRecipients } from "./recipient-list.ts";
 
 const recipients = [
   { kind: "webhook", route: { name: "hook", match: ["*"], severityMin: "info" } },
@@ -19,7 +19,7 @@ test("writes the list only when it has changed", async () => {
   };
   const tell = (kind: string): Promise<void> => {
     const listed = recipients.map((one) => ({ ...one, kind }));
-    return tellRecipients({
+    return publishRecipients({
       recipients: listed,
       cluster,
       node: "n1",
@@ -42,7 +42,7 @@ test("does not retry after a permanent error", async () => {
       throw new QuorateError("QUORATE_USAGE", "too long");
     },
   };
-  await tellRecipients({ recipients, cluster, node: "n1", end: AbortSignal.timeout(60_000) });
+  await publishRecipients({ recipients, cluster, node: "n1", end: AbortSignal.timeout(60_000) });
   expect(tries).toBe(1);
 });
 
@@ -56,6 +56,6 @@ test("writes nothing while nodes older than 0.3.0 are present, and stops when ab
     document: () => Promise.reject(new Error("not to be read")),
     putDocument: () => Promise.reject(new Error("not to be written")),
   };
-  await tellRecipients({ recipients, cluster, node: "n1", end: end.signal });
+  await publishRecipients({ recipients, cluster, node: "n1", end: end.signal });
   expect(end.signal.aborted).toBe(true);
 });

@@ -22,9 +22,9 @@ const RETRY_MS = 5_000;
  * Retries until the list is written, which needs quorum and no node older than 0.3.0. Never
  * rejects.
  */
-export async function tellRecipients(parts: RecipientListParts): Promise<void> {
+export async function publishRecipients(parts: RecipientListParts): Promise<void> {
   const { end } = parts;
-  while (!end.aborted && !(await isTold(parts).catch(isFinal))) {
+  while (!end.aborted && !(await tryPublish(parts).catch(isFinal))) {
     await pause(RETRY_MS, undefined, { signal: end, ref: false }).catch(() => {});
   }
 }
@@ -34,7 +34,7 @@ function isFinal(error: unknown): boolean {
   return isQuorateError(error) && !QUORATE_ERRORS[error.code].retryable;
 }
 
-async function isTold({ recipients, cluster, node: by }: RecipientListParts): Promise<boolean> {
+async function tryPublish({ recipients, cluster, node: by }: RecipientListParts): Promise<boolean> {
   if ((await cluster.featureLevel()) < DOCUMENTS_LEVEL) return false;
   const text = recipientsText(recipients);
   const present = await cluster.document(RECIPIENTS_DOCUMENT);

@@ -17,22 +17,28 @@ export function recipientsOf(config: SinkConfig, context: SinkContext): readonly
     case "email":
       return emailRecipients(config, context);
     case "module":
-      return [alone(config, createModuleSink({ config, ...context }))];
+      return [singleRecipient(config, createModuleSink({ config, ...context }))];
     case "nats":
-      return [alone(config, createNatsSink({ config, ...context }))];
+      return [singleRecipient(config, createNatsSink({ config, ...context }))];
     case "program":
-      return [alone(config, createProgramSink({ config, ...context }))];
+      return [singleRecipient(config, createProgramSink({ config, ...context }))];
     case "snmp":
-      return [alone(config, createSnmpSink({ config, ...context }))];
+      return [singleRecipient(config, createSnmpSink({ config, ...context }))];
     case "syslog":
-      return [alone(config, createSyslogSink({ config, ...context }))];
+      return [singleRecipient(config, createSyslogSink({ config, ...context }))];
     case "webhook":
       return [
-        alone(config, createWebhookSink({ config, ...context }), { wantsEnds: wantsEnds(config) }),
+        singleRecipient(config, createWebhookSink({ config, ...context }), {
+          wantsEnds: wantsEnds(config),
+        }),
       ];
   }
 }
 
-function alone(config: SinkConfig, sink: EventSink, more: Partial<Route> = {}): Recipient {
+function singleRecipient(
+  config: SinkConfig,
+  sink: EventSink,
+  more: Partial<Route> = {},
+): Recipient {
   return { kind: config.kind, route: { ...routeOf(config), ...more }, sink };
 }

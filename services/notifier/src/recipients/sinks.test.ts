@@ -13,7 +13,7 @@ import {
   startWebhookSink,
 } from "../../../../integration-tests/peers/webhook-sink.ts";
 import { emailRecipients } from "../mail/email-sink.ts";
-import type { SmtpLimits } from "../mail/smtp-limits.ts";
+import type { SmtpLimits } from "../mail/smtp-timeouts.ts";
 import { createWebhookSink } from "../web/webhook-sink.ts";
 
 const EVENT: ClusterEvent = {
@@ -100,12 +100,12 @@ function webhook(
 
 const DELIVERED: DeliveryOutcome = { kind: "delivered" };
 
-function tell(sink: EventSink, event: ClusterEvent = EVENT): Promise<DeliveryOutcome> {
+function deliverTo(sink: EventSink, event: ClusterEvent = EVENT): Promise<DeliveryOutcome> {
   return sink.deliver({ event, id: eventId(event) });
 }
 
 test("mail: delivers the subject, headers and all data fields, including non-ASCII text", async () => {
-  expect(await tell(email())).toEqual(DELIVERED);
+  expect(await deliverTo(email())).toEqual(DELIVERED);
   const [got] = mail.mails();
   expect(got).toMatchObject({ from: "quorate@example.org", to: ["ops@example.org"] });
   expect(got?.headers).toMatchObject({
@@ -121,8 +121,8 @@ test("mail: delivers the subject, headers and all data fields, including non-ASC
 test("mail: authenticates, and does not reveal a wrong password", async () => {
   await mail.close();
   mail = await startMailSink({ password: "letmein" });
-  expect(await tell(email({ passwordFile: join(directory, "password") }))).toEqual(DELIVERED);
-  const wrong = await tell(email({ passwordFile: join(directory, "secret") }));
+  expect(await deliverTo(email({ passwordFile: join(directory, "password") }))).toEqual(DELIVERED);
+  const wrong = await deliverTo(email({ passwordFile: join(directory, "secret") }));
   expect(wrong).toMatchObject({ kind: "misconfigured" });
   expect(JSON.stringify(wrong)).not.toContain(SECRET);
 });
@@ -131,7 +131,7 @@ test("mail: redacts credentials that the server echoes", async () => {
   await mail.close();
   mail = await startMailSink({ password: "letmein" });
   mail.setFault({ kind: "repeats" });
-  const refused = await tell(email({ passwordFile: join(directory, "secret") }));
+  const refused = await deliverTo(email({ passwordFile: join(directory, "secret") }));
   expect(refused).toMatchObject({
     kind: "misconfigured",
     reason: expect.stringContaining(
@@ -144,7 +144,7 @@ test("mail: refuses to send a password without TLS, but sends mail that needs no
   await mail.close();
   mail = await startMailSink({ password: "letmein" });
   const host = "::ffff:127.0.0.1"; // // a loopback address that the sink treats as remote
-  const refused = await tell(email({ host, passwordFile: join(directory, "password") }));
+  const refused = await deliverTo(email({ host, passwordFile: join(directory, "password") }));
   expect(refused).toMatchObject({
     kind: "misconfigured",
     reason: expect.stringMatching(/offers no working TLS/),
@@ -152,7 +152,7 @@ test("mail: refuses to send a password without TLS, but sends mail that needs no
   expect(mail.passwords()).toEqual([]);
   await mail.close();
   mail = await startMailSink();
-  expect(await tell(email({ host }))).toEqual(DELIVERED);
+  expect(await deliverTo(email({ host }))).toEqual(DELIVERED);
 });
 
 test("mail: accepts a self-signed certificate only if no password is sent", async () => {
@@ -173,10 +173,10 @@ test("mail: accepts a self-signed certificate only if no password is sent", asyn
   await mail.close();
   mail = await startMailSink({ certificate });
   const host = "::ffff:127.0.0.1"; // // a loopback address that the sink treats as remote
-  expect(await tell(email({ host }))).toEqual(DELIVERED);
+  expect(await deliverTo(email({ host }))).toEqual(DELIVERED);
   await mail.close();
   mail = await startMailSink({ certificate, password: "letmein" });
-  const refused = await tell(email({ host, passwordFile: join(directory, "password") }));
+  const refused = await deliverTo(email({ host, passwordFile: join(directory, "password") }));
   expect(refused).toMatchObject({ kind: "failed", reason: expect.stringContaining("self-signed") });
   expect(mail.passwords()).toEqual([]);
 });
@@ -185,13 +185,13 @@ test("mail: falls back to plain text after a failed STARTTLS only if TLS is opti
   await mail.close();
   mail = await startMailSink({ certificate: { key: "", cert: "" } });
   mail.setFault({ kind: "noTls" });
-  expect(await tell(email())).toEqual(DELIVERED);
-  const required = await tell(email({ more: { tls: "required" } }));
+  expect(await deliverTo(email())).toEqual(DELIVERED);
+  const required = await deliverTo(email({ more: { tls: "required" } }));
   expect(required).toMatchObject({
     kind: "misconfigured",
     reason: expect.stringContaining("TLS is required"),
   });
-  const withPassword = await tell(
+  const withPassword = await deliverTo(
     email({ host: "::ffff:127.0.0.1", passwordFile: join(directory, "password") }),
   );
   expect(withPassword).toMatchObject({
@@ -202,8 +202,8 @@ test("mail: falls back to plain text after a failed STARTTLS only if TLS is opti
 });
 
 test("mail: sends the configured EHLO name, or else a valid default", async () => {
-  await tell(email({ more: { name: "node1.example.org" } }));
-  await tell(email());
+  await deliverTo(email({ more: { name: "node1.example.org" } }));
+  await deliverTo(email());
   const [given, own] = mail.greetings();
   expect(given).toBe("node1.example.org");
   expect(own).toMatch(/^(\[127\.0\.0\.1\]|[^.\s]+\..+)$/);
@@ -224,7 +224,7 @@ test.each([
   },
 ] as const)("mail: $name", async ({ fault, want, ...given }) => {
   mail.setFault(fault);
-  expect(await tell(email(given))).toMatchObject(want);
+  expect(await deliverTo(email(given))).toMatchObject(want);
   expect(mail.mails()).toEqual([]);
 });
 
@@ -233,19 +233,19 @@ test.each([
   { name: "is slow to confirm", fault: { kind: "slow", afterMs: 600 } },
 ] as const)("mail: a server that $name gets the mail once", async ({ fault }) => {
   mail.setFault(fault);
-  expect(await tell(email({ timeoutMs: 300 }))).toEqual(DELIVERED);
+  expect(await deliverTo(email({ timeoutMs: 300 }))).toEqual(DELIVERED);
   expect(mail.mails()).toHaveLength(1);
 });
 
 test("mail: times out if the server never confirms the mail", async () => {
   mail.setFault({ kind: "slow", afterMs: 600_000 });
-  const outcome = await tell(email({ limits: { answerMs: 60_000, acceptMs: 200 } }));
+  const outcome = await deliverTo(email({ limits: { answerMs: 60_000, acceptMs: 200 } }));
   expect(outcome).toEqual({ kind: "failed", reason: "no answer within 0.2 s" });
 });
 
 test("mail: fails if no server is listening or the password file is unreadable", async () => {
-  expect(await tell(email({ port: 1 }))).toMatchObject({ kind: "failed" });
-  expect(await tell(email({ passwordFile: join(directory, "none") }))).toMatchObject({
+  expect(await deliverTo(email({ port: 1 }))).toMatchObject({ kind: "failed" });
+  expect(await deliverTo(email({ passwordFile: join(directory, "none") }))).toMatchObject({
     kind: "failed",
     reason: expect.stringContaining("no such file"),
   });
@@ -255,7 +255,7 @@ test("mail: sends one mail to several addresses and reports an outcome for each"
   const to = ["a@example.org", "Ops <Ops@Example.org>, devops@example.org", "dev.Ops@example.org"];
   const sinks = emails({ to });
   mail.setFault({ kind: "reject", recipients: ["Ops@example.org"], code: 452 });
-  const outcomes = await Promise.all(sinks.map((sink) => tell(sink)));
+  const outcomes = await Promise.all(sinks.map((sink) => deliverTo(sink)));
   expect(outcomes).toEqual([
     DELIVERED,
     { kind: "failed", reason: expect.stringContaining("452") },
@@ -263,7 +263,7 @@ test("mail: sends one mail to several addresses and reports an outcome for each"
     DELIVERED,
   ]);
   mail.setFault({ kind: "none" });
-  expect(await tell(sinks[1]!)).toEqual(DELIVERED);
+  expect(await deliverTo(sinks[1]!)).toEqual(DELIVERED);
   expect(mail.mails().map((got) => got.to)).toEqual([
     ["a@example.org", "devops@example.org", "dev.Ops@example.org"],
     ["Ops@example.org"],
@@ -277,7 +277,7 @@ test("mail: sends separate mails to addresses that are at different events", asy
     EventSink,
     EventSink,
   ];
-  expect(await Promise.all([tell(ada), tell(bob, { ...EVENT, index: 8 })])).toEqual([
+  expect(await Promise.all([deliverTo(ada), deliverTo(bob, { ...EVENT, index: 8 })])).toEqual([
     DELIVERED,
     DELIVERED,
   ]);
@@ -295,14 +295,14 @@ test("webhook: does not reveal the secrets of a failing URL", async () => {
     "http://ops:t0ken-of-many-letters@127.0.0.1:1/",
   ];
   for (const url of wrong) {
-    const outcome = await tell(webhook({ url }));
+    const outcome = await deliverTo(webhook({ url }));
     expect(outcome).toMatchObject({ kind: "failed" });
     expect(JSON.stringify(outcome)).not.toMatch(/t0ken|letters/);
   }
 });
 
 test("a webhook gets a signed CloudEvent", async () => {
-  expect(await tell(webhook())).toEqual(DELIVERED);
+  expect(await deliverTo(webhook())).toEqual(DELIVERED);
   const [got] = hook.events();
   expect(got).toMatchObject({
     verified: true,
@@ -351,7 +351,7 @@ test.each([
   },
 ] as const)("webhook: $name", async ({ want, ...rest }) => {
   if ("fault" in rest) hook.setFault(rest.fault);
-  const outcome = await tell(webhook("given" in rest ? rest.given : {}));
+  const outcome = await deliverTo(webhook("given" in rest ? rest.given : {}));
   expect(outcome).toMatchObject(want);
   expect(JSON.stringify(outcome)).not.toContain("token");
   expect(hook.events()).toEqual([]);
@@ -360,16 +360,16 @@ test.each([
 test("webhook: does not follow redirects, which would send a signed event to an unconfigured URL", async () => {
   const elsewhere = await startWebhookSink();
   hook.setFault({ kind: "status", status: 307, location: elsewhere.url });
-  expect(await tell(webhook())).toMatchObject({ kind: "misconfigured" });
+  expect(await deliverTo(webhook())).toMatchObject({ kind: "misconfigured" });
   expect(elsewhere.events()).toEqual([]);
   await elsewhere.close();
 });
 
 test("webhook: sends URL credentials as a header and never reveals them", async () => {
   const url = hook.url.replace("//", "//ops:p%40ss@");
-  expect(await tell(webhook({ url }))).toEqual(DELIVERED);
+  expect(await deliverTo(webhook({ url }))).toEqual(DELIVERED);
   const login = Buffer.from("ops:p@ss").toString("base64");
   expect(hook.events()[0]?.headers["authorization"]).toBe(`Basic ${login}`);
   await hook.close();
-  expect(JSON.stringify(await tell(webhook({ url })))).not.toMatch(/p@ss|p%40ss/);
+  expect(JSON.stringify(await deliverTo(webhook({ url })))).not.toMatch(/p@ss|p%40ss/);
 });

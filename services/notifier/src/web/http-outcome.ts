@@ -2,9 +2,9 @@
 import type { DeliveryOutcome } from "@quorate/notifier";
 
 /** The 4xx statuses that reject the request's content. */
-const OF_CONTENT: readonly number[] = [400, 409, 413, 414, 415, 422, 431];
+const CONTENT_ERRORS: readonly number[] = [400, 409, 413, 414, 415, 422, 431];
 /** The temporary 4xx statuses: Request Timeout, Too Early and Too Many Requests. */
-const FOR_NOW: readonly number[] = [408, 425, 429];
+const TEMPORARY_ERRORS: readonly number[] = [408, 425, 429];
 
 const GONE = 410;
 
@@ -15,7 +15,7 @@ export interface Answer {
   /** The `Date` header, which gives the server's time rounded down to a second. */
   readonly date?: string | undefined;
   /** The start of the response body, or empty if it is not useful. */
-  readonly said?: string;
+  readonly bodyExcerpt?: string;
 }
 
 export function isAccepted({ status }: Pick<Answer, "status">): boolean {
@@ -24,14 +24,14 @@ export function isAccepted({ status }: Pick<Answer, "status">): boolean {
 
 /** `wallMs` is when the response arrived. */
 export function httpOutcome(
-  { status, retryAfter, said = "" }: Answer,
+  { status, retryAfter, bodyExcerpt = "" }: Answer,
   wallMs: number,
 ): DeliveryOutcome {
   if (isAccepted({ status })) return { kind: "delivered" };
-  const reason = `answered with ${status}${said === "" ? "" : `: ${said}`}`;
+  const reason = `answered with ${status}${bodyExcerpt === "" ? "" : `: ${bodyExcerpt}`}`;
   if (status === GONE) return { kind: "gone", reason };
-  if (OF_CONTENT.includes(status)) return { kind: "refused", reason };
-  if (status < 500 && !FOR_NOW.includes(status)) return { kind: "misconfigured", reason };
+  if (CONTENT_ERRORS.includes(status)) return { kind: "refused", reason };
+  if (status < 500 && !TEMPORARY_ERRORS.includes(status)) return { kind: "misconfigured", reason };
   const retryAfterMs = waitMs(retryAfter, wallMs);
   if (retryAfterMs > 0) return { kind: "failed", reason, retryAfterMs };
   return status < 500 ? { kind: "failed", reason } : { kind: "failed", reason, isOfEvent: true };

@@ -43,8 +43,8 @@ export interface PosterOptions {
  * How much of an error response is quoted. Useful bodies are short; long ones are usually HTML
  * pages.
  */
-const SAID_LENGTH_MAX = 200;
-const SAID_WITHIN_MS = 1_000;
+const EXCERPT_LENGTH_MAX = 200;
+const EXCERPT_TIMEOUT_MS = 1_000;
 
 export function createHttpPoster(given: PosterOptions): HttpPoster {
   const { env, proxy, allowLinkLocal = false } = given;
@@ -79,7 +79,7 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
       const { statusCode = 0, headers: answered } = response;
       const retryAfter = answered["retry-after"] ?? null;
       const answer = { status: statusCode, retryAfter, date: answered.date };
-      if (statusCode >= 300) return { ...answer, said: await firstWords(response) };
+      if (statusCode >= 300) return { ...answer, bodyExcerpt: await readExcerpt(response) };
       response.on("error", () => undefined); // // the body of a successful response is ignored
       response.resume();
       return answer;
@@ -112,7 +112,7 @@ function refuseAddress(url: string, isRefused: (address: string) => boolean): vo
  * Returns the start of the response body, waiting only briefly because the status is already known.
  * Returns "" for an HTML page.
  */
-function firstWords(response: IncomingMessage): Promise<string> {
+function readExcerpt(response: IncomingMessage): Promise<string> {
   return new Promise((resolve) => {
     let text = "";
     const end = (): void => {
@@ -124,13 +124,13 @@ function firstWords(response: IncomingMessage): Promise<string> {
           : text
               .replaceAll(/[\s\p{Cc}]+/gu, " ")
               .trim()
-              .slice(0, SAID_LENGTH_MAX),
+              .slice(0, EXCERPT_LENGTH_MAX),
       );
     };
-    const timer = setTimeout(end, SAID_WITHIN_MS);
+    const timer = setTimeout(end, EXCERPT_TIMEOUT_MS);
     response.setEncoding("utf8");
     response.on("data", (part: string) => {
-      if (text.length <= SAID_LENGTH_MAX) text += part;
+      if (text.length <= EXCERPT_LENGTH_MAX) text += part;
     });
     response.on("end", end);
     response.on("error", end);

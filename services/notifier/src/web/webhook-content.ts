@@ -2,10 +2,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { ClusterEvent } from "@quorate/core";
-import { troublesOf } from "@quorate/notifier";
+import { alertUpdatesOf } from "@quorate/notifier";
 import { type WebhookForm, namesIn, parseWebhookForm } from "@quorate/runtime";
 import { type CloudEvent, eventToCloudEvent } from "@quorate/wire";
-import { type FormContext, fillForm } from "./fill-form.ts";
+import { type FormContext, fillForm } from "./fill-webhook-form.ts";
 
 export interface Content {
   readonly headers: Readonly<Record<string, string>>;
@@ -27,7 +27,7 @@ export interface ContentContext {
 /**
  * True if the form's service tracks open alerts and needs to be notified when they are resolved.
  */
-export function isOfTroubles(form: string): boolean {
+export function tracksAlerts(form: string): boolean {
   if (form.startsWith("cloudevents") || form === "otlp") return false;
   try {
     return readForm(form).isOfTroubles;
@@ -53,7 +53,7 @@ export function contentsOf(
     throw new Error(`${fileOf(form)} uses {{token}}, but the sink has no tokenFile; set one`);
   }
   const contexts = read.isOfTroubles
-    ? troublesOf(event, context.cluster).map((trouble) => ({ ...context, trouble }))
+    ? alertUpdatesOf(event, context.cluster).map((trouble) => ({ ...context, trouble }))
     : [context];
   const contents = contexts.map((one) => formContent(read, event, one));
   // A form without the severity, such as PagerDuty's, resolves all severities with one request

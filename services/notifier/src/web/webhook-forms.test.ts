@@ -10,7 +10,7 @@ import {
   type WebhookSink,
   startWebhookSink,
 } from "../../../../integration-tests/peers/webhook-sink.ts";
-import { ProgramRuns } from "../programs/program-runs.ts";
+import { ProgramRunner } from "../programs/program-runner.ts";
 import { recipientsOf } from "../recipients/sink-kinds.ts";
 import { type WebhookOptions, createWebhookSink } from "./webhook-sink.ts";
 
@@ -274,7 +274,7 @@ test.each([
 });
 
 test("subscribes services that track alerts to resolving events", () => {
-  const programs = { node: "a", runs: new ProgramRuns(silentLogger), environment: () => ({}) };
+  const programs = { node: "a", runs: new ProgramRunner(silentLogger), environment: () => ({}) };
   const context = { cluster: "web", timeoutMs: 1_000, wallMs: () => 0, programs };
   const given = { name: "hook", kind: "webhook", match: ["*"], url: hook.url, secretFile: null };
   const wantsEnds = ["pagerduty", "slack"].map((form) => {

@@ -27,10 +27,10 @@ export function signedHeaders(
     ? Buffer.from(secret.slice(PREFIX.length), "base64")
     : Buffer.from(secret);
   const signature = createHmac("sha256", key).update(`${id}.${seconds}.${body}`).digest("base64");
-  const former = createHmac("sha256", secret).update(body).digest("hex");
+  const bodySignature = createHmac("sha256", secret).update(body).digest("hex");
   return {
     ...head,
     "webhook-signature": `v1,${signature}`,
-    "quorate-signature": `sha256=${former}`,
+    "quorate-signature": `sha256=${bodySignature}`,
   };
 }

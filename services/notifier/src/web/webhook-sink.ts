@@ -10,7 +10,7 @@ import { formsOfLogin, hideSecrets } from "../programs/hide-secrets.ts";
 import { type Answer, httpOutcome, isAccepted } from "./http-outcome.ts";
 import { createHttpPoster } from "./http-post.ts";
 import type { SinkContext } from "../recipients/recipient.ts";
-import { type Content, contentsOf, isOfTroubles } from "./webhook-content.ts";
+import { type Content, contentsOf, tracksAlerts } from "./webhook-content.ts";
 import { timeLimit } from "../recipients/time-limit.ts";
 import { signedHeaders } from "./webhook-signature.ts";
 
@@ -29,7 +29,7 @@ const DEFAULT_FORM = "cloudevents";
 
 /** True if the service tracks open alerts and needs the events that resolve them. */
 export function wantsEnds({ form = DEFAULT_FORM }: WebhookSinkConfig): boolean {
-  return isOfTroubles(form);
+  return tracksAlerts(form);
 }
 
 export function createWebhookSink(options: WebhookOptions): EventSink {

@@ -9,7 +9,7 @@ import {
   type OperationResult,
   changesState,
   isFailure,
-  isPutOff,
+  hasDelayedFirstRun,
 } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { Action, Graph } from "@quorate/transition";
@@ -269,7 +269,9 @@ export class TransitionController {
   onTaken(tag: string, time: Time): void {
     this.#run?.onTaken(tag, time);
     // Do not track a monitor with a start-delay: its first result may never arrive
-    this.#leftover = this.#leftover.filter((one) => one.tag !== tag || !isPutOff(one.operation));
+    this.#leftover = this.#leftover.filter(
+      (one) => one.tag !== tag || !hasDelayedFirstRun(one.operation),
+    );
   }
 
   onRefused(tag: string, detail: string, time: Time): void {

@@ -4,7 +4,7 @@
  */
 import { attribute } from "@quorate/cib";
 import { type NodeName, type Time, assert } from "@quorate/core";
-import { type OperationResult, isFailure, isPutOff } from "@quorate/executor";
+import { type OperationResult, isFailure, hasDelayedFirstRun } from "@quorate/executor";
 import { type Action, type Graph, Walk, type WalkEffect } from "@quorate/transition";
 import { type Command, type Replica, nodeState, transientAttributes } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
@@ -137,7 +137,7 @@ export class TransitionRun {
     const action = id === null ? undefined : this.#walk.graph.actions[id];
     if (action === undefined) return;
     if (action.task === "cancel" || action.task === "delete") this.#afterTaken(action, time);
-    else if (isPutOff(action)) this.actionSucceeded(action.id, time);
+    else if (hasDelayedFirstRun(action)) this.actionSucceeded(action.id, time);
   }
 
   onRefused(tag: string, detail: string, time: Time): void {

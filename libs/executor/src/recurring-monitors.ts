@@ -1,0 +1,48 @@
+/** The schedule of recurring monitors. Each is due one interval after its previous run ended. */
+import type { MonotonicMs } from "@quorate/core";
+import { operationKey } from "./store-records.ts";
+import type { Operation } from "./types.ts";
+
+interface Entry {
+  readonly operation: Operation;
+  readonly dueAtMs: MonotonicMs;
+}
+
+export class RecurringMonitors {
+  readonly #entries = new Map<string, Entry>();
+
+  set(operation: Operation, dueAtMs: MonotonicMs): void {
+    this.#entries.set(operationKey(operation), { operation, dueAtMs });
+  }
+
+  /**
+   * Returns when the monitor with this operation key is next due, or null if it is not scheduled.
+   */
+  dueAtMs(operation: Operation): MonotonicMs | null {
+    return this.#entries.get(operationKey(operation))?.dueAtMs ?? null;
+  }
+
+  /** Reschedules a monitor, unless it has been removed or replaced in the meantime. */
+  reschedule(operation: Operation, dueAtMs: MonotonicMs): void {
+    if (this.has(operation)) this.set(operation, dueAtMs);
+  }
+
+  /** True if this exact operation, with the same transition key, is scheduled. */
+  has(operation: Operation): boolean {
+    return (
+      this.#entries.get(operationKey(operation))?.operation.transitionKey ===
+      operation.transitionKey
+    );
+  }
+
+  remove(which: (operation: Operation) => boolean): void {
+    for (const [key, { operation }] of this.#entries)
+      if (which(operation)) this.#entries.delete(key);
+  }
+
+  /** Returns the monitors that are due, most overdue first. */
+  due(nowMs: MonotonicMs): Operation[] {
+    const due = [...this.#entries.values()].filter((entry) => entry.dueAtMs <= nowMs);
+    return due.toSorted((a, b) => a.dueAtMs - b.dueAtMs).map(({ operation }) => operation);
+  }
+}

@@ -1,0 +1,183 @@
+/**
+ * One FIFO queue of commands per resource.
+ *
+ * Invariants:
+ * - Each resource has at most one run at a time.
+ * - No run starts while processes of the resource's previous run are alive.
+ * - At most `parallelMax` runs are active in total.
+ */
+import type { MonotonicMs, ResourceId, WallMs } from "@quorate/core";
+import type { Operation } from "./types.ts";
+
+/** A queued command. */
+export interface Job {
+  readonly operation: Operation;
+  readonly acceptedAtMs: MonotonicMs;
+  /** The command is dropped if it has not started by this time. Null means no deadline. */
+  readonly expiresAtMs: MonotonicMs | null;
+}
+
+/**
+ * A running operation. `repeat` is true for a recurring monitor after its first run; the DC does
+ * not wait for that result.
+ */
+export interface Run {
+  readonly callId: number;
+  readonly operation: Operation;
+  readonly repeat: boolean;
+  readonly startedAtMs: WallMs;
+  readonly startedNowMs: MonotonicMs;
+  readonly queueMs: number;
+  /** True once the run has been cancelled. Its exit code is then ignored. */
+  cancelled: boolean;
+}
+
+interface ResourceQueue {
+  readonly waiting: { readonly ordinal: number; readonly job: Job }[];
+  run: Run | null;
+  /** Call id of a finished run whose processes are still alive. */
+  blockedBy: number | null;
+}
+
+/** Maximum number of queued commands per resource. The DC rarely sends more than two at once. */
+const WAITING_MAX = 32;
+const WAITING_TOTAL_MAX = 1_024;
+
+export class ResourceQueues {
+  readonly #parallelMax: number;
+  readonly #queues = new Map<ResourceId, ResourceQueue>();
+  #ordinal = 0;
+
+  constructor(parallelMax: number) {
+    this.#parallelMax = parallelMax;
+  }
+
+  isFull(resource: ResourceId): boolean {
+    return (
+      (this.#queues.get(resource)?.waiting.length ?? 0) >= WAITING_MAX ||
+      this.waiting().length >= WAITING_TOTAL_MAX
+    );
+  }
+
+  /** True if no resource has a running, queued or lingering operation. */
+  isEmpty(): boolean {
+    return this.#queues.size === 0;
+  }
+
+  /** True if the resource has no running, queued or lingering operation. */
+  isIdle(resource: ResourceId): boolean {
+    return !this.#queues.has(resource);
+  }
+
+  /**
+   * True if another run may start. Recurring monitors may use only half of the slots, so that hung
+   * monitors cannot delay a stop.
+   */
+  hasFreeSlot(repeat: boolean): boolean {
+    const runs = this.runs();
+    if (runs.length >= this.#parallelMax) return false;
+    return !repeat || runs.filter((run) => run.repeat).length < Math.ceil(this.#parallelMax / 2);
+  }
+
+  add(job: Job): void {
+    this.#ordinal += 1;
+    this.#queueOf(job.operation.resource).waiting.push({ ordinal: this.#ordinal, job });
+  }
+
+  /**
+   * Removes and returns the oldest command whose resource is free. Returns null if there is no such
+   * command or no free slot.
+   */
+  takeNext(): Job | null {
+    if (!this.hasFreeSlot(false)) return null;
+    let first: ResourceQueue | null = null;
+    for (const queue of this.#queues.values()) {
+      if (queue.run !== null || queue.blockedBy !== null || queue.waiting.length === 0) continue;
+      if (first === null || queue.waiting[0]!.ordinal < first.waiting[0]!.ordinal) first = queue;
+    }
+    const job = first?.waiting.shift()?.job ?? null;
+    if (job !== null) this.#removeIfIdle(job.operation.resource);
+    return job;
+  }
+
+  begin(run: Run): void {
+    this.#queueOf(run.operation.resource).run = run;
+  }
+
+  running(resource: ResourceId): Run | null {
+    return this.#queues.get(resource)?.run ?? null;
+  }
+
+  runs(): Run[] {
+    return [...this.#queues.values()].flatMap((queue) => queue.run ?? []);
+  }
+
+  run(callId: number): Run | null {
+    return this.runs().find((run) => run.callId === callId) ?? null;
+  }
+
+  /** Ends a run. If `lingering` is true, the resource stays blocked until `release`. */
+  end(run: Run, lingering: boolean): void {
+    const queue = this.#queueOf(run.operation.resource);
+    queue.run = null;
+    if (lingering) queue.blockedBy = run.callId;
+    this.#removeIfIdle(run.operation.resource);
+  }
+
+  /** True if processes of the resource's last run are still alive. */
+  isBlocked(resource: ResourceId): boolean {
+    return (this.#queues.get(resource)?.blockedBy ?? null) !== null;
+  }
+
+  block(resource: ResourceId, callId: number): void {
+    this.#queueOf(resource).blockedBy = callId;
+  }
+
+  /** Unblocks the resource blocked by this run and returns it. Returns null if there is none. */
+  release(callId: number): ResourceId | null {
+    for (const [resource, queue] of this.#queues) {
+      if (queue.blockedBy !== callId) continue;
+      queue.blockedBy = null;
+      this.#removeIfIdle(resource);
+      return resource;
+    }
+    return null;
+  }
+
+  /** Returns the queued operations, oldest first. */
+  waiting(): Operation[] {
+    const all = [...this.#queues.values()].flatMap((queue) => queue.waiting);
+    return all.toSorted((a, b) => a.ordinal - b.ordinal).map(({ job }) => job.operation);
+  }
+
+  /** Removes the matching queued commands and returns them, oldest first. */
+  remove(which: (job: Job) => boolean): Job[] {
+    const removed: { ordinal: number; job: Job }[] = [];
+    for (const [resource, queue] of this.#queues) {
+      const gone = queue.waiting.filter(({ job }) => which(job));
+      if (gone.length === 0) continue;
+      removed.push(...gone);
+      queue.waiting.splice(0, Infinity, ...queue.waiting.filter((entry) => !gone.includes(entry)));
+      this.#removeIfIdle(resource);
+    }
+    return removed.toSorted((a, b) => a.ordinal - b.ordinal).map(({ job }) => job);
+  }
+
+  #queueOf(resource: ResourceId): ResourceQueue {
+    let queue = this.#queues.get(resource);
+    if (queue === undefined)
+      this.#queues.set(resource, (queue = { waiting: [], run: null, blockedBy: null }));
+    return queue;
+  }
+
+  #removeIfIdle(resource: ResourceId): void {
+    const queue = this.#queues.get(resource);
+    if (
+      queue !== undefined &&
+      queue.run === null &&
+      queue.blockedBy === null &&
+      queue.waiting.length === 0
+    )
+      this.#queues.delete(resource);
+  }
+}

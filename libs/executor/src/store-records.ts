@@ -1,0 +1,110 @@
+/**
+ * The executor's persistent records. All survive an executor crash. The history and the in-flight
+ * runs are discarded after a reboot.
+ */
+import type { Authority, BootId, NodeName, SessionId, WallMs } from "@quorate/core";
+import type { StoredRecord } from "./effect.ts";
+import type { Operation, OperationResult } from "./types.ts";
+
+/** The newest authority that the executor has accepted. Survives reboots. */
+export interface GateRecord {
+  readonly authority: Authority;
+  readonly dc: NodeName | null;
+  /** True after a clean leave. No operation starts until a newer authority claims the executor. */
+  readonly closed: boolean;
+}
+
+/** An in-flight run. There is at most one per resource. */
+export interface FlightRecord {
+  readonly callId: number;
+  /** The executor incarnation that started the run. */
+  readonly session: SessionId;
+  readonly operation: Operation;
+  readonly pid: number | null;
+  readonly startTime: string | null;
+  readonly startedAtMs: WallMs;
+  readonly queueMs: number;
+}
+
+interface BootRecord {
+  readonly format: 1;
+  readonly bootId: BootId;
+}
+
+export interface Stored {
+  /** Null in an empty store. */
+  readonly bootId: BootId | null;
+  readonly gate: GateRecord;
+  readonly history: readonly OperationResult[];
+  readonly flights: readonly FlightRecord[];
+  /** Keys of the records to delete after a reboot. */
+  readonly volatileKeys: readonly string[];
+}
+
+const EMPTY_GATE: GateRecord = { authority: { term: 0, view: 0 }, dc: null, closed: false };
+
+const BOOT_KEY = "life";
+const GATE_KEY = "gate";
+const HISTORY_PREFIX = "history/";
+const FLIGHT_PREFIX = "flight/";
+
+/**
+ * Identifies an operation across runs. A new result replaces the previous one with the same key.
+ */
+export function operationKey({
+  resource,
+  task,
+  intervalMs,
+}: Pick<Operation, "resource" | "task" | "intervalMs">): string {
+  return `${resource}/${task}/${intervalMs}`;
+}
+
+export function bootRecord(bootId: BootId): StoredRecord {
+  const record: BootRecord = { format: 1, bootId };
+  return { key: BOOT_KEY, value: JSON.stringify(record) };
+}
+
+export function gateRecord(gate: GateRecord): StoredRecord {
+  return { key: GATE_KEY, value: JSON.stringify(gate) };
+}
+
+/** Returns the authority stored in a gate record, or null for any other record. */
+export function recordedAuthority({ key, value }: StoredRecord): Authority | null {
+  return key === GATE_KEY && value !== null ? (JSON.parse(value) as GateRecord).authority : null;
+}
+
+export function historyRecord(result: OperationResult): StoredRecord {
+  return { key: HISTORY_PREFIX + operationKey(result.operation), value: JSON.stringify(result) };
+}
+
+export function historyRemoval(key: string): StoredRecord {
+  return { key: HISTORY_PREFIX + key, value: null };
+}
+
+export function flightRecord(flight: FlightRecord): StoredRecord {
+  return { key: FLIGHT_PREFIX + flight.operation.resource, value: JSON.stringify(flight) };
+}
+
+export function flightRemoval(resource: string): StoredRecord {
+  return { key: FLIGHT_PREFIX + resource, value: null };
+}
+
+/**
+ * Parses all records of a store. They are not validated, because the storage layer has checksums.
+ */
+export function readStored(records: Iterable<StoredRecord>): Stored {
+  let bootId: BootId | null = null;
+  let gate = EMPTY_GATE;
+  const history: OperationResult[] = [];
+  const flights: FlightRecord[] = [];
+  const volatileKeys: string[] = [];
+  for (const { key, value } of records) {
+    if (value === null) continue;
+    if (key === BOOT_KEY) bootId = (JSON.parse(value) as BootRecord).bootId;
+    if (key === GATE_KEY) gate = JSON.parse(value) as GateRecord;
+    if (key.startsWith(HISTORY_PREFIX)) history.push(JSON.parse(value) as OperationResult);
+    if (key.startsWith(FLIGHT_PREFIX)) flights.push(JSON.parse(value) as FlightRecord);
+    if (key.startsWith(HISTORY_PREFIX) || key.startsWith(FLIGHT_PREFIX)) volatileKeys.push(key);
+  }
+  return { bootId, gate, history, flights, volatileKeys };
+}

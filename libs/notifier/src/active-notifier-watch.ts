@@ -1,0 +1,99 @@
+/** Tracks whether this notifier is active. Only the notifier on the DC's node delivers events. */
+import {
+  type Log,
+  type MonotonicMs,
+  type NodeName,
+  type Timers,
+  isQuorateError,
+  reasonOf,
+} from "@quorate/core";
+
+export interface ActivePorts {
+  readonly timers: Timers;
+  readonly log: Log;
+  /** Queries the local policy-engine for the current DC, which is null if none is known. */
+  readonly dc: (onAnswer: (failure: unknown, dc: NodeName | null) => void) => void;
+  /** Queries whether a node is online. Answers false if the query fails. */
+  readonly isOnline: (node: NodeName, onAnswer: (isOnline: boolean) => void) => void;
+  /** Starts or stops delivery. A failed change is retried at the next poll. */
+  readonly onChange: (isActive: boolean, onDone: (failure: unknown) => void) => void;
+}
+
+const POLL_MS = 1_000;
+/** Time allowed for the previous DC's notifier to commit its in-flight deliveries. */
+const HAND_OVER_MS = 500;
+/**
+ * Delivery stops if the policy-engine is unresponsive this long. Another notifier will take over.
+ */
+const SILENCE_MS = 5_000;
+
+export class ActiveWatch {
+  readonly #node: NodeName;
+  readonly #ports: ActivePorts;
+  #isActive = false;
+  #lastReplyAtMs: MonotonicMs;
+  #isClosed = false;
+  #isAsking = false;
+  #cancelNext = (): void => {};
+  /** The last known DC. */
+  #previousDc: NodeName | null = null;
+
+  constructor(node: NodeName, ports: ActivePorts) {
+    this.#node = node;
+    this.#ports = ports;
+    this.#lastReplyAtMs = ports.timers.nowMs();
+  }
+
+  /** Queries the DC now, and then every second. Call it when the DC may have changed. */
+  check(): void {
+    if (this.#isAsking || this.#isClosed) return;
+    this.#cancelNext();
+    this.#isAsking = true;
+    const { timers, log, dc } = this.#ports;
+    dc((failure, found) => {
+      if (failure === null) {
+        this.#lastReplyAtMs = timers.nowMs();
+        return this.#take(found);
+      }
+      log.debug({ reason: reasonOf(failure) }, "the policy-engine is not responding");
+      // // This node cannot be the DC if its policy-engine is not running.
+      const isGone = isQuorateError(failure) && failure.code === "QUORATE_DISCONNECTED";
+      const isSilent = timers.nowMs() - this.#lastReplyAtMs > SILENCE_MS;
+      if (isGone || isSilent) return this.#set(false, "the policy-engine is not responding");
+      this.#scheduleNextPoll();
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelNext();
+  }
+
+  #take(dc: NodeName | null): void {
+    const previousDc = this.#previousDc;
+    this.#previousDc = dc ?? previousDc;
+    const set = (): void =>
+      this.#set(dc === this.#node, dc === null ? "no DC is known" : `the DC is ${dc}`);
+    if (dc !== this.#node || previousDc === null || previousDc === this.#node) return set();
+    const { isOnline, timers } = this.#ports;
+    isOnline(previousDc, (online) => (online ? void timers.after(HAND_OVER_MS, set) : set()));
+  }
+
+  #set(isActive: boolean, reason: string): void {
+    if (isActive === this.#isActive || this.#isClosed) return this.#scheduleNextPoll();
+    const { log, onChange } = this.#ports;
+    onChange(isActive, (failure) => {
+      if (failure === null) {
+        this.#isActive = isActive;
+        log.info({ active: isActive, reason }, isActive ? "delivering" : "not delivering");
+      } else log.debug({ reason: reasonOf(failure) }, "could not start or stop delivery; retrying");
+      this.#scheduleNextPoll();
+    });
+  }
+
+  #scheduleNextPoll(): void {
+    this.#isAsking = false;
+    if (this.#isClosed) return;
+    this.#cancelNext = this.#ports.timers.after(POLL_MS, () => this.check());
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Detects events missing from an archive copy by looking at its last event. JetStream acknowledges
+ * events before they reach disk, so a power cut on all nodes can lose events that the cursor has
+ * already passed.
+ */
+import type { ClusterEvent } from "@quorate/core";
+import { BEGINNING, type Position, comparePositions, positionOf } from "./position.ts";
+import type { Delivery } from "./sink.ts";
+
+export interface ArchiveEnd {
+  /** Sequence number of the last message ever stored, or 0 if there has been none. */
+  readonly sequence: number;
+  /** Id of the last stored event, or null if the copy is empty. */
+  readonly eventId: string | null;
+}
+
+export type ArchiveGap =
+  /** No earlier event is missing, so this event is next. */
+  | "nothingBefore"
+  /** The event is already stored, but its acknowledgement was lost. */
+  | "notThis"
+  /** All events after this position are missing. */
+  | Position;
+
+const EVENT_ID = /^(\d+)\.(\d+)(?:-(\w+))?$/;
+
+export function findArchiveGap(
+  end: ArchiveEnd,
+  { event, after = BEGINNING }: Delivery,
+): ArchiveGap {
+  const position = positionFor(end, event);
+  if (position === null) return "nothingBefore";
+  if (comparePositions(position, after) < 0) return position;
+  const isThere = comparePositions(positionOf(event), position) <= 0;
+  // // An event at or before the cursor is a deliberate redelivery, and is stored again.
+  const isInOrder = comparePositions(positionOf(event), after) > 0;
+  return isThere && isInOrder ? "notThis" : "nothingBefore";
+}
+
+/**
+ * Returns the position where the copy ends. Returns null if that is unknown because the copy was
+ * purged, its events expired, or another program wrote to it.
+ */
+function positionFor(
+  { sequence, eventId }: ArchiveEnd,
+  { founding }: ClusterEvent,
+): Position | null {
+  if (eventId === null) return sequence === 0 ? BEGINNING : null;
+  const [, index, ordinal, ofCluster] = EVENT_ID.exec(eventId) ?? [];
+  if (index === undefined || ordinal === undefined) return null;
+  // // The last event belongs to an earlier cluster with the same name.
+  if (ofCluster !== founding) return BEGINNING;
+  return { index: Number(index), ordinal: Number(ordinal) };
+}

@@ -1,0 +1,244 @@
+/**
+ * Delivers the outbox to all recipients while this notifier is active, that is, on the DC's node.
+ * Every wanted event is delivered at least once and in order. After a takeover, events beyond the
+ * committed cursor are delivered again with the same id. Source: decision D9 and invariant 6.
+ */
+import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
+import type { KeptCursor } from "./start-position.ts";
+import { DerivedCursors } from "./derived-cursors.ts";
+import { BEGINNING, type Position } from "./position.ts";
+import {
+  type DeliveryLimits,
+  Recipient,
+  type RecipientEffect,
+  type RecipientStatus,
+} from "./recipient.ts";
+import type { Route } from "./routing.ts";
+import type { Silence } from "./silence.ts";
+import type { DeliveryOutcome } from "./sink.ts";
+
+export type DeliveryInput =
+  /** Starts delivery at these cursors. A recipient without one starts at the oldest event. */
+  | { readonly kind: "activate"; readonly cursors: readonly KeptCursor[] }
+  /** These recipients were already reported as failing, so their recovery must be reported too. */
+  | { readonly kind: "troubled"; readonly recipients: readonly string[] }
+  /**
+   * Recipients were added, removed or changed. `cursors` applies only to new recipients. Existing
+   * recipients keep their position and their in-flight deliveries.
+   */
+  | {
+      readonly kind: "routes";
+      readonly routes: readonly Route[];
+      readonly cursors: readonly KeptCursor[];
+    }
+  /**
+   * Another notifier is taking over. No new delivery starts, but late results are still committed
+   * to avoid duplicates.
+   */
+  | { readonly kind: "yield" }
+  /** Drops all delivery state. Late results are ignored. */
+  | { readonly kind: "deactivate" }
+  /** The complete current list of silences. Must be sent before `activate`. */
+  | { readonly kind: "silences"; readonly silences: readonly Silence[] }
+  /**
+   * This notifier is shutting down. No new delivery starts, but results are still committed.
+   * `isReplaced` is true if a notifier with a new configuration will replace it.
+   */
+  | { readonly kind: "drain"; readonly isReplaced?: boolean }
+  /** An event read by the subscription `followId`. */
+  | {
+      readonly kind: "event";
+      readonly recipient: string;
+      readonly followId: number;
+      readonly event: ClusterEvent;
+    }
+  /** The outcome of the delivery `deliveryId`. */
+  | {
+      readonly kind: "answered";
+      readonly recipient: string;
+      readonly deliveryId: number;
+      readonly outcome: DeliveryOutcome;
+    }
+  | {
+      readonly kind: "committed";
+      readonly recipient: string;
+      readonly position: Position;
+      readonly ok: boolean;
+    }
+  /** A delivery outside the queue (a test) succeeded, so queued events can be retried now. */
+  | { readonly kind: "worked"; readonly recipient: string }
+  /** Reports whether the dead letter `letterId` was committed to the log. */
+  | {
+      readonly kind: "recorded";
+      readonly recipient: string;
+      readonly letterId: number;
+      readonly ok: boolean;
+    }
+  /** Time has passed; see `nextWakeMs`. */
+  | { readonly kind: "tick" };
+
+/** The effects of one step may be performed concurrently. */
+export type DeliveryEffect = RecipientEffect;
+
+export interface DeliveryCore {
+  /** `wallMs` is the wall-clock time. It defaults to `nowMs`, for tests. */
+  step(input: DeliveryInput, nowMs: MonotonicMs, wallMs?: WallMs): readonly DeliveryEffect[];
+  /** Returns when the next `tick` is due, or null if no timer is pending. */
+  nextWakeMs(): MonotonicMs | null;
+  active(): boolean;
+  /**
+   * Returns a recipient's read position in the outbox, or the beginning for an unknown recipient.
+   */
+  position(recipient: string): Position;
+  /** Returns each recipient's status in route order. Empty while inactive. */
+  status(): readonly RecipientStatus[];
+}
+
+export const DELIVERY_DEFAULTS: DeliveryLimits = {
+  retryMs: { first: 500, max: 30_000 },
+  failingAfterMs: 60_000,
+  deadLetterAfter: null,
+  queueMax: 256,
+  // // If the notifier is killed, events delivered since the last commit are delivered again.
+  commitIntervalMs: 50,
+};
+
+interface Active {
+  readonly recipients: ReadonlyMap<string, Recipient>;
+  readonly derivedCursors: DerivedCursors;
+}
+
+export function createDeliveryCore(options: {
+  readonly routes: readonly Route[];
+  readonly limits: DeliveryLimits;
+}): DeliveryCore {
+  const { limits } = options;
+  let { routes } = options;
+  let silences: readonly Silence[] = [];
+  let isDraining = false;
+  let isYielding = false;
+  /** Wall-clock time minus monotonic time. */
+  let aheadMs = 0;
+  let active: Active | null = null;
+  let lastId = 0;
+  const nextId = (): number => (lastId += 1);
+
+  /** Builds the state for the current routes, reusing the existing recipients in `present`. */
+  function begin(
+    cursors: readonly KeptCursor[],
+    nowMs: MonotonicMs,
+    present: Active["recipients"] = new Map(),
+  ): Active {
+    const known = new Map(cursors.map(({ recipient, position }) => [recipient, position]));
+    const recipients = new Map(
+      routes.map((route) => {
+        const cursor = known.get(route.name) ?? BEGINNING;
+        const recipient =
+          present.get(route.name) ?? new Recipient({ route, limits, cursor, silences, nextId });
+        recipient.useRoute(route);
+        return [route.name, recipient];
+      }),
+    );
+    const intervalMs = limits.commitIntervalMs;
+    const derivedCursors = new DerivedCursors({ routes, recipients, cursors, intervalMs, nowMs });
+    return { recipients, derivedCursors };
+  }
+
+  function change(cursors: readonly KeptCursor[], nowMs: MonotonicMs): readonly DeliveryEffect[] {
+    if (active === null) return [];
+    const { recipients: present } = active;
+    active = begin(cursors, nowMs, present);
+    const { recipients } = active;
+    const gone = [...present.keys()].filter((name) => !recipients.has(name));
+    return gone.map((recipient) => ({ kind: "unfollow", recipient }));
+  }
+
+  function all(): readonly Recipient[] {
+    return [...(active?.recipients.values() ?? [])];
+  }
+
+  function drain(wallMs: WallMs, isReplaced: boolean): readonly DeliveryEffect[] {
+    isDraining = true;
+    for (const recipient of all()) recipient.drain();
+    active?.derivedCursors.hurry();
+    return isReplaced ? all().flatMap((recipient) => recipient.flush(wallMs)) : [];
+  }
+
+  function take(input: DeliveryInput, nowMs: MonotonicMs): readonly DeliveryEffect[] {
+    switch (input.kind) {
+      case "activate":
+        if (isYielding) active = null;
+        isYielding = false;
+        active ??= begin(input.cursors, nowMs);
+        return [];
+      case "troubled":
+        for (const name of input.recipients) active?.recipients.get(name)?.noteAlarm();
+        return [];
+      case "yield":
+        isYielding = active !== null;
+        for (const recipient of all()) recipient.drain();
+        active?.derivedCursors.hurry();
+        return [];
+      case "routes":
+        if (isDraining) return [];
+        ({ routes } = input);
+        if (isYielding) return [];
+        return change(input.cursors, nowMs);
+      case "deactivate": {
+        const names = [...(active?.recipients.keys() ?? [])];
+        active = null;
+        isYielding = false;
+        return names.map((recipient) => ({ kind: "unfollow", recipient }));
+      }
+      case "silences":
+        ({ silences } = input);
+        for (const recipient of all()) recipient.useSilences(silences);
+        return [];
+      case "drain":
+        return drain(nowMs + aheadMs, input.isReplaced === true);
+      case "event": {
+        const { recipient, followId, event } = input;
+        active?.recipients.get(recipient)?.take(followId, event, nowMs + aheadMs);
+        return [];
+      }
+      case "answered": {
+        const { recipient, deliveryId, outcome } = input;
+        return active?.recipients.get(recipient)?.answered(deliveryId, outcome, nowMs) ?? [];
+      }
+      case "committed": {
+        const { recipient, position, ok } = input;
+        active?.recipients.get(recipient)?.committed(position, ok, nowMs);
+        active?.derivedCursors.committed(recipient, position, { ok, nowMs });
+        return [];
+      }
+      case "recorded": {
+        const { recipient, letterId, ok } = input;
+        active?.recipients.get(recipient)?.recorded(letterId, ok, nowMs);
+        return [];
+      }
+      case "worked":
+        return active?.recipients.get(input.recipient)?.worked() ?? [];
+      case "tick":
+        return [];
+    }
+  }
+
+  return {
+    step(input, nowMs, wallMs = nowMs) {
+      aheadMs = wallMs - nowMs;
+      const effects = take(input, nowMs);
+      const next = all().flatMap((recipient) => recipient.advance(nowMs, wallMs));
+      return [...effects, ...next, ...(active?.derivedCursors.advance(nowMs) ?? [])];
+    },
+    nextWakeMs() {
+      const own = all().map((recipient) => recipient.nextWakeMs(aheadMs));
+      const wakes = [...own, ...(active?.derivedCursors.wakesMs() ?? [])].filter(
+        (wake) => wake !== null,
+      );
+      return wakes.length === 0 ? null : Math.min(...wakes);
+    },
+    active: () => active !== null && !isYielding,
+    position: (recipient) => active?.recipients.get(recipient)?.position() ?? BEGINNING,
+    status: () => (isYielding ? [] : all().map((recipient) => recipient.status())),
+  };
+}

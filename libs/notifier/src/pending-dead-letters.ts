@@ -1,0 +1,69 @@
+/**
+ * Dead letters that are not yet committed to the log. Delivery of other events continues, but the
+ * cursor stays before these events, so that the next active notifier would retry them.
+ */
+import type { MonotonicMs } from "@quorate/core";
+import type { Alarm } from "./alarm.ts";
+import { type Position, comparePositions } from "./position.ts";
+
+/** Answered by `recorded` with the same id. */
+export interface LetterEffect {
+  readonly kind: "keepLetter";
+  readonly recipient: string;
+  readonly letterId: number;
+  readonly alarm: Alarm;
+}
+
+interface Letter {
+  readonly effect: LetterEffect;
+  /** The recipient's settled position just before this event. */
+  readonly after: Position;
+  /** Time of the next write attempt. Infinite while a write is in progress. */
+  dueAtMs: MonotonicMs;
+}
+
+/** Retry delay for a failed write, for example while there is no quorum. */
+const AGAIN_MS = 2_000;
+/** Delivery pauses while this many dead letters are uncommitted. */
+const LETTERS_MAX = 100;
+
+export class PendingDeadLetters {
+  /** In outbox order. */
+  #letters: readonly Letter[] = [];
+
+  /** `after` is the recipient's settled position just before the event. */
+  add(effect: LetterEffect, after: Position): LetterEffect {
+    this.#letters = [...this.#letters, { effect, after, dueAtMs: Number.POSITIVE_INFINITY }];
+    return effect;
+  }
+
+  recorded(letterId: number, ok: boolean, nowMs: MonotonicMs): void {
+    const letter = this.#letters.find(({ effect }) => effect.letterId === letterId);
+    if (letter === undefined) return;
+    if (ok) this.#letters = this.#letters.filter((one) => one !== letter);
+    else letter.dueAtMs = nowMs + AGAIN_MS;
+  }
+
+  /** Returns the writes that are due for a retry. */
+  advance(nowMs: MonotonicMs): readonly LetterEffect[] {
+    const due = this.#letters.filter(({ dueAtMs }) => dueAtMs <= nowMs);
+    for (const letter of due) letter.dueAtMs = Number.POSITIVE_INFINITY;
+    return due.map(({ effect }) => effect);
+  }
+
+  nextWakeMs(): MonotonicMs | null {
+    const wakeMs = Math.min(...this.#letters.map(({ dueAtMs }) => dueAtMs));
+    return Number.isFinite(wakeMs) ? wakeMs : null;
+  }
+
+  get isFull(): boolean {
+    return this.#letters.length >= LETTERS_MAX;
+  }
+
+  /** Limits `done` to the position before the first uncommitted dead letter. */
+  settled(done: Position): Position {
+    const [first] = this.#letters;
+    if (first === undefined || comparePositions(first.after, done) > 0) return done;
+    return first.after;
+  }
+}

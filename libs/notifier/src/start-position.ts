@@ -1,0 +1,32 @@
+/** Chooses a recipient's starting position in the outbox from the stored cursors. */
+import { BEGINNING, type Position, comparePositions } from "./position.ts";
+import type { Route } from "./routing.ts";
+
+export interface KeptCursor {
+  readonly recipient: string;
+  readonly position: Position;
+}
+
+/**
+ * Returns where delivery to a recipient starts. A recipient without a cursor is new, and starts at
+ * the most advanced cursor so that it is not sent thousands of old events. An address uses the
+ * cursors of its sink, which had a single cursor before 0.3.0. In a new cluster, all recipients
+ * start at the oldest event.
+ */
+export function startPosition(
+  { name, alias, sink }: Pick<Route, "name" | "alias" | "sink">,
+  kept: readonly KeptCursor[],
+): Position {
+  const isOwn = ({ recipient }: KeptCursor): boolean => recipient === name || recipient === alias;
+  const isOfSink = ({ recipient }: KeptCursor): boolean => recipient === sink;
+  if (kept.some(isOwn)) return furthest(kept.filter((one) => isOwn(one) || isOfSink(one)));
+  const related = kept.filter(
+    (one) => isOfSink(one) || (sink !== undefined && one.recipient.startsWith(`${sink}/`)),
+  );
+  return furthest(related.length > 0 ? related : kept);
+}
+
+function furthest(cursors: readonly KeptCursor[]): Position {
+  const positions = cursors.map(({ position }) => position);
+  return positions.toSorted(comparePositions).at(-1) ?? BEGINNING;
+}

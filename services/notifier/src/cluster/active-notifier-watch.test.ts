@@ -1,0 +1,76 @@
+/** Uses fake timers, so a change seen without advancing time cannot come from the periodic poll. */
+import { QuorateError } from "@quorate/core";
+import { silentLogger } from "@quorate/runtime";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { ActiveWatch } from "@quorate/notifier";
+import { watchActive } from "./active-notifier-watch.ts";
+import type { OutboxClient } from "./outbox-client.ts";
+
+let dc: () => string | null;
+let online: string[];
+let changes: boolean[];
+let watch: ActiveWatch;
+
+beforeEach(async () => {
+  vi.useFakeTimers();
+  dc = () => "node1";
+  online = ["node1"];
+  changes = [];
+  watch = watchActive({
+    outbox: {
+      dc: async () => dc(),
+      isOnline: async (node) => online.includes(node),
+    } as OutboxClient,
+    node: "node1",
+    log: silentLogger,
+    clock: { nowMs: () => 0, wallMs: () => 0 },
+    onChange: async (active) => void changes.push(active),
+  });
+  await vi.advanceTimersByTimeAsync(0);
+});
+afterEach(() => {
+  watch.close();
+  vi.useRealTimers();
+});
+
+const fail = (code: "QUORATE_DISCONNECTED" | "QUORATE_TIMEOUT") => (): never => {
+  throw new QuorateError(code, "no answer");
+};
+
+test.each([
+  { name: "stops delivery if another node is the DC", answer: () => "node2", want: [true, false] },
+  { name: "stops delivery if there is no DC", answer: () => null, want: [true, false] },
+  {
+    name: "stops delivery if the policy-engine has exited",
+    answer: fail("QUORATE_DISCONNECTED"),
+    want: [true, false],
+  },
+  {
+    name: "keeps delivering if the policy-engine is only slow",
+    answer: fail("QUORATE_TIMEOUT"),
+    want: [true],
+  },
+  { name: "keeps delivering if this node is still the DC", answer: () => "node1", want: [true] },
+])("check() queries the DC at once and $name", async ({ answer, want }) => {
+  dc = answer;
+  watch.check();
+  watch.check();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(changes).toEqual(want);
+});
+
+test.each([
+  { name: "is online, waits for its notifier to commit", nodes: ["node1", "node2"], waits: true },
+  { name: "is lost, starts delivering at once", nodes: ["node1"], waits: false },
+])("when the previous DC $name", async ({ nodes, waits }) => {
+  online = nodes;
+  dc = () => "node2";
+  watch.check();
+  await vi.advanceTimersByTimeAsync(0);
+  dc = () => "node1";
+  watch.check();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(changes).toEqual(waits ? [true, false] : [true, false, true]);
+  await vi.advanceTimersByTimeAsync(500);
+  expect(changes).toEqual([true, false, true]);
+});

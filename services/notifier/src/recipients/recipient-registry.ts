@@ -1,0 +1,94 @@
+/**
+ * Tracks all recipients: those from quorate.yaml, which are fixed for this notifier's lifetime, and
+ * those from the CIB's alerts, which can change. Passes them and their cursors to the delivery
+ * loop.
+ */
+import { type AlertRecipient, BEGINNING, type Position, comparePositions } from "@quorate/notifier";
+import type { Logger } from "@quorate/runtime";
+import { alertAgent } from "../programs/alert-agent.ts";
+import { type AlertChange, AlertWatch } from "../cluster/alert-watch.ts";
+import type { DeliveryHost } from "../delivery-host.ts";
+import { startPositions } from "../bus/start-positions.ts";
+import type { OutboxClient } from "../cluster/outbox-client.ts";
+import type { ProgramHost } from "../programs/program-sink.ts";
+import type { Recipient } from "./recipient.ts";
+
+export interface RecipientRegistryOptions {
+  readonly configured: readonly Recipient[];
+  readonly programs: ProgramHost;
+  readonly deliveries: DeliveryHost;
+  readonly outbox: OutboxClient;
+  readonly log: Logger;
+}
+
+export class RecipientRegistry {
+  readonly #options: RecipientRegistryOptions;
+  readonly #watch: AlertWatch;
+  readonly #positions = new Map<string, Position>();
+  readonly #end = new AbortController();
+  #all: readonly Recipient[];
+  #onChange = (): void => {};
+
+  constructor(options: RecipientRegistryOptions) {
+    const { outbox, log, configured } = options;
+    this.#options = options;
+    this.#all = configured;
+    this.#watch = new AlertWatch({ outbox, log, onChange: (change) => this.#change(change) });
+  }
+
+  all(): readonly Recipient[] {
+    return this.#all;
+  }
+
+  /** Sets the listener that is called on activation and whenever the recipients change. */
+  onChange(listener: () => void): void {
+    this.#onChange = listener;
+  }
+
+  /** Starts delivery. Rejects if the cursors cannot be read. */
+  async activate(): Promise<void> {
+    const { deliveries } = this.#options;
+    const cursors = await this.#change({ alerts: await this.#watch.begin(), starts: new Map() });
+    deliveries.post({ kind: "activate", cursors });
+    const positions = cursors.map(({ position }) => position).toSorted(comparePositions);
+    this.#watch.follow(positions.at(-1) ?? BEGINNING);
+  }
+
+  deactivate(): void {
+    this.#watch.stop();
+    this.#options.deliveries.post({ kind: "yield" });
+  }
+
+  /** Stops watching the CIB's alerts. Delivery continues. */
+  stop(): void {
+    this.#watch.stop();
+  }
+
+  close(): void {
+    this.#end.abort();
+  }
+
+  async #change({ alerts, starts }: AlertChange): ReturnType<typeof startPositions> {
+    const { configured, deliveries, outbox } = this.#options;
+    const all = [...configured, ...alerts.map((alert) => this.#agentOf(alert))];
+    const routes = all.map(({ route }) => route);
+    const end = this.#end.signal;
+    const cursors = await startPositions({
+      routes,
+      outbox,
+      positions: this.#positions,
+      starts,
+      end,
+    });
+    this.#all = all;
+    deliveries.useSinks(all);
+    deliveries.post({ kind: "routes", routes, cursors });
+    this.#onChange();
+    return cursors;
+  }
+
+  #agentOf(alert: AlertRecipient): Recipient {
+    const nodeId = (name: string): string => this.#watch.nodeId(name);
+    return alertAgent(alert, { ...this.#options.programs, nodeId });
+  }
+}
