@@ -5,6 +5,7 @@
  */
 import { type ClusterEvent, type EventSeverity, eventId } from "@quorate/core";
 import { type Fact, readableFacts, timeInWords } from "../cluster/format-event-data.ts";
+import { nextStep } from "./next-step.ts";
 
 const COLOURS: Readonly<Record<EventSeverity, string>> = {
   info: "#2563a8",
@@ -41,6 +42,7 @@ export function composeHtml(event: ClusterEvent, cluster: string, note: string):
     `<div style="color:${colour};font-weight:bold;font-size:14px">`,
     `${severity.toUpperCase()} in ${escaped(cluster)}</div>`,
     `<p style="margin:4px 0 14px;font-size:18px">${escaped(message)}</p>`,
+    ...nextStepParagraph(event),
     '<table role="presentation" style="border-collapse:collapse;font-size:14px">',
     ...rows,
     "</table>",
@@ -49,6 +51,13 @@ export function composeHtml(event: ClusterEvent, cluster: string, note: string):
     "</div></body></html>",
     "",
   ].join("\n");
+}
+
+function nextStepParagraph(event: ClusterEvent): readonly string[] {
+  const step = nextStep(event);
+  if (step === null) return [];
+  const html = escaped(step).replaceAll(/`([^`]+)`/g, "<code>$1</code>");
+  return [`<p style="margin:0 0 14px">${html}</p>`];
 }
 
 function escaped(text: string): string {

@@ -27,6 +27,8 @@ test("composes the subject, headers and text", () => {
   expect(mail.text).toBe(`node2 is lost:
 silent for 612 ms
 
+Next step: Check with \`quorate status -1\` that node2 was fenced and its resources run elsewhere.
+
 Cluster:  pvfs2-ha
 Event:    node.lost
 Severity: critical

@@ -1,6 +1,7 @@
 /** Composes the alert mail for an event, with its message and all its data fields. */
 import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
 import { composeHtml } from "./email-html.ts";
+import { nextStep } from "./next-step.ts";
 import type { Fact } from "../cluster/format-event-data.ts";
 
 export interface EmailMessage {
@@ -66,13 +67,14 @@ function factsOf(event: ClusterEvent, cluster: string): readonly Fact[] {
   return facts.filter((fact): fact is Fact => fact[1] !== null && fact[1] !== "");
 }
 
-function composeText({ message }: ClusterEvent, facts: readonly Fact[]): string {
+function composeText(event: ClusterEvent, facts: readonly Fact[]): string {
   const width = Math.max(...facts.map(([name]) => name.length)) + 2;
   const lines = facts.map(
     ([name, value]) =>
       `${`${oneLine(name)}:`.padEnd(width)}${value.split("\n").join(`\n${" ".repeat(width)}`)}`,
   );
-  return `${message}\n\n${lines.join("\n")}\n\n${REPEATED}\n`;
+  const paragraphs = [event.message, nextStep(event), lines.join("\n"), REPEATED];
+  return `${paragraphs.filter((text) => text !== null).join("\n\n")}\n`;
 }
 
 function oneLine(text: string): string {
