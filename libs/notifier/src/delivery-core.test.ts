@@ -785,7 +785,7 @@ test("counts a recipient as failing if it reports a loss twice without accepting
   expect(say(answer({ kind: "behind", after: at(1) }), 4)).toBe("");
   expect(core.status()[0]).toMatchObject({
     failures: 1,
-    lastError: expect.stringContaining("lacks"),
+    lastError: expect.stringContaining("is missing earlier events"),
   });
   expect(core.nextWakeMs()).toBe(104);
 });
