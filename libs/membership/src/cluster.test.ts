@@ -1,6 +1,6 @@
 /**
- * Whole clusters of detectors in one virtual time: random delay, loss, order and phase; crashes,
- * partitions, restarts, replays.
+ * Clusters of failure detectors on a virtual clock, with random delay, loss, reordering and tick
+ * phase, plus crashes, partitions, restarts and replays.
  */
 import { Prng } from "@quorate/core";
 import { describe, expect, test } from "vitest";
@@ -25,12 +25,12 @@ interface Life {
 
 interface Faults {
   /**
-   * Loss in percent; still one beat of a pair of nodes gets through on some link at least each 300
+   * Packet loss in percent. Each pair of nodes still gets one heartbeat through at least every 300
    * ms.
    */
   readonly lossPercent?: number;
   readonly delayMsMax?: number;
-  /** Old packets of anybody come again at any time. */
+  /** If true, recorded packets are replayed at random times. */
   readonly replays?: boolean;
 }
 
@@ -95,7 +95,7 @@ class Cluster {
     }
   }
 
-  /** What each living node says of `peer`. */
+  /** Returns each running node's report on `peer`. */
   views(peer: string): (PeerReport & { readonly observer: string })[] {
     return [...this.#lives]
       .filter(([name]) => name !== peer)
@@ -151,7 +151,7 @@ class Cluster {
   }
 }
 
-/** Settled: every node hears every other both ways. */
+/** Asserts that all nodes are mutually connected and have quorum. */
 function expectWhole(cluster: Cluster): void {
   for (const name of cluster.names) {
     for (const view of cluster.views(name))
@@ -160,7 +160,7 @@ function expectWhole(cluster: Cluster): void {
   expect(cluster.quorums()).toEqual(cluster.names.map(() => true));
 }
 
-describe("no false suspicion while one beat per dead time gets through on any link", () => {
+describe("no false suspicion while one heartbeat per dead time arrives on any link", () => {
   test.each(SEEDS)("seed %i", (seed) => {
     const cluster = new Cluster(3 + (seed % 4), seed, { lossPercent: 60, delayMsMax: 90 });
     cluster.run(3_000);
@@ -177,7 +177,7 @@ describe("no false suspicion while one beat per dead time gets through on any li
   });
 });
 
-describe("a crash is noticed by all within dead time, two ticks and one delay, and by a majority one passed beat later", () => {
+describe("all nodes suspect a crashed node within dead time + two ticks + one delay, and agree one heartbeat later", () => {
   test.each(SEEDS)("seed %i", (seed) => {
     const delayMsMax = 1 + (seed % 40);
     const cluster = new Cluster(3 + (seed % 5), seed, {
@@ -194,7 +194,8 @@ describe("a crash is noticed by all within dead time, two ticks and one delay, a
     cluster.run(DEAD_MS + 2 * TICK_MS + delayMsMax);
     for (const name of dead)
       for (const view of cluster.views(name)) expect(view.state).toBe("suspected");
-    cluster.run(delayMsMax + (seed % 50 === 0 ? 0 : 300 + BEAT_MS)); // with loss the word may need further beats
+    // with loss, the suspicion may need more heartbeats to spread
+    cluster.run(delayMsMax + (seed % 50 === 0 ? 0 : 300 + BEAT_MS));
     for (const name of dead) {
       for (const view of cluster.views(name))
         expect(view).toMatchObject({ state: "suspected", majoritySuspects: true });
@@ -206,7 +207,7 @@ describe("a crash is noticed by all within dead time, two ticks and one delay, a
   });
 });
 
-describe("after a partition the sides suspect each other, only the majority has quorum, and healing ends it", () => {
+describe("in a partition the sides suspect each other and only the majority has quorum, until it heals", () => {
   test.each(SEEDS)("seed %i", (seed) => {
     const cluster = new Cluster(3 + (seed % 4), seed, {
       lossPercent: 20,
@@ -229,7 +230,8 @@ describe("after a partition the sides suspect each other, only the majority has 
           );
       }
     }
-    // Nobody is mutual across the cut, in either kind of it, so quorum is where the majority is.
+    // No pair is mutual across the cut, whether one-way or two-way, so only the majority has
+    // quorum.
     expect(cluster.quorums()).toEqual(
       cluster.names.map(
         (name) => (side.has(name) ? side.size : others.length) > cluster.names.length / 2,
@@ -243,7 +245,7 @@ describe("after a partition the sides suspect each other, only the majority has 
   });
 });
 
-describe("a membership process that is back in 300 ms is never suspected, and claims nothing before it knows", () => {
+describe("a membership process that restarts within 300 ms is never suspected and sends no premature report", () => {
   test.each(SEEDS)("seed %i", (seed) => {
     const cluster = new Cluster(5, seed, { delayMsMax: 20, replays: seed % 2 === 0 });
     cluster.run(2_000);
@@ -267,7 +269,7 @@ describe("a membership process that is back in 300 ms is never suspected, and cl
   });
 });
 
-test("one way out of three: it hears the others, they do not hear it: they suspect it and it has no quorum", () => {
+test("a node that can receive but not send is suspected and has no quorum", () => {
   const cluster = new Cluster(3, 1);
   cluster.run(1_000);
   cluster.cut = (from) => from === "n1";

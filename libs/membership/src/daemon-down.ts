@@ -1,5 +1,6 @@
 /**
- * Beats of a node whose membership process is gone, made by its policy-engine. Source: decision D3.
+ * Proxy heartbeats, which the policy-engine sends while its node's membership process is down.
+ * Source: decision D3.
  */
 import type { SessionId } from "@quorate/core";
 import type { Beat, LinkName, MembershipReport, Progress } from "./types.ts";
@@ -7,23 +8,24 @@ import type { Beat, LinkName, MembershipReport, Progress } from "./types.ts";
 export interface DaemonDownOptions {
   readonly clusterId: string;
   /**
-   * Last report of the membership process that is gone: it holds the sessions that peers want
-   * echoed.
+   * The last report of the membership process. It holds the peers' sessions, which heartbeats must
+   * echo.
    */
   readonly report: MembershipReport;
   readonly link: LinkName;
-  /** One life of the sender; not the session of the membership process. */
+  /** The policy-engine's own session, not that of the membership process. */
   readonly session: SessionId;
-  /** Counts up in `session`, over all times that the membership process was gone. */
+  /** Increases within `session`, across all outages of the membership process. */
   readonly sequence: number;
   readonly progress: Progress;
 }
 
 /**
- * The beat to send to all peers each `beatIntervalMs`, from the moment the reports stop until they
- * come again. It keeps this node from being suspected for `DAEMON_DOWN_MS_MAX` after its last own
- * beat, and is worth nothing to a peer that restarted meanwhile, that suspects this node already or
- * knows it under another boot id. It says nothing of other nodes: nobody here hears them.
+ * Builds the proxy heartbeat to send to all peers every `beatIntervalMs` while membership's reports
+ * are missing. It keeps this node from being suspected for up to `DAEMON_DOWN_MS_MAX` after its
+ * last real heartbeat. A peer ignores it if that peer has restarted since, already suspects this
+ * node, or knows it under another boot id. It lists no peers as reachable or suspected, because
+ * this node receives no heartbeats meanwhile.
  */
 export function daemonDownBeat({
   clusterId,

@@ -1,8 +1,8 @@
 /**
- * Notices that this node heard nobody for a while. The fault was then probably its own link or the
- * switch, so that silence says nothing about any one peer. Once it hears a peer again, its
- * heartbeats do not accuse the others for one dead time, in which they can reach it too. Peers that
- * were silent before stay accused. Source: decision D3.
+ * Detects that this node received no heartbeats at all for a while. The fault was then probably its
+ * own link or the switch, so the silence says nothing about any one peer. After the first heartbeat
+ * arrives again, this node does not list the other peers as suspects for one dead time, which lets
+ * them reconnect too. Peers that were silent before the outage stay listed. Source: decision D3.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { MISSING_INTERVALS, type Peer } from "./peer.ts";
@@ -11,10 +11,13 @@ import type { MembershipConfig } from "./types.ts";
 export class Isolation {
   readonly #deadTimeMs: number;
   readonly #missingMs: number;
-  /** A shorter gap, with a heartbeat interval on each side, stays below the dead time. */
+  /**
+   * The shortest gap that counts as isolation. A shorter one, plus a heartbeat interval on each
+   * side, stays below the dead time.
+   */
   readonly #gapMsMin: number;
   #heardAtMs: MonotonicMs | null = null;
-  /** The peers that are not accused, and until when. */
+  /** Peers to leave out of the suspect list, and until when. */
   readonly #excused = new Map<NodeName, MonotonicMs>();
 
   constructor({ beatIntervalMs, deadTimeMs }: MembershipConfig) {
@@ -27,7 +30,7 @@ export class Isolation {
     return this.#excused.has(node);
   }
 
-  /** A heartbeat of any peer has counted. */
+  /** Call for every accepted heartbeat, from any peer. */
   onHeard(peers: Iterable<Peer>, nowMs: MonotonicMs): void {
     const sinceMs = this.#heardAtMs ?? nowMs;
     this.#heardAtMs = nowMs;
@@ -39,7 +42,7 @@ export class Isolation {
     }
   }
 
-  /** `pausedMs`: time in which this process did not run. */
+  /** `pausedMs` is the time for which this process did not run. */
   tick(pausedMs: number, nowMs: MonotonicMs): void {
     if (this.#heardAtMs !== null) this.#heardAtMs = Math.min(this.#heardAtMs + pausedMs, nowMs);
     for (const [node, untilMs] of this.#excused) if (nowMs >= untilMs) this.#excused.delete(node);

@@ -3,12 +3,12 @@ import { KeySpread } from "./key-spread.ts";
 
 const MEMBERS = ["c", "b"];
 
-test("the former key is needed until every member had the new one for ten seconds on end", () => {
+test("keeps the previous key until every member has had the new one for ten seconds in a row", () => {
   const spread = new KeySpread();
   const completeAt: number[] = [];
   for (let nowMs = 0; nowMs <= 40_000; nowMs += 1_000) {
     spread.hear("b", nowMs);
-    // c has it from 5 s on, and is away from 8 s to 20 s
+    // c has the new key from 5 s on, and is down from 8 s to 20 s.
     if (nowMs >= 5_000 && (nowMs < 8_000 || nowMs >= 20_000)) spread.hear("c", nowMs);
     const report = spread.report(MEMBERS, new Set(MEMBERS), nowMs);
     if (spread.isComplete(report, nowMs)) completeAt.push(nowMs);
@@ -16,7 +16,7 @@ test("the former key is needed until every member had the new one for ten second
   expect(completeAt[0]).toBe(30_000);
 });
 
-test("a member that nobody can open has another key; one that is heard all the same has not", () => {
+test("reports a foreign key only for a member that is otherwise unreachable", () => {
   const spread = new KeySpread();
   for (const node of MEMBERS) spread.missKey(node, 1_000);
   expect(spread.report(MEMBERS, new Set(["c"]), 2_000)).toEqual({

@@ -1,22 +1,26 @@
 /**
- * Who has the cluster key of this node, as their beats show. Once everybody has it, the former key
- * is not needed any more: whoever has the new one takes beats under it. A node that is away may
- * still have the former one only, so that stays valid until the node is heard.
+ * Tracks a key rotation: which members sign their heartbeats with this node's current cluster key.
+ * Once all of them do, the previous key can be dropped. A node that is down may still have only the
+ * previous key, so that key stays valid until the node is back.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 
 export interface KeySpreadReport {
-  /** Members that were not heard with this node's key, sorted. */
+  /** Members with no recent heartbeat under this node's current key, sorted. */
   readonly lacking: readonly NodeName[];
   /**
-   * Members whose name stands on packets that no valid key opens, sorted. Anybody can write a name.
+   * Members named as the sender of packets that no valid key verifies, sorted. The name is
+   * unauthenticated.
    */
   readonly foreign: readonly NodeName[];
 }
 
-/** Some beats may be lost. */
+/** How long an observation stays valid; long enough to tolerate lost heartbeats. */
 const PRESENT_MS = 3_000;
-/** An administrator may take the change back, and the nodes must agree that it is over. */
+/**
+ * How long all members must have had the key. This lets an administrator undo the change, and lets
+ * all nodes see that it is complete.
+ */
 const SETTLED_MS = 10_000;
 
 export class KeySpread {
@@ -24,24 +28,27 @@ export class KeySpread {
   readonly #foreignAtMs = new Map<NodeName, MonotonicMs>();
   #completeSinceMs: MonotonicMs | null = null;
 
-  /** Another key is in the file. */
+  /** Call when the key file has changed. */
   reset(): void {
     this.#currentAtMs.clear();
     this.#foreignAtMs.clear();
     this.#completeSinceMs = null;
   }
 
-  /** A packet of the member was opened with this node's own key. */
+  /** Records a packet from the member that verified with the current key. */
   hear(node: NodeName, nowMs: MonotonicMs): void {
     this.#currentAtMs.set(node, nowMs);
   }
 
-  /** A packet in the name of the member was opened by none. */
+  /** Records a packet that claims to be from the member but verified with no valid key. */
   missKey(node: NodeName, nowMs: MonotonicMs): void {
     this.#foreignAtMs.set(node, nowMs);
   }
 
-  /** `heard`: members whose beats count; what they cannot open themselves is for others. */
+  /**
+   * `heard` holds the reachable members. Their unverifiable packets are just copies signed with
+   * their other key.
+   */
   report(
     members: readonly NodeName[],
     heard: ReadonlySet<NodeName>,
@@ -56,7 +63,7 @@ export class KeySpread {
     };
   }
 
-  /** Every member has had the key for a while. To be asked at every tick. */
+  /** True once every member has had the current key for `SETTLED_MS`. Must be called regularly. */
   isComplete({ lacking }: KeySpreadReport, nowMs: MonotonicMs): boolean {
     if (lacking.length > 0) this.#completeSinceMs = null;
     else this.#completeSinceMs ??= nowMs;

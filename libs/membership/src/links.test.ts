@@ -1,4 +1,4 @@
-/** Links that come and go while this process runs. */
+/** Adding and removing links at run time. */
 import { expect, test } from "vitest";
 import { createMembership } from "./membership.ts";
 import type { Beat, MembershipInput } from "./types.ts";
@@ -42,7 +42,7 @@ function bench(links: readonly string[]) {
       const counted = linkSequence === undefined ? beat : { ...beat, linkSequence };
       step({ kind: "beat", nowMs, link, beat: counted });
     },
-    /** Links on which beats leave within a beat interval. */
+    /** Runs for `forMs` and returns the links on which heartbeats were sent. */
     run: (forMs = 100): string[] => {
       sent.clear();
       for (const endMs = nowMs + forMs; nowMs < endMs; nowMs += 25) step({ kind: "tick", nowMs });
@@ -57,7 +57,7 @@ function bench(links: readonly string[]) {
   };
 }
 
-test("beats leave and count on a new link, and no longer on a removed one; nobody is suspected", () => {
+test("heartbeats move to a new link and off a removed one without causing suspicion", () => {
   const { use, hear, run, peer } = bench(["lan"]);
   hear(1, "lan");
   expect([run(), peer()]).toEqual([["lan"], "alive: lan up"]);
@@ -70,10 +70,10 @@ test("beats leave and count on a new link, and no longer on a removed one; nobod
   run(500);
   expect(peer()).toBe("alive: san up");
   run(200);
-  expect(peer()).toBe("suspected: san down"); // beat 3 did not count
+  expect(peer()).toBe("suspected: san down"); // heartbeat 3 was ignored
 });
 
-test("what was recorded on a link does not count when the link comes back", () => {
+test("ignores replayed heartbeats on a link that was removed and added again", () => {
   const { use, hear, run, peer } = bench(["lan", "san"]);
   for (const sequence of [1, 2, 3]) for (const link of ["lan", "san"]) hear(sequence, link);
   use(["lan"]);
@@ -85,27 +85,29 @@ test("what was recorded on a link does not count when the link comes back", () =
   expect(peer()).toBe("alive: lan down, san up");
 });
 
-test("beats that were sent and did not come are counted for each link", () => {
+test("counts lost heartbeats per link", () => {
   const { use, hear, lost } = bench(["lan", "san"]);
-  hear(40, "lan"); // it has been beating for longer than this process
+  hear(40, "lan"); // the peer started before this process
   hear(40, "san");
   for (const sequence of [41, 42, 43, 44]) hear(sequence, "lan");
   hear(44, "san");
   hear(43, "san"); // late
   expect(Object.fromEntries(lost() ?? [])).toEqual({ lan: 0, san: 3 });
   use(["lan", "san", "new"]);
-  hear(50, "new"); // nobody knows since when it is there
+  hear(50, "new"); // the link's start is unknown, so nothing counts as lost
   hear(51, "new");
   hear(53, "new");
   expect(lost()?.at(-1)).toEqual(["new", 1]);
 });
 
-test("a spare link gets every second beat while another works and the peer can tell", () => {
+test("a backup link carries every second heartbeat while another is up and the peer counts per link", () => {
   const links = ["lan", "bus"];
   const config = { ...CONFIG, links, spareLinks: ["bus"] };
   const membership = createMembership(config, { bootId: "boot-a", session: "A" }, 0);
   let [nowMs, sequence] = [0, 0];
-  /** Beats on the two links in a second, while the peer is heard on `heardOn`. */
+  /**
+   * Counts the heartbeats sent on each link in one second, while the peer's arrive on `heardOn`.
+   */
   const run = (heardOn: string, linkSequence: boolean): number[] => {
     const sent: string[] = [];
     for (const endMs = nowMs + 1_000; nowMs < endMs; nowMs += 100) {
@@ -127,12 +129,13 @@ test("a spare link gets every second beat while another works and the peer can t
   };
   run("lan", true);
   expect(run("lan", true)).toEqual([10, 5]);
-  expect(run("lan", false)).toEqual([10, 10]); // Releases before 0.3.0 would count them as lost
+  // releases before 0.3.0 would count skipped ones as lost
+  expect(run("lan", false)).toEqual([10, 10]);
   run("bus", true);
   expect(run("bus", true)).toEqual([10, 10]);
 });
 
-test("beats that a spare link did not get are not lost", () => {
+test("heartbeats skipped on a backup link do not count as lost", () => {
   const { hear, lost } = bench(["bus"]);
   hear(1, "bus", 1);
   hear(3, "bus", 2);

@@ -9,7 +9,10 @@ interface Sign {
   readonly diskWaitMs: number;
 }
 
-/** A daemon that waits for its disk keeps saying so. One that stops saying so hangs. */
+/**
+ * A daemon that waits for its disk keeps reporting the wait. If it stops for this long, it counts
+ * as hung.
+ */
 const DISK_WAIT_VALID_MS = 3_000;
 
 export class LocalProgress {
@@ -19,12 +22,12 @@ export class LocalProgress {
     this.#signs[part] = { atMs: nowMs, diskWaitMs };
   }
 
-  /** The daemon's process has exited. */
+  /** Call when the daemon's process has exited. */
   ended(part: Part): void {
     this.#signs[part] = null;
   }
 
-  /** This process did not run, so it could not have seen any progress during that time. */
+  /** Discounts time in which this process was paused and so could not observe any progress. */
   excludePause(pausedMs: number, nowMs: MonotonicMs): void {
     for (const sign of Object.values(this.#signs))
       if (sign !== null) sign.atMs = Math.min(sign.atMs + pausedMs, nowMs);

@@ -1,7 +1,7 @@
 /**
- * The loop of the membership service: beats and time go into the core, and its effects to the links
- * and to the other services of the node. Each input is handled to its end at once, so that no queue
- * stands between a beat and its effects. Read next: membership.ts.
+ * The membership service's event loop. It feeds heartbeats and ticks into the failure detector
+ * (membership.ts), and passes its effects to the links and the node's other services. Inputs are
+ * handled synchronously, so no queue can delay a heartbeat.
  */
 import {
   type KnownRoster,
@@ -24,19 +24,19 @@ export interface MembershipPorts {
   readonly timers: Timers;
   readonly log: Log;
   readonly sendBeat: (effect: Extract<MembershipEffect, { readonly kind: "sendBeat" }>) => void;
-  /** To the other services of this node. */
+  /** Publishes a report to this node's other services. */
   readonly report: (report: MembershipReport) => void;
   /**
-   * Reads what the policy-engine of this node says of the voters; the roster is in its store. Null:
-   * nothing was told yet, or it cannot be read now.
+   * Reads the member list that this node's policy-engine publishes from its store. Yields null if
+   * none has been published yet or it cannot be read.
    */
   readonly readRoster: (onRead: (roster: KnownRoster | null) => void) => void;
-  /** Called before each tick: what else is to be done now and then need not wake the thread. */
+  /** Called before each tick, so that other periodic work needs no timer of its own. */
   readonly onTick?: () => void;
 }
 
 type Part = Extract<MembershipInput, { readonly kind: "progress" }>["part"];
-/** An input without its time. */
+/** An input without its timestamp. */
 type Bare<I> = I extends MembershipInput ? Omit<I, "nowMs"> : never;
 
 const ROSTER_MS = 250;
@@ -45,8 +45,8 @@ export class MembershipLoop {
   readonly #core: Membership;
   readonly #ports: MembershipPorts;
   /**
-   * Null: not known. No report leaves before it is: silence for a moment costs nothing, "no quorum"
-   * stops resources.
+   * The member list; null while unknown. No report is sent until it is known, because a short
+   * silence is harmless but a false "no quorum" stops resources.
    */
   #roster: KnownRoster | null;
   #isReading = false;
@@ -54,14 +54,14 @@ export class MembershipLoop {
   #hasReported = false;
   readonly #timer: WakeTimer;
 
-  /** `known`: of the voters at the start. */
+  /** `known` is the member list at startup, if there is one. */
   constructor(core: Membership, ports: MembershipPorts, known: KnownRoster | null) {
     this.#core = core;
     this.#ports = ports;
     this.#timer = new WakeTimer(ports.timers, () => this.#tick());
     this.#roster = known;
     if (known === null)
-      ports.log.info({}, "no reports before the policy-engine has said who votes");
+      ports.log.info({}, "waiting for the member list from the policy-engine before reporting");
   }
 
   start(): void {
@@ -72,7 +72,7 @@ export class MembershipLoop {
     this.#timer.stop();
   }
 
-  /** Null while this process has just started and knows nothing yet. */
+  /** Returns the current report, or null before the first report was published. */
   report(): MembershipReport | null {
     return this.#hasReported ? this.#core.report(this.#ports.timers.nowMs()) : null;
   }
@@ -81,7 +81,7 @@ export class MembershipLoop {
     this.#step({ kind: "beat", link, beat });
   }
 
-  /** A service of this node shows that it works. */
+  /** Records a liveness signal from a local service. */
   progress(part: Part, diskWaitMs: number = 0): void {
     this.#step({ kind: "progress", part, diskWaitMs });
   }
@@ -94,7 +94,7 @@ export class MembershipLoop {
     this.#step({ kind: "seed", members });
   }
 
-  /** From now on beats are sent and counted on these only. */
+  /** Replaces the set of links on which heartbeats are sent and accepted. */
   useLinks(links: readonly LinkName[]): void {
     this.#step({ kind: "links", links });
   }
@@ -116,7 +116,8 @@ export class MembershipLoop {
   }
 
   #readRoster(nowMs: MonotonicMs): void {
-    if (this.#isReading || nowMs < this.#nextRosterMs) return; // a disk may hang
+    // one read at a time: the disk may hang
+    if (this.#isReading || nowMs < this.#nextRosterMs) return;
     this.#nextRosterMs = nowMs + ROSTER_MS;
     this.#isReading = true;
     this.#ports.readRoster((found) => {
@@ -126,15 +127,15 @@ export class MembershipLoop {
   }
 
   /**
-   * What was learned holds until something else is told: without its policy-engine a node has the
-   * same voters. A store that was emptied says that there is no cluster; what is left still votes.
+   * Applies a changed member list. A known list is never replaced by "no cluster", which a wiped
+   * store would report, because the other members still vote.
    */
   #takeRoster(found: KnownRoster): void {
     const { names, learners = [] } = found;
     if (this.#roster !== null && (names === null || isSame(found, this.#roster))) return;
     this.#roster = found;
     const fields = { voters: names?.join(" ") ?? "", learners: learners.join(" ") };
-    const message = names === null ? "there is no cluster yet" : "who votes";
+    const message = names === null ? "the cluster is not bootstrapped yet" : "member list updated";
     this.#ports.log.info(fields, message);
     if (names !== null) this.#step({ kind: "roster", voters: names, learners });
   }

@@ -20,7 +20,7 @@ const CONFIG: MembershipConfig = {
 };
 const TICK_MS = 25;
 
-/** One detector (node a, session A1) with a tick each 25 ms, and beats made by hand. */
+/** One failure detector (node a, session A1), ticked every 25 ms and fed scripted heartbeats. */
 class Bench {
   readonly #membership = createMembership(CONFIG, { bootId: "boot-a", session: "A1" }, 0);
   readonly #sequences = new Map<string, number>();
@@ -81,8 +81,8 @@ class Bench {
 }
 
 /**
- * `b+` mutual, `b~` heard but not mutual, `b.` pending, `b<` leaving, `b!` suspected by us, `b!ace`
- * with those who suspect it, `b!!` by a majority; Q quorum.
+ * Summarizes a report: `b+` mutual, `b~` reachable but not mutual, `b.` pending, `b<` leaving,
+ * `b!ace` suspected by a, c and e, `b!!` suspected by a majority, `Q` quorum.
  */
 function summary({ peers, connectedQuorum }: MembershipReport): string {
   const words = peers.map(({ node, state, mutual, suspectedBy, majoritySuspects }) => {
@@ -93,11 +93,15 @@ function summary({ peers, connectedQuorum }: MembershipReport): string {
 }
 
 /**
- * Words of a script: `@300` time goes on, with ticks; `bcd` a beat of each; `?` a summary;
- * `seed:bc`; `pause:3000` no ticks for so long. After a sender: `=B2` session, `#7` sequence, `/n`
- * by NATS, `-cd` suspects c and d, `-cd%` both after another boot, `-cd?` and does not say in which
- * life, `^` does not hear a, `x` does not echo a, `<` leaving, `v` daemon-down, `%` another boot,
- * `o` another cluster.
+ * Runs a script and returns its summaries. Script words:
+ * - `@300` ticks until 300 ms; `pause:3000` lets time pass without ticks
+ * - `bcd` delivers a heartbeat from each of these nodes
+ * - `?` takes a summary; `seed:bc` seeds the expected members
+ *
+ * Modifiers after the senders:
+ * - `=B2` session, `#7` sequence, `/n` over NATS, `%` another boot id, `o` another cluster
+ * - `-cd` suspects c and d; `-cd%` in their next boot; `-cd?` without boot ids
+ * - `^` does not receive a; `x` does not echo a's session; `<` leaving; `v` daemon-down
  */
 function trace(script: string): string {
   const bench = new Bench();
@@ -144,9 +148,9 @@ function receiveAll(bench: Bench, word: string): void {
 }
 
 test.each([
-  { name: "nobody is suspected who was never heard", script: "@5000 ?", want: "b. c. d. e." },
+  { name: "a peer that was never seen is not suspected", script: "@5000 ?", want: "b. c. d. e." },
   {
-    name: "heard peers are mutual, three of five are quorum",
+    name: "reachable peers are mutual, and three of five make quorum",
     script: "@100 b ? c ?",
     want: "b+ c. d. e. | b+ c+ d. e. Q",
   },
@@ -165,29 +169,29 @@ test.each([
     script: "@100 bcde @650 cde-b @725 ?",
     want: "b!!acde c+ d+ e+ Q",
   },
-  { name: "a minority does not", script: "@100 bcde @650 de c-b @725 ?", want: "b!ac c+ d+ e+ Q" },
+  { name: "a minority's suspicion is not a majority's", script: "@100 bcde @650 de c-b @725 ?", want: "b!ac c+ d+ e+ Q" },
   {
-    name: "a majority may suspect whom we hear",
+    name: "a majority may suspect a peer that we receive",
     script: "@100 b cde-b ?",
     want: "b+!!cde c+ d+ e+ Q",
   },
   {
-    name: "who is suspected itself does not count",
+    name: "a suspected node's suspicions do not count",
     script: "@100 bcde c-b @600 bde @750 ?",
     want: "b+ c!a d+ e+ Q",
   },
   {
-    name: "the latest beat counts, by whatever link it came",
+    name: "the latest heartbeat counts, on whichever link",
     script: "@100 bcd c-b/n#5 ? c#4 ? c#6 ?",
     want: "b+!c c+ d+ e. Q | b+!c c+ d+ e. Q | b+ c+ d+ e. Q",
   },
   {
-    name: "two of five die at once: the word of two others makes a majority",
+    name: "two of five die at once: two other suspicions make a majority",
     script: "@100 bcde @600 bc @700 ? @725 ? bc-de ?",
     want: "b+ c+ d+ e+ Q | b+ c+ d!a e!a Q | b+ c+ d!!abc e!!abc Q",
   },
   {
-    name: "a beat ends suspicion",
+    name: "a heartbeat ends suspicion",
     script: "@100 b @1000 ? b ?",
     want: "b!a c. d. e. | b+ c. d. e.",
   },
@@ -197,37 +201,37 @@ test.each([
     want: "b. c. d+ e. | b!a c!a d+ e. | b+ c!a d+ e. Q",
   },
   {
-    name: "nobody is missed by a process that hears nobody yet: its own links may not be open",
+    name: "seeded peers are not suspected while our own links may still be opening",
     script: "seed:bc @4975 ? d @5550 d ? @5600 ?",
     want: "b. c. d. e. | b. c. d+ e. | b!a c!a d+ e.",
   },
   {
-    name: "but after five seconds they are",
+    name: "seeded peers are suspected after five seconds without any heartbeat",
     script: "seed:bc @5600 ? @5625 ?",
     want: "b. c. d. e. | b!a c!a d. e.",
   },
   {
-    name: "a seed repeated does not begin the silence again",
+    name: "a repeated seed does not restart the silence timer",
     script: "@100 d seed:b @400 d seed:b @725 ?",
     want: "b!a c. d+ e.",
   },
   {
-    name: "leaving is alive, and silence after it is silence",
+    name: "a leaving peer is alive until it falls silent",
     script: "@100 b b< ? @725 ?",
     want: "b< c. d. e. | b!a c. d. e.",
   },
   {
-    name: "one way: it does not hear our session: its beats do not count",
+    name: "one-way link: heartbeats that do not echo our session are ignored",
     script: "@100 bx @300 d bx ? seed:b bx @800 d bx @950 bx ?",
     want: "b. c. d+ e. | b!a c. d+ e.",
   },
   {
-    name: "one way: it lost us: alive, not mutual, no quorum from it",
+    name: "one-way link: a peer that lost us is alive but adds nothing to quorum",
     script: "@100 bc ? b^-a ? ",
     want: "b+ c+ d. e. Q | b~ c+ d. e.",
   },
   {
-    name: "another cluster and a stranger are nothing",
+    name: "another cluster and an unknown peer do not count",
     script: "@100 bo z ?",
     want: "b. c. d. e.",
   },
@@ -235,36 +239,36 @@ test.each([
 
 test.each([
   {
-    name: "a suspicion of the life before is not one of the new life",
+    name: "a suspicion of the previous boot does not apply to the new one",
     script: "@100 bcde @725 cde-b ? b=B2% ? @800 cde-b ?",
     want: "b!!acde c+ d+ e+ Q | b+ c+ d+ e+ Q | b+ c+ d+ e+ Q",
   },
   {
-    name: "one of the new life counts at once",
+    name: "a suspicion of the new boot counts at once",
     script: "@100 bcde @700 cde-b b=B2% @750 cde-b% ?",
     want: "b+!!cde c+ d+ e+ Q",
   },
   {
-    name: "who dies right after its first beats is suspected as fast as any other",
+    name: "a node that dies right after its first heartbeats is suspected as fast as any other",
     script: "@100 cde-b? b @600 cde-b? ? @700 cde-b? @725 cde-b ?",
     want: "b+ c+ d+ e+ Q | b!!acde c+ d+ e+ Q",
   },
   {
-    name: "who does not hear the new life within the dead time and some beats suspects it",
+    name: "a suspicion without a boot id counts after the dead time and a few intervals",
     script: "@100 b cde-b? @600 b cde-b? @1000 b cde-b? ? @1050 ?",
     want: "b+ c+ d+ e+ Q | b+!!cde c+ d+ e+ Q",
   },
   {
-    name: "a restart of the process alone begins no new life",
+    name: "a process restart is not a new boot",
     script: "@100 bcde @1050 cde-b ? b=B2 ?",
     want: "b!!acde c+ d+ e+ Q | b+!!cde c+ d+ e+ Q",
   },
   {
-    name: "time in which nobody listened here is not counted",
+    name: "a local pause does not count towards that wait",
     script: "@100 bcde cde-b? @125 pause:3000 @3225 ? bcde @3300 ?",
     want: "b+ c+ d+ e+ Q | b+ c+ d+ e+ Q",
   },
-])("lives: $name", ({ script, want }) => expect(trace(script)).toBe(want));
+])("reboots: $name", ({ script, want }) => expect(trace(script)).toBe(want));
 
 test.each([
   {
@@ -278,7 +282,7 @@ test.each([
     want: "b+ c. d. e. | b!a c. d. e.",
   },
   {
-    name: "a new session is taken when it echoes us, with any sequence",
+    name: "a new session is accepted when it echoes us, with any sequence",
     script: "@100 b#50 @600 b=B2#1 @725 ?",
     want: "b+ c. d. e.",
   },
@@ -288,7 +292,7 @@ test.each([
     want: "b!a c. d. e.",
   },
   {
-    name: "a session that only taught, and was passed over, is out as well",
+    name: "a session that was only echoed and then replaced is also retired",
     script: "@100 b=B0x b=B1 @600 b=B0#9 @725 ?",
     want: "b!a c. d. e.",
   },
@@ -315,28 +319,28 @@ test.each([
     want: "b+ c. d. e. | b!a c. d. e.",
   },
   {
-    name: "does not bring back who is suspected",
+    name: "does not revive a suspected node",
     script: "@100 b @725 bv=P1 ?",
     want: "b!a c. d. e.",
   },
   {
-    name: "is nothing from a node never heard, or of another boot",
+    name: "is ignored for a never-seen node or another boot id",
     script: "@100 bv=P1 ? b @600 bv%=P2 @725 ?",
     want: "b. c. d. e. | b!a c. d. e.",
   },
   { name: "must echo us", script: "@100 b @600 bvx=P1 @725 ?", want: "b!a c. d. e." },
   {
-    name: "counts each packet once, in the next gap too",
+    name: "counts each packet once, even in a later outage",
     script: "@100 b @200 bv=P1#1 @300 b @700 bv=P1#1 @925 ?",
     want: "b!a c. d. e.",
   },
   {
-    name: "does not count: nobody there hears anything",
+    name: "the node's earlier suspicions stop counting",
     script: "@100 b c-b @600 bcv=P1 @725 ?",
     want: "b+ c+ d. e. Q",
   },
   {
-    name: "the process that comes back is taken at once",
+    name: "the restarted process is accepted at once",
     script: "@100 b @600 bv=P1 @800 b=B2 @1375 ?",
     want: "b+ c. d. e.",
   },
@@ -344,7 +348,7 @@ test.each([
 
 test.each([
   {
-    name: "3 s stopped, beats come 100 ms after the wake-up",
+    name: "3 s stopped, heartbeats arrive 100 ms after the wake-up",
     script: "@100 bcde @125 pause:3000 @3225 ? bcde @3800 ?",
     want: "b+ c+ d+ e+ Q | b+ c+ d+ e+ Q",
   },
@@ -354,27 +358,27 @@ test.each([
     want: "b+ c+ d+ e+ Q | b+ c+ d+ e+ Q",
   },
   {
-    name: "who died meanwhile is suspected, later by at most the dead time",
+    name: "a peer that died meanwhile is suspected at most one dead time late",
     script: "@100 bcde @125 pause:3000 @3225 cde @3750 cde @4200 cde ? @4350 ?",
     want: "b!a c+ d+ e+ Q | b!a c+ d+ e+ Q",
   },
   {
-    name: "after a while on time there is no more patience",
+    name: "the grace period decays while ticks are on time",
     script: "@100 b @125 pause:3000 @3225 b @5000 b @5600 ? @5625 ?",
     want: "b+ c. d. e. | b!a c. d. e.",
   },
   {
-    name: "a suspicion that waited meanwhile may be over, and does not count",
+    name: "a suspicion buffered during the pause does not count",
     script: "@100 bcde @125 pause:3000 cde-b ? @3150 cde-b ?",
     want: "b+ c+ d+ e+ Q | b+ c+ d+ e+ Q",
   },
   {
-    name: "nor does one from before",
+    name: "a suspicion from before the pause does not count",
     script: "@100 bcde cde-b @125 pause:3000 @3225 ?",
     want: "b+ c+ d+ e+ Q",
   },
   {
-    name: "one beat interval after the wake-up it counts",
+    name: "suspicions count again one heartbeat interval after the wake-up",
     script: "@100 bcde @125 pause:3000 cde-b @3225 cde-b ?",
     want: "b+!!cde c+ d+ e+ Q",
   },
@@ -395,7 +399,7 @@ test("after a pause, a suspicion that is repeated unchanged is reported at once"
   expect(accuse()).toBe(true);
 });
 
-test("a process that stands still before every tick still learns whom the others miss", () => {
+test("a process that stalls before every tick still accepts the others' suspicions eventually", () => {
   const bench = new Bench();
   let gaps = 0;
   const learns = () => {
@@ -412,7 +416,7 @@ test("a process that stands still before every tick still learns whom the others
   expect(gaps).toBe(8);
 });
 
-test("a process that is late at every tick still notices the dead, within twice the dead time", () => {
+test("a process that is late at every tick still detects a dead peer within twice the dead time", () => {
   const bench = new Bench();
   bench.receive(bench.beat("b"));
   let atMs = 0;
@@ -422,9 +426,9 @@ test("a process that is late at every tick still notices the dead, within twice 
   expect(atMs).toBeLessThanOrEqual(1_260);
 });
 
-test("ticks are due with each beat, and more often only while a beat is missing", () => {
+test("ticks once per heartbeat interval, and faster only while a heartbeat is missing", () => {
   const bench = new Bench();
-  /** How long after each tick the next was due. */
+  /** Returns the delay from each tick to the next. */
   const run = (forMs: number, senders: string): number[] => {
     const pauses: number[] = [];
     for (const endMs = bench.nowMs + forMs; bench.nowMs < endMs; bench.nowMs = bench.nextTickMs) {
@@ -438,10 +442,10 @@ test("ticks are due with each beat, and more often only while a beat is missing"
   expect(new Set(run(1_000, "bcde"))).toEqual(new Set([100]));
   const suspecting = run(1_000, "cde");
   expect(suspecting.filter((pauseMs) => pauseMs === TICK_MS).length).toBeGreaterThan(10);
-  expect(suspecting.at(-1)).toBe(100); // b is suspected, and nothing is waited for any more
+  expect(suspecting.at(-1)).toBe(100); // b is already suspected, so no fast ticks are needed
 });
 
-test("a round goes to every peer on every link each beat interval; one beat per link, the same for all", () => {
+test("sends the same heartbeat to every peer, on every link, once per interval", () => {
   const bench = new Bench();
   bench.until(1_000);
   const sent = bench.effects.flatMap(({ atMs, effect }) =>
@@ -468,7 +472,7 @@ test("a round goes to every peer on every link each beat interval; one beat per 
   );
 });
 
-test("what changes is said at once: first contact, a peer heard, a peer suspected, leaving", () => {
+test("sends at once on first contact, a reachable peer, a new suspicion and a leave", () => {
   const bench = new Bench();
   bench.until(110);
   const said = (effects: readonly MembershipEffect[]): Partial<Beat> | null => {
@@ -512,12 +516,12 @@ test("what changes is said at once: first contact, a peer heard, a peer suspecte
   });
 });
 
-test("an announced restart is waited for, for fifteen seconds and no longer; a beat of the next process ends the wait", () => {
+test("waits up to 15 s for an announced restart, or until the new process sends a heartbeat", () => {
   const suspectedAt = (next: number | null): number => {
     const bench = new Bench();
     bench.until(100);
     bench.receive(bench.beat("b", { pauseMs: 60_000, sequence: 9 }));
-    bench.receive(bench.beat("b", { link: LINKS.n, sequence: 8 })); // overtaken on its way
+    bench.receive(bench.beat("b", { link: LINKS.n, sequence: 8 })); // arrives out of order
     while (bench.report().peers[0]?.state === "alive" && bench.nowMs < 19_000) {
       if (bench.nowMs === next) bench.receive(bench.beat("b", { session: "B2" }));
       bench.until(bench.nowMs + TICK_MS);
@@ -537,7 +541,7 @@ test("an announced restart is waited for, for fifteen seconds and no longer; a b
   ).toEqual([undefined, ...Array<number>(8).fill(15_000)]);
 });
 
-test("a peer that restarts finds out our session at once, though its old session was heard a moment ago", () => {
+test("answers a restarted peer at once, even if its old session was just active", () => {
   const bench = new Bench();
   bench.until(125);
   bench.receive(bench.beat("b"));
@@ -549,7 +553,7 @@ test("a peer that restarts finds out our session at once, though its old session
   expect(echoes(bench.receive(bench.beat("b", { session: "B2" })))).toEqual({ b: "B2" });
 });
 
-test("beats missed in a pause are not made up for", () => {
+test("does not catch up on heartbeats missed during a pause", () => {
   const bench = new Bench();
   bench.until(125);
   bench.nowMs += 3_000;
@@ -558,7 +562,7 @@ test("beats missed in a pause are not made up for", () => {
   expect((bench.sent().length - before) / 8).toBe(4);
 });
 
-test("replayed sessions without an echo cannot displace a session that is heard, and do not make us talk without end", () => {
+test("replayed sessions without an echo neither displace the live session nor trigger unbounded replies", () => {
   const bench = new Bench();
   bench.until(100);
   bench.receive(bench.beat("b"));
@@ -573,13 +577,13 @@ test("replayed sessions without an echo cannot displace a session that is heard,
   expect(bench.sent().at(-1)?.echoes).toEqual({ b: "B2" });
 });
 
-test("reports: not before there is something to know, then at each change and at least each second", () => {
+test("reports only once its view is reliable, then on each change and at least every second", () => {
   const alone = new Bench();
   alone.until(9_000);
   const times = alone.effects
     .filter(({ effect }) => effect.kind === "report")
     .map(({ atMs }) => atMs);
-  expect(times[0], "no quorum is not said before the links had the time to open").toBe(5_000);
+  expect(times[0], "a lack of quorum is not reported before the links had time to open").toBe(5_000);
   for (const [index, atMs] of times.entries())
     expect(atMs - (times[index - 1] ?? 5_000)).toBeLessThanOrEqual(1_000);
 
@@ -591,7 +595,7 @@ test("reports: not before there is something to know, then at each change and at
   most.until(700);
   expect(
     most.effects.find(({ effect }) => effect.kind === "report")?.atMs,
-    "quorum is, after the dead time",
+    "quorum is reported after the dead time",
   ).toBe(600);
 
   const bench = new Bench();
@@ -623,7 +627,7 @@ test("reports: not before there is something to know, then at each change and at
   expect(bench.reports().map(({ sequence }) => sequence)).toEqual([1, 2, 3]);
 });
 
-test("who hears a peer is told: this node, and others by their beats", () => {
+test("reports which nodes receive each peer", () => {
   const bench = new Bench();
   const listeners = (): string[] =>
     bench.report().peers.map(({ node, heardBy }) => `${node}:${heardBy?.join("")}`);
@@ -636,17 +640,18 @@ test("who hears a peer is told: this node, and others by their beats", () => {
   }
   expect(listeners()).toEqual(["b:a", "c:ab", "d:a", "e:c"]);
   bench.until(2_000);
-  expect(listeners(), "what a silent node said is of the past").toEqual(["b:", "c:", "d:", "e:"]);
+  expect(listeners(), "a silent node's view is outdated").toEqual(["b:", "c:", "d:", "e:"]);
 });
 
-test("links are reported each by itself", () => {
+test("reports each link separately", () => {
   const bench = new Bench();
   bench.until(100);
   for (const peer of "bcde") bench.receive(bench.beat(peer));
   bench.receive(bench.beat("b", { link: LINKS.n }));
   bench.until(500);
   bench.receive(bench.beat("b"));
-  bench.receive(bench.beat("b", { link: "udp:lan" }), "nats"); // on another way than it says
+  // arrives on a different link than it names
+  bench.receive(bench.beat("b", { link: "udp:lan" }), "nats");
   bench.until(800);
   expect(bench.report().peers[0]?.links).toMatchObject([
     { link: "udp:lan", silentMs: 300, up: true },
@@ -661,7 +666,7 @@ test("links are reported each by itself", () => {
   });
 });
 
-test("ages of progress are in the beats", () => {
+test("heartbeats carry the progress ages of local services", () => {
   const bench = new Bench();
   bench.until(150);
   bench.feed({ kind: "progress", nowMs: 150, part: "executor" });
@@ -669,13 +674,13 @@ test("ages of progress are in the beats", () => {
   expect(bench.sent().at(-1)?.progress).toEqual({ policyEngineAgeMs: null, executorAgeMs: 50 });
   bench.feed({ kind: "partEnded", nowMs: 230, part: "executor" });
   bench.until(500);
-  expect(bench.sent().at(-1)?.progress, "it is away, which is not to hang").toEqual({
+  expect(bench.sent().at(-1)?.progress, "an exited service is absent, not hung").toEqual({
     policyEngineAgeMs: null,
     executorAgeMs: null,
   });
 });
 
-test("the policy-engine can make a daemon-down beat from the last report", () => {
+test("builds a daemon-down heartbeat from the last report", () => {
   const bench = new Bench();
   bench.until(100);
   bench.receive(bench.beat("b"));
@@ -698,7 +703,7 @@ test("the policy-engine can make a daemon-down beat from the last report", () =>
   });
 });
 
-test("whoever names a suspect twice counts once", () => {
+test("counts a suspect that is listed twice only once", () => {
   const bench = new Bench();
   for (const from of "bcde") bench.receive(bench.beat(from));
   const suspectedLives = { c: "boot-c" };
@@ -728,7 +733,7 @@ test("a pause of the whole machine does not make its executor look hung", () => 
   expect(bench.sent().at(-1)!.progress.executorAgeMs).toBeLessThan(500);
 });
 
-test("heartbeats carry a daemon's wait for its disk for as long as it keeps reporting it", () => {
+test("heartbeats carry a daemon's disk wait for as long as the daemon reports it", () => {
   const bench = new Bench();
   bench.feed({ kind: "progress", part: "executor", diskWaitMs: 4_000, nowMs: 0 });
   bench.until(200);
@@ -738,7 +743,7 @@ test("heartbeats carry a daemon's wait for its disk for as long as it keeps repo
   expect(bench.sent().at(-1)!.progress.diskWaitMs).toBeUndefined();
 });
 
-test("a node that heard nobody gives the peers that it lost meanwhile another dead time", () => {
+test("after being isolated, a node gives the peers it lost another dead time", () => {
   const bench = new Bench();
   const hear = (senders: string, untilMs: number): void => {
     for (; bench.nowMs < untilMs; bench.until(bench.nowMs + 100))

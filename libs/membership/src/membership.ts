@@ -1,18 +1,18 @@
 /**
- * The failure detector of one node: beats out, beats in, and the report of who is there. Pure. The
- * host gives a tick when `nextTickMs` has come, each received beat once its signature was checked,
- * and performs the effects in order.
+ * One node's failure detector: sends and receives heartbeats, and reports which peers are
+ * reachable. Pure. The host passes in a tick at `nextTickMs` and each authenticated heartbeat, and
+ * performs the effects in order. Source: decision D3.
  *
- * - A round of beats goes to every peer on every link each `beatIntervalMs` (but see rounds.ts),
- * and at once when what it says changes. Rounds at once are
- *   limited to `BURST_MAX` between two regular ones, so that no exchange can feed itself; what they would have said goes with the next.
- * - A peer silent on all links for `deadTimeMs` is suspected at the next tick, later only if this
- * process itself was late (self-health.ts).
- * - A report follows each change, and each `REPORT_INTERVAL_MS`. None is sent before this process
- * can know something: a restart of it
- *   must not look like the loss of everybody (invariant 8). As long as it hears nobody, it may be its own links that are not open yet:
- *   for `CONNECT_MS` it neither misses a member of the view nor says that there is no quorum.
- * Source: decision D3.
+ * - A heartbeat goes to every peer on every link each `beatIntervalMs` (see link-schedule.ts for
+ *   the exception), and at once when its content changes. At most `BURST_MAX` extra rounds are sent
+ *   between two regular ones, which prevents feedback loops; later changes go with the next regular
+ *   round.
+ * - A peer that is silent on all links for `deadTimeMs` is suspected at the next tick, or later if
+ *   this process itself ran late (self-health.ts).
+ * - A report is sent on each change and every `REPORT_INTERVAL_MS`, but not until the view is
+ *   reliable: a restart of this process must not look like the loss of all peers (invariant 8).
+ *   While no peer is reachable, our own links may not be open yet, so for `CONNECT_MS` we neither
+ *   suspect members of the view nor report a loss of quorum.
  */
 import {
   type BootId,
@@ -39,29 +39,28 @@ import type {
 
 export interface Membership {
   step(input: MembershipInput): readonly MembershipEffect[];
-  /** When the next tick is due. One that comes earlier does no harm. */
+  /** When the next tick is due. An earlier tick is harmless. */
   readonly nextTickMs: MonotonicMs;
-  /** What this node knows at `nowMs`, under the next sequence number. */
+  /** Returns the current view as a report with the next sequence number. */
   report(nowMs: MonotonicMs): MembershipReport;
 }
 
-/**
- * Who this process is: the boot id of its node, a session chosen at random at its start, and its
- * program.
- */
+/** The identity of this process: its node's boot id and a random session id chosen at startup. */
 export interface MembershipSelf {
   readonly bootId: BootId;
   readonly session: SessionId;
-  /** Of its program. If absent, not known. */
+  /** The Quorate version, if known. */
   readonly version?: string;
 }
 
 const BURST_MAX = 8;
-/** Below the promised second by more than a tick. */
+/** Leaves a margin of more than one tick below the promised one-second interval. */
 const REPORT_INTERVAL_MS = 900;
-/** As long as the peers wait for this process, when its node's policy-engine stands in for it. */
+/**
+ * Time allowed for links to open. Equal to how long peers accept proxy heartbeats for this node.
+ */
 const CONNECT_MS = DAEMON_DOWN_MS_MAX;
-/** Ages of progress are reported with every report; by this much they change one. */
+/** Every report carries progress ages, but only a change of this size triggers an extra report. */
 const PROGRESS_STEP_MS = 1_000;
 
 export function createMembership(
@@ -71,7 +70,7 @@ export function createMembership(
 ): Membership {
   assert(
     config.deadTimeMs >= 3 * config.beatIntervalMs,
-    `dead time ${config.deadTimeMs} ms for beats of ${config.beatIntervalMs} ms`,
+    `dead time ${config.deadTimeMs} ms is less than three heartbeat intervals of ${config.beatIntervalMs} ms`,
   );
   return new FailureDetector(config, self, nowMs);
 }
@@ -79,7 +78,7 @@ export function createMembership(
 class FailureDetector implements Membership {
   readonly #config: MembershipConfig;
   readonly #self: MembershipSelf;
-  /** Since when it listens to the present peers. */
+  /** When this process started listening to the current set of peers. */
   #startedAtMs: MonotonicMs;
   #links: readonly LinkName[];
   /** Sorted by name. */
@@ -103,7 +102,7 @@ class FailureDetector implements Membership {
   #nextReportMs: MonotonicMs;
   #reportDue = false;
   #settled = false;
-  /** Members of the live view whose silence does not count yet. */
+  /** Seeded members of the current view whose silence timers have not started yet. */
   #members: readonly NodeName[] = [];
 
   constructor(config: MembershipConfig, self: MembershipSelf, nowMs: MonotonicMs) {
@@ -129,7 +128,8 @@ class FailureDetector implements Membership {
   }
 
   step(input: MembershipInput): readonly MembershipEffect[] {
-    // What waited meanwhile may be read before the tick that tells of the gap
+    // After a pause, buffered input may arrive before the overdue tick, so account for the pause
+    // first.
     if (input.kind !== "tick" && this.#health.isBehind(input.nowMs)) this.#onTick(input.nowMs);
     switch (input.kind) {
       case "tick":
@@ -196,7 +196,7 @@ class FailureDetector implements Membership {
     };
   }
 
-  /** Who is known already stays known. */
+  /** Builds the peer map, keeping the state of peers that are already known. */
   #peersOf(members: readonly NodeName[]): ReadonlyMap<NodeName, Peer> {
     const { node, beatIntervalMs, deadTimeMs } = this.#config;
     const links = this.#links;
@@ -210,7 +210,7 @@ class FailureDetector implements Membership {
     );
   }
 
-  /** Of a new peer nothing is known yet, as after a start. */
+  /** Applies a new member list. If it adds a peer, reports are held back as after startup. */
   #onRoster({ voters, learners = [], nowMs }: Extract<MembershipInput, { kind: "roster" }>): void {
     const before = this.#peers;
     this.#voters = voters;
@@ -240,14 +240,18 @@ class FailureDetector implements Membership {
     if (nowMs >= this.#nextBeatMs) {
       const { beatIntervalMs } = this.#config;
       this.#nextBeatMs += beatIntervalMs;
-      if (this.#nextBeatMs <= nowMs) this.#nextBeatMs = nowMs + beatIntervalMs; // what was missed is not made up for
+      // skip missed rounds
+      if (this.#nextBeatMs <= nowMs) this.#nextBeatMs = nowMs + beatIntervalMs;
       this.#burst = BURST_MAX;
       this.#sendRound(nowMs, { isRegular: true });
     } else if (changed) this.#sendAtOnce(nowMs);
     this.#nextTickMs = this.#planTick(nowMs);
   }
 
-  /** The next beat. Only a peer whose beat is missing is watched at every `tickMs`. */
+  /**
+   * Returns the time of the next tick: the next heartbeat, or every `tickMs` while a peer's
+   * heartbeat is missing.
+   */
   #planTick(nowMs: MonotonicMs): MonotonicMs {
     const soonMs = nowMs + this.#tickMs;
     if (!this.#settled) return soonMs;
@@ -298,7 +302,7 @@ class FailureDetector implements Membership {
     this.#sendRound(nowMs);
   }
 
-  /** One beat per link, the same for all peers. */
+  /** Sends one heartbeat per link, with the same content for all peers. */
   #sendRound(nowMs: MonotonicMs, { isRegular } = { isRegular: false }): void {
     this.#beatSequence += 1;
     const peers = [...this.#peers.values()];
@@ -331,8 +335,8 @@ class FailureDetector implements Membership {
   }
 
   /**
-   * Quorum can be told after the dead time; that there is none only when the links had the time to
-   * open.
+   * True once the first report may be sent: when all peers are mutual, or after the dead time with
+   * quorum, or after `CONNECT_MS` without.
    */
   #knowsEnough(nowMs: MonotonicMs): boolean {
     const { node, deadTimeMs } = this.#config;
@@ -355,10 +359,7 @@ class FailureDetector implements Membership {
   }
 }
 
-/**
- * Whether a report would say something else: its session and boot, whom it hears and suspects, its
- * state, how its parts get on.
- */
+/** True if the new heartbeat differs from the previous one in a way that warrants a report. */
 function saysNews(before: Beat | null, now: Beat): boolean {
   return (
     before === null ||

@@ -1,58 +1,59 @@
 /**
- * What this node knows of one peer: which of its beats count, since when it is silent, what it last
- * said.
+ * This node's state for one peer: which heartbeats to accept, how long the peer has been silent,
+ * and its latest heartbeat. Signatures are checked earlier. Source: decision D3.
  *
- * A beat counts only if it proves that the peer lives now and has heard this very process: it
- * echoes this process's session, is of no earlier session of the peer, and is newer than all before
- * it on its link. Whoever repeats recorded packets has none of that. What does not count may still
- * teach: from the first beat of an unknown session this node learns what to echo. Signatures were
- * checked before. Source: decision D3.
+ * A heartbeat is accepted only if it proves that the peer is alive now and has received from this
+ * very process. It must echo our session, must not belong to an earlier session of the peer, and
+ * must have the highest sequence number on its link so far. Replayed packets fail these checks. A
+ * heartbeat from an unknown session is not accepted, but tells us which session to echo.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName, LinkReport } from "./types.ts";
 
 /**
- * What became of a beat. `learned`: it does not count, but the peer needs an answer to find out our
- * session.
+ * The result of receiving a heartbeat. `learned` means that it was not accepted, but the peer needs
+ * a reply to learn our session.
  */
 export type Reception = "counted" | "learned" | "ignored";
 
 export interface PeerConfig {
   readonly node: NodeName;
-  /** This node, and the session of this process. */
+  /** This node's name and this process's session. */
   readonly self: { readonly node: NodeName; readonly session: SessionId };
   readonly links: readonly LinkName[];
   readonly beatIntervalMs: number;
   readonly deadTimeMs: number;
 }
 
-/** How long beats of the policy-engine may stand in for those of the node's membership process. */
+/**
+ * How long the policy-engine's proxy heartbeats can substitute for those of the membership process.
+ */
 export const DAEMON_DOWN_MS_MAX = 5_000;
-/** How long a restart that was announced is waited for. */
+/** How long to wait for a peer that announced a restart. */
 export const RESTART_MS_MAX = 15_000;
 /**
- * Earlier sessions of a peer that are remembered. More restarts than this in one life of this
- * process, and the first are forgotten.
+ * Number of a peer's earlier sessions to remember for replay protection. Beyond that, the oldest
+ * are forgotten.
  */
 const RETIRED_MAX = 1_024;
 /**
- * A session that was heard within this many beat intervals is not doubted for a beat of another
- * that proves nothing.
+ * A session that was active within this many heartbeat intervals is not displaced by an unverified
+ * one.
  */
 const TRUSTED_INTERVALS = 2;
-/** Beats that the others have, beyond the dead time, to say that they hear a new life too. */
+/** Heartbeat intervals, on top of the dead time, for other nodes to notice a peer's new boot. */
 const NEW_LIFE_INTERVALS = 3;
 
-/** Intervals without a beat after which it is not merely late, but missing. */
+/** A heartbeat counts as missing, not just late, after this many intervals. */
 export const MISSING_INTERVALS = 2.5;
 
 interface Way {
   heardAtMs: MonotonicMs | null;
-  /** Last sequence on this link in the adopted session. */
+  /** Last sequence number received on this link in the peer's current session. */
   sequence: number;
-  /** The same for `linkSequence`; null: none came. */
+  /** Last `linkSequence` received in that session; null if none. */
   linkSequence: number | null;
-  /** Beats that were sent on this link and did not come, in the life of this process. */
+  /** Number of heartbeats lost on this link since this process started. */
   lost: number;
   up: boolean;
 }
@@ -64,7 +65,7 @@ export class Peer {
   readonly #retired = new Set<SessionId>();
   #session: SessionId | null = null;
   #bootId: BootId | null = null;
-  /** When the first beat of `#bootId` counted; null once that is long ago. */
+  /** When the first heartbeat with `#bootId` was accepted; null once the boot is no longer new. */
   #newLifeSinceMs: MonotonicMs | null = null;
   #echo: SessionId | null = null;
   #unknown: SessionId | null = null;
@@ -82,7 +83,8 @@ export class Peer {
   }
 
   /**
-   * What is known of a link that stays is kept. On a new one nothing counts that was said before.
+   * Replaces the set of links, keeping the state of those that remain. A new link accepts only
+   * heartbeats newer than the latest one.
    */
   useLinks(links: readonly LinkName[]): void {
     for (const known of this.#ways.keys()) if (!links.includes(known)) this.#ways.delete(known);
@@ -93,7 +95,7 @@ export class Peer {
     }
   }
 
-  /** Session of the last counted beat. */
+  /** Session of the last accepted heartbeat. */
   get session(): SessionId | null {
     return this.#session;
   }
@@ -103,24 +105,24 @@ export class Peer {
   }
 
   /**
-   * Heard in this life for so short a time that others may not know of it yet: what they say of the
-   * node may be about the life before.
+   * True if the peer's current boot was first seen so recently that other nodes' suspicions may
+   * still refer to the previous boot.
    */
   get isNewLife(): boolean {
     return this.#newLifeSinceMs !== null;
   }
 
-  /** What this node's beats echo to the peer; null before its first beat. */
+  /** The peer session that our heartbeats echo; null before the peer's first heartbeat. */
   get echo(): SessionId | null {
     return this.#echo;
   }
 
-  /** The last counted beat. */
+  /** The last accepted heartbeat. */
   get latest(): Beat | null {
     return this.#latest;
   }
 
-  /** When it was read. */
+  /** When `latest` was received. */
   get latestAtMs(): MonotonicMs {
     return this.#latestAtMs;
   }
@@ -129,39 +131,45 @@ export class Peer {
     return this.#suspected;
   }
 
-  /** Since when its silence counts; null: it does not, or the peer is suspected already. */
+  /**
+   * When the peer's silence timer started; null if it is not running or the peer is already
+   * suspected.
+   */
   get countsFromMs(): MonotonicMs | null {
     return this.#suspected ? null : this.#silentSinceMs;
   }
 
-  /** Heard in this life of this process, and not suspected. */
+  /** True if this process has accepted a heartbeat from the peer and does not suspect it. */
   get heard(): boolean {
     return this.#heardAtMs !== null && !this.#suspected;
   }
 
-  /** Links on which its beats come. */
+  /** Number of links on which the peer's heartbeats arrive. */
   get upLinks(): number {
     let up = 0;
     for (const way of this.#ways.values()) up += Number(way.up);
     return up;
   }
 
-  /** Whether a beat came since then on another link than these. */
+  /** True if a heartbeat arrived at or after `sinceMs` on a link that is not in `links`. */
   isHeardBeside(links: readonly LinkName[], sinceMs: MonotonicMs): boolean {
     for (const [link, { heardAtMs }] of this.#ways)
       if (heardAtMs !== null && heardAtMs >= sinceMs && !links.includes(link)) return true;
     return false;
   }
 
-  /** Whether the peer was never heard, and this node began to expect it at `sinceMs` or later. */
+  /**
+   * True if no heartbeat was ever accepted from the peer, and we began to expect one at or after
+   * `sinceMs`.
+   */
   isExpectedSince(sinceMs: MonotonicMs): boolean {
     const startMs = this.#silentSinceMs;
     return this.#heardAtMs === null && startMs !== null && startMs >= sinceMs;
   }
 
   /**
-   * Its own beats come, so that what they say of others is of now; not so while the policy-engine
-   * stands in.
+   * True if the peer's real heartbeats are arriving, so its view of other nodes is current. Proxy
+   * heartbeats do not count.
    */
   get testifies(): boolean {
     return this.heard && this.upLinks > 0;
@@ -193,13 +201,14 @@ export class Peer {
   }
 
   /**
-   * A member of the live view: from now on its silence counts, though this process never heard it.
+   * Starts the silence timer for a member of the current view, even if it has never sent us a
+   * heartbeat.
    */
   expect(nowMs: MonotonicMs): void {
     this.#silentSinceMs ??= nowMs;
   }
 
-  /** Time in which nobody listened, up to now, is taken out of every silence. */
+  /** Removes a pause of this process, which has just ended, from all silence timers. */
   excludePause(pausedMs: number, nowMs: MonotonicMs): void {
     const later = (atMs: MonotonicMs | null): MonotonicMs | null =>
       atMs === null ? null : Math.max(atMs, Math.min(atMs + pausedMs, nowMs));
@@ -213,7 +222,10 @@ export class Peer {
     return Math.min(pauseMs, Math.max(RESTART_MS_MAX - this.#config.deadTimeMs, 0));
   }
 
-  /** Suspects the peer after `limitMs` of silence. Tells what changed. */
+  /**
+   * Marks links down and suspects the peer after `limitMs` of silence. Returns which of the two
+   * changed.
+   */
   checkSilence(
     nowMs: MonotonicMs,
     limitMs: number,
@@ -230,7 +242,10 @@ export class Peer {
     return { suspicion: true, links };
   }
 
-  /** True when from now on what others say of the node is about its present life. */
+  /**
+   * Clears `isNewBoot` once other nodes have had time to notice the new boot. Returns true if it
+   * did so now.
+   */
   endNewLife(nowMs: MonotonicMs, limitMs: number): boolean {
     const wordMs = limitMs + NEW_LIFE_INTERVALS * this.#config.beatIntervalMs;
     if (this.#newLifeSinceMs === null || nowMs - this.#newLifeSinceMs < wordMs) return false;
@@ -247,9 +262,12 @@ export class Peer {
     }));
   }
 
-  /** Such a beat proves nothing of the present, so it never displaces a session that does. */
+  /**
+   * Handles a heartbeat that does not echo our session. It could be a replay, so it never displaces
+   * a live session.
+   */
   #learn(session: SessionId, nowMs: MonotonicMs): Reception {
-    if (session === this.#session) return "ignored"; // it has still to hear of us
+    if (session === this.#session) return "ignored"; // the peer has not received our heartbeats yet
     const trustedMs = TRUSTED_INTERVALS * this.#config.beatIntervalMs;
     const trusted =
       this.#session !== null && this.#heardAtMs !== null && nowMs - this.#heardAtMs < trustedMs;
@@ -275,8 +293,8 @@ export class Peer {
   }
 
   /**
-   * Only for a node that is heard, in its known boot, and never for longer than
-   * `DAEMON_DOWN_MS_MAX` after its own last beat.
+   * Accepts a proxy heartbeat only for a reachable peer with the known boot id. It postpones
+   * suspicion to at most `DAEMON_DOWN_MS_MAX` after the last real heartbeat.
    */
   #standsIn(beat: Beat, nowMs: MonotonicMs): boolean {
     if (!this.heard || this.#heardAtMs === null || beat.bootId !== this.#bootId) return false;
@@ -290,14 +308,17 @@ export class Peer {
   }
 
   #retire(session: SessionId): void {
-    if (session === this.#session) return; // a stand-in may go on under the name of the process it stands in for
+    if (session === this.#session) return; // a proxy may reuse the membership process's session
     this.#retired.add(session);
     const [oldest] = this.#retired;
     if (this.#retired.size > RETIRED_MAX && oldest !== undefined) this.#retired.delete(oldest);
   }
 }
 
-/** Of those before the first one nothing is known. */
+/**
+ * Returns the number of heartbeats lost on the link since the previous one; 0 for the first
+ * heartbeat.
+ */
 function lostBetween({ heardAtMs, sequence, linkSequence }: Way, beat: Beat): number {
   if (heardAtMs === null || sequence < 0) return 0;
   if (beat.linkSequence === undefined) return beat.sequence - sequence - 1;

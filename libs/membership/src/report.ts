@@ -1,6 +1,6 @@
 /**
- * From what this node knows of its peers to what it tells the services beside it: who suspects
- * whom, and is there quorum. Pure.
+ * Builds the membership report from the peers' state: which nodes suspect each peer, and whether
+ * there is quorum. Pure.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Peer } from "./peer.ts";
@@ -12,11 +12,11 @@ export interface ReportInput {
   /** Sorted by name. */
   readonly peers: readonly Peer[];
   readonly nowMs: MonotonicMs;
-  /** Suspicions that were read before this time may be over: see self-health.ts. */
+  /** Suspicions received before this time may be outdated; see self-health.ts. */
   readonly wordsCountFromMs: MonotonicMs;
 }
 
-/** A peer is mutual when it is heard and says that it hears us. */
+/** A peer is mutual if we receive its heartbeats and it reports receiving ours. */
 export function isMutual(peer: Peer, self: NodeName): boolean {
   return peer.heard && (peer.latest?.hears.includes(self) ?? false);
 }
@@ -43,7 +43,10 @@ export function reportPeers(
 
 type Witnesses = ReadonlyMap<NodeName, readonly NodeName[]>;
 
-/** Who hears each peer: this node, and others by their latest beat while it is of now. Sorted. */
+/**
+ * For each peer, returns the sorted nodes that receive it, based on our own view and the others'
+ * current heartbeats.
+ */
 function listenersOf(input: ReportInput): Witnesses {
   return witnesses(input, {
     own: (peer) => peer.heard,
@@ -51,7 +54,10 @@ function listenersOf(input: ReportInput): Witnesses {
   });
 }
 
-/** Voters that suspect each peer: this node by what it hears itself, others as above. Sorted. */
+/**
+ * For each peer, returns the sorted voters that suspect it, based on our own view and the others'
+ * current heartbeats.
+ */
 function accusersOf(input: ReportInput): Witnesses {
   const { node, voters, peers, wordsCountFromMs } = input;
   const voting = new Set(voters);
@@ -73,7 +79,10 @@ function accusersOf(input: ReportInput): Witnesses {
   });
 }
 
-/** Asked in the order of their names, so that nothing is left to sort: with many nodes that counts. */
+/**
+ * Collects the observers of each peer. They are visited in name order, so the lists need no
+ * sorting, which matters in large clusters.
+ */
 function witnesses(
   { node, peers }: ReportInput,
   says: {
@@ -84,7 +93,7 @@ function witnesses(
   const found = new Map<NodeName, NodeName[]>(peers.map((peer) => [peer.node, []]));
   const note = (about: NodeName, by: NodeName): void => {
     const known = found.get(about);
-    if (known !== undefined && known.at(-1) !== by) known.push(by); // each counts once
+    if (known !== undefined && known.at(-1) !== by) known.push(by); // skip duplicates
   };
   const sayOwn = (): void => {
     for (const peer of peers) if (says.own(peer)) note(peer.node, node);
@@ -118,8 +127,8 @@ function reportPeer(
 }
 
 /**
- * A suspicion ends with the life it was raised for. One that names another life, or none, counts
- * only when the observer had the time to hear the present one.
+ * True if the observer's suspicion applies to the suspect's current boot. A suspicion that names
+ * another boot id, or none, counts only after the observer has had time to notice the current boot.
  */
 function isOfNow({ latest }: Peer, { node, bootId, isNewLife }: Peer): boolean {
   return !isNewLife || latest?.suspectedLives[node] === bootId;

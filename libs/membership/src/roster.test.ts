@@ -1,4 +1,4 @@
-/** Who is counted: the voters it was told, and nobody else. */
+/** Only the voters in the member list count towards quorum. */
 import { expect, test } from "vitest";
 import { createMembership } from "./membership.ts";
 import type { Beat, MembershipReport } from "./types.ts";
@@ -59,7 +59,7 @@ class Observer {
   }
 }
 
-test("without a cluster there is no quorum, whoever is heard; with the roster there is", () => {
+test("has no quorum before bootstrap, even with all peers reachable", () => {
   const observer = new Observer({ voters: ["a", "b", "c"], founded: false });
   observer.hear(["b", "c"], 2_000);
   expect(observer.last).toMatchObject({ connectedQuorum: false, peers: [{ mutual: true }, {}] });
@@ -67,14 +67,14 @@ test("without a cluster there is no quorum, whoever is heard; with the roster th
   expect(observer.last?.connectedQuorum).toBe(true);
 });
 
-test("the roster replaces a shortened list: who is missing there is a peer, and needed", () => {
+test("the member list overrides a shorter configured list", () => {
   const observer = new Observer({ voters: ["a"], founded: false });
   observer.hear([], 1_000);
   const before = observer.reports.length;
   observer.learn(["a", "b", "c"]);
   expect(observer.reports.length, "nothing is known of them yet").toBe(before);
   observer.hear(["b"], 2_000);
-  expect(observer.reports[before]?.connectedQuorum, "the first word is no loss").toBe(true);
+  expect(observer.reports[before]?.connectedQuorum, "the first report does not claim a loss of quorum").toBe(true);
   expect(observer.last?.peers.map(({ node, state }) => [node, state])).toEqual([
     ["b", "alive"],
     ["c", "pending"],
@@ -83,7 +83,7 @@ test("the roster replaces a shortened list: who is missing there is a peer, and 
   expect(observer.last?.connectedQuorum).toBe(false);
 });
 
-test("who is heard and does not vote is told as a stranger, for as long as it is heard", () => {
+test("reports a sender outside the member list as an unknown peer while it keeps sending", () => {
   const observer = new Observer({ voters: ["a"], founded: false });
   observer.hear(["x", "b"], 500);
   expect(observer.last).toMatchObject({ strangers: ["b", "x"], peers: [] });

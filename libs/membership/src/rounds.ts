@@ -1,26 +1,26 @@
 /**
- * On which links a round of beats goes. Over the bus each beat wakes every node and every
- * nats-server, so while all peers are heard in another way, every second regular round leaves it
- * out. Pure.
+ * Decides on which links each heartbeat round is sent. A heartbeat over NATS wakes every node and
+ * every nats-server, so this backup link skips every second regular round while all peers are
+ * reachable on another link. Pure.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { MISSING_INTERVALS, type Peer } from "./peer.ts";
 import type { LinkName, MembershipConfig } from "./types.ts";
 
 export interface Round {
-  /** Not one that leaves at once because something has changed. */
+  /** False for an extra round that a change triggered. */
   readonly isRegular: boolean;
   readonly peers: readonly Peer[];
   readonly nowMs: MonotonicMs;
 }
 
 interface Sent {
-  /** Beats so far. */
+  /** Number of heartbeats sent on the link. */
   count: number;
   isLeftOut: boolean;
 }
 
-/** A peer must get this many beats in the dead time, whatever link they come on. */
+/** Each link must carry at least this many heartbeats per dead time. */
 const BEATS_IN_DEAD_TIME = 3;
 
 export class Rounds {
@@ -34,7 +34,9 @@ export class Rounds {
     this.#heardMs = MISSING_INTERVALS * beatIntervalMs;
   }
 
-  /** The number of the beat that goes on this link now; null: none does. */
+  /**
+   * Returns the `linkSequence` for this round's heartbeat on the link, or null to skip the link.
+   */
   next(link: LinkName, { isRegular, peers, nowMs }: Round): number | null {
     const sent = this.#sent.get(link) ?? { count: 0, isLeftOut: false };
     this.#sent.set(link, sent);
@@ -44,7 +46,7 @@ export class Rounds {
     return sent.count;
   }
 
-  /** Peers before 0.3.0 do not count per link, and would take skipped heartbeats for lost. */
+  /** Peers before 0.3.0 do not count per link, and would count skipped heartbeats as lost. */
   #canLeaveOut(link: LinkName, peers: readonly Peer[], nowMs: MonotonicMs): boolean {
     if (!this.#spare.includes(link)) return false;
     const sinceMs = nowMs - this.#heardMs;

@@ -1,34 +1,32 @@
 /**
- * Whether this process itself ran late. A process that was stopped, swapped out or starved sees
- * silence that nobody kept: it must distrust itself before it suspects others. Source: decision D3;
- * Dadgar et al., "Lifeguard: Local Health Awareness" (2018).
+ * Detects that this process itself ran late. A process that was stopped, swapped out or starved
+ * sees silence that its peers did not cause, so it must allow for that before suspecting them.
+ * Source: decision D3; Dadgar et al., "Lifeguard: Local Health Awareness" (2018).
  *
- * Two measures, both only from the gaps between ticks:
- * - a gap counts as silence for at most the time that was planned for it and one beat, because in
- *  between nobody listened (the rest is `pausedMs`);
- * - lateness makes `graceMs`, by which every deadline is later. It is at most the dead time and
- *  goes down while ticks are on time.
- * So even a process that is late for ever notices silence in the end: after `deadTimeMs` of gaps
- * that each count for one beat.
+ * Two corrections are derived from the gaps between ticks:
+ * - A gap counts as silence only for its planned length plus one heartbeat interval. The rest is
+ *   `pausedMs`, in which we were not listening.
+ * - Lateness builds up `graceMs`, which extends every deadline. It is capped at the dead time and
+ *   decays while ticks are on time. So even a process that is always late detects silence
+ *   eventually.
  *
- * After a gap longer than the dead time, beats have waited that were sent while nobody listened.
- * What they say of other nodes may be over, and they do not tell their age: only what is read from
- * `wordsCountFromMs` on is of now.
+ * After a gap longer than the dead time, buffered heartbeats of unknown age may carry outdated
+ * suspicions. Only suspicions received from `suspicionsValidFromMs` on are trusted.
  */
 import type { MonotonicMs } from "@quorate/core";
 
 export interface SelfHealthConfig {
-  /** Precision of ticks: one that comes by more than this after its time is late. */
+  /** Tick precision. A tick is late if it comes more than this after its due time. */
   readonly tickMs: number;
   readonly beatIntervalMs: number;
   readonly deadTimeMs: number;
 }
 
-/** Part of the passing time by which grace goes down while ticks are on time. */
+/** While ticks are on time, the grace period shrinks by this fraction of the elapsed time. */
 const GRACE_DECAY = 0.5;
 /**
- * After so many long gaps in a row words count at once: a process that is late for ever must still
- * learn of the dead.
+ * After this many long gaps in a row, suspicions are trusted at once, so that an always-late
+ * process still learns of dead peers.
  */
 const LONG_GAPS_MAX = 8;
 
@@ -43,7 +41,7 @@ export class SelfHealth {
     this.#config = config;
   }
 
-  /** By how much every deadline is later now. */
+  /** The time currently added to every deadline. */
   get graceMs(): number {
     return this.#graceMs;
   }
@@ -52,14 +50,14 @@ export class SelfHealth {
     return this.#wordsCountFromMs;
   }
 
-  /** Whether the tick that is due would come after a long gap. */
+  /** True if more than the dead time has passed since the last tick. */
   isBehind(nowMs: MonotonicMs): boolean {
     return nowMs - (this.#lastTickMs ?? nowMs) > this.#config.deadTimeMs;
   }
 
   /**
-   * `dueMs`: when the tick was to come. Returns the part of the gap before it that must not count as
-   * anybody's silence.
+   * Records a tick that was due at `dueMs`. Returns how much of the preceding gap must not count as
+   * silence of peers.
    */
   tick(nowMs: MonotonicMs, dueMs: MonotonicMs): number {
     const { tickMs, beatIntervalMs, deadTimeMs } = this.#config;

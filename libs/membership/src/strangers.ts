@@ -1,17 +1,20 @@
 /**
- * Who is heard and is no voter here. Nothing rests on them but that no second cluster is founded
- * beside theirs.
+ * Tracks nodes that send heartbeats but are not in our member list. This is used only to avoid
+ * bootstrapping a second cluster next to theirs.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 
-/** Beats come ten times a second, and a report at least every second. */
+/**
+ * How long a sender is remembered. Heartbeats come ten times a second, and reports at least once a
+ * second.
+ */
 const PRESENT_MS = 3_000;
 const STRANGERS_MAX = 64;
 
 export class Strangers {
   readonly #heardAtMs = new Map<NodeName, MonotonicMs>();
 
-  /** True when the node was not there before. */
+  /** Records a heartbeat. Returns true if the node was newly added. */
   hear(node: NodeName, nowMs: MonotonicMs): boolean {
     this.#forgetGone(nowMs);
     const isNew = !this.#heardAtMs.has(node);
@@ -20,7 +23,7 @@ export class Strangers {
     return isNew;
   }
 
-  /** Sorted. */
+  /** Returns the recently seen nodes, sorted. */
   present(nowMs: MonotonicMs): readonly NodeName[] {
     this.#forgetGone(nowMs);
     return [...this.#heardAtMs.keys()].sort();

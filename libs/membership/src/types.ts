@@ -1,26 +1,29 @@
 /**
- * What membership services say to each other (beats) and to their node's other services (reports).
+ * The heartbeats that membership services exchange, and the reports that they give to local
+ * services.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { KeySpreadReport } from "./key-spread.ts";
 import type { Delay } from "./near-miss/delay-cause.ts";
 import type { NearMiss } from "./near-miss/near-miss-record.ts";
 
-/** Name of a way beats travel: "nats", or "udp" with the network's name, for example "udp:san". */
+/** The name of a heartbeat link: "nats", or "udp:" and a network name, such as "udp:san". */
 export type LinkName = string;
 
-/** Ages in ms since the part last showed progress; null while its process is not there. */
+/**
+ * Time in ms since each local service last showed progress; null while its process is not running.
+ */
 export interface Progress {
-  /** Age of the policy-engine's last sign of life to this membership service. */
+  /** Time since the policy-engine's last liveness signal to this membership service. */
   readonly policyEngineAgeMs: number | null;
   readonly executorAgeMs: number | null;
-  /** How long one of them has been blocked by a write to the data disk. Absent: neither is. */
+  /** How long either service has been blocked on a write to the data disk. Absent if neither is. */
   readonly diskWaitMs?: number;
 }
 
 /**
- * One beat; sent to every peer on every link each `beatIntervalMs` (but see rounds.ts), and at once
- * when what `hears` says changes.
+ * A heartbeat. It is sent to every peer on every link each `beatIntervalMs` (see link-schedule.ts
+ * for the exception), and at once when `hears` changes.
  */
 export interface Beat {
   readonly clusterId: string;
@@ -28,138 +31,149 @@ export interface Beat {
   readonly bootId: BootId;
   /** New at each start of the sending process; peers echo it. */
   readonly session: SessionId;
-  /** Counts up in one session. */
+  /** Increases within a session. */
   readonly sequence: number;
   readonly link: LinkName;
-  /** Counts the beats on this link. If absent, each round goes on every link (before 0.3.0). */
+  /** Sequence number on this link. Absent before 0.3.0, when every round used every link. */
   readonly linkSequence?: number;
   /**
-   * Sessions of peers as this sender last received them: a receiver counts a beat only if its own
-   * session stands here.
+   * The peers' sessions as last received by the sender. A receiver accepts a heartbeat only if it
+   * echoes the receiver's current session.
    */
   readonly echoes: Readonly<Record<NodeName, SessionId>>;
-  /** Peers the sender does not suspect now, sorted. */
+  /** Peers whose heartbeats the sender currently receives, sorted. */
   readonly hears: readonly NodeName[];
   /**
-   * Peers the sender suspects: heard before (or seeded by the view) and silent since, sorted. Peers
-   * never heard are in neither list.
+   * Peers that the sender suspects, sorted: they were reachable or seeded from the view, and are
+   * now silent. Other never-seen peers are in neither list.
    */
   readonly suspects: readonly NodeName[];
   /**
-   * The life for which each of `suspects` is suspected. One that was never heard by the sender is
-   * missing, and so are all in beats of 0.1.0.
+   * The boot id under which each of `suspects` is suspected. Suspects that the sender never
+   * received are omitted. Empty in heartbeats from 0.1.0.
    */
   readonly suspectedLives: Readonly<Record<NodeName, BootId>>;
-  /** The process is being restarted, and its silence counts only after this time. */
+  /**
+   * Announces a restart of the sending process. Its silence starts to count only after this time.
+   */
   readonly pauseMs?: number;
   /** A scheduling delay that the sender has just had. Used only to explain near misses. */
   readonly delay?: Delay;
-  /** Of the sender's program. If absent, an older program sends. */
+  /** The sender's Quorate version. Older versions omit it. */
   readonly version?: string;
   readonly progress: Progress;
   /**
-   * "leaving": the process is on its way out in good order. "daemon-down": the policy-engine beats
-   * for a dead membership process (see `daemonDownBeat`); such a beat has a session and sequence of
-   * its own, and of its content only identity and echoes are used.
+   * "leaving" announces a planned departure. "daemon-down" marks a proxy heartbeat from the
+   * policy-engine (see `daemonDownBeat`); it has its own session and sequence, and only its
+   * identity and echoes are used.
    */
   readonly state: "up" | "leaving" | "daemon-down";
 }
 
 export interface LinkReport {
   readonly link: LinkName;
-  /** ms since the last counted beat; null when none yet. */
+  /** Time since the last accepted heartbeat; null if there was none. */
   readonly silentMs: number | null;
   readonly up: boolean;
-  /** Beats that were sent and did not come since this process began. If absent, none. */
+  /** Number of heartbeats lost since this process started. Absent if zero. */
   readonly lost?: number;
 }
 
 export interface PeerReport {
   readonly node: NodeName;
   /**
-   * `pending`: never heard in this life of the process; one that was seeded becomes `suspected`
-   * after the dead time. `alive`, `suspected`: this node's own view. `leaving`: alive, and it says
-   * that it leaves.
+   * This node's own view of the peer. `pending` means that this process has not accepted a
+   * heartbeat from it yet; a seeded peer goes from there to `suspected` after the dead time.
+   * `leaving` means alive and announcing its departure.
    */
   readonly state: "pending" | "alive" | "suspected" | "leaving";
   readonly bootId: BootId | null;
   readonly session: SessionId | null;
-  /** Voters (this node counted) that suspect it now, in the life of `bootId`; sorted. */
+  /** The voters, including this node, that suspect the peer in boot `bootId`; sorted. */
   readonly suspectedBy: readonly NodeName[];
-  /** Nodes (this node counted) that hear it now, sorted. If absent, an older program reports. */
+  /**
+   * The nodes, including this one, that receive the peer's heartbeats; sorted. Older versions omit
+   * it.
+   */
   readonly heardBy?: readonly NodeName[];
   /** `suspectedBy.length > voters / 2`. */
   readonly majoritySuspects: boolean;
   /**
-   * We hear it and it hears us: its beats, which count only when they echo our session, list us in
-   * `hears`. When only one direction works, the side that hears says `alive` and not mutual, the
-   * other side suspects.
+   * True if heartbeats work in both directions: we accept the peer's, and they list us in `hears`.
+   * If only one direction works, the receiving side reports `alive` but not mutual, and the other
+   * side suspects.
    */
   readonly mutual: boolean;
   readonly progress: Progress | null;
-  /** Of its program, as its last beat says. If absent, not known. */
+  /** The peer's Quorate version from its last heartbeat, if known. */
   readonly version?: string;
   readonly links: readonly LinkReport[];
 }
 
 /**
- * State of membership as this node sees it; sent to subscribers at each change and at least every
- * second. A process that has just started knows nothing yet: it sends none before all voters are
- * mutual with it, or the dead time has passed and it has quorum, or its links had 5 s to open.
+ * This node's view of the membership, sent to subscribers on each change and at least every second.
+ * After startup, the first report waits until all peers are mutual, or the dead time has passed
+ * with quorum, or the links have had 5 s to open.
  */
 export interface MembershipReport {
   readonly node: NodeName;
   readonly bootId: BootId;
   readonly session: SessionId;
-  /** Counts up; a subscriber ignores an older one of the same session. */
+  /** Increases within a session. Subscribers ignore a report with a lower number. */
   readonly sequence: number;
-  /** More than half of the voters (this node counted) are mutual with this node. */
+  /**
+   * True if more than half of the voters, including this node, are mutually connected with this
+   * node.
+   */
   readonly connectedQuorum: boolean;
   readonly peers: readonly PeerReport[];
   /**
-   * Nodes with the key and the name of this cluster that are heard and are no voters, sorted.
-   * If absent, none.
+   * Unknown peers, sorted: nodes that send heartbeats with this cluster's key and name but are not
+   * members. Absent if there are none.
    */
   readonly strangers?: readonly NodeName[];
-  /** As in `Progress`, for this node. */
+  /** Like `Progress.diskWaitMs`, for this node. */
   readonly diskWaitMs?: number;
-  /** If absent, an older program reports. */
+  /** Older versions omit it. */
   readonly key?: KeyReport;
   /** Absent if none are recorded. */
   readonly nearMisses?: readonly NearMiss[];
-  /** Of the reporting program. If absent, an older program reports. */
+  /** This node's Quorate version. Older versions omit it. */
   readonly version?: string;
 }
 
-/** How this node's cluster key is known to the others: see key-spread.ts. */
+/** The state of a cluster key rotation; see key-rollout.ts. */
 export interface KeyReport extends KeySpreadReport {
-  /** Tells keys apart, and does not tell them. */
+  /** Identifies the current key without revealing it. */
   readonly id: string;
-  /** Since when the former key is valid too; null: it is not. */
+  /** For how long the previous key has also been valid; null if it is no longer valid. */
   readonly formerMs: number | null;
 }
 
 export interface MembershipConfig {
   readonly node: NodeName;
   readonly voters: readonly NodeName[];
-  /** Members whose word does not count, and who count for nothing. Default: none. */
+  /** Non-voting members. They count neither towards quorum nor towards suspicion. Default: none. */
   readonly learners?: readonly NodeName[];
   /**
-   * False: there is no cluster yet, `voters` are only configured, and nothing is a majority.
-   * Default: true.
+   * False before the cluster is bootstrapped: `voters` is then only the configured list, and there
+   * is never quorum. Default: true.
    */
   readonly founded?: boolean;
   readonly clusterId: string;
   readonly links: readonly LinkName[];
-  /** Those that get fewer beats while another works. Default: none. */
+  /** Backup links, which carry fewer heartbeats while another link is up. Default: none. */
   readonly spareLinks?: readonly LinkName[];
   /** Default 100. */
   readonly beatIntervalMs: number;
-  /** Silence on all links after which a peer is suspected. Default 600; at least 3 beats. */
+  /**
+   * Silence on all links after which a peer is suspected. Default 600; at least 3 heartbeat
+   * intervals.
+   */
   readonly deadTimeMs: number;
   /**
-   * Precision of ticks: silence is looked at so often while a beat is missing, and a tick that is
-   * later than this says that the process ran late. Default: a quarter of `beatIntervalMs`.
+   * Tick precision: the polling interval while a heartbeat is missing, and the delay beyond which a
+   * tick counts as late. Default: a quarter of `beatIntervalMs`.
    */
   readonly tickMs?: number;
 }
@@ -172,36 +186,38 @@ export type MembershipInput =
       readonly link: LinkName;
       readonly beat: Beat;
     }
-  /** A part of this node showed progress. */
+  /** A local service showed progress. */
   | {
       readonly kind: "progress";
       readonly nowMs: MonotonicMs;
       readonly part: "policyEngine" | "executor";
-      /** How long it has been blocked by a write to its disk. Absent or 0: it is not. */
+      /**
+       * How long the service has been blocked on a disk write. Absent or 0 if it is not blocked.
+       */
       readonly diskWaitMs?: number;
     }
-  /** The process of a part has ended: whoever restarts services starts it again. */
+  /** A local service's process has exited. The service manager is expected to restart it. */
   | {
       readonly kind: "partEnded";
       readonly nowMs: MonotonicMs;
       readonly part: "policyEngine" | "executor";
     }
   /**
-   * Members of the live view: peers expected to be heard, so that their silence counts after a
-   * restart of this process.
+   * The members of the current view. Their silence counts even if this process has not received
+   * from them since it started.
    */
   | { readonly kind: "seed"; readonly nowMs: MonotonicMs; readonly members: readonly NodeName[] }
-  /** The roster is known, or has changed. */
+  /** The member list was loaded or has changed. */
   | {
       readonly kind: "roster";
       readonly nowMs: MonotonicMs;
       readonly voters: readonly NodeName[];
       readonly learners?: readonly NodeName[];
     }
-  /** Beats travel on these from now on. */
+  /** Replaces the set of heartbeat links. */
   | { readonly kind: "links"; readonly nowMs: MonotonicMs; readonly links: readonly LinkName[] }
   | { readonly kind: "leave"; readonly nowMs: MonotonicMs }
-  /** This process is about to end, and another to follow. */
+  /** This process is about to restart, so peers should wait for it. */
   | { readonly kind: "pause"; readonly nowMs: MonotonicMs };
 
 export type MembershipEffect =

@@ -1,4 +1,4 @@
-/** What a service of the same process tells by its signs of life, and by the end of its stream. */
+/** Liveness signals and exit notifications from a service in the same process. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ import { readSchedulingCounters } from "./scheduling-counters.ts";
 
 const TICK_MS = 250;
 
-test("a part that has ended is not taken for alive because of its last sign", async () => {
+test("a service's last liveness signal does not revive it after it has exited", async () => {
   const dir = mkdtempSync(join(tmpdir(), "quorate-beat-desk-"));
   const signs = new LivenessSignals();
   const heard: string[] = [];
@@ -54,7 +54,7 @@ test("a part that has ended is not taken for alive because of its last sign", as
   try {
     desk.start();
     const stream = client.watch({ signIntervalMs: 50, part: partToProto("policyEngine") });
-    stream.on("error", () => {}); // it is cancelled
+    stream.on("error", () => {}); // the stream is cancelled below
     await new Promise((resolve) => stream.once("data", resolve));
     signs.signal("policyEngine");
     await expect.poll(() => heard).toEqual(["progress policyEngine"]);

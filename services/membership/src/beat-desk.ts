@@ -1,4 +1,7 @@
-/** The loop of membership (@quorate/membership) on real links, with the seal of the cluster key. */
+/**
+ * Connects the MembershipLoop of @quorate/membership to real links and gRPC, and signs and verifies
+ * heartbeats with the cluster key.
+ */
 import type { KnownRoster } from "@quorate/core";
 import {
   type Beat,
@@ -33,17 +36,17 @@ export interface BeatDeskOptions {
   readonly keys: KeyDesk;
   readonly clusterId: string;
   readonly paths: QuorateConfig["paths"];
-  /** What was known of the voters at the start. */
+  /** The member list at startup, if there is one. */
   readonly known: KnownRoster | null;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Null: the other services are processes of their own. */
+  /** Liveness signals of services in the same process. Null if each service has its own process. */
   readonly signs: LivenessSignals | null;
 }
 
 interface SealedBeat {
   readonly packets: readonly Uint8Array[];
-  /** Shared links that have it already. */
+  /** The broadcast links on which the heartbeat was already sent. */
   readonly sent: Set<BeatLink>;
 }
 
@@ -57,7 +60,7 @@ export class BeatDesk {
   readonly #reader = new HeartbeatReader();
   readonly #drops: DropLog;
   readonly #reports: ReportLog;
-  /** A beat goes to each peer on each link, and is sealed once. */
+  /** Caches signed packets, so that a heartbeat is signed once for all peers. */
   readonly #sealed = new WeakMap<Beat, SealedBeat>();
   #hasWarned = false;
   readonly rpc: MembershipRpc;
@@ -85,7 +88,7 @@ export class BeatDesk {
       },
       progress: (part, diskWaitMs) => loop.progress(part, diskWaitMs),
       partEnded: (part) => {
-        options.signs?.hasSignalled(part); // its last one must not bring it back
+        options.signs?.hasSignalled(part); // consume its last signal, which would revive it
         loop.partEnded(part);
       },
       seed: (members) => loop.seed(members),
@@ -112,7 +115,7 @@ export class BeatDesk {
 
   useLinks(names: readonly LinkName[]): void {
     for (const known of this.#links.keys()) if (!names.includes(known)) this.#links.delete(known);
-    this.#options.log.info({ links: names }, "links have changed");
+    this.#options.log.info({ links: names }, "heartbeat links changed");
     this.#loop.useLinks(names);
   }
 
@@ -132,8 +135,9 @@ export class BeatDesk {
   }
 
   /**
-   * The policy-engine stands in from now on; where it is restarted too, the peers wait. Not so when
-   * the machine goes down: then the others are to take over at once.
+   * Prepares for a restart. The policy-engine takes over with proxy heartbeats, and peers are asked
+   * to wait in case it restarts too. If the machine is shutting down, they are not asked, so that
+   * failover starts at once.
    */
   async pause(): Promise<void> {
     this.rpc.end();
@@ -142,7 +146,7 @@ export class BeatDesk {
     await this.#flush();
   }
 
-  /** Signs of life go with the beats: when those cannot leave, neither can these. */
+  /** Liveness signals are sent from the heartbeat tick, so they stop whenever heartbeats stop. */
   #onTick(): void {
     const { signs, clock, nearMisses } = this.#options;
     nearMisses.onTick(clock.nowMs());
@@ -178,7 +182,7 @@ export class BeatDesk {
     this.rpc.publish(this.#complete(report));
   }
 
-  /** Adds what the failure detector does not know. */
+  /** Adds the key status and near misses, which the failure detector does not track. */
   #complete(report: MembershipReport): MembershipReport {
     const { keys, nearMisses, clock } = this.#options;
     return { ...report, key: keys.report(report), nearMisses: nearMisses.list(clock.nowMs()) };
@@ -189,7 +193,7 @@ export class BeatDesk {
     try {
       return await this.#roster.poll();
     } catch (error) {
-      if (!this.#hasWarned) log.warn({ error }, "who votes cannot be read; it is tried again");
+      if (!this.#hasWarned) log.warn({ error }, "cannot read the member list; retrying");
       this.#hasWarned = true;
       return null;
     }

@@ -2,7 +2,7 @@ import { type Logger, silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
 import { DropLog } from "./drop-log.ts";
 
-test("a flood of packets makes one line a second, with counts since the start", () => {
+test("logs a packet flood once a second, with cumulative counts", () => {
   const lines: unknown[] = [];
   const log: Logger = { ...silentLogger, warn: (fields) => void lines.push(fields) };
   const drops = new DropLog(log);

@@ -1,11 +1,11 @@
-/** Counts packets that were not taken, and says so at most once per second, however many come. */
+/** Counts dropped packets and logs them at most once per second. */
 import type { MonotonicMs } from "@quorate/core";
 import type { LinkName } from "@quorate/membership";
 import type { Logger } from "@quorate/runtime";
 
 /**
- * `size`, `signature`, `malformed`: see packet.ts. `cluster`, `link`: signed, but for another
- * cluster or another way.
+ * For `size`, `signature` and `malformed`, see packet.ts. `cluster` and `link` mean validly signed,
+ * but for another cluster or link.
  */
 export type DropReason = "size" | "signature" | "malformed" | "cluster" | "link";
 
@@ -29,7 +29,7 @@ export class DropLog {
     this.#fresh += 1;
   }
 
-  /** Call at every tick. Counts in the line are since the start of the process. */
+  /** Call at every tick. `total` and `counts` are cumulative since the process started. */
   flush(nowMs: MonotonicMs): void {
     if (this.#fresh === 0 || nowMs - this.#loggedAtMs < LOG_INTERVAL_MS) return;
     this.#loggedAtMs = nowMs;

@@ -1,7 +1,7 @@
 /**
- * Under which keys beats leave and are taken (key-ring.ts of @quorate/runtime), and who has the key
- * of this node. When everybody has it, the former one is dropped: decided here, as this process
- * hears all.
+ * Holds the keys for signing and verifying heartbeats (@quorate/runtime's key ring), and tracks
+ * which members have the current key. It drops the previous key once all have the current one. That
+ * is decided here because this process receives from every member.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { type KeyReport, KeySpread, type MembershipReport } from "@quorate/membership";
@@ -19,18 +19,19 @@ import { claimedSender } from "./packet.ts";
 
 export interface KeyDesk {
   readonly ring: LiveRing;
-  /** A packet of the node was opened with the key of this node. */
+  /** Records a packet from the node that verified with the current key. */
   hear(node: NodeName): void;
-  /** A packet that no key opens. True: it is the copy, for others, of a beat that is heard here. */
+  /**
+   * Inspects a packet that failed verification. Returns true if it claims to be from a reachable
+   * member, and so is probably the copy signed with that member's other key.
+   */
   isExplained(packet: Uint8Array): boolean;
-  /** To be asked with every report: it also decides whether the former key is needed. */
+  /** Call for every report. Also drops the previous key once it is no longer needed. */
   report(report: MembershipReport): KeyReport;
   close(): void;
 }
 
-/**
- * Packets may come from anybody, in any number: so many are looked into at once, and in a second.
- */
+/** Token bucket for decoding unauthenticated packets, which anyone can send in any number. */
 const CLAIMS_BURST = 40;
 const CLAIMS_PER_MS = 0.4;
 
@@ -65,7 +66,9 @@ export async function openKeyDesk(options: {
         isKept = true;
         return ring.reload();
       })
-      .catch((error: unknown) => log.warn({ error }, "which key all nodes have was not stored"))
+      .catch((error: unknown) =>
+        log.warn({ error }, "could not store the cluster key that all nodes share"),
+      )
       .finally(() => {
         isKeeping = false;
       });
@@ -97,7 +100,7 @@ export async function openKeyDesk(options: {
       heard = new Set(alive.map(({ node }) => node));
       const found = spread.report([...members], heard, nowMs);
       const { key, former } = ring.ring;
-      // The first time it is enough that somebody has it: it works
+      // If no common key is stored yet, one peer with this key is enough to show that it works.
       const isFirst = !isKept && found.lacking.length < members.size;
       const isOver = spread.isComplete(found, nowMs) && former !== null;
       if (isFirst || isOver) keep(key);

@@ -1,6 +1,6 @@
 /**
- * The ways beats travel: datagrams to each peer, and one subject of the bus that every membership
- * service reads.
+ * The transports for heartbeats: UDP datagrams to each peer, and one NATS subject that all
+ * membership services read.
  */
 import { QuorateError, busSubjects } from "@quorate/core";
 import type { NodeName } from "@quorate/core";
@@ -16,11 +16,11 @@ export const NATS_LINK: LinkName = "nats";
 
 export interface BeatLink {
   readonly name: LinkName;
-  /** Whether one sending reaches all peers. */
+  /** True if a single send reaches all peers. */
   readonly shared: boolean;
-  /** Fire and forget. A peer that is not on this link is passed over. */
+  /** Fire and forget. Does nothing for a peer that is not on this link. */
   send(packet: Uint8Array, to: NodeName): void;
-  /** Resolves when what was sent has left this process, or could not. */
+  /** Resolves once pending packets have left this process or have failed. */
   flush(): Promise<void>;
   close(): Promise<void>;
 }
@@ -37,14 +37,15 @@ interface LinkContext {
   readonly onPacket: PacketHandler;
 }
 
-/** UDP links that this node has an address on, in the order of the configuration. */
+/** Returns the UDP links on which this node has an address, in configuration order. */
 export function ownLinks({ node, membership }: QuorateConfig): readonly LinkConfig[] {
   return membership.links.filter(({ addresses }) => addresses[node] !== undefined);
 }
 
 /**
- * Names of all links of this node. @throws QuorateError QUORATE_CONFIG_INVALID when it has none, or
- * a name is taken.
+ * Returns the names of all links of this node.
+ * @throws QuorateError QUORATE_CONFIG_INVALID if there are none, or a UDP link uses the NATS link's
+ *   name.
  */
 export function linkNames(config: QuorateConfig): readonly LinkName[] {
   const names = [
@@ -54,13 +55,13 @@ export function linkNames(config: QuorateConfig): readonly LinkName[] {
   const invalid = (problem: string): QuorateError =>
     new QuorateError("QUORATE_CONFIG_INVALID", `membership.links: ${problem}`);
   if (names.length === 0)
-    throw invalid(`${config.node} has an address on none of them, and natsLink is false`);
+    throw invalid(`${config.node} has no address on any link, and natsLink is false`);
   if (new Set(names).size < names.length)
-    throw invalid(`"${NATS_LINK}" is the name of the link over the bus`);
+    throw invalid(`the name "${NATS_LINK}" is reserved for the NATS link`);
   return names;
 }
 
-/** The bus may be away at any time; then this link is silent. */
+/** Opens the NATS link. It is silent whenever the bus is unavailable. */
 export async function openNatsLink({ config, log, onPacket }: LinkContext): Promise<NatsLink> {
   const bus = await connectServiceBus({ service: "membership", config, log, noEcho: true });
   const subject = busSubjects(config.cluster).beat;
@@ -69,7 +70,8 @@ export async function openNatsLink({ config, log, onPacket }: LinkContext): Prom
     name: NATS_LINK,
     shared: true,
     send: (packet) => bus.publish(subject, packet),
-    flush: () => bus.flush().catch((error: unknown) => log.debug({ error }, "bus not flushed")),
+    flush: () =>
+      bus.flush().catch((error: unknown) => log.debug({ error }, "could not flush the NATS link")),
     useServers: (servers) => bus.useServers(servers),
     close: () => bus.close(),
   };

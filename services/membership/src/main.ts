@@ -1,12 +1,15 @@
-/** Membership: who is there. Read next: service.ts, then @quorate/membership. */
+/**
+ * Entry point of the membership service, which detects which nodes are reachable. Read next:
+ * service.ts, then @quorate/membership.
+ */
 import { setPriority } from "node:os";
 import { RestartableService, runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createMembershipService } from "./service.ts";
 
 const STOP_DEADLINE_MS = 5_000;
 /**
- * Beats must not wait for whoever else is busy. Real-time scheduling (SCHED_RR) is for the systemd
- * unit: Node cannot ask for it.
+ * Highest priority, so that busy processes do not delay heartbeats. Node.js cannot request
+ * real-time scheduling (SCHED_RR); the systemd unit has to set that.
  */
 const PRIORITY = -20;
 
@@ -15,14 +18,14 @@ const membership = new RestartableService({
   config,
   make: (changed) => createMembershipService({ config: changed, log, clock: systemClock }),
   start: (service) => service.start(),
-  end: (service) => service.close(), // the peers wait, as for any restart
+  end: (service) => service.close(), // peers wait, as for any restart
   useNetwork: (service, changed) => service.useNetwork(changed),
 });
 
 try {
   setPriority(PRIORITY);
 } catch (error) {
-  log.debug({ error }, "priority stays as it is");
+  log.debug({ error }, "could not raise the scheduling priority");
 }
 
 await runUntilSignal({
@@ -32,5 +35,6 @@ await runUntilSignal({
   deadlineMs: STOP_DEADLINE_MS,
   start: () => membership.current.start(),
   take: (plan) => membership.take(plan, "membership"),
-  stop: [["close", () => membership.current.close()]], // no leave: a restart of this daemon is not a leave of the node
+  // restarting this daemon does not make the node leave
+  stop: [["close", () => membership.current.close()]],
 });

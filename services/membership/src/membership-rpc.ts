@@ -1,6 +1,6 @@
 /**
- * The gRPC side: the other services of this node watch reports, say that they make progress, and
- * say whom to expect.
+ * The membership service's gRPC API. Local services use it to watch reports, report their progress,
+ * and seed the expected members.
  */
 import type { NodeName } from "@quorate/core";
 import type { MembershipInput, MembershipReport } from "@quorate/membership";
@@ -29,14 +29,14 @@ import {
 
 export interface MembershipRpc {
   readonly service: RpcService;
-  /** To every watcher. */
+  /** Sends the report to all watchers. */
   publish(report: MembershipReport): void;
-  /** Tells every watcher that this process is about to be silent. */
+  /** Ends all watch streams, which signals that this process is about to exit. */
   end(): void;
 }
 
 export interface MembershipRpcOptions {
-  /** What is known now; null while this process has just started and knows nothing yet. */
+  /** Returns the current report, or null before the first one. */
   readonly present: () => MembershipReport | null;
   readonly progress: (
     part: Extract<MembershipInput, { kind: "progress" }>["part"],
@@ -44,12 +44,12 @@ export interface MembershipRpcOptions {
   ) => void;
   readonly partEnded: (part: Extract<MembershipInput, { kind: "partEnded" }>["part"]) => void;
   readonly seed: (members: readonly NodeName[]) => void;
-  /** Resolves when every link has sent it. */
+  /** Announces that this node is leaving. Resolves once all links have sent the announcement. */
   readonly leave: () => Promise<void>;
   readonly log: Logger;
 }
 
-/** A watcher further behind than this is cut off; it comes again and gets the newest report. */
+/** A watcher with a longer backlog is disconnected. It reconnects and gets the latest report. */
 const BACKLOG_MAX = 64;
 const SIGN_INTERVAL_MS_MIN = 20;
 
@@ -110,8 +110,8 @@ export function createMembershipRpc({
 }
 
 /**
- * On the loop that sends the beats: when they cannot leave, neither can these. The first one comes
- * at once, so that whoever watches knows what to miss.
+ * Sends keepalives from the event loop that sends heartbeats, so both stop together. The first is
+ * sent at once, so that the watcher knows to expect them.
  */
 function sendSigns(stream: RpcStream<WatchResponseProto>, intervalMs: number): void {
   const send = (): void => void stream.send({ report: null });

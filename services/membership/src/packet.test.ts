@@ -21,7 +21,7 @@ const BEAT: Beat = {
   progress: { policyEngineAgeMs: 3, executorAgeMs: null },
   state: "up",
 };
-test("what is sealed is opened with the same key", () => {
+test("a signed heartbeat verifies with the same key", () => {
   expect(openPacket(seal(BEAT), KEY, new HeartbeatReader())).toEqual({
     ok: true,
     beat: BEAT,
@@ -34,19 +34,19 @@ test.each([
   { name: "one bit of the content", packet: flipped(seal(BEAT), 40), why: "signature" },
   { name: "one bit of the signature", packet: flipped(seal(BEAT), 3), why: "signature" },
   { name: "cut off", packet: seal(BEAT).subarray(0, 60), why: "signature" },
-  { name: "nothing", packet: new Uint8Array(), why: "signature" },
-  { name: "a signature of nothing", packet: new Uint8Array(32), why: "signature" },
-  { name: "a seal of nothing", packet: KEY.seal(new Uint8Array())[0]!, why: "malformed" },
+  { name: "an empty packet", packet: new Uint8Array(), why: "signature" },
+  { name: "a zero signature without a body", packet: new Uint8Array(32), why: "signature" },
+  { name: "a signed empty body", packet: KEY.seal(new Uint8Array())[0]!, why: "malformed" },
   {
-    name: "more than any beat",
+    name: "larger than any heartbeat",
     packet: seal({ ...BEAT, bootId: "b".repeat(PACKET_BYTES_MAX) }),
     why: "size",
   },
-])("refused: $name", ({ packet, why }) =>
+])("rejects: $name", ({ packet, why }) =>
   expect(openPacket(packet, KEY, new HeartbeatReader())).toEqual({ ok: false, why }),
 );
 
-test("the largest cluster fits, with the longest names and everybody suspected", () => {
+test("a heartbeat of the largest cluster fits, with the longest names and all peers suspected", () => {
   const names = Array.from({ length: 64 }, (_, index) => `${index}`.padStart(63, "n"));
   const bootId = "01234567-89ab-cdef-0123-456789abcdef";
   const beat: Beat = {

@@ -1,7 +1,7 @@
 /**
- * What travels on a link: an encoded beat under the seal of the cluster key. The seal says that the
- * sender belongs to the cluster; that the packet is of now and not a recording, the echoed session
- * inside says (@quorate/membership).
+ * The packet format: an encoded heartbeat, signed with the cluster key. The signature proves that
+ * the sender belongs to the cluster. The echoed session inside protects against replays
+ * (@quorate/membership).
  */
 import { isQuorateError } from "@quorate/core";
 import type { Beat } from "@quorate/membership";
@@ -9,27 +9,29 @@ import { SEAL_BYTES, type RingSeal } from "@quorate/runtime";
 import { type HeartbeatReader, decodeHeartbeat, encodeHeartbeat } from "@quorate/wire";
 
 /**
- * A beat of 64 nodes with names of 63 letters has 17 KiB. A release that takes 8 KiB only hears up
- * to 50 nodes or so.
+ * A heartbeat for 64 nodes with 63-character names is 17 KiB. Releases with an 8 KiB limit support
+ * only about 50 nodes.
  */
 export const PACKET_BYTES_MAX: number = 20 * 1_024;
 
 export type Opened =
-  /** `isCurrent`: the sender has the key that this node has, not only the former one. */
+  /**
+   * `isCurrent` is true if the packet was signed with the current key rather than the previous one.
+   */
   | { readonly ok: true; readonly beat: Beat; readonly isCurrent: boolean }
   | { readonly ok: false; readonly why: "size" | "signature" | "malformed" };
 
 /**
- * A packet for each valid key. @throws QuorateError QUORATE_WIRE_INVALID when the beat cannot be
- * encoded.
+ * Returns one signed packet per valid key.
+ * @throws QuorateError QUORATE_WIRE_INVALID if the heartbeat cannot be encoded.
  */
 export function sealBeat(beat: Beat, seal: Pick<RingSeal, "seal">): readonly Uint8Array[] {
   return seal.seal(encodeHeartbeat(beat));
 }
 
 /**
- * Reads a packet that may come from anybody: nothing of it is looked at before the seal. `reader`
- * knows what was in those before.
+ * Verifies and decodes an untrusted packet. Nothing is parsed before the signature is checked.
+ * `reader` caches data from earlier heartbeats.
  */
 export function openPacket(
   packet: Uint8Array,
@@ -42,12 +44,16 @@ export function openPacket(
   try {
     return { ok: true, beat: reader.read(opened.body), isCurrent: opened.isCurrent };
   } catch (error) {
-    if (isQuorateError(error)) return { ok: false, why: "malformed" }; // a newer or older program with the right key
+    // valid key, but an incompatible version
+    if (isQuorateError(error)) return { ok: false, why: "malformed" };
     throw error;
   }
 }
 
-/** In whose name a packet comes that no valid key opens; null: nobody's. Anybody can write it. */
+/**
+ * Returns the unauthenticated sender named in a packet that failed verification, or null if it
+ * cannot be decoded.
+ */
 export function claimedSender(packet: Uint8Array): Pick<Beat, "from" | "clusterId"> | null {
   if (packet.length > PACKET_BYTES_MAX || packet.length <= SEAL_BYTES) return null;
   try {

@@ -1,6 +1,4 @@
-/**
- * Says in the log what changed from one report to the next: peers, their links, connected quorum.
- */
+/** Logs the changes between consecutive reports: peers, their links, and connected quorum. */
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { Logger } from "@quorate/runtime";
 
@@ -38,11 +36,14 @@ export class ReportLog {
     if (before !== undefined && before.bootId !== null && before.bootId !== bootId)
       this.#log.warn({ peer: node, bootId }, "peer has rebooted");
     else if (before !== undefined && before.session !== null && before.session !== session)
-      this.#log.info({ peer: node, session }, "membership of a peer has restarted");
+      this.#log.info({ peer: node, session }, "a peer's membership service has restarted");
     if (state === "suspected") return; // all its links are down
     for (const [index, { link, up, silentMs }] of links.entries()) {
       if (before !== undefined && before.links[index]?.up !== up)
-        this.#log[up ? "info" : "warn"]({ peer: node, link, up, silentMs }, "link to a peer");
+        this.#log[up ? "info" : "warn"](
+          { peer: node, link, up, silentMs },
+          "link to a peer changed state",
+        );
     }
   }
 }

@@ -1,4 +1,7 @@
-/** Membership counts by what the policy-engine says of the voters, never by the configured list. */
+/**
+ * Membership computes quorum from the policy-engine's member list, never from the configured node
+ * list.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,7 +45,9 @@ afterEach(async () => {
 
 const paths = () => ({ data: join(dir, "data") });
 
-/** Node a with nobody else in its list, and somebody who follows its reports. */
+/**
+ * Starts node a with only itself in the configured list, and a watcher that collects its reports.
+ */
 async function startAlone(): Promise<void> {
   const [port = 0] = await freePorts(1);
   const config = parseConfig({
@@ -72,7 +77,7 @@ async function startAlone(): Promise<void> {
     onState: () => {},
     retryMs: 50,
   });
-  // Whoever would be told something already has been
+  // After this round trip, any premature report would already have been sent.
   const progress = { part: partToProto("executor"), diskWaitMs: 0 };
   await unaryCall(client, "reportProgress", progress, PATIENCE.timeout);
   closers.push(
@@ -85,7 +90,7 @@ async function startAlone(): Promise<void> {
 const peersOf = (report: MembershipReport | undefined): string[] =>
   (report?.peers ?? []).map(({ node }) => node);
 
-test("the roster counts from the first report on, however short the list is", async () => {
+test("uses the member list from the first report on, even if the configured list is shorter", async () => {
   await writeRoster(paths(), { names: ["a", "b", "c"] });
   await startAlone();
   await vi.waitFor(() => expect(reports.length).toBeGreaterThan(1), PATIENCE);
@@ -93,7 +98,7 @@ test("the roster counts from the first report on, however short the list is", as
   expect(peersOf(reports[0])).toEqual(["b", "c"]);
 });
 
-test("no report leaves before the policy-engine has spoken: after an upgrade it starts later", async () => {
+test("sends no report before the policy-engine publishes the member list, as after an upgrade", async () => {
   await startAlone();
   await writeRoster(paths(), { names: ["a"] });
   await vi.waitFor(() => expect(reports.length).toBeGreaterThan(0), PATIENCE);
@@ -103,7 +108,7 @@ test("no report leaves before the policy-engine has spoken: after an upgrade it 
   expect(reports.at(-1)?.connectedQuorum).toBe(false);
 });
 
-test("without a cluster there is no quorum, and an emptied store takes no voter away", async () => {
+test("has no quorum before bootstrap, and keeps its voters if the store is wiped", async () => {
   await writeRoster(paths(), { names: null });
   await startAlone();
   await vi.waitFor(() => expect(reports.length).toBeGreaterThan(1), PATIENCE);

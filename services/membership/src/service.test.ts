@@ -1,6 +1,6 @@
 /**
  * Five real processes on 127.0.0.x and one real nats-server: crash, pause, restart, forged packets,
- * the bus gone.
+ * and loss of the bus.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { createSocket } from "node:dgram";
@@ -37,8 +37,8 @@ import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 /** Far above the default, so that a process that waits for a CPU is not suspected. */
 const DEAD_MS = 2_500;
 /**
- * Tells a crash from an announced restart, which is waited for 15 s. The exact time of a suspicion
- * is tested with a simulated clock in libs/membership.
+ * Distinguishes a crash from an announced restart, for which peers wait 15 s. The exact time of a
+ * suspicion is tested with a simulated clock in libs/membership.
  */
 const SUSPECTED_MS_MAX = 12_000;
 const WITHIN_MS = 60_000;
@@ -146,7 +146,10 @@ class Node {
     return this.last()?.peers.find(({ node }) => node === name);
   }
 
-  /** When this node first reported so of a peer, in ms after `sinceMs`; null when it did not. */
+  /**
+   * Returns how many ms after `sinceMs` a report on the peer first satisfied `holds`, or null if
+   * none did.
+   */
   first(name: string, sinceMs: number, holds: (peer: PeerReport) => boolean): number | null {
     const found = this.reports.find(
       ({ atMs, report }) =>
@@ -185,8 +188,8 @@ function mutualFor(observers: readonly Node[]): boolean {
 }
 
 /**
- * Starts the process again and waits until all know it as the new one: reports of before look just
- * as good.
+ * Relaunches the process and waits until all nodes report its new session, since older reports look
+ * healthy too.
  */
 async function relaunch(node: Node): Promise<void> {
   const before = node.last()!.session;
@@ -232,7 +235,7 @@ afterAll(async () => {
 });
 
 describe("five nodes", () => {
-  test("all hear each other on both links, and have quorum", async () => {
+  test("all nodes reach each other on both links and have quorum", async () => {
     await until(
       () =>
         allMutual() &&
@@ -246,7 +249,7 @@ describe("five nodes", () => {
     });
   });
 
-  test("each tells the version of its program", () => {
+  test("each node reports its version", () => {
     const version = programVersion();
     expect(version).toMatch(/^\d+\.\d+\.\d+/);
     expect(nodes.map((node) => node.last()!.version)).toEqual(NAMES.map(() => version));
@@ -255,7 +258,7 @@ describe("five nodes", () => {
     );
   });
 
-  test("progress of a part reaches the others; an unknown part is refused", async () => {
+  test("a service's progress reaches the peers, and an unknown service is rejected", async () => {
     expect(nodes[1]!.peer("n1")?.progress).toEqual({
       policyEngineAgeMs: null,
       executorAgeMs: null,
@@ -276,10 +279,10 @@ describe("five nodes", () => {
     await unaryCall(nodes[0]!.client, "seed", { members: NAMES }, WITHIN_MS);
   });
 
-  test("a part whose process has ended is told to be away, and not to hang", async () => {
+  test("a service that has exited is reported as absent, not as hung", async () => {
     const part = partToProto("executor");
     const executor = nodes[0]!.client.watch({ signIntervalMs: 0, part });
-    executor.on("error", () => undefined); // it is cancelled
+    executor.on("error", () => undefined); // the stream is cancelled below
     await once(executor, "data");
     await unaryCall(nodes[0]!.client, "reportProgress", { part, diskWaitMs: 0 }, WITHIN_MS);
     const age = (node: Node): number | null | undefined => node.peer("n1")?.progress?.executorAgeMs;
@@ -324,7 +327,7 @@ describe("five nodes", () => {
     expect(allMutual()).toBe(true);
   });
 
-  test("without the bus UDP keeps all alive, and the bus is found again", async () => {
+  test("UDP keeps all nodes alive while NATS is down, and the NATS link recovers", async () => {
     const sinceMs = performance.now();
     await nats.kill();
     await until(
@@ -344,7 +347,7 @@ describe("five nodes", () => {
     );
   });
 
-  test("a second process of a node is refused, and does not take the place of the first", async () => {
+  test("a second process on a node exits without displacing the first", async () => {
     const { session } = nodes[0]!.last()!;
     const second = spawn(
       process.execPath,
@@ -395,7 +398,7 @@ describe("five nodes", () => {
     await until(allMutual, "everybody");
   });
 
-  test("kill -9: all suspect it after the dead time; replayed beats change nothing", async () => {
+  test("kill -9: all suspect the node after the dead time, and replayed heartbeats change nothing", async () => {
     const bus = await connectBus({ servers: [nats.url], name: "listener", log: silentLogger });
     const recorded: Uint8Array[] = [];
     const subscription = bus.subscribe("quorate.t.beat", (payload) => void recorded.push(payload));
@@ -405,7 +408,7 @@ describe("five nodes", () => {
     await nodes[1]!.end("SIGKILL");
     await until(
       () => survivors.every((node) => node.peer("n2")?.suspectedBy.length === 4),
-      "the word of four",
+      "four suspicions",
     );
     subscription.unsubscribe();
     const suspected = survivors.map(
@@ -444,7 +447,7 @@ describe("five nodes", () => {
     await relaunch(nodes[1]!);
   });
 
-  test("a planned restart is announced: for longer than the dead time nobody misses the node", async () => {
+  test("after an announced restart, peers wait longer than the dead time", async () => {
     const others = nodes.slice(0, 4);
     const sinceMs = performance.now();
     expect(await nodes[4]!.end("SIGTERM")).toBe(0);
@@ -455,7 +458,7 @@ describe("five nodes", () => {
     await relaunch(nodes[4]!);
   });
 
-  test("leaving is said to all; an orderly stop of the process alone says nothing", async () => {
+  test("a leave is announced to all peers, but stopping the process is not a leave", async () => {
     await unaryCall(nodes[4]!.client, "leave", {}, WITHIN_MS);
     await until(
       () => nodes.slice(0, 4).every((node) => node.peer("n5")?.state === "leaving"),
@@ -470,7 +473,7 @@ describe("five nodes", () => {
   });
 });
 
-test("hosted on a thread: it beats while the main thread is busy, and closes", async () => {
+test("on a worker thread, sends heartbeats while the main thread is busy, and closes", async () => {
   const others = nodes.slice(1);
   await nodes[0]!.end("SIGKILL");
   await until(
@@ -511,7 +514,7 @@ test("hosted on a thread: it beats while the main thread is busy, and closes", a
     child.once("exit", (code) => resolve(code)),
   );
   await until(() => output.includes("started"), "the thread started");
-  await until(() => mutualFor(others), "n1 heard, and nobody left who suspects it");
+  await until(() => mutualFor(others), "n1 reachable and no longer suspected");
   const sinceMs = performance.now();
   child.stdin.write("work\n");
   await until(() => output.includes("busy no more"), "the end of the work");
@@ -521,7 +524,7 @@ test("hosted on a thread: it beats while the main thread is busy, and closes", a
   const lost = others.map((node) =>
     node.first("n1", sinceMs, ({ majoritySuspects }) => majoritySuspects),
   );
-  child.stdin.write("close\n"); // not before: it is silent from then on
+  child.stdin.write("close\n"); // only now, because it stops the heartbeats
   expect(await exited).toBe(0);
   expect(output).toContain("closed");
   if (suspected.some((ms) => ms !== null))

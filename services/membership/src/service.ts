@@ -1,8 +1,9 @@
 /**
- * Membership: sends and receives beats, and tells the other services of its node who is there.
- * Wires the pure failure detector of `@quorate/membership` to links and gRPC. Keeps nothing: a
- * restart begins a new session and costs the node nothing. Read next: beat-desk.ts, packet.ts,
- * links.ts, then @quorate/membership.
+ * The membership service sends and receives heartbeats, and reports to the node's other services
+ * which peers are reachable. This file wires the pure failure detector of `@quorate/membership` to
+ * the links and gRPC. The detector has no persistent state: a restart begins a new session and does
+ * not affect the node. Read next: heartbeat-handler.ts, packet.ts, links.ts, then
+ * @quorate/membership.
  */
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
@@ -27,13 +28,13 @@ import { Ways } from "./ways.ts";
 
 export interface MembershipService {
   /**
-   * Resolves when beats go out and the socket is served. @throws QuorateError
-   * QUORATE_CONFIG_INVALID, QUORATE_EXISTS.
+   * Resolves once heartbeats are being sent and the socket is listening.
+   * @throws QuorateError QUORATE_CONFIG_INVALID, QUORATE_EXISTS.
    */
   start(): Promise<void>;
-  /** Takes other addresses, links and servers; the peers notice no restart. */
+  /** Applies new addresses, links and NATS servers without a restart. */
   useNetwork(config: QuorateConfig): Promise<void>;
-  /** Without a word to the peers: to stop this daemon is not to leave the cluster. */
+  /** Stops the daemon. This does not announce a leave: the node stays in the cluster. */
   close(): Promise<void>;
 }
 
@@ -41,11 +42,11 @@ export interface MembershipServiceOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Of the services in the same process. If absent, they are heard by gRPC. */
+  /** Liveness signals of services in the same process. If absent, they report over gRPC. */
   readonly signs?: LivenessSignals;
 }
 
-/** Precision of suspicion. */
+/** The precision with which a peer's silence is timed. */
 const TICK_MS = 20;
 const CLOSE_DEADLINE_MS = 500;
 
@@ -70,8 +71,8 @@ export function createMembershipService(options: MembershipServiceOptions): Memb
 }
 
 /**
- * The socket first: a second process of this node must find out before its beats take the place of
- * those of the first.
+ * Binds the socket first, so that a second process on this node fails before its heartbeats can
+ * displace the first one's.
  */
 async function start(
   { config, log, clock, signs }: MembershipServiceOptions,
@@ -150,6 +151,6 @@ async function start(
   log.info({ session: self.session, links, upMs: Math.round(performance.now()) }, "beating");
   readiness.set("beats", true, "");
   if (config.membership.natsLink) await ways.openNats();
-  closers.push(() => desk.pause()); // first of all, while everybody can hear it
+  closers.push(() => desk.pause()); // runs first on close, while the links are still open
   return ways;
 }

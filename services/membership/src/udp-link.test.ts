@@ -25,7 +25,7 @@ test("one packet to a multicast group reaches all nodes", async () => {
   await expect.poll(() => heard.toSorted()).toEqual(["a: beat", "b: beat", "c: beat"]);
 });
 
-test("a node that gets a new address is heard and reached, whoever learns of it first", async () => {
+test("nodes stay connected during an address change, whichever learns of it first", async () => {
   const [port = 0] = await freePorts(1);
   const before = { name: "udp:lan", port, addresses: { a: "127.0.0.1", b: "127.0.0.2" } };
   const after = { ...before, addresses: { a: "127.0.0.1", b: "127.0.0.3" } };
@@ -48,7 +48,7 @@ test("a node that gets a new address is heard and reached, whoever learns of it 
   await talk("a knows");
   b.use(after);
   await talk("both know");
-  // Another process has no former address, as after a restart
+  // A restarted process does not know the previous address.
   await b.close();
   heard.splice(0);
   a.send(new TextEncoder().encode("gone"), "b");
@@ -57,7 +57,7 @@ test("a node that gets a new address is heard and reached, whoever learns of it 
   await expect.poll(() => heard).toEqual(["b: again"]);
 });
 
-test("an address that the machine does not have yet is used as soon as it has it", async () => {
+test("retries binding until the address becomes available", async () => {
   const [port = 0] = await freePorts(1);
   const addresses = { a: "127.0.0.1", b: "127.0.0.2" };
   const link = { name: "udp:lan", port, addresses };

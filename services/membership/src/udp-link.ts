@@ -1,7 +1,7 @@
 /**
- * One network for beats. Its addresses may change while it is used: each node learns of a new
- * address at another moment, and the machine itself gets it before or after that. So for some
- * minutes beats go to the former addresses as well, and are received there.
+ * A UDP heartbeat link on one network. Its addresses can change at run time. Each node learns of a
+ * change at a different moment, and the machine may get its new address before or after that. So
+ * for some minutes heartbeats are also sent and received on the previous addresses.
  */
 import type { NodeName } from "@quorate/core";
 import { type LinkConfig, type Logger, type UdpSocket, openUdp } from "@quorate/runtime";
@@ -14,10 +14,11 @@ export interface UdpLinkContext {
 }
 
 /**
- * An address that the machine does not have yet must be used before the peers miss a beat too many.
+ * Retry interval for binding an address that the machine does not have yet. It must be well below
+ * the dead time.
  */
 const REBIND_MS = 100;
-/** How long people may take to give a machine its new address. */
+/** How long previous addresses stay in use, to give administrators time to readdress a machine. */
 const FORMER_MS = 600_000;
 
 export class UdpLink implements BeatLink {
@@ -25,7 +26,7 @@ export class UdpLink implements BeatLink {
   readonly #context: UdpLinkContext;
   #present: LinkConfig;
   readonly #former = new Map<LinkConfig, NodeJS.Timeout>();
-  /** By where they are bound. */
+  /** Sockets by bind address. */
   readonly #sockets = new Map<string, OwnSocket>();
 
   private constructor(link: LinkConfig, context: UdpLinkContext) {
@@ -34,7 +35,7 @@ export class UdpLink implements BeatLink {
     this.#present = link;
   }
 
-  /** Resolves when it was tried once to bind the address. */
+  /** Resolves after the first attempt to bind, even if it failed. */
   static async open(link: LinkConfig, context: UdpLinkContext): Promise<UdpLink> {
     const opened = new UdpLink(link, context);
     await opened.#openSocket(link);
@@ -53,7 +54,7 @@ export class UdpLink implements BeatLink {
     void this.#openSocket(link);
   }
 
-  /** A peer that is not on this link is passed over. */
+  /** Does nothing for a peer that is not on this link. */
   send(packet: Uint8Array, to: NodeName): void {
     for (const { address, port } of this.#placesOf(to)) {
       for (const socket of this.#sockets.values()) socket.send(packet, address, port);
@@ -61,7 +62,7 @@ export class UdpLink implements BeatLink {
   }
 
   flush(): Promise<void> {
-    return Promise.resolve(); // a datagram is with the kernel when send returns
+    return Promise.resolve(); // datagrams are handed to the kernel when send returns
   }
 
   async close(): Promise<void> {
@@ -106,7 +107,7 @@ export class UdpLink implements BeatLink {
   }
 }
 
-/** Bound to an address of this node, as soon as the machine has it. */
+/** A UDP socket that keeps retrying until it can bind this node's address. */
 class OwnSocket {
   readonly #link: LinkConfig;
   readonly #context: UdpLinkContext;

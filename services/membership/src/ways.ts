@@ -1,4 +1,4 @@
-/** The links of this node, as its configuration has them now. */
+/** Opens and closes this node's heartbeat links to match the current configuration. */
 import type { LinkName } from "@quorate/membership";
 import type { Logger, QuorateConfig } from "@quorate/runtime";
 import {
@@ -11,7 +11,7 @@ import {
 } from "./links.ts";
 import { UdpLink } from "./udp-link.ts";
 
-/** Who sends and counts the beats. */
+/** The component that sends and receives heartbeats on the links. */
 interface LinkUser {
   addLink(link: BeatLink): void;
   useLinks(names: readonly LinkName[]): void;
@@ -29,7 +29,7 @@ export class Ways {
   #config: QuorateConfig;
   readonly #udp = new Map<LinkName, UdpLink>();
   #nats: NatsLink | null = null;
-  /** One change after the other. */
+  /** Serializes configuration changes. */
   #changing: Promise<void> = Promise.resolve();
 
   constructor(user: LinkUser, context: WaysContext) {
@@ -38,7 +38,7 @@ export class Ways {
     this.#config = context.config;
   }
 
-  /** Resolves when each address was tried once. */
+  /** Resolves after the first attempt to bind each address. */
   async openUdp(): Promise<void> {
     const { node } = this.#config;
     const links = ownLinks(this.#config);
@@ -51,7 +51,10 @@ export class Ways {
     this.#user.addLink(this.#nats);
   }
 
-  /** A new link is open before the user hears of it, and an old one is closed after that. */
+  /**
+   * Applies a new configuration. New links are opened before the `LinkUser` switches over, and old
+   * ones are closed afterwards.
+   */
   use(config: QuorateConfig): Promise<void> {
     this.#changing = this.#changing.then(() => this.#take(config));
     return this.#changing;

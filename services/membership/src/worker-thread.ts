@@ -1,4 +1,4 @@
-/** The thread that `startMembershipWorker` starts. Entry module of the worker. */
+/** Entry module of the worker thread that `startMembershipWorker` starts. */
 import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { isQuorateError } from "@quorate/core";
@@ -17,9 +17,9 @@ const membership = createMembershipService({
 const say = (reply: ThreadReply): void => parentPort?.postMessage(reply);
 
 try {
-  setPriority(-20); // on Linux of the calling thread only
+  setPriority(-20); // on Linux this affects only the calling thread
 } catch (error) {
-  log.debug({ error }, "priority stays as it is");
+  log.debug({ error }, "could not raise the scheduling priority");
 }
 
 parentPort?.on("message", (request: ThreadRequest) => {

@@ -1,6 +1,6 @@
 /**
- * Membership on a thread of its own inside a larger process, so that nothing the process does
- * delays a beat.
+ * Runs membership on its own worker thread inside a larger process, so that other work cannot delay
+ * heartbeats.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { QuorateError, type QuorateErrorCode, assert } from "@quorate/core";
@@ -33,16 +33,16 @@ export type ThreadReply =
 export interface MembershipWorkerOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
-  /** Of the services in the same process. */
+  /** Liveness signals of the services in the same process. */
   readonly signs: LivenessSignals;
   /**
-   * The thread ended by itself after its start. Default: the process crashes, as it would when
-   * membership ran in its main thread.
+   * Called if the thread exits unexpectedly after starting. By default the process crashes, as it
+   * would if membership ran on the main thread.
    */
   readonly onExit?: (exit: WorkerExit) => void;
 }
 
-/** Beats are small. */
+/** A small young generation is enough, because heartbeats are small. */
 const YOUNG_MB = 3;
 const CLOSE_MS_MAX = 3_000;
 
@@ -51,7 +51,7 @@ export interface MembershipThread extends MembershipService {
 }
 
 /**
- * The same service as `createMembershipService`; the thread makes its own logger from the
+ * Like `createMembershipService`, but on a worker thread, which creates its own logger from the
  * configuration.
  */
 export function startMembershipWorker({
@@ -85,10 +85,10 @@ export function startMembershipWorker({
           }
         },
         onExit(exit) {
-          log.fatal({ error: exit.error, code: exit.code }, "the membership thread ended");
+          log.fatal({ error: exit.error, code: exit.code }, "the membership thread exited");
           if (started) onExit(exit);
           else
-            reject(exit.error ?? new Error(`the membership thread ended with code ${exit.code}`));
+            reject(exit.error ?? new Error(`the membership thread exited with code ${exit.code}`));
         },
       });
     });
@@ -115,7 +115,7 @@ export function startMembershipWorker({
   };
 }
 
-/** Compiled or as source, the thread's module stands beside this one. */
+/** The thread's module is next to this file, both as source and when compiled. */
 function threadModule(): URL {
   return new URL(
     import.meta.url.endsWith(".ts") ? "./worker-thread.ts" : "./worker-thread.js",
@@ -125,6 +125,6 @@ function threadModule(): URL {
 
 function crash({ error, code }: WorkerExit): void {
   setImmediate(() => {
-    throw error ?? new Error(`the membership thread ended with code ${code}`);
+    throw error ?? new Error(`the membership thread exited with code ${code}`);
   });
 }

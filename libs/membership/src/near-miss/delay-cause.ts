@@ -4,13 +4,13 @@
 export const DELAY_CAUSES = ["paused", "cpu", "paging", "disk", "network", "unknown"] as const;
 export type DelayCause = (typeof DELAY_CAUSES)[number];
 
-/** A time in which the membership service of a node did not run. */
+/** A period in which a node's membership service did not run. */
 export interface Delay {
   readonly durationMs: number;
   readonly cause: DelayCause;
 }
 
-/** Cumulative counters. Null: the kernel does not provide the counter. */
+/** Cumulative counters; each is null if the kernel does not provide it. */
 export interface SchedulingCounters {
   /** Time in which this thread ran or waited for a CPU. */
   readonly runnableMs: number | null;
@@ -28,8 +28,8 @@ export interface SchedulingCounters {
 const EXPLAINING_SHARE = 0.5;
 
 /**
- * Counters of the thread are checked before those of the machine, which other processes move too.
- * A delay that no counter explains is a pause: the kernel did not see the thread wait for anything.
+ * Checks per-thread counters before machine-wide ones, which other processes also affect. A delay
+ * that no counter explains is a pause: the kernel did not see the thread wait for anything.
  */
 export function delayCause(
   durationMs: number,

@@ -1,10 +1,10 @@
 /**
- * Observes the ticks and heartbeats of the membership service, and records its own scheduling
- * delays and the silences of peers, each with its likely cause. It takes no part in failure
- * detection. Pure: the kernel's counters come through a port.
+ * Records near misses: scheduling delays of the membership service and silences of peers, each with
+ * its likely cause. It takes no part in failure detection. Pure: the kernel's counters come through
+ * a port.
  *
- * A silence is recorded when it ends with a heartbeat of the same process of the peer, so reboots
- * and restarts are not near misses. Time in which this process did not run is not a silence.
+ * A silence is recorded only if it ends with a heartbeat from the same peer process, so reboots and
+ * restarts are not near misses. Time in which this process did not run is not counted as silence.
  */
 import type { MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { Beat } from "../types.ts";
@@ -24,11 +24,11 @@ export interface NearMissPorts {
   readonly onRecorded: (node: NodeName, delay: Delay) => void;
 }
 
-/** A silence that has ended, and whose cause is not decided yet. */
+/** A silence that has ended but whose cause is not decided yet. */
 interface Silence {
   readonly durationMs: number;
   readonly endedAtMs: MonotonicMs;
-  /** Sequence number of the last heartbeat before it. */
+  /** Sequence number of the last heartbeat before the silence. */
   readonly sequence: number;
   /** The longest delay that the peer has reported since. */
   reported: Delay | null;
@@ -45,10 +45,10 @@ interface Sender {
 const GAP_INTERVALS_MIN = 3;
 /** How long buffered heartbeats and the peer's own report may take to arrive after a silence. */
 const SETTLE_INTERVALS = 5;
-/** For how long heartbeats carry a delay of this node. */
+/** For how many intervals our heartbeats announce a local delay. */
 const ANNOUNCE_INTERVALS = 10;
 const SAMPLE_INTERVAL_MS = 1_000;
-/** More than a cluster has. */
+/** Larger than any cluster. */
 const SENDERS_MAX = 256;
 
 export class NearMissDetector {
@@ -65,7 +65,7 @@ export class NearMissDetector {
     this.#ports = ports;
   }
 
-  /** The recent delay of this node that its heartbeats are to carry; null if there is none. */
+  /** The recent local delay to announce in heartbeats; null if there is none. */
   get recentDelay(): Delay | null {
     return this.#announced?.delay ?? null;
   }
@@ -111,7 +111,10 @@ export class NearMissDetector {
     this.#senders.set(from, { session, sequence, heardAtMs: nowMs, silence: null });
   }
 
-  /** Runs on every input: after a delay, waiting heartbeats may be read before the next tick. */
+  /**
+   * Runs on every input, because after a delay buffered heartbeats may be read before the next
+   * tick.
+   */
   #checkOwnDelay(nowMs: MonotonicMs): void {
     const { node, beatIntervalMs } = this.#config;
     const gapMs = nowMs - this.#ranAtMs;
@@ -141,8 +144,9 @@ export class NearMissDetector {
 }
 
 /**
- * A peer that was late says why. Otherwise its sequence numbers show whether it kept sending: if so
- * the network lost or held the heartbeats, and if not the peer was paused together with its clock.
+ * Uses the cause that the peer reported, if any. Otherwise its sequence numbers show whether it
+ * kept sending: if so, the network lost or delayed the heartbeats; if not, the peer was paused
+ * together with its clock.
  */
 function silenceCause(silence: Silence, sender: Sender, beatIntervalMs: number): DelayCause {
   const { durationMs, endedAtMs, reported } = silence;

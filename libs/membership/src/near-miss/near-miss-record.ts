@@ -1,11 +1,14 @@
-/** The bounded record of a node's near misses: the longest and the latest of the last day. Pure. */
+/**
+ * A bounded record of a node's near misses, which keeps the longest and the latest of the last 24
+ * hours. Pure.
+ */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Delay } from "./delay-cause.ts";
 
-/** A silence of a peer or, if `node` is the recording node, a scheduling delay of its own. */
+/** A peer's silence or, if `node` is the recording node, a local scheduling delay. */
 export interface NearMiss extends Delay {
   readonly node: NodeName;
-  /** Time since it ended. */
+  /** Time since the silence or delay ended. */
   readonly ageMs: number;
 }
 

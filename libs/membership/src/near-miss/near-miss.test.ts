@@ -106,7 +106,7 @@ describe("a silence of 2 s", () => {
     expect(observer.recorded()).toEqual(want);
   });
 
-  test("is the network's if the heartbeats were buffered and arrive in order", () => {
+  test("is blamed on the network if the heartbeats were buffered and arrive in order", () => {
     const observer = new Observer();
     observer.wait(2_000);
     for (let buffered = 0; buffered < 20; buffered += 1) observer.receive();
@@ -125,7 +125,7 @@ describe("a silence of 2 s", () => {
   );
 });
 
-test("a delay of this node is announced for a while, and is no silence of its peers", () => {
+test("a local delay is announced for a while and is not counted as silence of peers", () => {
   const observer = new Observer();
   observer.nowMs += 2_900;
   observer.counters = { ...IDLE, runnableMs: 2_800 };
