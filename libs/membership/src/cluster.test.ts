@@ -19,7 +19,7 @@ interface Packet {
   readonly beat: Beat;
 }
 
-interface Life {
+interface Incarnation {
   readonly membership: Membership;
 }
 
@@ -39,7 +39,7 @@ class Cluster {
   readonly #prng: Prng;
   readonly #faults: Faults;
   readonly #events = new Map<number, (() => void)[]>();
-  readonly #lives = new Map<string, Life>();
+  readonly #incarnations = new Map<string, Incarnation>();
   readonly #boots = new Map<string, number>();
   readonly #passedAt = new Map<string, number>();
   readonly #recorded: Packet[] = [];
@@ -73,18 +73,18 @@ class Cluster {
       deadTimeMs: DEAD_MS,
       tickMs: TICK_MS,
     };
-    const life: Life = { membership: createMembership(config, self, this.nowMs) };
-    this.#lives.set(name, life);
+    const incarnation: Incarnation = { membership: createMembership(config, self, this.nowMs) };
+    this.#incarnations.set(name, incarnation);
     const tick = (): void => {
-      if (this.#lives.get(name) !== life) return;
-      this.#perform(name, life.membership.step({ kind: "tick", nowMs: this.nowMs }));
-      this.#after(life.membership.nextTickMs - this.nowMs, tick);
+      if (this.#incarnations.get(name) !== incarnation) return;
+      this.#perform(name, incarnation.membership.step({ kind: "tick", nowMs: this.nowMs }));
+      this.#after(incarnation.membership.nextTickMs - this.nowMs, tick);
     };
     this.#after(this.below(TICK_MS), tick);
   }
 
   crash(name: string): void {
-    this.#lives.delete(name);
+    this.#incarnations.delete(name);
   }
 
   run(forMs: number): void {
@@ -97,7 +97,7 @@ class Cluster {
 
   /** Returns each running node's report on `peer`. */
   views(peer: string): (PeerReport & { readonly observer: string })[] {
-    return [...this.#lives]
+    return [...this.#incarnations]
       .filter(([name]) => name !== peer)
       .flatMap(([observer, { membership }]) =>
         membership
@@ -108,8 +108,8 @@ class Cluster {
   }
 
   quorums(): boolean[] {
-    return [...this.#lives.values()].map(
-      (life) => life.membership.report(this.nowMs).connectedQuorum,
+    return [...this.#incarnations.values()].map(
+      (incarnation) => incarnation.membership.report(this.nowMs).connectedQuorum,
     );
   }
 
@@ -133,9 +133,12 @@ class Cluster {
   }
 
   #deliver({ to, link, beat }: Packet): void {
-    const life = this.#lives.get(to);
-    if (life !== undefined)
-      this.#perform(to, life.membership.step({ kind: "beat", nowMs: this.nowMs, link, beat }));
+    const incarnation = this.#incarnations.get(to);
+    if (incarnation !== undefined)
+      this.#perform(
+        to,
+        incarnation.membership.step({ kind: "beat", nowMs: this.nowMs, link, beat }),
+      );
   }
 
   #replay(): void {

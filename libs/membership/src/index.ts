@@ -1,5 +1,5 @@
-export { daemonDownBeat } from "./daemon-down.ts";
-export type { DaemonDownOptions } from "./daemon-down.ts";
+export { daemonDownBeat } from "./proxy-heartbeat.ts";
+export type { DaemonDownOptions } from "./proxy-heartbeat.ts";
 export { createMembership } from "./membership.ts";
 export type { Membership, MembershipSelf } from "./membership.ts";
 export type {
@@ -16,8 +16,8 @@ export type {
 } from "./types.ts";
 export { Isolation } from "./isolation.ts";
 export { LocalProgress } from "./local-progress.ts";
-export { KeySpread } from "./key-spread.ts";
-export type { KeySpreadReport } from "./key-spread.ts";
+export { KeyRollout } from "./key-rollout.ts";
+export type { KeyRolloutReport } from "./key-rollout.ts";
 export { MembershipLoop } from "./membership-loop.ts";
 export type { MembershipPorts } from "./membership-loop.ts";
 export { DELAY_CAUSES } from "./near-miss/delay-cause.ts";

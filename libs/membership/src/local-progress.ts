@@ -4,7 +4,7 @@ import type { Progress } from "./types.ts";
 
 type Part = "policyEngine" | "executor";
 
-interface Sign {
+interface LivenessSignal {
   atMs: MonotonicMs;
   readonly diskWaitMs: number;
 }
@@ -16,7 +16,7 @@ interface Sign {
 const DISK_WAIT_VALID_MS = 3_000;
 
 export class LocalProgress {
-  readonly #signs: Record<Part, Sign | null> = { policyEngine: null, executor: null };
+  readonly #signs: Record<Part, LivenessSignal | null> = { policyEngine: null, executor: null };
 
   note(part: Part, diskWaitMs: number, nowMs: MonotonicMs): void {
     this.#signs[part] = { atMs: nowMs, diskWaitMs };
@@ -50,6 +50,6 @@ export class LocalProgress {
   }
 }
 
-function diskWaitOf(sign: Sign | null, nowMs: MonotonicMs): number {
+function diskWaitOf(sign: LivenessSignal | null, nowMs: MonotonicMs): number {
   return sign === null || nowMs - sign.atMs > DISK_WAIT_VALID_MS ? 0 : sign.diskWaitMs;
 }

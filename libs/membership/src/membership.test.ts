@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { daemonDownBeat } from "./daemon-down.ts";
+import { daemonDownBeat } from "./proxy-heartbeat.ts";
 import { createMembership } from "./membership.ts";
 import type {
   Beat,
@@ -169,7 +169,11 @@ test.each([
     script: "@100 bcde @650 cde-b @725 ?",
     want: "b!!acde c+ d+ e+ Q",
   },
-  { name: "a minority's suspicion is not a majority's", script: "@100 bcde @650 de c-b @725 ?", want: "b!ac c+ d+ e+ Q" },
+  {
+    name: "a minority's suspicion is not a majority's",
+    script: "@100 bcde @650 de c-b @725 ?",
+    want: "b!ac c+ d+ e+ Q",
+  },
   {
     name: "a majority may suspect a peer that we receive",
     script: "@100 b cde-b ?",
@@ -583,7 +587,9 @@ test("reports only once its view is reliable, then on each change and at least e
   const times = alone.effects
     .filter(({ effect }) => effect.kind === "report")
     .map(({ atMs }) => atMs);
-  expect(times[0], "a lack of quorum is not reported before the links had time to open").toBe(5_000);
+  expect(times[0], "a lack of quorum is not reported before the links had time to open").toBe(
+    5_000,
+  );
   for (const [index, atMs] of times.entries())
     expect(atMs - (times[index - 1] ?? 5_000)).toBeLessThanOrEqual(1_000);
 

@@ -25,9 +25,9 @@ import { Isolation } from "./isolation.ts";
 import { LocalProgress } from "./local-progress.ts";
 import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
-import { Rounds } from "./rounds.ts";
+import { LinkSchedule } from "./link-schedule.ts";
 import { SelfHealth } from "./self-health.ts";
-import { Strangers } from "./strangers.ts";
+import { UnknownPeers } from "./unknown-peers.ts";
 import type {
   Beat,
   LinkName,
@@ -84,9 +84,9 @@ class FailureDetector implements Membership {
   /** Sorted by name. */
   #peers: ReadonlyMap<NodeName, Peer> = new Map();
   #voters: readonly NodeName[];
-  #founded: boolean;
-  readonly #strangers: Strangers = new Strangers();
-  readonly #rounds: Rounds;
+  #isBootstrapped: boolean;
+  readonly #unknownPeers: UnknownPeers = new UnknownPeers();
+  readonly #linkSchedule: LinkSchedule;
   readonly #tickMs: number;
   readonly #health: SelfHealth;
   readonly #isolation: Isolation;
@@ -117,9 +117,9 @@ class FailureDetector implements Membership {
     this.#health = new SelfHealth({ tickMs: this.#tickMs, beatIntervalMs, deadTimeMs });
     this.#isolation = new Isolation(config);
     this.#links = config.links;
-    this.#rounds = new Rounds(config);
+    this.#linkSchedule = new LinkSchedule(config);
     this.#voters = config.voters;
-    this.#founded = config.founded ?? true;
+    this.#isBootstrapped = config.founded ?? true;
     this.#peers = this.#peersOf([...config.voters, ...(config.learners ?? [])]);
   }
 
@@ -174,22 +174,22 @@ class FailureDetector implements Membership {
 
   report(nowMs: MonotonicMs): MembershipReport {
     const { node } = this.#config;
-    const { wordsCountFromMs } = this.#health;
+    const { suspicionsValidFromMs } = this.#health;
     this.#reportSequence += 1;
     const { connectedQuorum, peers } = reportPeers({
       node,
       voters: this.#voters,
       peers: [...this.#peers.values()],
       nowMs,
-      wordsCountFromMs,
+      suspicionsValidFromMs,
     });
-    const strangers = this.#strangers.present(nowMs);
+    const strangers = this.#unknownPeers.present(nowMs);
     const diskWaitMs = this.#progress.diskWaitMs(nowMs);
     return {
       node,
       ...this.#self,
       sequence: this.#reportSequence,
-      connectedQuorum: connectedQuorum && this.#founded,
+      connectedQuorum: connectedQuorum && this.#isBootstrapped,
       peers,
       ...(strangers.length === 0 ? {} : { strangers }),
       ...(diskWaitMs === 0 ? {} : { diskWaitMs }),
@@ -214,7 +214,7 @@ class FailureDetector implements Membership {
   #onRoster({ voters, learners = [], nowMs }: Extract<MembershipInput, { kind: "roster" }>): void {
     const before = this.#peers;
     this.#voters = voters;
-    this.#founded = true;
+    this.#isBootstrapped = true;
     this.#peers = this.#peersOf([...voters, ...learners]);
     this.#reportDue = true;
     if ([...this.#peers.keys()].every((node) => before.has(node))) return;
@@ -234,7 +234,7 @@ class FailureDetector implements Membership {
       if (pausedMs > 0) peer.excludePause(pausedMs, nowMs);
       const { suspicion, links } = peer.checkSilence(nowMs, limitMs);
       changed ||= suspicion;
-      const known = peer.endNewLife(nowMs, limitMs);
+      const known = peer.expireNewBoot(nowMs, limitMs);
       this.#reportDue ||= suspicion || links || known;
     }
     if (nowMs >= this.#nextBeatMs) {
@@ -280,7 +280,7 @@ class FailureDetector implements Membership {
       return;
     const peer = this.#peers.get(beat.from);
     if (peer === undefined) {
-      this.#reportDue ||= this.#strangers.hear(beat.from, nowMs);
+      this.#reportDue ||= this.#unknownPeers.noteSender(beat.from, nowMs);
       return;
     }
     const { heard, echo, latest, latestAtMs, upLinks } = peer;
@@ -289,10 +289,10 @@ class FailureDetector implements Membership {
     if (reception === "learned" || peer.heard !== heard || peer.echo !== echo)
       this.#sendAtOnce(nowMs);
     if (peer.heard !== heard || peer.upLinks !== upLinks) this.#reportDue = true;
-    if (peer.latest !== null && peer.latest !== latest && saysNews(latest, peer.latest))
+    if (peer.latest !== null && peer.latest !== latest && warrantsReport(latest, peer.latest))
       this.#reportDue = true;
-    const { wordsCountFromMs } = this.#health;
-    if (latestAtMs < wordsCountFromMs && peer.latestAtMs >= wordsCountFromMs)
+    const { suspicionsValidFromMs } = this.#health;
+    if (latestAtMs < suspicionsValidFromMs && peer.latestAtMs >= suspicionsValidFromMs)
       this.#reportDue = true;
   }
 
@@ -327,7 +327,7 @@ class FailureDetector implements Membership {
       ...(this.#pausing ? { pauseMs: RESTART_MS_MAX } : {}),
     } as const;
     for (const link of this.#links) {
-      const linkSequence = this.#rounds.next(link, { isRegular, peers, nowMs });
+      const linkSequence = this.#linkSchedule.next(link, { isRegular, peers, nowMs });
       if (linkSequence === null) continue;
       const beat: Beat = { ...content, link, linkSequence };
       for (const { node } of peers) this.#effects.push({ kind: "sendBeat", to: node, link, beat });
@@ -338,7 +338,7 @@ class FailureDetector implements Membership {
    * True once the first report may be sent: when all peers are mutual, or after the dead time with
    * quorum, or after `CONNECT_MS` without.
    */
-  #knowsEnough(nowMs: MonotonicMs): boolean {
+  #isViewReliable(nowMs: MonotonicMs): boolean {
     const { node, deadTimeMs } = this.#config;
     const listenedMs = nowMs - this.#startedAtMs;
     const peers = [...this.#peers.values()];
@@ -349,7 +349,7 @@ class FailureDetector implements Membership {
 
   #reportIfDue(nowMs: MonotonicMs): void {
     if (!this.#settled) {
-      this.#settled = this.#knowsEnough(nowMs);
+      this.#settled = this.#isViewReliable(nowMs);
       if (!this.#settled) return;
     }
     if (!this.#reportDue && nowMs < this.#nextReportMs) return;
@@ -360,7 +360,7 @@ class FailureDetector implements Membership {
 }
 
 /** True if the new heartbeat differs from the previous one in a way that warrants a report. */
-function saysNews(before: Beat | null, now: Beat): boolean {
+function warrantsReport(before: Beat | null, now: Beat): boolean {
   return (
     before === null ||
     before.session !== now.session ||

@@ -42,12 +42,12 @@ const RETIRED_MAX = 1_024;
  */
 const TRUSTED_INTERVALS = 2;
 /** Heartbeat intervals, on top of the dead time, for other nodes to notice a peer's new boot. */
-const NEW_LIFE_INTERVALS = 3;
+const NEW_BOOT_INTERVALS = 3;
 
 /** A heartbeat counts as missing, not just late, after this many intervals. */
 export const MISSING_INTERVALS = 2.5;
 
-interface Way {
+interface LinkState {
   heardAtMs: MonotonicMs | null;
   /** Last sequence number received on this link in the peer's current session. */
   sequence: number;
@@ -61,15 +61,15 @@ interface Way {
 export class Peer {
   readonly node: NodeName;
   readonly #config: PeerConfig;
-  readonly #ways = new Map<LinkName, Way>();
+  readonly #linkStates = new Map<LinkName, LinkState>();
   readonly #retired = new Set<SessionId>();
   #session: SessionId | null = null;
   #bootId: BootId | null = null;
   /** When the first heartbeat with `#bootId` was accepted; null once the boot is no longer new. */
-  #newLifeSinceMs: MonotonicMs | null = null;
+  #newBootSinceMs: MonotonicMs | null = null;
   #echo: SessionId | null = null;
   #unknown: SessionId | null = null;
-  #standIn: { session: SessionId; sequence: number } | null = null;
+  #proxy: { session: SessionId; sequence: number } | null = null;
   #heardAtMs: MonotonicMs | null = null;
   #silentSinceMs: MonotonicMs | null = null;
   #suspected = false;
@@ -87,11 +87,18 @@ export class Peer {
    * heartbeats newer than the latest one.
    */
   useLinks(links: readonly LinkName[]): void {
-    for (const known of this.#ways.keys()) if (!links.includes(known)) this.#ways.delete(known);
+    for (const known of this.#linkStates.keys())
+      if (!links.includes(known)) this.#linkStates.delete(known);
     const sequence = this.#latest?.sequence ?? -1;
     for (const link of links) {
-      if (!this.#ways.has(link))
-        this.#ways.set(link, { heardAtMs: null, sequence, linkSequence: null, lost: 0, up: false });
+      if (!this.#linkStates.has(link))
+        this.#linkStates.set(link, {
+          heardAtMs: null,
+          sequence,
+          linkSequence: null,
+          lost: 0,
+          up: false,
+        });
     }
   }
 
@@ -108,8 +115,8 @@ export class Peer {
    * True if the peer's current boot was first seen so recently that other nodes' suspicions may
    * still refer to the previous boot.
    */
-  get isNewLife(): boolean {
-    return this.#newLifeSinceMs !== null;
+  get isNewBoot(): boolean {
+    return this.#newBootSinceMs !== null;
   }
 
   /** The peer session that our heartbeats echo; null before the peer's first heartbeat. */
@@ -147,13 +154,13 @@ export class Peer {
   /** Number of links on which the peer's heartbeats arrive. */
   get upLinks(): number {
     let up = 0;
-    for (const way of this.#ways.values()) up += Number(way.up);
+    for (const linkState of this.#linkStates.values()) up += Number(linkState.up);
     return up;
   }
 
   /** True if a heartbeat arrived at or after `sinceMs` on a link that is not in `links`. */
-  isHeardBeside(links: readonly LinkName[], sinceMs: MonotonicMs): boolean {
-    for (const [link, { heardAtMs }] of this.#ways)
+  isReceivedOutside(links: readonly LinkName[], sinceMs: MonotonicMs): boolean {
+    for (const [link, { heardAtMs }] of this.#linkStates)
       if (heardAtMs !== null && heardAtMs >= sinceMs && !links.includes(link)) return true;
     return false;
   }
@@ -171,25 +178,25 @@ export class Peer {
    * True if the peer's real heartbeats are arriving, so its view of other nodes is current. Proxy
    * heartbeats do not count.
    */
-  get testifies(): boolean {
+  get hasCurrentView(): boolean {
     return this.heard && this.upLinks > 0;
   }
 
   receive(beat: Beat, link: LinkName, nowMs: MonotonicMs): Reception {
-    const way = this.#ways.get(link);
-    if (way === undefined || this.#retired.has(beat.session)) return "ignored";
+    const linkState = this.#linkStates.get(link);
+    if (linkState === undefined || this.#retired.has(beat.session)) return "ignored";
     const { self } = this.#config;
     const echoed = beat.echoes[self.node] === self.session;
     if (beat.state === "daemon-down")
-      return echoed && this.#standsIn(beat, nowMs) ? "counted" : "ignored";
+      return echoed && this.#acceptProxy(beat, nowMs) ? "counted" : "ignored";
     if (!echoed) return this.#learn(beat.session, nowMs);
     if (beat.session !== this.#session) this.#adopt(beat, nowMs);
-    if (beat.sequence <= way.sequence) return "ignored";
-    way.lost += lostBetween(way, beat);
-    way.sequence = beat.sequence;
-    way.linkSequence = beat.linkSequence ?? null;
-    way.heardAtMs = nowMs;
-    way.up = true;
+    if (beat.sequence <= linkState.sequence) return "ignored";
+    linkState.lost += lostBetween(linkState, beat);
+    linkState.sequence = beat.sequence;
+    linkState.linkSequence = beat.linkSequence ?? null;
+    linkState.heardAtMs = nowMs;
+    linkState.up = true;
     this.#heardAtMs = nowMs;
     this.#suspected = false;
     if (this.#latest === null || beat.sequence > this.#latest.sequence) {
@@ -214,8 +221,9 @@ export class Peer {
       atMs === null ? null : Math.max(atMs, Math.min(atMs + pausedMs, nowMs));
     this.#heardAtMs = later(this.#heardAtMs);
     this.#silentSinceMs = later(this.#silentSinceMs);
-    this.#newLifeSinceMs = later(this.#newLifeSinceMs);
-    for (const way of this.#ways.values()) way.heardAtMs = later(way.heardAtMs);
+    this.#newBootSinceMs = later(this.#newBootSinceMs);
+    for (const linkState of this.#linkStates.values())
+      linkState.heardAtMs = later(linkState.heardAtMs);
   }
 
   #pauseOf({ pauseMs = 0 }: Beat): number {
@@ -231,9 +239,9 @@ export class Peer {
     limitMs: number,
   ): { readonly suspicion: boolean; readonly links: boolean } {
     let links = false;
-    for (const way of this.#ways.values()) {
-      if (!way.up || nowMs - (way.heardAtMs ?? nowMs) < limitMs) continue;
-      way.up = false;
+    for (const linkState of this.#linkStates.values()) {
+      if (!linkState.up || nowMs - (linkState.heardAtMs ?? nowMs) < limitMs) continue;
+      linkState.up = false;
       links = true;
     }
     if (this.#suspected || this.#silentSinceMs === null || nowMs - this.#silentSinceMs < limitMs)
@@ -246,15 +254,15 @@ export class Peer {
    * Clears `isNewBoot` once other nodes have had time to notice the new boot. Returns true if it
    * did so now.
    */
-  endNewLife(nowMs: MonotonicMs, limitMs: number): boolean {
-    const wordMs = limitMs + NEW_LIFE_INTERVALS * this.#config.beatIntervalMs;
-    if (this.#newLifeSinceMs === null || nowMs - this.#newLifeSinceMs < wordMs) return false;
-    this.#newLifeSinceMs = null;
+  expireNewBoot(nowMs: MonotonicMs, limitMs: number): boolean {
+    const waitMs = limitMs + NEW_BOOT_INTERVALS * this.#config.beatIntervalMs;
+    if (this.#newBootSinceMs === null || nowMs - this.#newBootSinceMs < waitMs) return false;
+    this.#newBootSinceMs = null;
     return true;
   }
 
   linkReports(nowMs: MonotonicMs): LinkReport[] {
-    return [...this.#ways].map(([link, { heardAtMs, up, lost }]) => ({
+    return [...this.#linkStates].map(([link, { heardAtMs, up, lost }]) => ({
       link,
       silentMs: heardAtMs === null ? null : nowMs - heardAtMs,
       up,
@@ -283,12 +291,12 @@ export class Peer {
     this.#session = beat.session;
     this.#echo = beat.session;
     for (const old of before) if (old !== null) this.#retire(old);
-    if (beat.bootId !== this.#bootId) this.#newLifeSinceMs = nowMs;
+    if (beat.bootId !== this.#bootId) this.#newBootSinceMs = nowMs;
     this.#bootId = beat.bootId;
     this.#latest = null;
-    for (const way of this.#ways.values()) {
-      way.sequence = -1;
-      way.linkSequence = null;
+    for (const linkState of this.#linkStates.values()) {
+      linkState.sequence = -1;
+      linkState.linkSequence = null;
     }
   }
 
@@ -296,12 +304,12 @@ export class Peer {
    * Accepts a proxy heartbeat only for a reachable peer with the known boot id. It postpones
    * suspicion to at most `DAEMON_DOWN_MS_MAX` after the last real heartbeat.
    */
-  #standsIn(beat: Beat, nowMs: MonotonicMs): boolean {
+  #acceptProxy(beat: Beat, nowMs: MonotonicMs): boolean {
     if (!this.heard || this.#heardAtMs === null || beat.bootId !== this.#bootId) return false;
-    const known = this.#standIn;
+    const known = this.#proxy;
     if (known?.session === beat.session && beat.sequence <= known.sequence) return false;
     if (known !== null && known.session !== beat.session) this.#retire(known.session);
-    this.#standIn = { session: beat.session, sequence: beat.sequence };
+    this.#proxy = { session: beat.session, sequence: beat.sequence };
     const untilMs = this.#heardAtMs + Math.max(DAEMON_DOWN_MS_MAX - this.#config.deadTimeMs, 0);
     this.#silentSinceMs = Math.max(this.#silentSinceMs ?? untilMs, Math.min(nowMs, untilMs));
     return true;
@@ -319,7 +327,7 @@ export class Peer {
  * Returns the number of heartbeats lost on the link since the previous one; 0 for the first
  * heartbeat.
  */
-function lostBetween({ heardAtMs, sequence, linkSequence }: Way, beat: Beat): number {
+function lostBetween({ heardAtMs, sequence, linkSequence }: LinkState, beat: Beat): number {
   if (heardAtMs === null || sequence < 0) return 0;
   if (beat.linkSequence === undefined) return beat.sequence - sequence - 1;
   return linkSequence === null ? 0 : Math.max(beat.linkSequence - linkSequence - 1, 0);

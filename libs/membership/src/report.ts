@@ -13,7 +13,7 @@ export interface ReportInput {
   readonly peers: readonly Peer[];
   readonly nowMs: MonotonicMs;
   /** Suspicions received before this time may be outdated; see self-health.ts. */
-  readonly wordsCountFromMs: MonotonicMs;
+  readonly suspicionsValidFromMs: MonotonicMs;
 }
 
 /** A peer is mutual if we receive its heartbeats and it reports receiving ours. */
@@ -41,16 +41,16 @@ export function reportPeers(
   return { connectedQuorum: hasConnectedQuorum(input), peers };
 }
 
-type Witnesses = ReadonlyMap<NodeName, readonly NodeName[]>;
+type ObserversByPeer = ReadonlyMap<NodeName, readonly NodeName[]>;
 
 /**
  * For each peer, returns the sorted nodes that receive it, based on our own view and the others'
  * current heartbeats.
  */
-function listenersOf(input: ReportInput): Witnesses {
-  return witnesses(input, {
+function listenersOf(input: ReportInput): ObserversByPeer {
+  return collectObservers(input, {
     own: (peer) => peer.heard,
-    others: (peer) => (peer.testifies ? (peer.latest?.hears ?? []) : []),
+    others: (peer) => (peer.hasCurrentView ? (peer.latest?.hears ?? []) : []),
   });
 }
 
@@ -58,22 +58,23 @@ function listenersOf(input: ReportInput): Witnesses {
  * For each peer, returns the sorted voters that suspect it, based on our own view and the others'
  * current heartbeats.
  */
-function accusersOf(input: ReportInput): Witnesses {
-  const { node, voters, peers, wordsCountFromMs } = input;
+function accusersOf(input: ReportInput): ObserversByPeer {
+  const { node, voters, peers, suspicionsValidFromMs } = input;
   const voting = new Set(voters);
   const byName = new Map(peers.map((peer) => [peer.node, peer]));
   const accusedBy = (peer: Peer): readonly NodeName[] => {
-    const counts = voting.has(peer.node) && peer.latestAtMs >= wordsCountFromMs && peer.testifies;
+    const counts =
+      voting.has(peer.node) && peer.latestAtMs >= suspicionsValidFromMs && peer.hasCurrentView;
     if (!counts || peer.latest === null) return [];
     // A heartbeat that suspects this node may have waited in a buffer while this machine was
     // paused. If the machine's clock stopped too, nothing else shows that the heartbeat is stale.
     if (peer.latest.suspects.includes(node)) return [];
     return peer.latest.suspects.filter((name) => {
       const suspect = byName.get(name);
-      return suspect !== undefined && suspect !== peer && isOfNow(peer, suspect);
+      return suspect !== undefined && suspect !== peer && isAboutCurrentBoot(peer, suspect);
     });
   };
-  return witnesses(input, {
+  return collectObservers(input, {
     own: (peer) => peer.suspected && voting.has(node),
     others: accusedBy,
   });
@@ -83,27 +84,27 @@ function accusersOf(input: ReportInput): Witnesses {
  * Collects the observers of each peer. They are visited in name order, so the lists need no
  * sorting, which matters in large clusters.
  */
-function witnesses(
+function collectObservers(
   { node, peers }: ReportInput,
-  says: {
+  claims: {
     readonly own: (peer: Peer) => boolean;
     readonly others: (peer: Peer) => readonly NodeName[];
   },
-): Witnesses {
+): ObserversByPeer {
   const found = new Map<NodeName, NodeName[]>(peers.map((peer) => [peer.node, []]));
   const note = (about: NodeName, by: NodeName): void => {
     const known = found.get(about);
     if (known !== undefined && known.at(-1) !== by) known.push(by); // skip duplicates
   };
-  const sayOwn = (): void => {
-    for (const peer of peers) if (says.own(peer)) note(peer.node, node);
+  const addOwnView = (): void => {
+    for (const peer of peers) if (claims.own(peer)) note(peer.node, node);
   };
   const next = peers.find((peer) => peer.node > node);
   for (const peer of peers) {
-    if (peer === next) sayOwn();
-    for (const about of says.others(peer)) note(about, peer.node);
+    if (peer === next) addOwnView();
+    for (const about of claims.others(peer)) note(about, peer.node);
   }
-  if (next === undefined) sayOwn();
+  if (next === undefined) addOwnView();
   return found;
 }
 
@@ -130,8 +131,8 @@ function reportPeer(
  * True if the observer's suspicion applies to the suspect's current boot. A suspicion that names
  * another boot id, or none, counts only after the observer has had time to notice the current boot.
  */
-function isOfNow({ latest }: Peer, { node, bootId, isNewLife }: Peer): boolean {
-  return !isNewLife || latest?.suspectedLives[node] === bootId;
+function isAboutCurrentBoot({ latest }: Peer, { node, bootId, isNewBoot }: Peer): boolean {
+  return !isNewBoot || latest?.suspectedLives[node] === bootId;
 }
 
 function isMajority(count: number, { voters }: Pick<ReportInput, "voters">): boolean {

@@ -35,7 +35,7 @@ export class SelfHealth {
   #lastTickMs: MonotonicMs | null = null;
   #graceMs = 0;
   #longGaps = 0;
-  #wordsCountFromMs: MonotonicMs = Number.NEGATIVE_INFINITY;
+  #suspicionsValidFromMs: MonotonicMs = Number.NEGATIVE_INFINITY;
 
   constructor(config: SelfHealthConfig) {
     this.#config = config;
@@ -46,8 +46,8 @@ export class SelfHealth {
     return this.#graceMs;
   }
 
-  get wordsCountFromMs(): MonotonicMs {
-    return this.#wordsCountFromMs;
+  get suspicionsValidFromMs(): MonotonicMs {
+    return this.#suspicionsValidFromMs;
   }
 
   /** True if more than the dead time has passed since the last tick. */
@@ -65,8 +65,8 @@ export class SelfHealth {
     const lateMs = this.#lastTickMs === null ? 0 : nowMs - dueMs;
     if (this.isBehind(nowMs)) {
       this.#longGaps += 1;
-      if (this.#longGaps <= LONG_GAPS_MAX) this.#wordsCountFromMs = nowMs + beatIntervalMs;
-    } else if (nowMs >= this.#wordsCountFromMs) this.#longGaps = 0;
+      if (this.#longGaps <= LONG_GAPS_MAX) this.#suspicionsValidFromMs = nowMs + beatIntervalMs;
+    } else if (nowMs >= this.#suspicionsValidFromMs) this.#longGaps = 0;
     this.#lastTickMs = nowMs;
     this.#graceMs =
       lateMs > tickMs

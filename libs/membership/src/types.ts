@@ -3,7 +3,7 @@
  * services.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
-import type { KeySpreadReport } from "./key-spread.ts";
+import type { KeyRolloutReport } from "./key-rollout.ts";
 import type { Delay } from "./near-miss/delay-cause.ts";
 import type { NearMiss } from "./near-miss/near-miss-record.ts";
 
@@ -143,7 +143,7 @@ export interface MembershipReport {
 }
 
 /** The state of a cluster key rotation; see key-rollout.ts. */
-export interface KeyReport extends KeySpreadReport {
+export interface KeyReport extends KeyRolloutReport {
   /** Identifies the current key without revealing it. */
   readonly id: string;
   /** For how long the previous key has also been valid; null if it is no longer valid. */

@@ -75,7 +75,8 @@ export function createMembershipRpc({
           watchers.delete(stream);
           if (watcher !== null && !ending) partEnded(watcher);
         });
-        if (signIntervalMs > 0) sendSigns(stream, Math.max(signIntervalMs, SIGN_INTERVAL_MS_MIN));
+        if (signIntervalMs > 0)
+          sendKeepalives(stream, Math.max(signIntervalMs, SIGN_INTERVAL_MS_MIN));
       },
       { log, backlogMax: BACKLOG_MAX },
     ),
@@ -113,7 +114,7 @@ export function createMembershipRpc({
  * Sends keepalives from the event loop that sends heartbeats, so both stop together. The first is
  * sent at once, so that the watcher knows to expect them.
  */
-function sendSigns(stream: RpcStream<WatchResponseProto>, intervalMs: number): void {
+function sendKeepalives(stream: RpcStream<WatchResponseProto>, intervalMs: number): void {
   const send = (): void => void stream.send({ report: null });
   send();
   stream.onClose(every(intervalMs, send));

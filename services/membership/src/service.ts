@@ -20,11 +20,11 @@ import {
   serveRpc,
   serviceAddress,
 } from "@quorate/runtime";
-import { BeatDesk } from "./beat-desk.ts";
-import { openKeyDesk } from "./key-desk.ts";
+import { HeartbeatHandler } from "./heartbeat-handler.ts";
+import { openHeartbeatKeys } from "./heartbeat-keys.ts";
 import { NATS_LINK, linkNames } from "./links.ts";
 import { readSchedulingCounters } from "./scheduling-counters.ts";
-import { Ways } from "./ways.ts";
+import { LinkManager } from "./link-manager.ts";
 
 export interface MembershipService {
   /**
@@ -52,20 +52,20 @@ const CLOSE_DEADLINE_MS = 500;
 
 export function createMembershipService(options: MembershipServiceOptions): MembershipService {
   const closers: (() => Promise<void> | void)[] = [];
-  let ways: Ways | null = null;
+  let linkManager: LinkManager | null = null;
   const close = async (): Promise<void> => {
     for (const step of closers.splice(0).toReversed()) await step();
   };
   return {
     async start() {
       try {
-        ways = await start(options, closers);
+        linkManager = await start(options, closers);
       } catch (error) {
         await close();
         throw error;
       }
     },
-    useNetwork: async (config) => ways?.use(config),
+    useNetwork: async (config) => linkManager?.use(config),
     close,
   };
 }
@@ -77,11 +77,11 @@ export function createMembershipService(options: MembershipServiceOptions): Memb
 async function start(
   { config, log, clock, signs }: MembershipServiceOptions,
   closers: (() => Promise<void> | void)[],
-): Promise<Ways> {
+): Promise<LinkManager> {
   const readiness = createReadiness(["beats"]);
   const links = linkNames(config);
   const [keys, bootId, roster] = await Promise.all([
-    openKeyDesk({ config, log, clock }),
+    openHeartbeatKeys({ config, log, clock }),
     readBootId(config.paths.bootId),
     readRoster(config.paths).catch(() => null),
   ]);
@@ -118,7 +118,7 @@ async function start(
       },
     },
   );
-  const desk = new BeatDesk({
+  const handler = new HeartbeatHandler({
     core,
     nearMisses,
     keys,
@@ -133,7 +133,7 @@ async function start(
   mkdirSync(config.paths.run, { recursive: true });
   const rpc = await serveRpc({
     addresses: [serviceAddress(config.paths.run, "membership")],
-    services: [desk.rpc.service],
+    services: [handler.rpc.service],
     log,
   });
   closers.push(() => rpc.close(CLOSE_DEADLINE_MS));
@@ -141,16 +141,16 @@ async function start(
   const context = {
     config,
     log,
-    onPacket: (packet: Uint8Array, link: LinkName) => desk.onPacket(packet, link),
+    onPacket: (packet: Uint8Array, link: LinkName) => handler.onPacket(packet, link),
   };
-  const ways = new Ways(desk, context);
-  closers.push(() => ways.close());
-  await ways.openUdp();
-  desk.start();
-  closers.push(() => desk.stop());
+  const linkManager = new LinkManager(handler, context);
+  closers.push(() => linkManager.close());
+  await linkManager.openUdp();
+  handler.start();
+  closers.push(() => handler.stop());
   log.info({ session: self.session, links, upMs: Math.round(performance.now()) }, "beating");
   readiness.set("beats", true, "");
-  if (config.membership.natsLink) await ways.openNats();
-  closers.push(() => desk.pause()); // runs first on close, while the links are still open
-  return ways;
+  if (config.membership.natsLink) await linkManager.openNats();
+  closers.push(() => handler.pause()); // runs first on close, while the links are still open
+  return linkManager;
 }

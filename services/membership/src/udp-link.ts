@@ -19,15 +19,15 @@ export interface UdpLinkContext {
  */
 const REBIND_MS = 100;
 /** How long previous addresses stay in use, to give administrators time to readdress a machine. */
-const FORMER_MS = 600_000;
+const PREVIOUS_ADDRESS_MS = 600_000;
 
 export class UdpLink implements BeatLink {
   readonly name: string;
   readonly #context: UdpLinkContext;
   #present: LinkConfig;
-  readonly #former = new Map<LinkConfig, NodeJS.Timeout>();
+  readonly #previous = new Map<LinkConfig, NodeJS.Timeout>();
   /** Sockets by bind address. */
-  readonly #sockets = new Map<string, OwnSocket>();
+  readonly #sockets = new Map<string, RebindingSocket>();
 
   private constructor(link: LinkConfig, context: UdpLinkContext) {
     this.name = link.name;
@@ -47,16 +47,19 @@ export class UdpLink implements BeatLink {
   }
 
   use(link: LinkConfig): void {
-    const former = this.#present;
-    if (JSON.stringify(link) === JSON.stringify(former)) return;
+    const previous = this.#present;
+    if (JSON.stringify(link) === JSON.stringify(previous)) return;
     this.#present = link;
-    this.#former.set(former, setTimeout(() => this.#forget(former), FORMER_MS).unref());
+    this.#previous.set(
+      previous,
+      setTimeout(() => this.#forget(previous), PREVIOUS_ADDRESS_MS).unref(),
+    );
     void this.#openSocket(link);
   }
 
   /** Does nothing for a peer that is not on this link. */
   send(packet: Uint8Array, to: NodeName): void {
-    for (const { address, port } of this.#placesOf(to)) {
+    for (const { address, port } of this.#destinationsOf(to)) {
       for (const socket of this.#sockets.values()) socket.send(packet, address, port);
     }
   }
@@ -66,26 +69,26 @@ export class UdpLink implements BeatLink {
   }
 
   async close(): Promise<void> {
-    for (const timer of this.#former.values()) clearTimeout(timer);
+    for (const timer of this.#previous.values()) clearTimeout(timer);
     await Promise.all([...this.#sockets.values()].map((socket) => socket.close()));
     this.#sockets.clear();
   }
 
   #all(): readonly LinkConfig[] {
-    return [this.#present, ...this.#former.keys()];
+    return [this.#present, ...this.#previous.keys()];
   }
 
-  #placesOf(node: NodeName): Iterable<{ readonly address: string; readonly port: number }> {
-    const places = new Map<string, { address: string; port: number }>();
+  #destinationsOf(node: NodeName): Iterable<{ readonly address: string; readonly port: number }> {
+    const destinations = new Map<string, { address: string; port: number }>();
     for (const { multicast, addresses, port } of this.#all()) {
       const address = multicast ?? addresses[node];
-      if (address !== undefined) places.set(`${address} ${port}`, { address, port });
+      if (address !== undefined) destinations.set(`${address} ${port}`, { address, port });
     }
-    return places.values();
+    return destinations.values();
   }
 
-  #forget(former: LinkConfig): void {
-    this.#former.delete(former);
+  #forget(previous: LinkConfig): void {
+    this.#previous.delete(previous);
     const needed = new Set(this.#all().map((link) => this.#bindOf(link)));
     for (const [bind, socket] of this.#sockets) {
       if (needed.has(bind)) continue;
@@ -97,7 +100,7 @@ export class UdpLink implements BeatLink {
   async #openSocket(link: LinkConfig): Promise<void> {
     const bind = this.#bindOf(link);
     if (this.#sockets.has(bind)) return;
-    const socket = new OwnSocket(link, this.#context);
+    const socket = new RebindingSocket(link, this.#context);
     this.#sockets.set(bind, socket);
     await socket.bind();
   }
@@ -108,7 +111,7 @@ export class UdpLink implements BeatLink {
 }
 
 /** A UDP socket that keeps retrying until it can bind this node's address. */
-class OwnSocket {
+class RebindingSocket {
   readonly #link: LinkConfig;
   readonly #context: UdpLinkContext;
   #socket: UdpSocket | null = null;

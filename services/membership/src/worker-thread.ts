@@ -14,7 +14,7 @@ const membership = createMembershipService({
   clock: systemClock,
   signs: new LivenessSignals(signs),
 });
-const say = (reply: ThreadReply): void => parentPort?.postMessage(reply);
+const post = (reply: ThreadReply): void => parentPort?.postMessage(reply);
 
 try {
   setPriority(-20); // on Linux this affects only the calling thread
@@ -25,7 +25,7 @@ try {
 parentPort?.on("message", (request: ThreadRequest) => {
   switch (request.kind) {
     case "close":
-      return void membership.close().then(() => say({ kind: "closed" }));
+      return void membership.close().then(() => post({ kind: "closed" }));
     case "network":
       return void membership.useNetwork(request.config);
     case "logLevel":
@@ -35,8 +35,8 @@ parentPort?.on("message", (request: ThreadRequest) => {
 
 try {
   await membership.start();
-  say({ kind: "started" });
+  post({ kind: "started" });
 } catch (error) {
   if (!isQuorateError(error)) throw error;
-  say({ kind: "refused", code: error.code, message: error.message });
+  post({ kind: "refused", code: error.code, message: error.message });
 }

@@ -25,7 +25,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { freePorts } from "../../../integration-tests/peers/free-ports.ts";
 import { createMembershipService } from "./service.ts";
 
-const PATIENCE = { timeout: 100_000 };
+const WAIT = { timeout: 100_000 };
 
 let dir: string;
 let reports: MembershipReport[];
@@ -79,7 +79,7 @@ async function startAlone(): Promise<void> {
   });
   // After this round trip, any premature report would already have been sent.
   const progress = { part: partToProto("executor"), diskWaitMs: 0 };
-  await unaryCall(client, "reportProgress", progress, PATIENCE.timeout);
+  await unaryCall(client, "reportProgress", progress, WAIT.timeout);
   closers.push(
     () => service.close(),
     () => client.close(),
@@ -93,7 +93,7 @@ const peersOf = (report: MembershipReport | undefined): string[] =>
 test("uses the member list from the first report on, even if the configured list is shorter", async () => {
   await writeRoster(paths(), { names: ["a", "b", "c"] });
   await startAlone();
-  await vi.waitFor(() => expect(reports.length).toBeGreaterThan(1), PATIENCE);
+  await vi.waitFor(() => expect(reports.length).toBeGreaterThan(1), WAIT);
   expect(reports.map(({ connectedQuorum }) => connectedQuorum)).not.toContain(true);
   expect(peersOf(reports[0])).toEqual(["b", "c"]);
 });
@@ -101,22 +101,22 @@ test("uses the member list from the first report on, even if the configured list
 test("sends no report before the policy-engine publishes the member list, as after an upgrade", async () => {
   await startAlone();
   await writeRoster(paths(), { names: ["a"] });
-  await vi.waitFor(() => expect(reports.length).toBeGreaterThan(0), PATIENCE);
+  await vi.waitFor(() => expect(reports.length).toBeGreaterThan(0), WAIT);
   expect(reports.map(({ connectedQuorum }) => connectedQuorum)).not.toContain(false);
   await writeRoster(paths(), { names: ["a", "b", "c"] });
-  await vi.waitFor(() => expect(peersOf(reports.at(-1))).toEqual(["b", "c"]), PATIENCE);
+  await vi.waitFor(() => expect(peersOf(reports.at(-1))).toEqual(["b", "c"]), WAIT);
   expect(reports.at(-1)?.connectedQuorum).toBe(false);
 });
 
 test("has no quorum before bootstrap, and keeps its voters if the store is wiped", async () => {
   await writeRoster(paths(), { names: null });
   await startAlone();
-  await vi.waitFor(() => expect(reports.length).toBeGreaterThan(1), PATIENCE);
+  await vi.waitFor(() => expect(reports.length).toBeGreaterThan(1), WAIT);
   expect(reports.map(({ connectedQuorum }) => connectedQuorum)).not.toContain(true);
   await writeRoster(paths(), { names: ["a"] });
-  await vi.waitFor(() => expect(reports.at(-1)?.connectedQuorum).toBe(true), PATIENCE);
+  await vi.waitFor(() => expect(reports.at(-1)?.connectedQuorum).toBe(true), WAIT);
   await writeRoster(paths(), { names: null });
   const { length } = reports;
-  await vi.waitFor(() => expect(reports.length).toBeGreaterThan(length + 1), PATIENCE);
+  await vi.waitFor(() => expect(reports.length).toBeGreaterThan(length + 1), WAIT);
   expect(reports.at(-1)?.connectedQuorum).toBe(true);
 });

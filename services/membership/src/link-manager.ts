@@ -17,22 +17,22 @@ interface LinkUser {
   useLinks(names: readonly LinkName[]): void;
 }
 
-interface WaysContext {
+interface LinkManagerContext {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly onPacket: PacketHandler;
 }
 
-export class Ways {
+export class LinkManager {
   readonly #user: LinkUser;
-  readonly #context: WaysContext;
+  readonly #context: LinkManagerContext;
   #config: QuorateConfig;
   readonly #udp = new Map<LinkName, UdpLink>();
   #nats: NatsLink | null = null;
   /** Serializes configuration changes. */
   #changing: Promise<void> = Promise.resolve();
 
-  constructor(user: LinkUser, context: WaysContext) {
+  constructor(user: LinkUser, context: LinkManagerContext) {
     this.#user = user;
     this.#context = context;
     this.#config = context.config;

@@ -24,16 +24,16 @@ import {
 } from "@quorate/runtime";
 import { HeartbeatReader } from "@quorate/wire";
 import { DropLog } from "./drop-log.ts";
-import type { KeyDesk } from "./key-desk.ts";
+import type { HeartbeatKeys } from "./heartbeat-keys.ts";
 import type { BeatLink } from "./links.ts";
 import { type MembershipRpc, createMembershipRpc } from "./membership-rpc.ts";
 import { openPacket, sealBeat } from "./packet.ts";
 import { ReportLog } from "./report-log.ts";
 
-export interface BeatDeskOptions {
+export interface HeartbeatHandlerOptions {
   readonly core: Membership;
   readonly nearMisses: NearMissDetector;
-  readonly keys: KeyDesk;
+  readonly keys: HeartbeatKeys;
   readonly clusterId: string;
   readonly paths: QuorateConfig["paths"];
   /** The member list at startup, if there is one. */
@@ -52,8 +52,8 @@ interface SealedBeat {
 
 const PARTS = ["policyEngine", "executor"] as const;
 
-export class BeatDesk {
-  readonly #options: BeatDeskOptions;
+export class HeartbeatHandler {
+  readonly #options: HeartbeatHandlerOptions;
   readonly #roster: FileWatch<KnownRoster | null>;
   readonly #loop: MembershipLoop;
   readonly #links = new Map<LinkName, BeatLink>();
@@ -65,7 +65,7 @@ export class BeatDesk {
   #hasWarned = false;
   readonly rpc: MembershipRpc;
 
-  constructor(options: BeatDeskOptions) {
+  constructor(options: HeartbeatHandlerOptions) {
     const { core, known, log, clock } = options;
     this.#options = options;
     this.#roster = watchRoster(options.paths);
@@ -75,7 +75,7 @@ export class BeatDesk {
       timers: systemTimers(clock),
       log,
       sendBeat: (effect: SendBeat) => this.#send(effect),
-      report: (report: MembershipReport) => this.#tell(report),
+      report: (report: MembershipReport) => this.#publish(report),
       readRoster: (onRead: (roster: KnownRoster | null) => void) => void this.#read().then(onRead),
       onTick: () => this.#onTick(),
     };
@@ -123,13 +123,13 @@ export class BeatDesk {
     const { keys, clusterId } = this.#options;
     const opened = openPacket(packet, keys.ring, this.#reader);
     if (!opened.ok) {
-      const isExplained = opened.why === "signature" && keys.isExplained(packet);
-      return isExplained ? undefined : this.#drops.count(link, opened.why);
+      const isOtherKeyCopy = opened.why === "signature" && keys.isOtherKeyCopy(packet);
+      return isOtherKeyCopy ? undefined : this.#drops.count(link, opened.why);
     }
     const { beat, isCurrent } = opened;
     if (beat.clusterId !== clusterId) return this.#drops.count(link, "cluster");
     if (beat.link !== link) return this.#drops.count(link, "link");
-    if (isCurrent) keys.hear(beat.from);
+    if (isCurrent) keys.noteCurrentKey(beat.from);
     this.#options.nearMisses.onBeat(beat, this.#options.clock.nowMs());
     this.#loop.onBeat(link, beat);
   }
@@ -177,7 +177,7 @@ export class BeatDesk {
     for (const packet of sealed.packets) link.send(packet, to);
   }
 
-  #tell(report: MembershipReport): void {
+  #publish(report: MembershipReport): void {
     this.#reports.note(report);
     this.rpc.publish(this.#complete(report));
   }

@@ -13,13 +13,13 @@ import {
 } from "@quorate/runtime";
 import { MembershipServiceClient, partToProto } from "@quorate/wire";
 import { expect, test } from "vitest";
-import { BeatDesk } from "./beat-desk.ts";
+import { HeartbeatHandler } from "./heartbeat-handler.ts";
 import { readSchedulingCounters } from "./scheduling-counters.ts";
 
 const TICK_MS = 250;
 
 test("a service's last liveness signal does not revive it after it has exited", async () => {
-  const dir = mkdtempSync(join(tmpdir(), "quorate-beat-desk-"));
+  const dir = mkdtempSync(join(tmpdir(), "quorate-heartbeat-"));
   const signs = new LivenessSignals();
   const heard: string[] = [];
   const core = {
@@ -31,7 +31,7 @@ test("a service's last liveness signal does not revive it after it has exited", 
       return [];
     },
   };
-  const desk = new BeatDesk({
+  const handler = new HeartbeatHandler({
     core,
     signs,
     nearMisses: new NearMissDetector(
@@ -43,16 +43,16 @@ test("a service's last liveness signal does not revive it after it has exited", 
     known: { names: ["n1"] },
     log: silentLogger,
     clock: systemClock,
-  } as unknown as ConstructorParameters<typeof BeatDesk>[0]);
+  } as unknown as ConstructorParameters<typeof HeartbeatHandler>[0]);
   const address = `unix:${dir}/s`;
   const rpc = await serveRpc({
     addresses: [address],
-    services: [desk.rpc.service],
+    services: [handler.rpc.service],
     log: silentLogger,
   });
   const client = createRpcClient(MembershipServiceClient, address);
   try {
-    desk.start();
+    handler.start();
     const stream = client.watch({ signIntervalMs: 50, part: partToProto("policyEngine") });
     stream.on("error", () => {}); // the stream is cancelled below
     await new Promise((resolve) => stream.once("data", resolve));
@@ -64,7 +64,7 @@ test("a service's last liveness signal does not revive it after it has exited", 
     await sleep(2 * TICK_MS);
     expect(heard.at(-1)).toBe("partEnded policyEngine");
   } finally {
-    desk.stop();
+    handler.stop();
     client.close();
     await rpc.close(100);
     rmSync(dir, { recursive: true, force: true });

@@ -5,7 +5,7 @@
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 
-export interface KeySpreadReport {
+export interface KeyRolloutReport {
   /** Members with no recent heartbeat under this node's current key, sorted. */
   readonly lacking: readonly NodeName[];
   /**
@@ -23,7 +23,7 @@ const PRESENT_MS = 3_000;
  */
 const SETTLED_MS = 10_000;
 
-export class KeySpread {
+export class KeyRollout {
   readonly #currentAtMs = new Map<NodeName, MonotonicMs>();
   readonly #foreignAtMs = new Map<NodeName, MonotonicMs>();
   #completeSinceMs: MonotonicMs | null = null;
@@ -36,12 +36,12 @@ export class KeySpread {
   }
 
   /** Records a packet from the member that verified with the current key. */
-  hear(node: NodeName, nowMs: MonotonicMs): void {
+  noteCurrentKey(node: NodeName, nowMs: MonotonicMs): void {
     this.#currentAtMs.set(node, nowMs);
   }
 
   /** Records a packet that claims to be from the member but verified with no valid key. */
-  missKey(node: NodeName, nowMs: MonotonicMs): void {
+  noteUnknownKey(node: NodeName, nowMs: MonotonicMs): void {
     this.#foreignAtMs.set(node, nowMs);
   }
 
@@ -53,7 +53,7 @@ export class KeySpread {
     members: readonly NodeName[],
     heard: ReadonlySet<NodeName>,
     nowMs: MonotonicMs,
-  ): KeySpreadReport {
+  ): KeyRolloutReport {
     const isRecent = (atMs: MonotonicMs | undefined): boolean =>
       atMs !== undefined && nowMs - atMs <= PRESENT_MS;
     const sorted = members.toSorted();
@@ -64,7 +64,7 @@ export class KeySpread {
   }
 
   /** True once every member has had the current key for `SETTLED_MS`. Must be called regularly. */
-  isComplete({ lacking }: KeySpreadReport, nowMs: MonotonicMs): boolean {
+  isComplete({ lacking }: KeyRolloutReport, nowMs: MonotonicMs): boolean {
     if (lacking.length > 0) this.#completeSinceMs = null;
     else this.#completeSinceMs ??= nowMs;
     return this.#completeSinceMs !== null && nowMs - this.#completeSinceMs >= SETTLED_MS;

@@ -74,7 +74,10 @@ test("the member list overrides a shorter configured list", () => {
   observer.learn(["a", "b", "c"]);
   expect(observer.reports.length, "nothing is known of them yet").toBe(before);
   observer.hear(["b"], 2_000);
-  expect(observer.reports[before]?.connectedQuorum, "the first report does not claim a loss of quorum").toBe(true);
+  expect(
+    observer.reports[before]?.connectedQuorum,
+    "the first report does not claim a loss of quorum",
+  ).toBe(true);
   expect(observer.last?.peers.map(({ node, state }) => [node, state])).toEqual([
     ["b", "alive"],
     ["c", "pending"],

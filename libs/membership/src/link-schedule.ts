@@ -23,7 +23,7 @@ interface Sent {
 /** Each link must carry at least this many heartbeats per dead time. */
 const BEATS_IN_DEAD_TIME = 3;
 
-export class Rounds {
+export class LinkSchedule {
   readonly #spare: readonly LinkName[];
   readonly #heardMs: number;
   readonly #sent = new Map<LinkName, Sent>();
@@ -53,7 +53,7 @@ export class Rounds {
     return peers.every(
       (peer) =>
         !peer.heard ||
-        (peer.latest?.linkSequence !== undefined && peer.isHeardBeside(this.#spare, sinceMs)),
+        (peer.latest?.linkSequence !== undefined && peer.isReceivedOutside(this.#spare, sinceMs)),
     );
   }
 }

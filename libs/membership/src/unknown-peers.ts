@@ -9,16 +9,16 @@ import type { MonotonicMs, NodeName } from "@quorate/core";
  * second.
  */
 const PRESENT_MS = 3_000;
-const STRANGERS_MAX = 64;
+const UNKNOWN_PEERS_MAX = 64;
 
-export class Strangers {
+export class UnknownPeers {
   readonly #heardAtMs = new Map<NodeName, MonotonicMs>();
 
   /** Records a heartbeat. Returns true if the node was newly added. */
-  hear(node: NodeName, nowMs: MonotonicMs): boolean {
+  noteSender(node: NodeName, nowMs: MonotonicMs): boolean {
     this.#forgetGone(nowMs);
     const isNew = !this.#heardAtMs.has(node);
-    if (isNew && this.#heardAtMs.size >= STRANGERS_MAX) return false;
+    if (isNew && this.#heardAtMs.size >= UNKNOWN_PEERS_MAX) return false;
     this.#heardAtMs.set(node, nowMs);
     return isNew;
   }

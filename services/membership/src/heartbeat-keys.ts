@@ -4,7 +4,7 @@
  * is decided here because this process receives from every member.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
-import { type KeyReport, KeySpread, type MembershipReport } from "@quorate/membership";
+import { type KeyReport, KeyRollout, type MembershipReport } from "@quorate/membership";
 import {
   type Clock,
   type LiveRing,
@@ -17,15 +17,15 @@ import {
 } from "@quorate/runtime";
 import { claimedSender } from "./packet.ts";
 
-export interface KeyDesk {
+export interface HeartbeatKeys {
   readonly ring: LiveRing;
   /** Records a packet from the node that verified with the current key. */
-  hear(node: NodeName): void;
+  noteCurrentKey(node: NodeName): void;
   /**
    * Inspects a packet that failed verification. Returns true if it claims to be from a reachable
    * member, and so is probably the copy signed with that member's other key.
    */
-  isExplained(packet: Uint8Array): boolean;
+  isOtherKeyCopy(packet: Uint8Array): boolean;
   /** Call for every report. Also drops the previous key once it is no longer needed. */
   report(report: MembershipReport): KeyReport;
   close(): void;
@@ -35,19 +35,19 @@ export interface KeyDesk {
 const CLAIMS_BURST = 40;
 const CLAIMS_PER_MS = 0.4;
 
-export async function openKeyDesk(options: {
+export async function openHeartbeatKeys(options: {
   readonly config: Pick<QuorateConfig, "cluster" | "paths">;
   readonly log: Logger;
   readonly clock: Pick<Clock, "nowMs">;
-}): Promise<KeyDesk> {
+}): Promise<HeartbeatKeys> {
   const { config, log, clock } = options;
-  const spread = new KeySpread();
+  const rollout = new KeyRollout();
   let formerSinceMs = clock.nowMs();
   const ring = await openKeyRing({
     paths: config.paths,
     log,
     onChange() {
-      spread.reset();
+      rollout.reset();
       formerSinceMs = clock.nowMs();
     },
   });
@@ -74,7 +74,7 @@ export async function openKeyDesk(options: {
       });
   }
 
-  function mayLook(nowMs: MonotonicMs): boolean {
+  function takeDecodeToken(nowMs: MonotonicMs): boolean {
     claims = Math.min(CLAIMS_BURST, claims + (nowMs - claimedAtMs) * CLAIMS_PER_MS);
     claimedAtMs = nowMs;
     if (claims < 1) return false;
@@ -84,13 +84,13 @@ export async function openKeyDesk(options: {
 
   return {
     ring,
-    hear: (node) => spread.hear(node, clock.nowMs()),
-    isExplained(packet) {
+    noteCurrentKey: (node) => rollout.noteCurrentKey(node, clock.nowMs()),
+    isOtherKeyCopy(packet) {
       const nowMs = clock.nowMs();
-      const sender = mayLook(nowMs) ? claimedSender(packet) : null;
+      const sender = takeDecodeToken(nowMs) ? claimedSender(packet) : null;
       if (sender === null || sender.clusterId !== config.cluster) return false;
       if (!members.has(sender.from)) return false;
-      spread.missKey(sender.from, nowMs);
+      rollout.noteUnknownKey(sender.from, nowMs);
       return heard.has(sender.from);
     },
     report({ peers }) {
@@ -98,11 +98,11 @@ export async function openKeyDesk(options: {
       members = new Set(peers.map(({ node }) => node));
       const alive = peers.filter(({ state }) => state === "alive" || state === "leaving");
       heard = new Set(alive.map(({ node }) => node));
-      const found = spread.report([...members], heard, nowMs);
+      const found = rollout.report([...members], heard, nowMs);
       const { key, former } = ring.ring;
       // If no common key is stored yet, one peer with this key is enough to show that it works.
       const isFirst = !isKept && found.lacking.length < members.size;
-      const isOver = spread.isComplete(found, nowMs) && former !== null;
+      const isOver = rollout.isComplete(found, nowMs) && former !== null;
       if (isFirst || isOver) keep(key);
       return { ...found, id: keyId(key), formerMs: former === null ? null : nowMs - formerSinceMs };
     },
