@@ -79,7 +79,7 @@ const CI = [
 
 /** @type {Suite[]} */
 const SYSTEM = [
-  clusters("failures", "lost nodes, lost quorum, hung disks", null, [
+  clusters("failures", "lost nodes, lost quorum, hung disks", 290, [
     "detours",
     "hangs",
     "node-loss",
@@ -89,7 +89,7 @@ const SYSTEM = [
     "recovery",
     "waiting-clients",
   ]),
-  clusters("nodes", "adding nodes, restarting services, keys", null, [
+  clusters("nodes", "adding nodes, restarting services, keys", 370, [
     "new-addresses",
     "node-identity",
     "nodes",
@@ -97,7 +97,7 @@ const SYSTEM = [
     "secure-bus",
     "services",
   ]),
-  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", null, [
+  clusters("resources", "groups, clones, PVFS2, PostgreSQL, DRBD", 200, [
     "drbd-handlers",
     "first-cluster",
     "large-cib",
@@ -106,7 +106,7 @@ const SYSTEM = [
     "pvfs2-guide",
     "resources",
   ]),
-  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", null, [
+  clusters("interfaces", "alerts, metrics, clients, Pacemaker's tools", 220, [
     "alert-agents",
     "live-warnings",
     "metrics",
@@ -115,13 +115,13 @@ const SYSTEM = [
     "tool-calls",
   ]),
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 60, ["debian-servers/*"]),
-  machines("agents", "our resource agents beside Debian's", null, ["agents/*"]),
-  machines("containers", "nodes in containers", null, ["containers/*"]),
-  machines("administration", "init, join, import, roles, under systemd", null, [
+  machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
+  machines("containers", "nodes in containers", 110, ["containers/*"]),
+  machines("administration", "init, join, import, roles, under systemd", 980, [
     "systemd/{access,adopt,founding,import,installation,power,secure,units,witness}",
   ]),
   {
-    ...machines("debian-13", "units, reboots and a witness on Debian 13", null, [
+    ...machines("debian-13", "units, reboots and a witness on Debian 13", 220, [
       "systemd/{power,units,witness}",
     ]),
     env: { QUORATE_TEST_DEBIAN: "13" },
@@ -141,7 +141,7 @@ const SYSTEM = [
       QUORATE_YEAR_GAP_MS: "30000",
     },
   },
-  machines("databases", "redis, PostgreSQL, MariaDB and NFS", null, ["databases/*"]),
+  machines("databases", "redis, PostgreSQL, MariaDB and NFS", 250, ["databases/*"]),
   {
     name: "chaos-notify",
     summary: "event delivery under random faults",
@@ -151,7 +151,7 @@ const SYSTEM = [
     count: countVerdict,
   },
   {
-    ...clusters("endurance", "two rounds of cold starts and restarts", null, ["endurance"]),
+    ...clusters("endurance", "two rounds of cold starts and restarts", 90, ["endurance"]),
     env: { QUORATE_ENDURANCE_ROUNDS: "2" },
   },
   {

@@ -28,7 +28,9 @@ describe.runIf(HAS_MACHINES)("machines under systemd", { timeout: 15 * 60_000 },
     await machine.replaceDisk();
     await machine.powerOn();
     await cluster.setUp("node1");
-    await cluster.machine("node2").must("quorate node replace node1");
+    // The command fails until the new node's policy engine has connected to the bus
+    const replace = () => cluster.machine("node2").run("quorate node replace node1");
+    await expect.poll(replace, { timeout: 60_000, interval: 500 }).toMatchObject({ code: 0 });
     await cluster.settled();
   });
 });

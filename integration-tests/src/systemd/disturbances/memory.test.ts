@@ -13,6 +13,7 @@ import { beginTrial } from "./trial.ts";
 
 const NODE = "node3";
 const ROUNDS = 30;
+const REPEATS_MAX = 4;
 /** Code is locked when it is first used, so a path that never ran before still faults once. */
 const LOCKED_FAULTS_MAX = 10;
 const UNLOCKED_FAULTS_MIN = 50;
@@ -67,27 +68,37 @@ describe.runIf(HAS_MACHINES && HAS_CONTROLLERS)("memory pressure", { timeout: LI
     await cluster!.settled();
     const log = await machine.must("journalctl --unit quorate-membership");
     expect(log.split("\n").filter((line) => line.includes(WARNING))).toHaveLength(1);
-    expect(await faultsUnderPressure(machine, small!)).toBeGreaterThanOrEqual(UNLOCKED_FAULTS_MIN);
+    const faults = await faultsUnderPressure(machine, small!, UNLOCKED_FAULTS_MIN);
+    expect(faults).toBeGreaterThanOrEqual(UNLOCKED_FAULTS_MIN);
   });
 });
 
 /**
  * Counts the major faults of membership's main thread, which sends the heartbeats. If the node is
- * fenced, the last reading counts.
+ * fenced, the last reading counts. A busy host reclaims less in each round, so the rounds are
+ * repeated until there are `expected` faults.
  */
-async function faultsUnderPressure(machine: SystemdMachine, small: SmallMachine): Promise<number> {
+async function faultsUnderPressure(
+  machine: SystemdMachine,
+  small: SmallMachine,
+  expected = 0,
+): Promise<number> {
   const pid = (await machine.must("systemctl show -P MainPID quorate-membership")).trim();
   const stat = join(machine.root, "proc", pid, "task", pid, "stat");
   const read = (): number => Number(readFileSync(stat, "utf8").split(" ")[MAJOR_FAULTS_FIELD]);
   const before = read();
   let faults = 0;
-  await small.applyPressure(ROUNDS, () => {
+  const count = (): void => {
     try {
       faults = read() - before;
     } catch (error) {
       if (existsSync(stat)) throw error;
     }
-  });
+  };
+  for (let left = REPEATS_MAX; left > 0; left--) {
+    await small.applyPressure(ROUNDS, count);
+    if (faults >= expected || !existsSync(stat)) break;
+  }
   process.stdout.write(`Major faults of membership: ${faults}\n`);
   return faults;
 }

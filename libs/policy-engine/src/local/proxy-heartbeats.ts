@@ -56,6 +56,7 @@ export class ProxyHeartbeats {
   onReport(report: MembershipReport): void {
     this.#lastReport = report;
     if (this.#aliveAtMs !== null) this.onLivenessSignal();
+    this.#sentSinceAlive = 0;
     this.#isDown = false;
   }
 
