@@ -1,7 +1,7 @@
 /**
- * A document fingerprint, so that replicas can compare their CIBs. Two lanes of 32-bit FNV-1a with
- * different primes hash the names, the attributes sorted by name, and the children. Source
- * positions and attribute order are ignored. Not cryptographic.
+ * A document fingerprint, so that replicas can compare their CIBs. It consists of two 32-bit FNV-1a
+ * hashes with different primes ("lanes"). Both cover the element names, the attributes sorted by
+ * name, and the children. Source positions and attribute order are ignored. Not cryptographic.
  */
 import type { Cib, XmlElement } from "./types.ts";
 
@@ -13,7 +13,9 @@ interface Digest {
 /** Caches the digest of each element. This is safe because elements are immutable. */
 const known = new WeakMap<XmlElement, Digest>();
 
-/** Returns 16 hexadecimal digits. Only elements that were not hashed before cost time. */
+/**
+ * Returns the digest of the CIB as 16 hexadecimal digits. Unchanged elements are not hashed again.
+ */
 export function digestCib(cib: Cib): string {
   return digestElement(cib.root);
 }

@@ -1,4 +1,4 @@
-/** The failcount rule, shared by the live cluster and the simulation of failures. */
+/** Computes a resource's fail count after a failure, for both the live cluster and simulations. */
 import type { Cib } from "./types.ts";
 import { clusterValue } from "./options/read-option.ts";
 import { INFINITY_SCORE } from "./values.ts";

@@ -10,7 +10,7 @@ export interface PairSetting {
   readonly kind: "cluster_property_set" | "instance_attributes" | "meta_attributes" | "utilization";
   readonly name: string;
   readonly value: string;
-  /** The id for a new set, used if the owner has none yet. */
+  /** The id to use if the node or resource has no attribute set yet and one must be created. */
   readonly newSetId: string;
 }
 
@@ -50,8 +50,8 @@ function configuredNode(root: XmlElement, name: string): XmlElement | null {
 }
 
 /**
- * Returns a set that contains only this pair, reusing existing ids. Sets with rules and references
- * to other sets are not touched.
+ * Returns an attribute set that contains only the nvpair to be written, reusing the ids of the
+ * existing set and nvpair. Sets with rules, and references to other sets, are never reused.
  */
 export function pairIn(
   root: XmlElement,

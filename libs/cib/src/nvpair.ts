@@ -55,7 +55,7 @@ export function clusterOption(cib: Cib, name: string): string | null {
   let found: string | null = null;
   for (const set of [...sets.filter(isFirst), ...sets.filter((one) => !isFirst(one))]) {
     const value = readNvpairs(set).get(name) ?? null;
-    // `#default` cancels the value from a higher-precedence set (1-state B3)
+    // `#default` cancels the value from a higher-precedence set (scheduler rule 1-state B3)
     if (value?.toLowerCase() === "#default") found = null;
     else found ??= value;
   }

@@ -25,8 +25,8 @@ export function modifyIn(section: XmlElement, xml: XmlElement, allowCreate: bool
 
 /**
  * Adds `xml` under the parent, which defaults to the section. If `xml` is the section element, its
- * children are added. An element that defines an id needs one that is unique in `scope`. Any other
- * element must be unique among its siblings.
+ * children are added. If the new element defines an id, that id must be unique within `scope`. Any
+ * other element must be unique among its siblings.
  */
 export function createIn(
   section: XmlElement,
@@ -154,7 +154,10 @@ function replaceElement(tree: XmlElement, old: XmlElement, replacement: XmlEleme
   return tree;
 }
 
-/** Attributes of the update win; children are merged by name and id. */
+/**
+ * Merges `update` into `target`. On a conflict, the attributes of `update` win. Children are merged
+ * by name and id.
+ */
 function merge(target: XmlElement, update: XmlElement): XmlElement {
   let attributes = target.attributes;
   for (const name of Object.keys(update.attributes)) {

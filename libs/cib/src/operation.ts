@@ -117,7 +117,7 @@ function changeBelow(
   return ok(withSection(parent, changed.value));
 }
 
-/** Ids must be unique within `scope`. */
+/** Applies the operation to the `section` element. New ids must be unique within `scope`. */
 function changeElement(
   scope: XmlElement,
   section: XmlElement,

@@ -106,7 +106,10 @@ class Reader {
     return part;
   }
 
-  /** Reads a repeat operator and returns its bounds, or [1, 0] if there is none. */
+  /**
+   * Reads a repeat operator such as `*` or `{2,5}` and returns its bounds. If there is no operator,
+   * returns the impossible range [1, 0].
+   */
   #readRepeat(): readonly [least: number, most: number] {
     if (this.#take("*")) return [0, Infinity];
     if (this.#take("+")) return [1, Infinity];

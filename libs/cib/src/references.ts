@@ -34,9 +34,9 @@ export function hasReferences(root: XmlElement): boolean {
 }
 
 /**
- * Replaces each reference in `element` by a copy of its target. The attributes of an `nvpair`
- * reference override those of the target. References inside a referenced rule stay, because rules
- * can form cycles. Every element of the result is a new object.
+ * Replaces each `id-ref` reference in `element` by a copy of its target. An `nvpair` reference may
+ * override attributes of its target. References inside a referenced rule are not expanded, because
+ * rules can refer to each other in a cycle. Every element of the result is a new object.
  */
 export function expandReferences(element: XmlElement, resolve: ResolveReference): XmlElement {
   const target = resolve(element) ?? element;

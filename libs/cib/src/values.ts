@@ -1,6 +1,7 @@
 /**
- * Parses attribute values exactly as Pacemaker's scheduler does, including its leniencies. Source:
- * its regression cases; values.test.ts lists the rules.
+ * Parses attribute values exactly as Pacemaker's scheduler does, including the malformed values
+ * that it tolerates. The rules were derived from Pacemaker's regression cases and are listed in
+ * values.test.ts.
  */
 
 /** The score that means "always". Its negative means "never". */
@@ -172,9 +173,11 @@ const DAY_MS = 86_400_000;
 const INT32_MAX = 2 ** 31 - 1;
 
 /**
- * Parses an ISO 8601 duration as Pacemaker does, like a date whose first day is day 1: `P1D` is 0
- * and `P1W` is six days. A month has 30 days, and the last year does not count. Parts may come in
- * any order; `T` only decides whether `M` means months or minutes. Parsing stops at whitespace.
+ * Parses an ISO 8601 duration with Pacemaker's quirks:
+ * - One is subtracted from the number of days, so `P1D` is 0 and `P1W` is six days.
+ * - A month has 30 days, and one is subtracted from the number of years.
+ * - Parts may come in any order; `T` only decides whether `M` means months or minutes.
+ * - Parsing stops at whitespace.
  */
 function readDurationMs(text: string): number | null {
   const parts = (/^P([^\s]+)/.exec(text)?.[1] ?? "").match(/T|\+?\d+[YMWDHS]|./gs);

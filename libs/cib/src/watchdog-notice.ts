@@ -1,7 +1,7 @@
 /**
- * Reads the notice with which a node announces its watchdog in the status section, and decides
- * whether the cluster may rely on that watchdog. Used by the scheduler and the DC. Source:
- * docs/adr/0024-watchdog.md.
+ * A node announces its watchdog in a transient node attribute, called the watchdog notice. This
+ * module reads that attribute and decides whether the cluster may rely on the watchdog to fence the
+ * node. Used by the scheduler and the DC. Source: docs/adr/0024-watchdog.md.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import { makeCib } from "./cib.ts";
@@ -13,16 +13,18 @@ import { attribute, child, children } from "./xml/element.ts";
 export interface WatchdogNotice {
   readonly bootId: BootId;
   /**
-   * After a fence intent is committed, the machine resets within this time, measured by its own
-   * clocks.
+   * Once the cluster has committed its decision to fence this node, the machine resets within this
+   * time, as measured by its own clocks.
    */
   readonly resetsWithinMs: number;
 }
 
-/** Transient node attribute that holds the notice. */
+/** The transient node attribute in which a node announces its watchdog. */
 export const WATCHDOG_ATTRIBUTE = "quorate-watchdog";
 
-/** Watchdog devices count in whole seconds, and some fire slightly late. */
+/**
+ * Extra waiting time, because watchdog devices count in whole seconds and some fire slightly late.
+ */
 const SLACK_MS = 1_000;
 /** The maximum assumed drift between two clocks (1%). */
 const DRIFT = 0.01;
@@ -34,7 +36,7 @@ export function leastWaitMs(notice: Pick<WatchdogNotice, "resetsWithinMs">): num
   return Math.ceil(notice.resetsWithinMs * (1 + DRIFT)) + SLACK_MS;
 }
 
-/** Returns the largest `resetsWithinMs` that a wait of `waitMs` covers. */
+/** Returns the largest `resetsWithinMs` for which waiting `waitMs` is long enough. */
 export function longestNoticeMs(waitMs: number): number {
   return Math.max(Math.floor((waitMs - SLACK_MS - 1) / (1 + DRIFT)), 0);
 }
@@ -44,8 +46,8 @@ export function noticeText({ bootId, resetsWithinMs: withinMs }: WatchdogNotice)
 }
 
 /**
- * Returns the attribute value that replaces a withdrawn notice until the device is closed. It does
- * not parse as a notice.
+ * Returns the value of the watchdog attribute for a node that no longer offers its watchdog for
+ * fencing but has not yet closed the device. `parseNotice` rejects this value.
  */
 export function disarmingText(bootId: BootId): string {
   return `disarming/${bootId}`;
@@ -57,13 +59,18 @@ export function isWatchdogArmed(text: string | null, bootId: BootId | null): boo
   return text === disarmingText(bootId) || parseNotice(text)?.bootId === bootId;
 }
 
-/** Returns null if the text is not a valid notice. */
+/**
+ * Parses the value of the watchdog attribute, `<resetsWithinMs>ms/<bootId>`. Returns null for any
+ * other text.
+ */
 export function parseNotice(text: string | null): WatchdogNotice | null {
   const match = /^([1-9]\d{0,8})ms\/(\S+)$/.exec(text ?? "");
   return match === null ? null : { resetsWithinMs: Number(match[1]), bootId: match[2]! };
 }
 
-/** Reads a node's notice from the status section. Null if it has announced no watchdog. */
+/**
+ * Returns the watchdog that a node has announced in the status section, or null if there is none.
+ */
 export function noticeOf(root: XmlElement, node: NodeName): WatchdogNotice | null {
   const status = child(root, "status");
   const states = status === null ? [] : children(status, "node_state");
@@ -78,8 +85,8 @@ export function noticeOf(root: XmlElement, node: NodeName): WatchdogNotice | nul
 
 /**
  * Returns `stonith-watchdog-timeout`. 0 disables watchdog fencing. A negative value gives "as
- * needed": Quorate then waits as long as the node's notice requires, while Pacemaker uses twice the
- * device's timeout.
+ * needed": Quorate then derives the wait from the reset time that the node announced, while
+ * Pacemaker uses twice the device's timeout.
  */
 export function configuredWait(root: XmlElement): number | "as needed" {
   const waitMs = clusterValue(makeCib(root), "stonith-watchdog-timeout");
@@ -94,7 +101,10 @@ export type WatchdogWait =
   | { readonly ok: true; readonly waitMs: number }
   | { readonly ok: false; readonly why: string };
 
-/** `bootId` identifies the boot of the node that is to be fenced. */
+/**
+ * Returns how long to wait for a node's watchdog to reset it. `bootId` identifies the boot of the
+ * node that is to be fenced.
+ */
 export function watchdogWait(
   root: XmlElement,
   { node, bootId }: { readonly node: NodeName; readonly bootId: BootId | null },

@@ -8,7 +8,7 @@ import type { OracleAnswer } from "./crm-simulate-oracle.ts";
 
 export interface Verdict {
   readonly same: Readonly<Record<Level, boolean>>;
-  /** The levels that differ; empty if the decisions match. */
+  /** The comparison levels (see `LEVELS`) at which the decisions differ; empty if they match. */
   readonly wrong: readonly Level[];
   readonly graphProblem: OracleAnswer["graphProblem"];
   /** The diff: `-` marks lines only in Pacemaker's decision, `+` only in the scheduler's. */

@@ -1,4 +1,7 @@
-/** Compares two decisions level by level, as the README of the conformance kit defines equality. */
+/**
+ * Compares two scheduler decisions part by part. Each part, such as the fencing or the order of
+ * actions, is called a level. The README of the conformance kit defines when two levels are equal.
+ */
 import type { KitDecision, KitStatus } from "./kit-format.ts";
 
 export const LEVELS = ["before", "fencing", "plan", "after", "acts", "order"] as const;

@@ -104,7 +104,8 @@ function readAnswer(
     actions = child(output, "actions");
   if (before === null || after === null || actions === null) return null;
   const { actions: graphActions, edges, stuck } = readGraph(graphRoot);
-  // Stuck actions never run, so leave them out of the order.
+  // Leave actions that can never run (`stuck`) out of the order, by treating them as pseudo
+  // actions.
   const links = graphActions.map((action, id) => ({
     id,
     kind: stuck.has(id) ? ("pseudo" as const) : (action["kind"] as "rsc"),

@@ -55,7 +55,10 @@ function halfNumbered(root: XmlElement): ReadonlySet<string> {
   return found;
 }
 
-/** Parses `@seconds`, or a date in rule syntax, into epoch milliseconds (1-state A11). */
+/**
+ * Parses `@seconds`, or a date in rule syntax, into epoch milliseconds (scheduler rule 1-state
+ * A11).
+ */
 function caseTime(now: string): number {
   if (now.startsWith("@")) return Number(now.slice(1)) * 1000;
   const time = parseDate(now, 0);

@@ -26,7 +26,8 @@ export function generateConstraints(draft: Draft): XmlElement {
     for (const member of top.primitives) if (!rank.has(member)) rank.set(member, rank.size);
   }
   const field: Field = { tops: ids, members, rank };
-  // Often limit the count: with many mandatory constraints, one stopped resource stops nearly all.
+  // In half of the CIBs, allow very few constraints. With many mandatory ones, one stopped resource
+  // would stop nearly all others.
   const several = dice.chance(50) ? 1 : Math.max(1, Math.floor((ids.length * 2) / 3));
   const elements: (XmlElement | null)[] = [];
   for (let n = dice.between(0, ids.length + 1); n > 0; n--) elements.push(location(draft, field));

@@ -61,7 +61,8 @@ export function toKitDecision(decision: Decision, after: ClusterState, view: Kit
     before: toKitStatus(decision.state, { ...view, showPending: true }),
     // Pacemaker shows pending operations only in the state before the transition.
     after: toKitStatus(after, { ...view, showPending: false }),
-    // Pacemaker keeps stuck actions in its graph, so include them here too.
+    // Pacemaker's graph also contains the actions that can never run (`stuck`), so include them
+    // here.
     graph: {
       actions: [...actions, ...(decision.stuck ?? [])].map(toKitAction),
       edges,
@@ -130,7 +131,8 @@ function hiddenMembers(state: ClusterState): ReadonlySet<string> {
   for (const { id, runningOn, managed, blocked } of state.resources) {
     if (runningOn.length === 0) continue;
     active.add(id);
-    // A resource blocked by multiple-active was still managed when it was found on the first node.
+    // A resource that multiple-active has blocked counts as managed, because it was still managed
+    // when it was found on the first node.
     if (managed || (blocked && runningOn.length > 1) || runningOn.some((node) => online.has(node)))
       seen.add(id);
   }

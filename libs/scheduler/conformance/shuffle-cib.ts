@@ -25,7 +25,7 @@ export const ORDERLESS = [
 ] as const;
 export type Orderless = (typeof ORDERLESS)[number];
 
-/** Lists that may be shuffled, provided that all their items have different keys. */
+/** Elements whose children may be shuffled, provided that no two children have the same key. */
 const LISTS: Readonly<
   Partial<
     Record<

@@ -24,7 +24,10 @@ import { readCluster } from "./read/history/read-cluster.ts";
 import { didYouMean } from "./why/did-you-mean.ts";
 
 export interface PretendedResult {
-  /** The resource id. For an anonymous clone, the instance number is optional and may be any. */
+  /**
+   * The resource id. For an anonymous clone, the instance number may be omitted, and any number is
+   * accepted.
+   */
   readonly resource: string;
   readonly task: string;
   readonly intervalMs: number;
@@ -164,7 +167,10 @@ function digestOf(
     : presentDigest(cluster, found, { task, intervalMs, node: findNode(cluster, node) });
 }
 
-/** Returns the node's `node_state`: an empty one if it was never seen, or null if it is unknown. */
+/**
+ * Returns the node's `node_state` element. Returns an empty element if the node is configured but
+ * has none, and null if the node does not exist.
+ */
 function findNodeState(root: XmlElement, name: string): XmlElement | null {
   const status = child(root, "status");
   const known = status?.children.find(
@@ -180,8 +186,8 @@ function findNodeState(root: XmlElement, name: string): XmlElement | null {
 }
 
 /**
- * Returns the resource's history on the node: an empty one if it was never probed there, or null if
- * the resource is unknown.
+ * Returns the resource's history on the node. Returns an empty history if the resource was never
+ * probed there, and null if the resource does not exist.
  */
 function findHistory(root: XmlElement, state: XmlElement, resource: string): XmlElement | null {
   const plain = resource.replace(/:\d+$/, "");

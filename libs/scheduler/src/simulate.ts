@@ -127,7 +127,8 @@ function inOrder(cib: Cib, graph: Graph): Action[] {
 }
 
 /**
- * Reverses each resource's actions, which the graph lists together, oldest first. Cancels go first.
+ * Reverses the order of each resource's actions, which the graph lists oldest first. Cancel actions
+ * are moved to the front.
  */
 function newestFirst(actions: readonly Action[]): readonly Action[] {
   const ends = (action: Action): number => Number(action.task === "cancel");
@@ -310,8 +311,8 @@ function recordResult(state: Draft, action: Action, resource: string, nowMs: num
 }
 
 /**
- * Returns the entry with this id, or undefined if there are none or several. As with other id
- * lookups, duplicates are ignored, so the result then gets a new entry.
+ * Returns the history entry with this id, or undefined if there are none or several. Like other id
+ * lookups, this ignores duplicate ids, so the caller then adds a new entry.
  */
 function onlyOne(list: Draft, id: string): Draft | undefined {
   const found = list.children.filter((one) => one.attributes["id"] === id);

@@ -1,4 +1,7 @@
-/** Tests a guarantee of the Heartbeat 2 import: a lost node's resources move to the idle spare. */
+/**
+ * Tests a guarantee for configurations imported from Heartbeat 2: a lost node's resources move to
+ * the idle spare node.
+ */
 import { child, makeCib, makeElement, parseCib, withSection } from "@quorate/cib";
 import type { Cib } from "@quorate/cib";
 import { describe, expect, test } from "vitest";

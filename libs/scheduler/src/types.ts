@@ -54,7 +54,7 @@ export interface ResourceTree {
   readonly id: ResourceId;
   readonly kind: "primitive" | "group" | "clone" | "bundle";
   readonly promotable: boolean;
-  /** This resource's own setting. Its members may differ. */
+  /** True if this resource itself is managed. Its members may have a different setting. */
   readonly managed: boolean;
   readonly children: readonly ResourceTree[];
 }
@@ -75,7 +75,7 @@ export interface FailedOperation {
 export interface FailCount {
   readonly node: NodeName;
   readonly resource: ResourceId;
-  /** 1000000 is INFINITY. */
+  /** The fail count; 1000000 means INFINITY. */
   readonly count: number;
   readonly migrationThreshold: number;
   readonly lastFailureMs: number | null;

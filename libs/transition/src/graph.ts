@@ -8,8 +8,8 @@ import type { NodeName, ResourceId } from "@quorate/core";
 export type ActionId = number;
 
 /**
- * Who performs the action: an executor (`rsc`), a fence device (`fence`) or the DC (`cluster`). A
- * `pseudo` action is only an ordering point.
+ * The component that performs the action: an executor (`rsc`), a fence device (`fence`) or the DC
+ * (`cluster`). A `pseudo` action is only an ordering point.
  */
 export type ActionKind = "rsc" | "fence" | "cluster" | "pseudo";
 
@@ -39,7 +39,7 @@ export interface Action {
    */
   readonly downed?: readonly NodeName[];
   readonly resource: ResourceId | null;
-  /** Recurring when > 0. */
+  /** The interval of a recurring operation; 0 if the operation runs only once. */
   readonly intervalMs: number;
   readonly timeoutMs: number;
   /** OCF exit code that counts as success: 0, 7 or 8. */
@@ -60,7 +60,9 @@ export interface Action {
     readonly provider: string | null;
     readonly type: string;
   } | null;
-  /** Actions that must have succeeded before this one may start, ascending. */
+  /**
+   * The ids of the actions that must have succeeded before this one may start, in ascending order.
+   */
   readonly after: readonly ActionId[];
   /** Why the action is needed, worded for administrators. Never empty for `rsc` and `fence`. */
   readonly reason: string;
@@ -68,7 +70,7 @@ export interface Action {
 
 export interface Graph {
   readonly actions: readonly Action[];
-  /** Maximum number of actions in flight. If 0, the walk uses its own default. */
+  /** Maximum number of actions in flight. If 0, the default in walk.ts applies. */
   readonly batchLimit: number;
   /**
    * Maximum number of operations in flight per node (`node-action-limit`). If absent, the DC

@@ -38,7 +38,8 @@ export function restrictToNode(graph: Graph, node: NodeName): Graph {
     collectKeptBefore(graph, action, { newId, after, seen: new Set() });
     return { ...action, id: index, after: [...after].sort((a, b) => a - b) };
   });
-  // Drop node-action-limit: the other nodes rely on a node without quorum stopping quickly.
+  // Drop node-action-limit, because the other nodes assume that a node without quorum stops its
+  // resources quickly.
   return { actions, batchLimit: graph.batchLimit, recheckAtMs: graph.recheckAtMs };
 }
 

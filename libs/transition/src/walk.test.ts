@@ -178,8 +178,8 @@ function realBefore(actions: readonly Action[], action: Action): number[] {
 }
 
 /**
- * Runs `graph` with batch limit 2. Replay "a+ b-" reads "a succeeds, b fails"; steps are joined by
- * " | ".
+ * Runs `graph` with batch limit 2. `replay` lists the results: "a+ b-" means that a succeeds and
+ * then b fails. Returns the effects of each step, joined by " | ".
  */
 function trace(graph: string, replay: string): string {
   const walk = walkOf(graph);

@@ -68,7 +68,7 @@ export class Walk {
     this.#ready = this.#ready.filter((id) => this.#state[id] === "waiting");
   }
 
-  /** Starts the walk; an empty graph ends at once. */
+  /** Starts executing the graph. An empty graph ends at once. */
   begin(): readonly WalkEffect[] {
     return this.#advance();
   }
@@ -102,7 +102,8 @@ export class Walk {
 
   /**
    * Defers an action that was just started, until `resume`. Meanwhile it does not count towards the
-   * limits and blocks only its successors. A failed walk ends without waiting for it.
+   * limits and blocks only its successors. If another action fails, the transition ends without
+   * waiting for it.
    */
   postpone(id: ActionId): readonly WalkEffect[] {
     if (this.#state[id] !== "inFlight") return [];

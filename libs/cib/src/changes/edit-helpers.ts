@@ -60,7 +60,10 @@ export function hasTransientAttribute(root: XmlElement, node: string, name: stri
 export const PREFER_PREFIX = "cli-prefer-";
 export const BAN_PREFIX = "cli-ban-";
 
-/** Ids of the constraints that `move` (or crm_resource) left for this resource. */
+/**
+ * Returns the ids of the location constraints that `quorate resource move` (or crm_resource)
+ * created for this resource.
+ */
 export function movesOf(root: XmlElement, resource: string): string[] {
   const constraints = child(child(root, "configuration") ?? root, "constraints");
   return (constraints?.children ?? []).flatMap((constraint) => {

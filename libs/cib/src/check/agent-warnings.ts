@@ -1,7 +1,7 @@
 /**
  * Validates resources against their agents' metadata: misspelt agents and parameters, wrong values
- * and missing parameters. These are only warnings, because scripts rely on configurations that were
- * accepted before.
+ * and missing parameters. These are only warnings, because existing scripts may load configurations
+ * with such mistakes and must keep working.
  */
 import { type Issue, maskValue } from "@quorate/core";
 import { similarName } from "../similar-name.ts";
@@ -72,8 +72,8 @@ export function agentName(definition: XmlElement): string {
 }
 
 /**
- * Returns the primitives and templates that are new or modified in `after`, and the primitives
- * whose template is.
+ * Returns the primitives and templates that are new or modified in `after`, and the primitives that
+ * use a new or modified template.
  */
 export function changedResources(before: XmlElement, after: XmlElement): readonly XmlElement[] {
   const old = new Map(resourcesOf(before).map((one) => [attribute(one, "id"), one]));
@@ -152,7 +152,7 @@ function parameterWarnings(
     return { ...issue, place: place ?? issue.place };
   });
   const found = [...misspelt, ...wrong];
-  // its primitives may supply the missing parameters
+  // A template may omit required parameters, because the primitives that use it may supply them.
   if (resource.name === "template") return found;
   const missing = missingNames(root, resource, parameters).filter((name) => !meant.has(name));
   if (missing.length === 0) return found;
@@ -194,7 +194,7 @@ const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bu
  */
 function givenNames(root: XmlElement, resource: XmlElement): ReadonlySet<string> | null {
   const resources = child(child(root, "configuration") ?? root, "resources") ?? root;
-  // A clone may hold a group
+  // Search two levels deep, because a clone may contain a group.
   const around = [...resources.children, ...resources.children.flatMap((one) => one.children)]
     .filter((one) => CONTAINERS.has(one.name) && child(one, "instance_attributes") !== null)
     .filter((one) => [...descendants(one)].includes(resource));

@@ -52,7 +52,8 @@ function readEdges(
 }
 
 /**
- * Members of a non-sequential set do not depend on each other, so the first represents them all.
+ * Returns the resource ids that a set contributes to a chain. For a non-sequential set this is only
+ * the first member, because its members do not depend on each other.
  */
 function readRow(set: XmlElement): (string | null)[] {
   const ids = children(set, "resource_ref").map((reference) => attribute(reference, "id"));
@@ -60,8 +61,8 @@ function readRow(set: XmlElement): (string | null)[] {
 }
 
 /**
- * Visits each resource once. In a graph with cycles, the result may therefore be shorter than the
- * longest chain.
+ * Returns the length and start of the longest chain of constraints. Each resource is visited only
+ * once, so the length may be an underestimate if the constraints form a cycle.
  */
 function longestChain(edges: Edges): { readonly length: number; readonly from: string } {
   const lengths = new Map<string, number>();

@@ -45,7 +45,9 @@ const OPERATION: Names = {
 };
 const ALERT: Names = { what: "alert option", known: ALERT_OPTIONS, legacy: NONE };
 
-/** For these kinds of meta-attribute, an unparsable value counts as 0 instead of the default. */
+/**
+ * For meta-attributes with these value kinds, an unparsable value is read as 0, not as the default.
+ */
 const COUNTS_AS_ZERO: ReadonlySet<OptionKind> = new Set(["integer", "score", "threshold", "time"]);
 
 const PARENTS: Readonly<Record<string, Names>> = {

@@ -9,7 +9,7 @@ export function checkPreferredTag(position: Position, known: Definitions, issues
   if (above?.element.name !== "meta_attributes" || attribute(element, "name") !== PREFER_TAG)
     return;
   const value = attribute(element, "value") ?? "";
-  // An empty value means no preference, and overrides rsc_defaults and the group
+  // An empty value is valid: it cancels a tag preference inherited from rsc_defaults or the group.
   if (value === "" || value.toLowerCase() === "#default") return;
   const problem = problemOf(value, known);
   if (problem !== null)

@@ -145,7 +145,7 @@ function checkAtMostOne(
     );
 }
 
-/** True if the element has the member. `<name>` means a child, and a bare name an attribute. */
+/** True if the element has the given child (written `<name>`) or attribute (written `name`). */
 function has(element: XmlElement, member: string): boolean {
   if (member.startsWith("<")) return element.children.some((inner) => `<${inner.name}>` === member);
   return attribute(element, member) !== null;

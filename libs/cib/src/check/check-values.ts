@@ -33,7 +33,7 @@ const PATTERNS: Partial<
   range: { pattern: /^[0-9-]+$/, expected: "a port or a range of ports such as 3300-3400" },
 };
 
-/** Returns null if the value is valid. */
+/** Returns the problem with an attribute value, or null if the value is valid. */
 export function checkValue(kind: ValueKind, value: string): ValueProblem | null {
   const rule = PATTERNS[kind];
   if (rule !== undefined)

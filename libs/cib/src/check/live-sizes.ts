@@ -10,9 +10,15 @@ import { liveIssue } from "./live-issue.ts";
 
 /** Linux's limit for one environment string, including the final NUL (MAX_ARG_STRLEN). */
 const VARIABLE_BYTES_MAX = 131_072;
-/** An executor command carries all parameters of its resource and must fit in one bus message. */
+/**
+ * Size limit for the parameters of one resource. A command to the executor carries all of them and
+ * must fit in one message on the bus.
+ */
 const RESOURCE_BYTES_MAX = 768 * 1024;
-/** Limit for a node's report on all its resources. The receiver reads at most 8 MiB. */
+/**
+ * Size limit for the message in which a node reports the history of all its resources. The receiver
+ * reads at most 8 MiB.
+ */
 const HISTORY_BYTES_MAX = 7 * 1_048_576;
 /** Size of one operation result, excluding parameters. */
 const RESULT_BYTES = 512;
@@ -93,8 +99,8 @@ function setBytes(elements: readonly XmlElement[]): number {
 }
 
 /**
- * A node reports each resource's last result, its last failure, and one result per monitor. Each
- * carries the parameters.
+ * Returns an error if a node's history report would be too large. The report has each resource's
+ * last result, last failure and one result per monitor, and each of these repeats the parameters.
  */
 function historyError(resources: XmlElement, sizes: readonly PrimitiveSize[]): Issue[] {
   const bytes = sizes.reduce((sum, size) => {

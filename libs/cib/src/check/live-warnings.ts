@@ -42,7 +42,10 @@ function elementGap(element: XmlElement): string | null {
   }
 }
 
-/** The notifier reads alerts only when they change, so it cannot evaluate time-based rules. */
+/**
+ * Warns about an alert with rules in its attribute sets. The notifier service reads alerts only
+ * when they change, so it cannot evaluate time-based rules.
+ */
 function ruleGap(alert: XmlElement): string | null {
   const sets = children(alert).filter((set) => child(set, "rule") !== null);
   const ids = sets.map((set) => attribute(set, "id"));

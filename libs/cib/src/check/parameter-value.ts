@@ -32,7 +32,8 @@ export function expectedValue(
   }
   const [pattern, expected] = Object.hasOwn(TYPES, type) ? TYPES[type]! : [];
   if (pattern === undefined || expected === undefined || pattern.test(value)) return null;
-  // Some agents declare the wrong type. Skip the check if their own default fails it too
+  // Some agents declare the wrong type, so skip the check if the agent's own default value fails
+  // it.
   const isMeant = (defaultValue ?? "") === "" || pattern.test(defaultValue!.trim());
   return isMeant ? expected : null;
 }

@@ -49,8 +49,8 @@ function metaPairs(owner: XmlElement): readonly XmlElement[] {
 }
 
 /**
- * Says why the clone seems meant to be promoted, or returns null. Constraints are checked first,
- * because only they keep resources from starting.
+ * Says why the clone seems meant to be promoted, or returns null. A constraint on the Promoted role
+ * is reported first, because it is the only reason that also keeps other resources from starting.
  */
 function reasonOf(clone: XmlElement, asked: ReadonlyMap<string, string>): string | null {
   const parts = [...descendants(clone)];

@@ -1,8 +1,8 @@
 /** Names of options that have no effect, either in Quorate or in any current Pacemaker version. */
 
 /**
- * Valid options that have no effect. Each maps to a description of what Quorate does instead, or to
- * "".
+ * Valid options that have no effect in Quorate. The value describes what Quorate does instead, or
+ * is "" if there is nothing to add.
  */
 export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ["cluster-delay", ""],

@@ -13,9 +13,15 @@ import { serializeXml } from "../xml/serialize-xml.ts";
 export const PAUSE_TOLERANCE_MS_MAX = 600_000;
 const NAME = "pause-tolerance";
 const BOOTSTRAP_SET = "cib-bootstrap-options";
-/** A larger number without a unit was probably meant as milliseconds, as in corosync.conf. */
+/**
+ * The largest value accepted without a unit, in seconds. A larger number was probably meant as
+ * milliseconds, as in corosync.conf.
+ */
 const BARE_SECONDS_MAX = 60;
-/** Stricter than the general time parser, which drops fractions and reads `0.5s` as 0. */
+/**
+ * The accepted time formats. This is stricter than the general time parser, which drops fractions
+ * and would read `0.5s` as 0.
+ */
 const TIME = /^(?:\d+ ?(?:ms|msec|s|sec|m|min|h|hr)?|PT(?:\d+[HMS])+)$/i;
 
 /** Returns why the value is refused, or null if it is valid. */

@@ -1,7 +1,7 @@
 /**
  * The single option parser, used by the scheduler, the policy-engine, `cib verify` and the CLI. As
  * in Pacemaker, enum values and booleans are case-insensitive, and an invalid value counts as unset
- * (1-state A1 to A9, C1).
+ * (scheduler rules 1-state A1 to A9, C1).
  */
 import { clusterOption } from "../nvpair.ts";
 import type { Cib } from "../types.ts";
@@ -82,7 +82,7 @@ function read({ kind, defaultValue, older = [] }: Option, text: Text): Option["d
 /** Pacemaker keeps counts and delays in 31 bits. */
 const INT_MAX = 2 ** 31 - 1;
 
-/** Returns null if the text is invalid for this kind. */
+/** Parses an option value. Returns null if the text is not a valid value of the given `kind`. */
 function parseOption(kind: OptionKind, text: string): Option["defaultValue"] {
   if (typeof kind !== "string") return parseWord(text, kind);
   switch (kind) {

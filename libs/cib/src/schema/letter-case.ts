@@ -8,7 +8,10 @@ import { parseWord } from "../values.ts";
 import { CONFIGURATION_SCHEMA } from "./schema-configuration.ts";
 import { WORDS, isWordKind } from "./schema-notation.ts";
 
-/** Returns the same object if nothing needs to change. */
+/**
+ * Returns the element with its enum attributes in the letter case that the schema requires, or the
+ * same object if nothing needs to change.
+ */
 export function withCanonicalCase(element: XmlElement): XmlElement {
   if (element.name === "status") return element;
   const changes = changesOf(element);

@@ -81,7 +81,10 @@ export interface ChildRule {
   readonly most: number;
 }
 
-/** Members of one alternative: attribute names, and child names in angle brackets. */
+/**
+ * One alternative of an `exactlyOne` or `atMostOne` rule: a list of attribute names and `<child>`
+ * names.
+ */
 export type Alternative = readonly string[];
 
 export interface ElementRule {

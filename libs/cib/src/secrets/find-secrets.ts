@@ -1,6 +1,7 @@
 /**
- * Finds the elements of a CIB that hold secrets by how they are used. A value is a secret under any
- * name that an `id-ref` gives it, and for every resource that inherits it. Pure.
+ * Finds the elements of a CIB that hold secrets, based on where their values are used. A value is
+ * secret if any resource receives it as a secret parameter, whether directly, by inheritance, or
+ * under another name through an `id-ref`. Pure.
  */
 import { type ValueContext, isSecretName } from "@quorate/core";
 import { type ResolveReference, referenceResolver } from "../references.ts";
@@ -14,7 +15,10 @@ import { attribute, child, children, descendants } from "../xml/element.ts";
 export type PrivateParameters = (definition: XmlElement) => ReadonlySet<string> | "unknown";
 
 export interface SecretUses {
-  /** The masking context of each element whose own name and value do not show that it is secret. */
+  /**
+   * Extra information for `maskValue`, for each element that is secret because of how it is used
+   * and not because of its own name or value.
+   */
   readonly contexts: ReadonlyMap<XmlElement, ValueContext>;
   /** The `nvpair` elements that each primitive receives as parameters, by resource id. */
   readonly parameters: ReadonlyMap<string, readonly XmlElement[]>;

@@ -1,11 +1,14 @@
-/** Masks the secrets of a CIB. The rule for one value is `maskValue` in @quorate/core. Pure. */
+/**
+ * Masks the secrets of a CIB. `maskValue` in @quorate/core decides how a single value is masked.
+ * Pure.
+ */
 import { SECRET_MASK, type ValueContext, maskValue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { attribute, withAttribute, withChildren } from "../xml/element.ts";
 import { type PrivateParameters, findSecretUses } from "./find-secrets.ts";
 
 export interface MaskOptions {
-  /** If absent, no agent has private parameters. */
+  /** Looks up the parameters that an agent marks as private. If omitted, none count as private. */
   readonly privateParameters?: PrivateParameters;
   /** Additional `nvpair` elements whose values are masked. */
   readonly hidden?: ReadonlySet<XmlElement>;
@@ -46,7 +49,8 @@ function scan(
     if (hidesDigests) own = maskDigests(own);
     const isSensitive =
       element.name === "lrm_resource" &&
-      // The history of a deleted resource may still have a digest of a valid password
+      // Treat a deleted resource as sensitive: its history may hold the digest of a password still
+      // in use.
       (parameters.get(configuredId(element))?.some(holdsSecret) ?? true);
     const inner = element.children.map((one) => visit(one, isSensitive));
     return inner.every((one, at) => one === element.children[at]) ? own : withChildren(own, inner);

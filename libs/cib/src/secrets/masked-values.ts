@@ -15,9 +15,9 @@ export interface KeptValues {
 }
 
 /**
- * Replaces each masked value in `element` by its value in `current`. The element must have the same
- * id and name there. A partly masked value, such as a URL, must be unchanged around the mask:
- * otherwise its password could be sent to another host.
+ * Replaces each masked value in `element` by the real value from the element with the same name and
+ * id in `current`. In a partly masked value, such as a URL, the text around the mask must be
+ * unchanged; otherwise an edit could send the password to another host.
  */
 export function keepMaskedValues(element: XmlElement, current: XmlElement | null): KeptValues {
   let index: ReadonlyMap<string, XmlElement> | null = null;

@@ -10,7 +10,8 @@ type Attributes = Readonly<Record<string, string>>;
 
 /**
  * Returns a function that masks the attributes of a node. An attribute that shares its value with a
- * resource parameter through `id-ref` is masked without asking the agent.
+ * resource parameter through `id-ref` is always masked, whether or not the agent's metadata marks
+ * that parameter as private.
  *
  * @param hidden further `nvpair` elements whose values are masked
  */

@@ -26,7 +26,7 @@ import { upgradeOptionNames } from "./upgrade-options.ts";
 export interface UpgradedFragment {
   /** The upgraded fragment, or the input if it needs no upgrade or cannot be upgraded. */
   readonly xml: XmlElement;
-  /** The warnings describe what was changed. */
+  /** Errors, and warnings that describe what the upgrade changed. */
   readonly issues: readonly Issue[];
 }
 
@@ -84,8 +84,8 @@ const SECTION_CHILDREN: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /**
- * Returns the ancestors that the element would have in a document, outermost first, or null if it
- * belongs nowhere.
+ * Returns the ancestors that the element would have in a full CIB, outermost first, or null if its
+ * position cannot be determined.
  */
 function ancestorsOf({ name }: XmlElement, section: CibOperation["section"]): XmlElement[] | null {
   const outside = [makeElement("cib"), makeElement("configuration")];
@@ -101,7 +101,8 @@ function ancestorsOf({ name }: XmlElement, section: CibOperation["section"]): Xm
 }
 
 /**
- * Extracts the fragment from the skeleton. Returns null if the upgrade moved part of it elsewhere.
+ * Extracts the upgraded fragment from the skeleton document that it was embedded in. Returns null
+ * if the upgrade moved part of the fragment elsewhere.
  */
 function takeOut(document: XmlElement, depth: number): XmlElement | null {
   let element = document;
@@ -130,8 +131,9 @@ function moved(xml: XmlElement): Issue {
 }
 
 /**
- * Rejects a merge of an old-style order or rule. The upgrade would fill in Heartbeat 2's defaults
- * and so change more than the user asked for.
+ * Returns an error if a `modify` operation contains an order constraint or rule in Heartbeat 2
+ * syntax. The upgrade would fill in Heartbeat 2's defaults and so change more than the user asked
+ * for.
  */
 function incomplete(xml: XmlElement): Issue | null {
   const partial = [...descendants(xml)].find(({ name }) => name === "rule" || name === "rsc_order");
@@ -147,8 +149,8 @@ function errorAt(element: XmlElement, message: string): Issue {
 }
 
 /**
- * The upgrade sets a missing interval to 0, but a modified operation must keep its current
- * interval. An empty placeholder prevents that.
+ * Gives each `<op>` without an interval an empty placeholder interval. Otherwise the upgrade would
+ * set it to 0, and modifying an `<op>` would overwrite its current interval.
  */
 function withOpenIntervals(xml: XmlElement): XmlElement {
   const inner = mapChildren(xml, (part) => [withOpenIntervals(part)]);

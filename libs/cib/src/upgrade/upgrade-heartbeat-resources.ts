@@ -64,8 +64,8 @@ export function withProvider(element: XmlElement): XmlElement {
 }
 
 /**
- * Scripts that administrators had to copy to every node, mapped to the provider that now ships an
- * equivalent agent.
+ * Agent scripts that Heartbeat 2 administrators had to copy to every node by hand, mapped to the
+ * OCF provider that now ships an equivalent agent.
  */
 const COPIED_SCRIPTS: ReadonlyMap<string, string> = new Map([
   ["Filesystem", "heartbeat"],

@@ -1,7 +1,8 @@
 /**
  * Gives every element a valid, unique id. Heartbeat 2 did not require unique ids, but the current
  * schema does. Resources, templates and tags keep their ids because other elements refer to them.
- * The ids of nodes and references are names and stay too. The result is deterministic.
+ * Nodes and references keep theirs too, because their `id` is only a name. The result is
+ * deterministic.
  */
 import { definesId } from "../schema/schema-configuration.ts";
 import type { XmlElement } from "../types.ts";

@@ -10,7 +10,7 @@
 export interface OptionChange {
   readonly name: string | null;
   readonly to: "crm_config" | "rsc_defaults" | "op_defaults";
-  /** Only this value is moved; others are dropped. */
+  /** If set, the option is moved only when it has this value, and is dropped otherwise. */
   readonly onlyValue?: string;
   readonly newValue?: string;
   readonly why?: string;

@@ -8,7 +8,7 @@ import { attribute, makeElement, setAttribute } from "../xml/element.ts";
 export class UpgradeNotes {
   readonly #list = new IssueList();
 
-  /** `position` refers to the original document. */
+  /** Adds a warning. `position` refers to the document before the upgrade. */
   add(position: Position, message: string): void {
     this.#list.add("warning", position, message);
   }

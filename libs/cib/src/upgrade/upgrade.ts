@@ -23,8 +23,8 @@ export interface Upgraded {
 }
 
 /**
- * A document with `validate-with="none"` is returned unchanged. An unknown schema is reported as an
- * error issue.
+ * Upgrades a document to the newest schema. A document with `validate-with="none"` is returned
+ * unchanged, and an unknown schema is reported as an error.
  */
 export function upgradeCib(root: XmlElement): Upgraded {
   const schema = attribute(root, "validate-with");

@@ -89,8 +89,8 @@ export function withChild(element: XmlElement, replacement: XmlElement): XmlElem
 }
 
 /**
- * Replaces the first child with the same name, or appends the section if there is none. For
- * elements that occur only once.
+ * Replaces the first child with the same name, or appends the section if there is none. Use this
+ * for elements that occur only once in their parent.
  */
 export function withSection(element: XmlElement, section: XmlElement): XmlElement {
   const at = element.children.findIndex((old) => old.name === section.name);
@@ -107,7 +107,8 @@ export function withoutChild(element: XmlElement, name: string, id: string | nul
 }
 
 /**
- * Strips the source positions from a tree, for when they refer to text that the user has not seen.
+ * Strips the source positions (line and column) from a tree. Use this if the tree was parsed from
+ * text that the user has not seen.
  */
 export function withoutPlaces(element: XmlElement): XmlElement {
   return { ...withChildren(element, element.children.map(withoutPlaces)), place: null };

@@ -29,7 +29,9 @@ const SPACE = /[ \t\r\n]*/y;
 const NAME = /[^ \t\r\n=<>/"']+/y;
 const ID_MAX = 100;
 
-/** Returns null if `index` is not inside a start tag. */
+/**
+ * Returns the element and attribute at offset `index`, or null if that is not inside a start tag.
+ */
 function contextAt(text: string, index: number): TagContext | null {
   const start = index === 0 ? -1 : text.lastIndexOf("<", index - 1);
   const name = start < 0 ? "" : take(NAME, text, start + 1);

@@ -187,7 +187,8 @@ describe("limits", () => {
     { name: "wide bomb", text: `<a>${"<b/>".repeat(4_100_000)}</a>` },
     { name: "huge", text: " ".repeat(64 * 1024 * 1024 + 1) },
   ])("$name is rejected quickly", ({ text }) => {
-    // This normally takes half a second of CPU time. An undetected bomb would exhaust memory.
+    // Parsing normally takes half a second of CPU time. If the XML bomb went undetected, it would
+    // exhaust memory.
     const before = process.cpuUsage();
     expect(parseXml(text).ok).toBe(false);
     expect(process.cpuUsage(before).user / 1_000).toBeLessThan(8_000);

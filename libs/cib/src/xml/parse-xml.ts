@@ -122,7 +122,8 @@ function refuse(text: string, at: number, message: string): Result<XmlElement, I
 function explain(text: string, error: XmlError, scan: TagScan): Issue[] {
   const first = scan.findings[0];
   const at = unitIndex(text, error);
-  // The parser stops before plain text that precedes the finding, so both refer to the same error.
+  // If only plain text lies between the parser's error and the first mismatched tag, both are the
+  // same error.
   if (first !== undefined && !/[<>&]/.test(text.slice(at, first.at)))
     return tagIssues(text, scan.findings);
   const hint =

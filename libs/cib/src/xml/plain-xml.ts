@@ -242,8 +242,8 @@ class PlainReader {
   }
 
   /**
-   * Builds the attribute object for an element with the same attribute names as `shape`, and
-   * updates the shape.
+   * Builds the attribute object by copying that of the previous element with the same name and
+   * attribute names (`shape`), and updates `shape`.
    */
   #copyOf(shape: Shape): Record<string, string> {
     const attributes: Record<string, string> = { ...shape.attributes };
@@ -258,8 +258,8 @@ class PlainReader {
   }
 
   /**
-   * Builds the attribute object and records it as the element's shape. Returns null if a name is
-   * duplicated or is a property of `Object.prototype`.
+   * Builds the attribute object and caches it for the next element with this name. Returns null if
+   * an attribute name is duplicated or is a property of `Object.prototype`.
    */
   #attributesOf(element: string): Record<string, string> | null {
     const attributes: Record<string, string> = {};

@@ -11,7 +11,7 @@ export interface TagScan {
   readonly depth: number;
   /** Total number of elements and attributes. */
   readonly size: number;
-  /** Offset of the last tag scanned. If a limit was exceeded, this is where. */
+  /** Offset of the last tag scanned. If a limit was exceeded, this is the tag that exceeded it. */
   readonly last: number;
   /** Unmatched tags in document order, at most `FINDINGS_MAX`. */
   readonly findings: readonly TagFinding[];
@@ -163,7 +163,8 @@ function passEndTag(scan: Scan, at: number): number {
     scan.findings.push({ at, path: pathOf(scan), message: strayMessage(scan, name) });
     return end;
   }
-  // The matching start tag is further out, so every element opened since lacks its end tag.
+  // The matching start tag belongs to an outer element, so all elements opened after it lack their
+  // end tags.
   scan.findings.push({ at, path: pathOf(scan), message: `${expectation(scan)}, found </${name}>` });
   open.length = partner;
   return end;

@@ -1,7 +1,7 @@
 /**
- * Computes and applies the difference between a tree and another derived from it. Shared elements
- * (by identity) are only counted, so the difference is as small as the change. Another thread can
- * apply it to its copy of the first tree and keep its own unchanged elements.
+ * Computes and applies the difference between a tree and a modified version of it. Elements that
+ * both trees share are counted instead of copied, so the difference is as small as the change.
+ * Another thread can apply it to its copy of the first tree and keep its own unchanged elements.
  */
 import type { XmlElement } from "../types.ts";
 
@@ -9,8 +9,8 @@ export type TreeDifference =
   /** An element that has no counterpart in the first tree. */
   | { readonly kind: "new"; readonly element: XmlElement }
   /**
-   * An element with new attributes and children. The `first` leading and `last` trailing children
-   * are unchanged.
+   * A modified element. `first` and `last` are the numbers of unchanged children at the start and
+   * at the end.
    */
   | {
       readonly kind: "changed";

@@ -1,6 +1,6 @@
 /**
  * Plans the pseudo actions of groups, clones and bundles. They are ordering points that represent
- * all members (3-actions I25, I26).
+ * all members (scheduler rules 3-actions I25, I26).
  */
 import { ORDER } from "../model/action.ts";
 import { partsOf } from "../model/bundle.ts";
@@ -91,8 +91,9 @@ function anyRequired(clone: Resource, task: "promote" | "demote"): boolean {
 }
 
 /**
- * Plans a pair of pseudo actions, such as start and running. If `comesToEnd` is false, the second
- * is unrunnable, which blocks the actions that wait for it.
+ * Plans a pair of pseudo actions that mark the beginning and end of a task, such as `start` and
+ * `running`. If `comesToEnd` is false, the end action is unrunnable, which blocks the actions that
+ * wait for it.
  */
 function planPair(
   cluster: Cluster,

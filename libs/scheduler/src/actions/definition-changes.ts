@@ -1,6 +1,6 @@
 /**
  * Compares the operation history with the configuration, and plans actions for resources and
- * operations that were removed or changed (3-actions C).
+ * operations that were removed or changed (scheduler rules 3-actions C).
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import { isAddressedByHost } from "../model/bundle.ts";
@@ -52,7 +52,7 @@ function runningByNode(cluster: Cluster): ReadonlyMap<Node, ReadonlySet<number>>
 
 /**
  * Indexes anonymous clone instances by their id, history name and configured id. A history entry
- * applies to every instance that has its name (1-state G1).
+ * applies to every instance that has its name (scheduler rule 1-state G1).
  */
 function instancesByName(cluster: Cluster): ReadonlyMap<string, readonly Resource[]> {
   const named = new Map<string, Resource[]>();
@@ -98,7 +98,8 @@ function compareHistory(
 
 /**
  * Plans the deletion of a resource's history on a node, between its stop and its next start. If
- * `optional` is true, the deletion happens only if the resource is stopped (3-actions C7).
+ * `optional` is true, the deletion happens only if the resource is stopped (scheduler rule
+ * 3-actions C7).
  */
 export function planCleanup(
   cluster: Cluster,

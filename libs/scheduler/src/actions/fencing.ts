@@ -1,6 +1,6 @@
 /**
- * Plans the fencing and shutdown of nodes, and orders resource actions around them (3-actions N,
- * S).
+ * Plans the fencing and shutdown of nodes, and orders resource actions around them (scheduler rules
+ * 3-actions N, S).
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import { runsInBundle } from "../model/bundle.ts";
@@ -43,7 +43,10 @@ export function planFencingAndShutdown(cluster: Cluster): void {
   if (dcDown !== null) orderDcLast(cluster, dcDown, { fences, shutdowns });
 }
 
-/** Orders the DC's own fencing or shutdown last, because the DC must complete the other ones. */
+/**
+ * Orders the fencing or shutdown of the DC after that of all other nodes, because the DC must carry
+ * those out.
+ */
 function orderDcLast(
   cluster: Cluster,
   dcDown: PlannedAction,
@@ -70,7 +73,7 @@ function planFence(cluster: Cluster, node: Node): PlannedAction {
 
 /**
  * Plans the fencing of a guest node. Stopping its container fences it, so this is only a pseudo
- * action (3-actions N16).
+ * action (scheduler rule 3-actions N16).
  */
 function planGuestFence(cluster: Cluster, node: Node): void {
   const container = node.connection?.container ?? null;
@@ -134,7 +137,8 @@ function orderStarts(cluster: Cluster, resource: Resource, fence: PlannedAction,
 
 function isKnown(cluster: Cluster, resource: Resource, node: Node): boolean {
   if (cluster.known.has(resource, node)) return true;
-  // Check only a direct clone parent: a cloned group may be only partly probed.
+  // A probe of another instance counts only if the direct parent is the clone, because a cloned
+  // group may be only partly probed.
   const { parent } = resource;
   return parent?.kind === "clone" && !parent.unique && cluster.known.has(parent, node);
 }

@@ -1,4 +1,7 @@
-/** Live migration of a running resource to another node (3-actions R3, R4, V1 to V4). */
+/**
+ * Live migration of a running resource to another node (scheduler rules 3-actions R3, R4, V1 to
+ * V4).
+ */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
@@ -20,7 +23,7 @@ export function mayMigrate(resource: Resource, current: Node | null): boolean {
 
 /**
  * True if a partial migration can continue, which requires that nothing has changed since it began.
- * Otherwise discards the partial migration (3-actions R4).
+ * Otherwise discards the partial migration (scheduler rule 3-actions R4).
  */
 export function continuePartialMigration(resource: Resource, current: Node | null): boolean {
   const partial = resource.partialMigration;
@@ -34,7 +37,10 @@ export function continuePartialMigration(resource: Resource, current: Node | nul
   return goesOn;
 }
 
-/** Plans a stop on each node that the resource migrated away from without a stop (3-actions R2). */
+/**
+ * Plans a stop on each node that the resource migrated away from without a stop (scheduler rule
+ * 3-actions R2).
+ */
 export function planDanglingStops(cluster: Cluster, resource: Resource): void {
   for (const node of resource.danglingSources) {
     const stop = requestAction(cluster, { resource, task: "stop", node, optional: false });

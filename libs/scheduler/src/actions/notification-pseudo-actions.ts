@@ -1,5 +1,6 @@
 /**
- * Clone notifications: the pseudo actions before and after each clone task (3-actions T1 to T3).
+ * Clone notifications: the pseudo actions before and after each clone task (scheduler rules
+ * 3-actions T1 to T3).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -77,8 +78,8 @@ function planPoints(
 }
 
 /**
- * Adds a notification pseudo action that is optional if `like` is. A post-notification also copies
- * `runnable` from `like`.
+ * Adds a notification pseudo action. It copies its `optional` flag from the action `like`, and a
+ * post-notification also copies the `runnable` flag.
  */
 function addPoint(
   cluster: Cluster,

@@ -1,5 +1,6 @@
 /**
- * Plans the notify actions of clone instances: which are notified, and when (3-actions T4 to T9).
+ * Plans the notify actions of clone instances: which are notified, and when (scheduler rules
+ * 3-actions T4 to T9).
  */
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
@@ -18,8 +19,8 @@ import { addNotificationPseudo } from "./notification-pseudo-actions.ts";
 import { actionKey, findAction, requestAction } from "./request-action.ts";
 
 /**
- * Call this after all other planning. Only actions that will run are announced, and notifications
- * do not change the rest of the plan.
+ * Plans the notify actions of all clones. Call this after all other planning: only actions that
+ * will run are announced, and notifications do not change the rest of the plan.
  */
 export function planNotifications(cluster: Cluster): void {
   for (const clone of cluster.allResources) {
@@ -58,7 +59,8 @@ export function willExecute({ task, node, optional, runnable }: PlannedAction): 
 }
 
 /**
- * Notifies an active instance before a stop or demote, and afterwards too unless it is stopping.
+ * Notifies an active instance before a stop or demote in its clone. Also notifies it afterwards,
+ * unless it is itself stopping.
  */
 function notifyOfStopOrDemote(cluster: Cluster, instance: Resource, notified: NotifiedTask): void {
   if (instance.role === "Stopped" || instance.role === "Unknown") return;
@@ -74,8 +76,8 @@ function notifyOfStopOrDemote(cluster: Cluster, instance: Resource, notified: No
 }
 
 /**
- * Notifies an instance that will be active before and after a start or promote. An instance that is
- * itself starting gets only the post-start notification.
+ * Notifies an instance before and after a start or promote in its clone, if the instance will be
+ * active. An instance that is itself starting gets only the post-start notification.
  */
 function notifyOfStartOrPromote(
   cluster: Cluster,
@@ -151,7 +153,7 @@ function planPostNotify(cluster: Cluster, instance: Resource, node: Node, round:
 
 /**
  * Notifies the surviving instances that fencing has stopped `instance`, as for any other stop
- * (3-actions T9).
+ * (scheduler rule 3-actions T9).
  */
 export function planFencingNotification(
   cluster: Cluster,

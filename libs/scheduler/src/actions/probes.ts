@@ -1,4 +1,7 @@
-/** Plans probes: a resource's state on a node must be known before it is started (3-actions B). */
+/**
+ * Plans probes: a resource's state on a node must be known before it is started (scheduler rules
+ * 3-actions B).
+ */
 import { isTrue } from "@quorate/cib";
 import { singleAssignedNode } from "../assign/colocation-scores.ts";
 import { ORDER, setExtraMeta } from "../model/action.ts";
@@ -128,7 +131,7 @@ function probePrimitive(cluster: Cluster, resource: Resource, node: Node): Plann
 
 /**
  * Plans the probes of one bundle replica. Containers that cannot share a node wait for each other's
- * probes, because one may already run where another is to start (3-actions B8).
+ * probes, because one may already run where another is to start (scheduler rule 3-actions B8).
  */
 function probeReplica(
   cluster: Cluster,
@@ -153,8 +156,8 @@ function probeReplica(
 }
 
 /**
- * True if the resource can never run on this remote or guest node: it is a fence device or a
- * connection, or it hosts a guest and the node is itself a guest.
+ * True if the resource can never run on this remote or guest node. That applies to fence devices
+ * and remote connections, and on a guest node also to resources that host a guest themselves.
  */
 function isKeptOffRemotes(resource: Resource, node: Node): boolean {
   return (
@@ -166,7 +169,7 @@ function isKeptOffRemotes(resource: Resource, node: Node): boolean {
 
 /**
  * True if the guest node can be probed. If it is down or going down, returns false and orders the
- * container's probe or stop before the resource's start instead (3-actions B3).
+ * container's probe or stop before the resource's start instead (scheduler rule 3-actions B3).
  */
 function canProbeGuest(cluster: Cluster, starter: Resource, node: Node): boolean {
   const container = node.connection?.container ?? null;

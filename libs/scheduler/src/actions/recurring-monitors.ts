@@ -1,4 +1,4 @@
-/** Plans the start and cancellation of recurring monitors (3-actions M). */
+/** Plans the start and cancellation of recurring monitors (scheduler rules 3-actions M). */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { OperationConfig } from "../model/definition.ts";

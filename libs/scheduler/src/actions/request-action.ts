@@ -1,5 +1,6 @@
 /**
- * Creates and looks up planned actions. There is one action per key and node (3-actions F1 to F6).
+ * Creates and looks up planned actions. There is one action per key and node (scheduler rules
+ * 3-actions F1 to F6).
  */
 import type { Cluster } from "../model/cluster.ts";
 import { canFence, markForFencing } from "../model/cluster.ts";
@@ -161,7 +162,7 @@ export function requestPseudo(
 
 /**
  * Sets `action.runnable`; the first matching rule wins. Only starts and promotions need quorum
- * (3-actions F5).
+ * (scheduler rule 3-actions F5).
  */
 function updateRunnable(cluster: Cluster, action: PlannedAction, resource: Resource): void {
   const { node } = action;

@@ -1,7 +1,7 @@
 /**
  * Plans unfencing. A fence device that cuts off a node's access instead of its power must restore
- * that access (`on`) before a resource that requires unfencing starts on the node (1-state C3, G7,
- * 3-actions N18 to N20, I23, R10, B10).
+ * that access (`on`) before a resource that requires unfencing starts on the node (scheduler rules
+ * 1-state C3, G7, 3-actions N18 to N20, I23, R10, B10).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,4 +1,7 @@
-/** Assigns the replicas of a bundle, and the resources inside them, to nodes (2-assignment H5). */
+/**
+ * Assigns the replicas of a bundle, and the resources inside them, to nodes (scheduler rule
+ * 2-assignment H5).
+ */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";

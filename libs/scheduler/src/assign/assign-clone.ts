@@ -1,4 +1,4 @@
-/** Assigns the instances of a clone to nodes (2-assignment E3 to E9). */
+/** Assigns the instances of a clone to nodes (scheduler rules 2-assignment E3 to E9). */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
@@ -23,8 +23,8 @@ interface Distribution {
   readonly max: number;
   readonly perNode: number;
   /**
-   * True if there are fewer instances than usable nodes. Otherwise every node gets an instance, and
-   * finite positive colocations cannot matter.
+   * True if there are fewer instances than usable nodes. Otherwise every node gets an instance, so
+   * optional (finite, positive) colocations cannot affect the placement.
    */
   readonly selective: boolean;
   /** Number of instances assigned to each node so far, by `Node.index`. */
@@ -107,7 +107,10 @@ function usable(cluster: Cluster, index: number): boolean {
   return node !== undefined && isAvailable(node);
 }
 
-/** First pass: keeps a running instance on its node, unless the node already has its share. */
+/**
+ * First pass: keeps a running instance on its node, unless the node already has its fair share of
+ * the instances.
+ */
 function keepInPlace(
   cluster: Cluster,
   plan: Distribution,
@@ -168,8 +171,8 @@ function addCloneColocations(plan: Distribution, instance: Resource): void {
 }
 
 /**
- * Adds a copy of the colocation. As in Pacemaker, a second attempt adds it again, so it counts
- * twice.
+ * Adds a copy of the colocation to the instance. As in Pacemaker, a second attempt to assign the
+ * instance adds another copy, so the colocation then counts twice.
  */
 function append(instance: Resource, colocation: Colocation, list: "thisWith" | "withThis"): void {
   if (list === "thisWith") addThisWith(instance, { ...colocation });
@@ -200,7 +203,10 @@ function limitReason(
   return `${perNode === 1 ? "an instance is" : `${perNode} instances are`} there already (clone-node-max is ${perNode})`;
 }
 
-/** Returns ": " and the text of the clone's most negative score term on a node, or "" if none. */
+/**
+ * Returns a message suffix that describes the clone's most negative score term on a node, starting
+ * with ": ". Returns "" if there is no negative term.
+ */
 function whyAgainst(clone: Resource, index: number): string {
   const against = clone.terms.flatMap(({ node, term }) =>
     node === index && term.score < 0 ? [term] : [],

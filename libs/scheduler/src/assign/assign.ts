@@ -1,6 +1,7 @@
 /**
- * Assigns each resource to a node (or to none), one at a time, colocation primaries first
- * (2-assignment B). The order matches Pacemaker's, because later choices depend on earlier ones.
+ * Assigns each resource to a node (or to none), one at a time (scheduler rules 2-assignment B). In
+ * a colocation, the primary (`with-rsc`) is assigned before the dependent. The order matches
+ * Pacemaker's, because later choices depend on earlier ones.
  */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -86,7 +87,8 @@ function assignPrimitive(
 }
 
 /**
- * Assigns the resource's colocation primaries first, then applies their locations to its scores.
+ * Assigns the resources that this one is colocated with (its primaries), then adjusts its node
+ * scores according to where they were placed.
  */
 function followPrimaries(cluster: Cluster, resource: Resource): void {
   for (const colocation of resource.thisWith.slice()) {
@@ -152,8 +154,8 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
 }
 
 /**
- * Returns the preferred node if it scores as high as the best. Otherwise returns the current node
- * if it ties with the best, and else the best node.
+ * Picks the node for a resource. Among the nodes with the highest score, it takes `preferred`
+ * first, then the resource's current node, and otherwise the first in `sorted`.
  */
 function pick(resource: Resource, sorted: readonly Node[], preferred: Node | null): Node | null {
   const best = sorted[0] ?? null;
@@ -206,7 +208,10 @@ function assignGroup(cluster: Cluster, group: Resource, preferred: Node | null):
   return group.assigned;
 }
 
-/** Adds the colocation to all members after an unmanaged one, which would not pass it on. */
+/**
+ * Adds the group's colocation to each member that follows an unmanaged member, because it cannot
+ * reach them through the unmanaged member.
+ */
 function addBehindUnmanaged(group: Resource, colocation: Resource["thisWith"][number]): void {
   const unmanaged = group.children.findIndex((member) => !member.managed);
   if (unmanaged === -1) return;

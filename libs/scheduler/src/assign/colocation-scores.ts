@@ -1,6 +1,6 @@
 /**
  * Applies colocations to score tables: dependents' preferences affect the primary, and an assigned
- * primary's node affects its dependents (2-assignment D4 to D10).
+ * primary's node affects its dependents (scheduler rules 2-assignment D4 to D10).
  */
 import { isInterleaved, partsOf, perNodeMax } from "../model/bundle.ts";
 import { compareCapacity } from "../model/capacity.ts";
@@ -39,8 +39,8 @@ export function colocationValue(node: Node, attribute: string): string | undefin
 }
 
 /**
- * False for a remote node without #uname, which it gets from its status entry. Such nodes all
- * compare as equal.
+ * True if the node has a name to compare. A remote node gets its #uname attribute only from its
+ * status entry, and all nodes without one compare as equal.
  */
 function hasName(node: Node): boolean {
   return !isRemote(node) || node.attributes.has("#uname");
@@ -139,8 +139,9 @@ function addPreferences(
 }
 
 /**
- * Returns a function that gives the resource's preference for a node: its best score among the
- * usable nodes with the same attribute value. Usually that is just the node itself.
+ * Returns a function that gives the resource's preference for a node. This is its best score among
+ * the usable nodes that have the same value of the colocation attribute, which usually means just
+ * that node.
  */
 function preferenceFunction(
   cluster: Cluster,
@@ -289,8 +290,8 @@ function placeText(primary: Resource, score: number): string {
 }
 
 /**
- * True if the colocation's role filters match. As in Pacemaker, the test is inverted for negative
- * scores (2-assignment D6).
+ * True if both resources have the roles that the colocation requires. As in Pacemaker, the test is
+ * inverted for negative scores (scheduler rule 2-assignment D6).
  */
 export function roleApplies(
   dependent: Resource,
@@ -477,7 +478,7 @@ export function noteDifference(
 
 /**
  * Sorts nodes best first: by score, free capacity, resource count, current node, then name
- * (2-assignment B3).
+ * (scheduler rule 2-assignment B3).
  */
 export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | null): Node[] {
   const { placement } = cluster.options;

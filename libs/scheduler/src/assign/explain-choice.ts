@@ -74,8 +74,8 @@ function names(nodes: readonly Node[]): string {
 }
 
 /**
- * Names the score term that contributes most to the lead over the runner-up. It may favor the
- * chosen node or count against the runner-up.
+ * Names the score term that does most to put the chosen node ahead of the second-best node. The
+ * term may favor the chosen node or count against the other.
  */
 function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): string {
   const next = usable.find((node) => node !== chosen);

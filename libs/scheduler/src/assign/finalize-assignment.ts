@@ -1,4 +1,4 @@
-/** Finalizes or undoes the assignment of a resource (2-assignment B7, B8). */
+/** Finalizes or undoes the assignment of a resource (scheduler rules 2-assignment B7, B8). */
 import { giveCapacityBack, takeCapacity } from "../model/capacity.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
@@ -26,7 +26,10 @@ function place(resource: Resource, node: Node | null): void {
   for (let above = resource.parent; above !== null; above = above.parent) above.partOn = null;
 }
 
-/** Reassigns the resource's assigned primitives to no node. Returns true if any had a node. */
+/**
+ * Takes the node away from each of the resource's assigned primitives, so that they will not run.
+ * Returns true if any had a node.
+ */
 export function loseNode(resource: Resource, choice: string): boolean {
   const placed = leavesOf(resource).filter((leaf) => leaf.assigned !== null);
   for (const leaf of placed) {

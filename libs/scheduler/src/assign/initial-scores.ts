@@ -1,4 +1,7 @@
-/** Computes each resource's node scores before assignment begins (2-assignment C3 to C13, D7). */
+/**
+ * Computes each resource's node scores before assignment begins (scheduler rules 2-assignment C3 to
+ * C13, D7).
+ */
 import { findAction } from "../actions/request-action.ts";
 import { addColocation } from "../constraints/colocation.ts";
 import { applyLocations } from "../constraints/location.ts";
@@ -86,8 +89,8 @@ function failureOn(leaf: Resource, node: Node): string | undefined {
 }
 
 /**
- * Returns the fail count including that of resources inside this container, because their failures
- * are recovered by restarting the container.
+ * Returns the resource's fail count. For a container this includes the fail counts of the resources
+ * inside it, because their failures are recovered by restarting the container.
  */
 function countWithFillers(cluster: Cluster, leaf: Resource, node: Node): number {
   if (guestOf(leaf)?.inBundle === true) return effectiveFailCount(cluster, leaf, node).count;
@@ -140,8 +143,8 @@ export function addInternalColocations(cluster: Cluster, resource: Resource): vo
 }
 
 /**
- * Colocation score of a bundle connection with its container. It is finite because the connection
- * also works from another node, unlike the IP address.
+ * The score with which a bundle's remote connection is colocated with its container. It is finite
+ * because the connection, unlike the IP address, also works from another node.
  */
 const CONNECTION_SCORE = 10_000;
 

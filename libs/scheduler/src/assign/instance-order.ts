@@ -1,4 +1,4 @@
-/** The order in which clone instances are assigned (2-assignment E4, E5). */
+/** The order in which clone instances are assigned (scheduler rules 2-assignment E4, E5). */
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { isAvailable } from "../model/node.ts";

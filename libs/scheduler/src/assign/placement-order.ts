@@ -1,4 +1,4 @@
-/** The order in which top-level resources are assigned (2-assignment B9). */
+/** The order in which top-level resources are assigned (scheduler rule 2-assignment B9). */
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
@@ -14,7 +14,7 @@ import { hasUsableNode, mergeFurther } from "./colocation-scores.ts";
  * sort by priority, then by score on the current node, then by scores on the best nodes.
  *
  * Sorts `cluster.resources` in place because later phases need the same order. For example, the
- * creation order of actions decides where a cycle is broken (3-actions U22).
+ * creation order of actions decides where a cycle is broken (scheduler rule 3-actions U22).
  */
 export function sortByPlacement(cluster: Cluster): readonly Resource[] {
   if (cluster.options.placement === "default") return cluster.resources;

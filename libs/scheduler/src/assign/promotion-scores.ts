@@ -1,4 +1,7 @@
-/** Reads the promotion scores of clone instances from node attributes (2-assignment E11, E16). */
+/**
+ * Reads the promotion scores of clone instances from node attributes (scheduler rules 2-assignment
+ * E11, E16).
+ */
 import { attributesFor } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";

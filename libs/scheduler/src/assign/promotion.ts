@@ -1,6 +1,6 @@
 /**
  * Chooses which instances of a promotable clone to promote, after they have been assigned to nodes
- * (2-assignment E12, E13, E17, E18).
+ * (scheduler rules 2-assignment E12, E13, E17, E18).
  */
 import type { Cluster, LocationConstraint } from "../model/cluster.ts";
 import type { CloneSettings } from "../model/definition.ts";
@@ -36,7 +36,8 @@ export function chooseRoles(cluster: Cluster, clone: Resource): void {
   const contenders = clone.children.map((instance) =>
     rateInstance(cluster, clone, instance, locations),
   );
-  // Stop colocation chains from looping back into this clone. (They may during node assignment.)
+  // Keep colocation chains from looping back into this clone. (During node assignment such loops
+  // are allowed.)
   clone.merging = true;
   addClonePreferences(cluster, clone, contenders);
   const sorted = mergeSort(
@@ -192,7 +193,10 @@ function addClonePreferences(
   }
 }
 
-/** Returns the clone's score on the node, and records its terms in `promotion` for explanation. */
+/**
+ * Returns the clone's score on the node, and records the terms of that score in `promotion` so that
+ * it can be explained.
+ */
 function indexOnNode(clone: Resource, node: Node, promotion: PromotionState): number {
   const index = clone.scores.get(node.index);
   let known = promotion.index;

@@ -1,6 +1,6 @@
 /**
- * Assignment rules for remote and guest nodes: which resources are banned from them, which follow a
- * container, and when such a node counts as online.
+ * Assignment rules for remote and guest nodes: which resources are banned from them, which
+ * resources must stay with a container, and when such a node counts as online.
  */
 import { addColocation } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -12,7 +12,7 @@ import { ban } from "../read/resources.ts";
 
 /**
  * Adds the implicit bans and colocations of connections and containers, for managed primitives only
- * (2-assignment C13, D12).
+ * (scheduler rules 2-assignment C13, D12).
  */
 export function addContainerCriteria(cluster: Cluster, resource: Resource): void {
   if (!resource.managed) return;
@@ -22,7 +22,8 @@ export function addContainerCriteria(cluster: Cluster, resource: Resource): void
     banFrom(cluster, resource, isRemote, "a connection resource cannot run on a remote node");
   else if (isFenceDevice(resource))
     banFrom(cluster, resource, isRemote, "a fence device cannot run on a remote node");
-  // The connection applies this ban, so it holds even if the container is unmanaged.
+  // The ban on the container is added here, with its connection, so that it holds even if the
+  // container is unmanaged.
   if (resource.remoteNode?.inBundle === false && resource.container !== null)
     banFrom(
       cluster,
@@ -69,7 +70,7 @@ function banFrom(
 
 /**
  * Moves connections to the front, because assigning the other resources requires knowing which
- * remote nodes will be online (2-assignment B9).
+ * remote nodes will be online (scheduler rule 2-assignment B9).
  */
 export function connectionsFirst(
   cluster: Cluster,
@@ -83,8 +84,8 @@ export function connectionsFirst(
 }
 
 /**
- * Marks a remote node as online if its connection was assigned, and as shutting down otherwise
- * (2-assignment H3).
+ * Marks a remote node as online if its connection resource was assigned to a node, and as shutting
+ * down otherwise (scheduler rule 2-assignment H3).
  */
 export function applyConnectionAssignment(connection: Resource): void {
   const node = connection.remoteNode;
@@ -97,7 +98,10 @@ export function applyConnectionAssignment(connection: Resource): void {
   }
 }
 
-/** True if the node may be chosen. An offline guest may, because it starts with its container. */
+/**
+ * True if the resource may be assigned to the node. An offline guest node qualifies, because it
+ * comes online when its container starts.
+ */
 export function mayBeChosen(resource: Resource, node: Node, available: boolean): boolean {
   return resource.scores.get(node.index) >= 0 && (available || node.kind === "guest");
 }

@@ -1,5 +1,6 @@
 /**
- * Applies role colocations to the promotion priority of an assigned instance (2-assignment E14).
+ * Applies role colocations to the promotion priority of an assigned instance (scheduler rule
+ * 2-assignment E14).
  */
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -108,8 +109,8 @@ function compareWithRole(dependent: Resource, clone: Resource, colocation: Coloc
 }
 
 /**
- * Handles colocation with another clone in any role. If the colocation is mandatory, an instance
- * without a partner instance loses its node.
+ * Handles colocation with another clone in any role. If the colocation is mandatory and the other
+ * clone has no matching instance, this instance is left without a node.
  */
 function compareWithClone(
   cluster: Cluster,

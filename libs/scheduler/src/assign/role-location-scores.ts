@@ -1,4 +1,7 @@
-/** Applies a colocation with a clone's role to the dependent's node scores (2-assignment E15). */
+/**
+ * Applies a colocation with a clone's role to the dependent's node scores (scheduler rule
+ * 2-assignment E15).
+ */
 import type { Cluster } from "../model/cluster.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
@@ -29,7 +32,7 @@ export function applyRoleLocation(
     const place = placeOf(instance);
     if (place === undefined || instance.nextRole !== primaryRole) continue;
     if (mandatory) {
-      // Only this node qualifies; other nodes with the same attribute value do not.
+      // Only the instance's own node gets the score, not other nodes with the same attribute value.
       if (dependent.scores.has(place.index))
         reached.set(
           place.index,
@@ -51,8 +54,8 @@ export function applyRoleLocation(
 }
 
 /**
- * Returns the node's score for the first member assigned to it, or the node's base score if that
- * member is unmanaged.
+ * Returns the instance's score on its assigned node. For a group, this is the score of the first
+ * member on that node. An unmanaged resource gives the node's base score.
  */
 function scoreOnNode(instance: Resource, place: Node): number {
   const leaf = leavesOf(instance).find((one) => one.assigned === place) ?? instance;

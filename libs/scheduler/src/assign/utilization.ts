@@ -1,6 +1,6 @@
 /**
  * Utilization-based placement: bans nodes that lack the capacity for a resource, or for the
- * resources that must be colocated with it (2-assignment F4, F5).
+ * resources that must be colocated with it (scheduler rules 2-assignment F4, F5).
  */
 import type { Capacity, Shortage } from "../model/capacity.ts";
 import { addNeeds, compareCapacity, shortageOf } from "../model/capacity.ts";
@@ -108,9 +108,9 @@ function include(resource: Resource, origin: Resource, found: Set<Resource>): vo
 }
 
 /**
- * Sums the utilization of the resource and its companions, counting each primitive once. A bundle
- * always adds its first container. A clone counts as one instance, unless one of its instances is
- * already counted.
+ * Sums the utilization of the resource and of the resources that must run with it (`companions`),
+ * counting each primitive once. A bundle always adds its first container. A clone counts as one
+ * instance, unless one of its instances is already counted.
  */
 function totalNeeds(resource: Resource, companions: readonly Resource[]): Capacity {
   const sum: Capacity = new Map(resource.utilization);

@@ -1,6 +1,6 @@
 /**
  * Orders resources that must never share a node, so that one leaves the node before the other
- * starts on it (3-actions U21).
+ * starts on it (scheduler rule 3-actions U21).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

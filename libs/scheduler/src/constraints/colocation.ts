@@ -1,6 +1,6 @@
 /**
- * Reads colocation constraints into the `thisWith` and `withThis` lists of each resource
- * (2-assignment D1 to D3).
+ * Reads colocation constraints into the `thisWith` and `withThis` lists of each resource (scheduler
+ * rules 2-assignment D1 to D3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore } from "@quorate/cib";
@@ -76,7 +76,8 @@ export function readColocation(cluster: Cluster, element: XmlElement): void {
     );
     return;
   }
-  // A tag or template turns this into a set constraint, and sets ignore node-attribute.
+  // A tag or template turns this into a constraint between resource sets, which ignores
+  // node-attribute.
   const attribute =
     dependents.several || primaries.several
       ? "#uname"

@@ -1,6 +1,6 @@
 /**
  * Resolves the resources that a constraint refers to by id, tag, template or resource set
- * (2-assignment C7, D3).
+ * (scheduler rules 2-assignment C7, D3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, descendants, findTag } from "@quorate/cib";
@@ -10,7 +10,10 @@ import { topOf } from "../model/resource.ts";
 import { parseRole } from "../model/role.ts";
 import type { Role } from "../types.ts";
 
-/** Finds a resource by id. The history name of a clone instance resolves to its clone. */
+/**
+ * Finds a resource by id. The id under which a clone instance appears in the operation history
+ * resolves to its clone.
+ */
 export function findConstrained(cluster: Cluster, id: string): Resource | null {
   const exact = cluster.byId.get(id);
   if (exact !== undefined) return exact;

@@ -1,6 +1,6 @@
 /**
- * Reads location constraints and node health, and applies them to the score tables (2-assignment C3
- * to C8, G4).
+ * Reads location constraints and node health, and applies them to the score tables (scheduler rules
+ * 2-assignment C3 to C8, G4).
  */
 import { type XmlElement, compilePattern, parseScore, parseWord, readMeta } from "@quorate/cib";
 import { attributesFor, placedParts } from "../model/bundle.ts";
@@ -165,8 +165,9 @@ function readDiscovery(text: string | undefined): Discovery {
 }
 
 /**
- * Records resource-discovery=exclusive. It applies even if the constraint has no effect because of
- * its role or rule, and then the resource is banned from every node.
+ * Records that the resource has a constraint with resource-discovery=exclusive. This applies even
+ * if the constraint's role or rule makes it ineffective; the resource is then banned from every
+ * node.
  */
 function noteExclusive(resource: Resource, discovery: Discovery): void {
   if (discovery === DISCOVERY.exclusive) resource.exclusiveDiscovery = true;
@@ -260,8 +261,8 @@ function applyLocation(constraint: LocationConstraint, resource: Resource): void
 }
 
 /**
- * Adds the constraint's scores. Factor 0, used for later members of a colocated group, only marks
- * the nodes as allowed.
+ * Adds the constraint's node scores, multiplied by `factor`. A factor of 0 only marks the nodes as
+ * allowed, and is used for all but the first member of a colocated group.
  */
 function addScoresOf(constraint: LocationConstraint, resource: Resource, factor: 0 | 1): void {
   for (const { node, score } of constraint.scores) {

@@ -1,6 +1,6 @@
 /**
- * Converts order constraints, including resource sets, to orderings between actions (3-actions O2
- * to O10).
+ * Converts order constraints, including resource sets, to orderings between actions (scheduler
+ * rules 3-actions O2 to O10).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore, parseWord } from "@quorate/cib";
@@ -63,7 +63,8 @@ interface Pair {
   readonly kind: Kind;
   readonly symmetrical: boolean;
   /**
-   * True if either side is a tag or template. As with sets, all clone instances are then awaited.
+   * True if either side is a tag or template. As with resource sets, the ordering then waits for
+   * all instances of a clone.
    */
   readonly tagged: boolean;
 }
@@ -114,7 +115,10 @@ function inverseFlags(kind: Kind): number {
   return kind === "Optional" ? ORDER.optional : ORDER.optional | ORDER.impliesFirst;
 }
 
-/** Returns how many instances of clone `first` satisfy the ordering, or 0 if no minimum applies. */
+/**
+ * Returns the minimum number of instances of clone `first` that must be runnable for the ordering
+ * to be satisfied, or 0 if there is no minimum.
+ */
 function minimumInstances(element: XmlElement, first: Resource): number {
   if (first.clone === null) return 0;
   if (first.clone.min > 0) return first.clone.min;
@@ -140,7 +144,10 @@ function orderEnough(
   storeOrdering(cluster, gate, next, flags | ORDER.runnableLeft);
 }
 
-/** Adds a pseudo action that is runnable if at least `minimum` of its predecessors are. */
+/**
+ * Adds a pseudo action that is runnable only if at least `minimum` of its predecessors are
+ * runnable.
+ */
 function addGate(cluster: Cluster, key: string, minimum: number): PlannedAction {
   const existing = cluster.actions.ofCluster(key);
   if (existing !== undefined) return existing;
@@ -241,7 +248,10 @@ function taskOf(set: ResourceSet, inverted: boolean): string | undefined {
   return inverted ? INVERSE[task] : task;
 }
 
-/** True if the set has an explicit sequential=true. Ordering between sets ignores the default. */
+/**
+ * True if the set explicitly has sequential=true. For the ordering between two sets, an absent
+ * attribute does not count, although it defaults to true.
+ */
 function written(set: ResourceSet): boolean {
   return parseBoolean(set.sequential) === true;
 }

@@ -12,7 +12,10 @@ export function addTagPreferences(cluster: Cluster): void {
   for (const resource of cluster.resources) addPreference(cluster, resource, undefined);
 }
 
-/** Adds the preference of a resource. A member that only inherits its parent's value adds none. */
+/**
+ * Adds the location constraints for a resource's preferred tag. A member that only inherits the
+ * value from its parent gets no constraints of its own.
+ */
 function addPreference(cluster: Cluster, resource: Resource, inherited: string | undefined): void {
   const value = resource.meta.get(PREFER_TAG);
   const preferred =

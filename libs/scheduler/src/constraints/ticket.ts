@@ -1,6 +1,6 @@
 /**
- * Ticket constraints: resources that may run only while this site holds a ticket (1-state D12,
- * 2-assignment G3, 3-actions O17).
+ * Ticket constraints: resources that may run only while this site holds a ticket (scheduler rules
+ * 1-state D12, 2-assignment G3, 3-actions O17).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, isTrue, parseWord } from "@quorate/cib";

@@ -1,4 +1,7 @@
-/** Orderings between planned actions, and the flags that define their effects (3-actions F, U). */
+/**
+ * Orderings between planned actions, and the flags that define their effects (scheduler rules
+ * 3-actions F, U).
+ */
 import type { PlannedAction, Resource } from "./working-types.ts";
 
 /** Sets an extra meta attribute, which is passed to the component that executes the action. */
@@ -7,8 +10,8 @@ export function setExtraMeta(action: PlannedAction, name: string, value: string)
 }
 
 /**
- * An ordering that is stored until all actions exist. A side given as resource and task then
- * applies to all matching non-recurring actions.
+ * An ordering that is stored until all actions have been planned. Each of its two sides is either
+ * one action, or a resource and task that stand for all matching non-recurring actions.
  */
 export interface StoredOrdering {
   readonly firstResource: Resource | null;
@@ -20,7 +23,7 @@ export interface StoredOrdering {
   readonly flags: number;
 }
 
-/** Flags for the effects of an ordering. The names follow 3-actions U8. */
+/** Flags for the effects of an ordering. The names follow scheduler rule 3-actions U8. */
 export const ORDER = {
   /** Only orders the two actions, if both run. */
   optional: 0x1,
@@ -30,7 +33,10 @@ export const ORDER = {
   impliesFirst: 0x4,
   /** If `first` is unrunnable, `next` is unrunnable too. */
   runnableLeft: 0x8,
-  /** Links the stop and start of one resource, or the stops within a group. */
+  /**
+   * Orders a resource's stop before its start, or the stops within a group. If `next` is required,
+   * `first` becomes required too.
+   */
   restart: 0x10,
   promotedImpliesFirst: 0x20,
   /** Include `first` in the graph if `next` is required. `printThen` is the reverse. */

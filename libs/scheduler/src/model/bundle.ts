@@ -1,6 +1,6 @@
 /**
  * Helpers for bundles. A bundle is a set of identical containers, each with an optional IP address,
- * connection and inner resource (1-state J).
+ * connection and inner resource (scheduler rules 1-state J).
  */
 import type { Node, Replica, Resource } from "./working-types.ts";
 
@@ -79,8 +79,8 @@ export function actorOf(
 }
 
 /**
- * True for the connection of a replica without an IP address. It connects to the container's host,
- * which is known only after the container is assigned.
+ * True for the remote connection of a bundle replica that has no IP address. It connects to the
+ * container's host, which is known only after the container is assigned.
  */
 export function isAddressedByHost(resource: Resource): boolean {
   if (resource.remoteNode?.inBundle !== true) return false;
@@ -95,7 +95,7 @@ const NO_ATTRIBUTES: ReadonlyMap<string, string> = new Map();
 
 /**
  * Returns the node attributes that apply to a resource. On a guest node with
- * container-attribute-target=host, these are the host's attributes (1-state D4).
+ * container-attribute-target=host, these are the host's attributes (scheduler rule 1-state D4).
  */
 export function attributesFor(resource: Resource, node: Node): ReadonlyMap<string, string> {
   if (

@@ -1,6 +1,7 @@
 /**
  * Utilization arithmetic: named amounts (cpu, memory, ...) that nodes provide and resources need.
- * Amounts are 32-bit integers (2-assignment F1 to F3). A missing amount counts as 0.
+ * Amounts are 32-bit integers (scheduler rules 2-assignment F1 to F3). A missing amount counts as
+ * 0.
  */
 export type Capacity = Map<string, number>;
 
@@ -10,7 +11,10 @@ export function parseAmount(text: string): number {
   return Math.max(-0x8000_0000, Math.min(0x7fff_ffff, amount));
 }
 
-/** Negative if `a` is larger in more attributes than `b` is. This comparison is not transitive. */
+/**
+ * Compares two capacities. Each utilization attribute is one vote for the side with the larger
+ * amount, and the result is negative if `a` gets more votes. This comparison is not transitive.
+ */
 export function compareCapacity(a: Capacity, b: Capacity): number {
   let difference = 0;
   for (const [name, amount] of a) difference -= Math.sign(amount - (b.get(name) ?? 0));

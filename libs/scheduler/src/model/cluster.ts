@@ -41,9 +41,9 @@ export interface Cluster {
   readonly haveQuorum: boolean;
   /** True if fail count names omit the operation, as they do before feature set 3.0.13. */
   readonly plainFailCounts: boolean;
-  /** In name order. */
+  /** All nodes, sorted by name. */
   readonly nodes: Node[];
-  /** By `Node.index`. */
+  /** All nodes, indexed by `Node.index`. */
   readonly nodeByIndex: Node[];
   /** Top-level resources, sorted by priority, then document order, with orphans last. */
   readonly resources: Resource[];
@@ -54,7 +54,9 @@ export interface Cluster {
   readonly actions: ActionTable;
   readonly stored: StoredOrdering[];
   readonly locations: LocationConstraint[];
-  /** Clones that must not be promoted because a ticket is missing (2-assignment E17). */
+  /**
+   * Clones that must not be promoted because a ticket is missing (scheduler rule 2-assignment E17).
+   */
   readonly promotionTickets: Map<Resource, ScoreTerm>;
   readonly locks: Map<Resource, ShutdownLock>;
   /**
@@ -66,11 +68,17 @@ export interface Cluster {
   readonly failedOperations: FailedOperation[];
   /** Monitors whose failure has expired. They are re-created as if their parameters had changed. */
   readonly expiredMonitors: Set<XmlElement>;
-  /** Parameter comparisons that depend on container placement, and so run after assignment. */
+  /**
+   * Callbacks that compare recorded and configured parameters. They run after assignment, because
+   * the parameters depend on where a container is placed.
+   */
   readonly deferred: (() => void)[];
   readonly preferenceBudget: PreferenceBudget;
   haveFenceDevice: boolean;
-  /** True if fencing is enabled and a resource provides or requires unfencing (1-state C3). */
+  /**
+   * True if fencing is enabled and a resource provides or requires unfencing (scheduler rule
+   * 1-state C3).
+   */
   readonly unfencing: boolean;
   readonly warnings: string[];
   recheckAtMs: number | null;
@@ -114,7 +122,10 @@ export function nodeContext(cluster: Cluster, node: Node | null): RuleContext {
   return node === null ? context : { ...context, attribute: (name) => node.attributes.get(name) };
 }
 
-/** True if the node can be fenced. A guest is fenced by restarting its container (1-state D7). */
+/**
+ * True if the node can be fenced. A guest is fenced by restarting its container (scheduler rule
+ * 1-state D7).
+ */
 export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] = []): boolean {
   if (node.kind === "guest") {
     const hosts = node.connection?.container?.runningOn ?? [];
@@ -129,7 +140,7 @@ export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] =
 
 /**
  * Marks a node for fencing, keeping the first reason given. For a guest node, this marks its
- * container for a restart (1-state D7).
+ * container for a restart (scheduler rule 1-state D7).
  */
 export function markForFencing(node: Node, reason: string, cause: string | null = null): void {
   const { connection } = node;

@@ -18,8 +18,8 @@ export interface CloneSettings {
   readonly max: number;
   readonly nodeMax: number;
   /**
-   * clone-node-max as configured, even for anonymous clones. Only clones with equal values are
-   * interleaved.
+   * clone-node-max as configured, even for anonymous clones, which otherwise ignore it. Two clones
+   * are interleaved only if this value is the same for both.
    */
   readonly nodeMaxWritten: number;
   /** Number of instances that must be runnable before dependents may start; 0 means no minimum. */
@@ -58,7 +58,10 @@ export interface Settings {
   readonly priority: number;
   readonly critical: boolean;
   readonly stickiness: number;
-  /** 0 disables the threshold. The default is INFINITY. */
+  /**
+   * The number of failures after which the resource is banned from a node; 0 means never. The
+   * default is INFINITY.
+   */
   readonly migrationThreshold: number;
   readonly failureTimeoutMs: number;
   readonly multipleActive: MultipleActive;
@@ -90,13 +93,13 @@ export interface Definitions {
   readonly ofElement: WeakMap<XmlElement, Definition | null>;
   /** The resource list of the previous decision. */
   resourceList: ResourceList | null;
-  /** Null until first read. */
+  /** A cached summary of the configured resources; null until first needed. */
   outline: ConfigurationOutline | null;
 }
 
 /**
- * The resources of a decision. The same object is reused as long as they and their order are
- * unchanged.
+ * The list of resources in a scheduler run. Later runs reuse the same object as long as the
+ * resources and their order are unchanged.
  */
 export interface ResourceList {
   readonly members: readonly {
@@ -108,12 +111,14 @@ export interface ResourceList {
 export interface ConfigurationOutline {
   readonly hasFenceDevice: boolean;
   /**
-   * True if a meta attribute literally requires or provides unfencing. Rules and id-refs are
-   * ignored.
+   * True if a meta attribute requires or provides unfencing. Rules and id-refs are not evaluated.
    */
   readonly usesUnfencing: boolean;
   /** Names of the remote and guest nodes that resources define, in document order. */
   readonly remoteNodes: readonly string[];
-  /** The implicit connection resources of guest nodes, in document order (1-state D2). */
+  /**
+   * The implicit connection resources of guest nodes, in document order (scheduler rule 1-state
+   * D2).
+   */
   readonly connections: readonly XmlElement[];
 }

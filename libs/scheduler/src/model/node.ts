@@ -6,14 +6,14 @@ export function isRemote(node: Node): boolean {
   return node.kind === "remote" || node.kind === "guest";
 }
 
-/** True if resources may be assigned to the node (2-assignment A4). */
+/** True if resources may be assigned to the node (scheduler rule 2-assignment A4). */
 export function isAvailable(node: Node): boolean {
   return node.online && !node.shutdown && !node.unclean && !node.standby && !node.maintenance;
 }
 
 /**
  * Natural sort order, used for every node list: case-insensitive, with digits compared as numbers
- * (1-state A7).
+ * (scheduler rule 1-state A7).
  */
 export function compareNodeNames(a: string, b: string): number {
   const left = a.toLowerCase().match(/\d+|\D/g) ?? [];
@@ -30,7 +30,8 @@ export function compareNodeNames(a: string, b: string): number {
 }
 
 /**
- * Compares names in byte order. This is the last tie-break when choosing a node (2-assignment B3).
+ * Compares names in byte order. This is the last tie-break when choosing a node (scheduler rule
+ * 2-assignment B3).
  */
 export function compareBytes(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);

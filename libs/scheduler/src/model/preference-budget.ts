@@ -1,8 +1,8 @@
 /**
- * Limits how far node preferences are propagated along colocation chains. Every path counts, so
- * thirty mutually colocated resources would take practically forever, and a chain of thousands
- * would overflow the stack. Reaching the limit drops only preferences: mandatory colocations and
- * anti-colocations are still enforced when each resource is assigned.
+ * Limits how far node preferences are propagated along colocation chains. Every path through the
+ * colocations is followed, so thirty mutually colocated resources would take practically forever,
+ * and a chain of thousands would overflow the stack. Reaching the limit drops only preferences:
+ * mandatory colocations and anti-colocations are still enforced when each resource is assigned.
  */
 const STEPS_MAX = 10_000;
 const DEPTH_MAX = 500;

@@ -5,8 +5,8 @@ import type { Node, PromotionState, Resource } from "./working-types.ts";
 import { rank } from "./role.ts";
 
 /**
- * Returns the outermost group or clone around the resource, or the resource itself. Stops below a
- * bundle.
+ * Returns the outermost group or clone around the resource, or the resource itself if there is
+ * none. An enclosing bundle does not count.
  */
 export function topOf(resource: Resource): Resource {
   let top = resource;
@@ -90,7 +90,10 @@ export function requiresFencing(resource: Resource): boolean {
   return resource.requires === "fencing" || resource.requires === "unfencing";
 }
 
-/** Returns the resource's current node. If it is active on several, picks one (1-state F12). */
+/**
+ * Returns the resource's current node. If it is active on several, picks one (scheduler rule
+ * 1-state F12).
+ */
 export function currentNode(resource: Resource): Node | null {
   const first = resource.runningOn[0] ?? null;
   const source = resource.partialMigration?.source;

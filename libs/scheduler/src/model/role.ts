@@ -1,4 +1,7 @@
-/** Resource roles and their ranking (1-state A10). Legacy names are accepted but never written. */
+/**
+ * Resource roles and their ranking (scheduler rule 1-state A10). Legacy names are accepted but
+ * never written.
+ */
 import type { Role } from "../types.ts";
 
 const RANK: Readonly<Record<Role, number>> = {

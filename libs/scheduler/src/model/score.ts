@@ -1,6 +1,6 @@
 /**
  * Score arithmetic. Scores are integers, 1000000 is INFINITY, and -INFINITY overrides any other
- * score (2-assignment A1).
+ * score (scheduler rule 2-assignment A1).
  */
 export { addScores, INFINITY_SCORE as INFINITY } from "@quorate/cib";
 import { INFINITY_SCORE as INFINITY } from "@quorate/cib";
@@ -12,7 +12,8 @@ export function scoreText(score: number): string {
 }
 
 /**
- * Converts a score to a colocation factor, in single precision as in Pacemaker (2-assignment A8).
+ * Converts a score to a colocation factor, in single precision as in Pacemaker (scheduler rule
+ * 2-assignment A8).
  */
 export function scoreFactor(score: number): number {
   return Math.fround(score / INFINITY);

@@ -17,7 +17,10 @@ import type {
 } from "./definition.ts";
 import type { ScoreTable } from "./score-table.ts";
 
-/** A node during scheduling. If a field's comment names a phase, only that phase writes it. */
+/**
+ * A node during scheduling. Some field comments name a scheduler phase, such as assignment; only
+ * that phase writes the field.
+ */
 export interface Node {
   /** Dense index of the node, used in every score table. */
   readonly index: number;
@@ -28,7 +31,7 @@ export interface Node {
   kind: "member" | "remote" | "guest" | "ping";
   readonly isDc: boolean;
   readonly attributes: Map<string, string>;
-  /** Written by the status readers. */
+  /** These seven flags are first set while the status section is read. */
   online: boolean;
   unclean: boolean;
   pending: boolean;
@@ -55,9 +58,9 @@ export interface Node {
   fenceReason: string | null;
   /** A more detailed cause of the fencing, for display; null if none is known. */
   fenceCause: string | null;
-  /** Number of primitives assigned to the node so far (assignment). */
+  /** Number of primitives assigned to the node so far. Written during assignment. */
   assignedCount: number;
-  /** Remaining capacity (assignment). Initially the node's full capacity. */
+  /** Remaining capacity, initially the node's full capacity. Written during assignment. */
   readonly free: Capacity;
 }
 
@@ -67,7 +70,10 @@ export interface NodeTerm {
   readonly term: ScoreTerm;
 }
 
-/** The ranking of a promotable clone instance when roles are chosen (2-assignment E11 to E18). */
+/**
+ * The ranking of a promotable clone instance when roles are chosen (scheduler rules 2-assignment
+ * E11 to E18).
+ */
 export interface PromotionState {
   /** The instance's promotion priority on its node. If negative, it is never promoted. */
   priority: number;
@@ -134,7 +140,7 @@ export interface Resource {
   /** For a connection resource, the delay before reconnecting after a failure; 0 if not set. */
   reconnectMs: number;
 
-  // Known state (status readers)
+  // Current state, set while the status section is read
   managed: boolean;
   maintenance: boolean;
   blocked: boolean;
@@ -153,8 +159,8 @@ export interface Resource {
   readonly danglingSources: Node[];
   role: Role;
   /**
-   * The configured target-role: Stopped, Unpromoted, or Unknown if it imposes no limit (1-state
-   * E3).
+   * The configured target-role if it is Stopped or Unpromoted, and otherwise Unknown (scheduler
+   * rule 1-state E3).
    */
   readonly targetRole: Role;
   nextRole: Role;
@@ -227,15 +233,19 @@ export interface BundleSettings {
   readonly replicas: readonly Replica[];
 }
 
-/** Identifies a notify action, or a pseudo action that orders notifications (3-actions T). */
+/**
+ * Identifies a notify action, or a pseudo action that orders notifications (scheduler rules
+ * 3-actions T).
+ */
 export interface Notification {
   /** `pre` is before the task and `post` after it. `confirmed-*` follows all notify actions. */
   readonly type: "pre" | "confirmed-pre" | "post" | "confirmed-post";
   /** The task being announced: start, stop, promote or demote. */
   readonly task: string;
   /**
-   * The name that agents see. Before the task it equals `task`. Afterwards it is running, stopped,
-   * promoted or demoted, or stonith if fencing stopped the instance.
+   * The operation name that agents see. In a pre-notification it equals `task`. In a
+   * post-notification it is running, stopped, promoted or demoted, or stonith if fencing stopped
+   * the instance.
    */
   readonly operation: string;
 }
@@ -243,10 +253,14 @@ export interface Notification {
 export interface PlannedAction {
   readonly index: number;
   readonly resource: Resource | null;
-  /** If null, a later request for the same key on a specific node may set it. */
+  /**
+   * The node that the action runs on. If null, a later request for the same action on a specific
+   * node may set it.
+   */
   node: Node | null;
   /**
-   * Changed to `cancel` to cancel a recurring operation; `cancels` then holds the original task.
+   * The operation, such as `start`. To cancel a recurring operation, this is changed to `cancel`
+   * and the original task is kept in `cancels`.
    */
   task: string;
   cancels: string | null;

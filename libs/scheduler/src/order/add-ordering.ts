@@ -1,9 +1,9 @@
-/** Adds an ordering edge between two actions (3-actions U1 to U3). */
+/** Adds an ordering edge between two actions (scheduler rules 3-actions U1 to U3). */
 import type { PlannedAction } from "../model/working-types.ts";
 
 /**
- * Returns false and does nothing if `flags` is 0, both actions are the same, or they already have
- * an ordering with one of these flags.
+ * Orders `first` before `next`. Does nothing and returns false if `flags` is 0, both actions are
+ * the same, or they already have an ordering with one of these flags.
  */
 export function attach(first: PlannedAction, next: PlannedAction, flags: number): boolean {
   if (flags === 0 || first === next) return false;

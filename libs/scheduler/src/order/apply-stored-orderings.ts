@@ -1,4 +1,7 @@
-/** Converts stored orderings into edges between the planned actions (3-actions O1, B12). */
+/**
+ * Converts the orderings that were stored during planning into edges between the planned actions
+ * (scheduler rules 3-actions O1, B12).
+ */
 import { actionsOf, requestAction } from "../actions/request-action.ts";
 import type { StoredOrdering } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
@@ -23,8 +26,8 @@ function applyStored(cluster: Cluster, ordering: StoredOrdering): void {
 }
 
 /**
- * Returns the actions on the `first` side. If none is planned, creates an optional, unrunnable one,
- * so that it still blocks the actions that depend on it.
+ * Returns the actions on the `first` side of the ordering. If no such action is planned, creates an
+ * optional, unrunnable one, so that the actions that depend on it are still blocked.
  */
 function firstActions(
   cluster: Cluster,

@@ -1,6 +1,6 @@
 /**
- * The implicit orderings of a bundle with its containers and its inner clone (3-actions I19 to
- * I22).
+ * The implicit orderings of a bundle with its containers and its inner clone (scheduler rules
+ * 3-actions I19 to I22).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

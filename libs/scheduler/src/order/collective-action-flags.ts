@@ -1,6 +1,7 @@
 /**
- * Computes whether an action is optional and runnable as seen by other actions. For a group or
- * clone, this is derived from its members' actions (3-actions U5, U15, U16).
+ * Computes the "view" of an action: whether it counts as optional and as runnable for the actions
+ * ordered with it. For a group or clone, this is derived from its members' actions (scheduler rules
+ * 3-actions U5, U15, U16).
  */
 import { findAction } from "../actions/request-action.ts";
 import { instancesFor } from "../model/bundle.ts";
@@ -11,7 +12,10 @@ export interface View {
   readonly runnable: boolean;
 }
 
-/** All four possible views, preallocated because every ordering needs one. */
+/**
+ * All four combinations of `optional` and `runnable`, preallocated because every ordering needs
+ * one.
+ */
 const VIEWS: readonly View[] = [
   { optional: false, runnable: false },
   { optional: true, runnable: false },
@@ -41,8 +45,9 @@ export function memberTask({
 }
 
 /**
- * Returns the view of `action` from an action on `node`. A clone's action is optional per node, but
- * runnable if it is runnable on any node. A bundle's view does not depend on the node.
+ * Returns whether `action` counts as optional and runnable for another action on `node`. For a
+ * clone, `optional` depends only on the instances on that node, while `runnable` is true if an
+ * instance on any node is runnable. For other resources the node does not matter.
  */
 export function viewFrom(action: PlannedAction, node: Node | null): View {
   if (action.resource === null) return action;
@@ -53,8 +58,8 @@ export function viewFrom(action: PlannedAction, node: Node | null): View {
 }
 
 /**
- * Computes the view of an action. For a group, clone or bundle it also updates the action's
- * `optional` and `runnable` flags from its members.
+ * Returns whether an action counts as optional and runnable. For a group, clone or bundle this is
+ * derived from the members, and the action's own flags are updated too.
  */
 export function viewOf(resource: Resource, action: PlannedAction, node: Node | null): View {
   switch (resource.kind) {

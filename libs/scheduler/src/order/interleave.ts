@@ -1,4 +1,4 @@
-/** Pairs the instances of interleaved clones (3-actions O14, O15). */
+/** Pairs the instances of interleaved clones (scheduler rules 3-actions O14, O15). */
 import { assignedNodes, sortNodes } from "../assign/colocation-scores.ts";
 import { hasParts, isInterleaved, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -1,4 +1,6 @@
-/** The implicit orderings of primitives, groups and clones (3-actions I1 to I18). */
+/**
+ * The implicit orderings of primitives, groups and clones (scheduler rules 3-actions I1 to I18).
+ */
 import { orderAroundUnfencing } from "../actions/unfencing.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -104,8 +106,8 @@ function orderGroup(cluster: Cluster, group: Resource): void {
       [group, "running"],
       runnableLeft | impliesThen | printThen,
     );
-    // As in Pacemaker, this has no effect on members whose start is already ordered; they start
-    // independently.
+    // As in Pacemaker, this ordering has no effect on a member whose start is already ordered after
+    // the group's start. Such members start independently.
     if (!ordered)
       storeOrdering(
         cluster,

@@ -1,14 +1,17 @@
 /**
  * Breaks capacity deadlocks between live migrations. Resources that swap nodes would each wait
- * forever for the other to free capacity (3-actions U22). In each cycle one migration proceeds
- * without waiting, so its target is briefly over capacity.
+ * forever for the other to free capacity (scheduler rule 3-actions U22). In each cycle one
+ * migration proceeds without waiting, so its target is briefly over capacity.
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Ordering, PlannedAction } from "../model/working-types.ts";
 import { isKept, merged } from "../report/graph.ts";
 
-/** Visits the newest migration first, as Pacemaker does. That decides which one proceeds. */
+/**
+ * Breaks each cycle of migrations that wait for capacity. Migrations are visited newest first, as
+ * in Pacemaker, which determines the one that proceeds without waiting.
+ */
 export function breakLoadLoops(cluster: Cluster): void {
   const before = new Map<PlannedAction, readonly PlannedAction[]>();
   for (const action of cluster.actions.all.toReversed()) {

@@ -1,4 +1,7 @@
-/** Extends orderings between two resources to their live migration actions (3-actions V5). */
+/**
+ * Extends orderings between two resources to their live migration actions (scheduler rule 3-actions
+ * V5).
+ */
 import type { StoredOrdering } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
 import { isAncestor } from "../model/resource.ts";

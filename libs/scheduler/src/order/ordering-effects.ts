@@ -1,6 +1,6 @@
 /**
- * The effects of one ordering on its two actions (3-actions U8 to U18). Effects almost always clear
- * flags rather than set them, so propagation terminates.
+ * The effects of one ordering on its two actions (scheduler rules 3-actions U8 to U18). Effects
+ * almost always clear flags rather than set them, so propagation terminates.
  */
 import { findAction } from "../actions/request-action.ts";
 import { loseNode } from "../assign/finalize-assignment.ts";
@@ -19,8 +19,8 @@ import { findPair, interleaves } from "./interleave.ts";
 type Visit = (cluster: Cluster, action: PlannedAction) => void;
 
 /**
- * Records which of the two actions changed. Changes to members are propagated immediately through
- * `visit`, while the effect is still being applied.
+ * Records which of an ordering's two actions were changed by applying it. Changes to the actions of
+ * group or clone members are propagated at once, by calling `visit`.
  */
 export interface Change {
   readonly cluster: Cluster;
@@ -29,7 +29,10 @@ export interface Change {
   readonly visit: Visit;
 }
 
-/** One `ORDER` flag to apply, with the ordering's first action and its view. */
+/**
+ * One `ORDER` flag to apply, with the ordering's `first` action and whether that action counts as
+ * optional and runnable (`view`).
+ */
 export interface Effect {
   readonly flag: number;
   readonly first: PlannedAction;
@@ -50,7 +53,10 @@ export function clearRunnable(action: PlannedAction, cause: PlannedAction): bool
   return true;
 }
 
-/** Prevents a live migration. The cause of that replaces any earlier reason for the move. */
+/**
+ * Turns a live migration into a stop and start. If `cause` belongs to another resource, it replaces
+ * the reason recorded for the move.
+ */
 function clearMigratable(action: PlannedAction, cause: PlannedAction): boolean {
   if (!action.migratable) return false;
   action.migratable = false;
@@ -62,7 +68,10 @@ function clearMigratable(action: PlannedAction, cause: PlannedAction): boolean {
   return true;
 }
 
-/** Records the first cause of a change. Sets a reason only if the cause is in another resource. */
+/**
+ * Records which action first made `action` required or unrunnable. Also sets the reason text if
+ * that action belongs to another resource.
+ */
 function note(action: PlannedAction, cause: PlannedAction, how: "required" | "unrunnable"): void {
   action.cause ??= cause;
   if (action.reason !== null || cause.resource === action.resource) return;
@@ -91,7 +100,10 @@ interface OrderingContext {
   readonly visit: Visit;
 }
 
-/** Applies all effects of one ordering in a fixed order. The views are computed beforehand. */
+/**
+ * Applies all effects of one ordering in a fixed order. `firstView` and `nextView` hold the two
+ * actions' optional and runnable states from before the call.
+ */
 export function applyOrdering(
   ordering: Ordering,
   { cluster, firstView, nextView, visit }: OrderingContext,
@@ -106,7 +118,7 @@ export function applyOrdering(
   }
   for (const flag of DISTRIBUTED) {
     if ((flags & flag) === 0) continue;
-    // `optional` has an effect only between interleaved instances.
+    // The `ORDER.optional` flag changes actions only between instances of interleaved clones.
     if (flag === ORDER.optional && !interleaves(first, next)) continue;
     if (
       flag === ORDER.probe &&
@@ -190,7 +202,7 @@ function countReady(next: PlannedAction): void {
 
 /**
  * Prevents the live migration of `first` and its members if `next` is required and is not itself
- * part of a migration, on any node (3-actions V6).
+ * part of a migration, on any node (scheduler rule 3-actions V6).
  */
 function loseMigration(first: PlannedAction, next: PlannedAction, change: Change): void {
   if (!next.optional && !next.migratable && clearMigratable(first, next)) change.first = true;
@@ -200,7 +212,10 @@ function loseMigration(first: PlannedAction, next: PlannedAction, change: Change
   }
 }
 
-/** Applies an effect to the resource's own action, then to its members' actions (3-actions O13). */
+/**
+ * Applies an effect to the resource's own action, then to its members' actions (scheduler rule
+ * 3-actions O13).
+ */
 export function distribute(
   resource: Resource,
   next: PlannedAction,
@@ -218,10 +233,11 @@ export function distribute(
   applyToPrimitive(next, effect);
   if (stateOf(next) !== nextBefore) {
     change.next = true;
-    // Visit now: a member's stop may make its start required before the parent is revisited.
+    // Propagate the change now, because a member's stop may make its start required before the
+    // parent is evaluated again.
     if (resource.parent !== null) change.visit(change.cluster, next);
   }
-  // This includes changes made by that visit.
+  // This also detects changes made by the `visit` call above.
   if (stateOf(effect.first) !== firstBefore) change.first = true;
   for (const member of many ? partsOf(resource) : resource.children) {
     const action = findAction(member, next.task, node);
@@ -316,7 +332,8 @@ function applyToPrimitive(next: PlannedAction, effect: Effect): void {
       if (!next.optional) clearOptional(first, next);
       return;
     case ORDER.pseudoLeft:
-      // Read the current flag, not the view: the previous effect may have changed it.
+      // Read `first.runnable` instead of the precomputed view, because the previous effect may have
+      // changed it.
       if (first.runnable) return;
       clearMigratable(next, first);
       next.pseudo = false;

@@ -1,6 +1,7 @@
 /**
- * Propagates "required" and "unrunnable" along the orderings until nothing changes (3-actions U4 to
- * U7, U20). A visit only clears flags, so this terminates. The visiting order matches Pacemaker's.
+ * Propagates "required" and "unrunnable" along the orderings until nothing changes (scheduler rules
+ * 3-actions U4 to U7, U20). This terminates because each step only clears flags. Actions are
+ * visited in the same order as in Pacemaker.
  */
 import { readMeta } from "@quorate/cib";
 import { findAction } from "../actions/request-action.ts";
@@ -24,7 +25,8 @@ const COMPLETION: Readonly<Record<string, string>> = {
 const COMPLETED: ReadonlySet<string> = new Set(Object.values(COMPLETION));
 
 /**
- * Blocks the mandatory colocation dependents of every unrunnable start. Runs before `propagate`.
+ * For every start that cannot run, blocks the resources that must be colocated with that resource.
+ * Runs before `propagate`.
  */
 export function blockFromStart(cluster: Cluster): void {
   for (const action of cluster.actions.all.toReversed()) blockColocated(cluster, action);
@@ -98,8 +100,9 @@ function placeOf(action: PlannedAction): Node | null {
 }
 
 /**
- * Returns the completion action (such as `running`) that replaces `first` when an outside action
- * waits for a group or clone. Returns null if no replacement is needed.
+ * If an action outside a group or clone waits for it, returns the pseudo action that marks
+ * completion (such as `running` for `start`), to be waited for instead of `first`. Otherwise
+ * returns null.
  */
 function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction | null {
   const resource = first.resource;
@@ -119,8 +122,8 @@ function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction 
 }
 
 /**
- * If a resource cannot start, blocks the start of its mandatory colocation dependents (3-actions
- * U20).
+ * If a resource cannot start, blocks the start of the resources that must be colocated with it
+ * (scheduler rule 3-actions U20).
  */
 function blockColocated(cluster: Cluster, action: PlannedAction): void {
   if (

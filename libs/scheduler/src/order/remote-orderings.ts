@@ -1,6 +1,6 @@
 /**
  * Orders actions on remote and guest nodes relative to the start and stop of the node's connection
- * (3-actions Q).
+ * (scheduler rules 3-actions Q).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -135,7 +135,7 @@ function orderOther(path: Path, state: ConnectionState): void {
     up(path, impliesThen);
   } else if (isProbe(action) && state === "failed") {
     markForFencing(node, "resources are in unknown state and connection is unrecoverable");
-    // Fencing makes the state known, so no action needs to wait for the probe.
+    // Fencing the node makes the resource's state known, so the probe is not needed.
     action.runnable = false;
   } else if (connection.runningOn.length > 0 && state === "stopped") {
     down(path, runnableLeft);
@@ -171,8 +171,9 @@ function orderOnGuest(path: Path): void {
 }
 
 /**
- * Disables orderings from an action on a guest to the guest's own container, unless they have the
- * `keep` flag, as those for fencing do (3-actions U22).
+ * Disables each ordering from an action on a guest node to an action of that guest's own container.
+ * Orderings with the `keep` flag, such as those for fencing, are left in place (scheduler rule
+ * 3-actions U22).
  */
 export function disableGuestToContainerOrderings(cluster: Cluster): void {
   for (const action of cluster.actions.all) {

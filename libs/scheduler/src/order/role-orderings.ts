@@ -1,6 +1,6 @@
 /**
- * The implicit promote and demote orderings of promotable clones and their groups (3-actions I12,
- * I16 to I18).
+ * The implicit promote and demote orderings of promotable clones and their groups (scheduler rules
+ * 3-actions I12, I16 to I18).
  */
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";

@@ -1,6 +1,6 @@
 /**
- * With utilization-based placement, resources leave a node before others start on it (3-actions I4,
- * U22).
+ * With utilization-based placement, resources leave a node before others start on it (scheduler
+ * rules 3-actions I4, U22).
  */
 import { blankAction } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";

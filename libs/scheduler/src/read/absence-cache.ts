@@ -1,7 +1,7 @@
 /**
  * Fast path for "not running" probe results. A large cluster records one for almost every resource
- * on every node, and these thousands of entries rarely change. While the resource list stays the
- * same, so do the resource indexes, and the entries need not be looked up again.
+ * on every node, and these thousands of entries rarely change. The resource index of each entry is
+ * therefore cached for as long as the list of resources stays the same.
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { ResourceList } from "../model/definition.ts";
@@ -29,8 +29,8 @@ function matchesResources({ members }: ResourceList, resources: readonly Resourc
 }
 
 /**
- * Returns one value per history of a node: the resource's index if the history is only a "not
- * running" probe with an unchanged agent, and -1 otherwise.
+ * Returns one number for each resource history on a node. It is the resource's index if the history
+ * is just a "not running" probe and the agent is unchanged, and -1 otherwise.
  */
 export function absencesIn(
   cluster: Cluster,
@@ -72,7 +72,7 @@ function absentIn(
  */
 export class AbsenceFastPath {
   readonly #cluster: Cluster;
-  /** By `Resource.index`. */
+  /** 1 if the fast path applies to the resource, indexed by `Resource.index`. */
   readonly #flags: Uint8Array;
   #actionsSeen: number;
 
@@ -98,7 +98,8 @@ export class AbsenceFastPath {
   }
 
   /**
-   * Clears the flag of every resource with a new action. One history can plan actions for others.
+   * Disables the fast path for every resource that has gained an action. Reading one resource's
+   * history can plan actions for other resources.
    */
   #followActions(): void {
     const { all } = this.#cluster.actions;

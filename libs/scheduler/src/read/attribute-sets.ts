@@ -1,13 +1,16 @@
 /**
- * Evaluates sets of nvpairs: which sets apply, in which order, and which value wins (1-state B1 to
- * B4).
+ * Evaluates sets of nvpairs: which sets apply, in which order, and which value wins (scheduler
+ * rules 1-state B1 to B4).
  */
 import type { XmlElement } from "@quorate/cib";
 import { anyRulePasses } from "./rules.ts";
 import type { RuleContext } from "./rules.ts";
 import { descendants, parseScore } from "@quorate/cib";
 
-/** Index of the document's elements by id. A duplicate id resolves to nothing (1-state A8). */
+/**
+ * Index of the document's elements by id. A duplicate id resolves to nothing (scheduler rule
+ * 1-state A8).
+ */
 export class IdIndex {
   readonly #root: XmlElement;
   /** Built on first use, because most documents have no id-ref. */

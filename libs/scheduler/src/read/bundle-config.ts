@@ -1,4 +1,7 @@
-/** Parses a `<bundle>` element: containers, addresses, ports and mounts (1-state J1, J3). */
+/**
+ * Parses a `<bundle>` element: containers, addresses, ports and mounts (scheduler rules 1-state J1,
+ * J3).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { child, children, parseBoolean } from "@quorate/cib";
 import { expandTemplate } from "./templates.ts";

@@ -1,6 +1,6 @@
 /**
  * Expands a bundle into resources: containers, IP addresses, connections, and a clone of the inner
- * resource (1-state J2, J3, J5, J6).
+ * resource (scheduler rules 1-state J2, J3, J5, J6).
  */
 import { type XmlElement, readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -44,7 +44,8 @@ export function readBundle(cluster: Cluster, element: XmlElement): Resource | nu
     config.primitive === null
       ? null
       : readResource(cluster, innerClone(config, config.primitive), bundle, null);
-  // The inner clone may have fewer instances: agents without instance support get one per node.
+  // The inner clone may have fewer instances than there are replicas: if its agent class does not
+  // support unique instances, it gets only one per node.
   const addresses = replicaAddresses(config).slice(0, inner?.children.length);
   const replicas = addresses.map((address, number) =>
     readReplica(cluster, { bundle, config, inner, addresses, address, number }),
@@ -172,8 +173,9 @@ function createPart(cluster: Cluster, bundle: Resource, made: XmlElement): Resou
 }
 
 /**
- * Creates the container's guest node and reserves it for the inner instance. No other resource may
- * run on it, whether defined before or after the bundle (2-assignment H4).
+ * Creates the container's guest node and reserves it for the bundle's inner resource. No other
+ * resource may run on it, whether defined before or after the bundle (scheduler rule 2-assignment
+ * H4).
  */
 function claimNode(cluster: Cluster, name: string): Node {
   const node = ensureRemoteNode(cluster, name);

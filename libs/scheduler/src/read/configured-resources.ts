@@ -1,4 +1,4 @@
-/** Reads the top-level resources of the configuration (1-state E1). */
+/** Reads the top-level resources of the configuration (scheduler rule 1-state E1). */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { readBundle } from "./bundle.ts";

@@ -1,6 +1,6 @@
 /**
  * Builds the parameters of a bundle's container resources. They must match Pacemaker's exactly,
- * because a changed digest restarts the container (1-state J4).
+ * because a changed digest restarts the container (scheduler rule 1-state J4).
  */
 import { CONTROL_PORT } from "./bundle-config.ts";
 import type { BundleConfig, Launcher, Mount } from "./bundle-config.ts";

@@ -1,6 +1,6 @@
 /**
- * Evaluates the date expressions of rules (1-state B14, B15, A11). All times are UTC, in
- * milliseconds since the epoch.
+ * Evaluates the date expressions of rules (scheduler rules 1-state B14, B15, A11). All times are
+ * UTC, in milliseconds since the epoch.
  */
 import type { XmlElement } from "@quorate/cib";
 

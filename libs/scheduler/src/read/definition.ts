@@ -88,7 +88,7 @@ export function readDefinition(
 
 /**
  * Reads meta attributes. In order of precedence: the element's XML attributes, its own sets, its
- * ancestors' sets, `rsc_defaults`, and the parent's effective values (1-state B5).
+ * ancestors' sets, `rsc_defaults`, and the parent's effective values (scheduler rule 1-state B5).
  */
 function readMetaSets(
   cluster: Cluster,

@@ -1,5 +1,6 @@
 /**
- * Computes node health for display. Its effect on placement is a location constraint (1-state D9).
+ * Computes node health for display. Its effect on placement is a location constraint (scheduler
+ * rule 1-state D9).
  */
 import { parseScore } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";

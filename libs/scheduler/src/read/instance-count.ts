@@ -18,8 +18,8 @@ export interface InstanceRequest {
 }
 
 /**
- * Returns `wanted`, limited to the number that fits on the nodes. Warns if that exceeds the
- * maximum.
+ * Returns the number of instances to create: `wanted`, limited to what fits on the nodes. Adds a
+ * warning if the number must also be cut to the overall maximum.
  */
 export function instanceCount(
   cluster: Cluster,

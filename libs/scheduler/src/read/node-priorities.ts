@@ -1,6 +1,7 @@
 /**
  * Implements `priority-fencing-delay`. In a split, fencing of the node with the highest total
- * resource priority is delayed, so that it can fence the others first (1-state D8, 3-actions N17).
+ * resource priority is delayed, so that it can fence the others first (scheduler rules 1-state D8,
+ * 3-actions N17).
  */
 import { setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -9,8 +10,8 @@ import { addScores } from "../model/score.ts";
 import type { Role } from "../types.ts";
 
 /**
- * Adds a healthy, active resource's priority to its node, plus 1 if it is promoted. A resource on a
- * guest node also counts for the guest's hosts.
+ * Adds the priority of a healthy, active resource to its node's total, plus 1 if it is promoted. A
+ * resource on a guest node also counts for the nodes that host the guest.
  */
 export function addNodePriority(
   cluster: Cluster,

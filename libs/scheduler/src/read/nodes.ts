@@ -1,6 +1,6 @@
 /**
- * Reads the configured nodes, their attributes, and their state from the status section (1-state
- * D).
+ * Reads the configured nodes, their attributes, and their state from the status section (scheduler
+ * rules 1-state D).
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -214,8 +214,8 @@ function readStateWithoutFencing(node: Node, entry: XmlElement): void {
 }
 
 /**
- * Determines a node's state when fencing is enabled. The first matching row of table 1-state D6
- * wins.
+ * Determines a node's state when fencing is enabled. The first matching row of the table in
+ * scheduler rule 1-state D6 wins.
  */
 function readStateWithFencing(node: Node, entry: XmlElement): void {
   const seen = membershipState(entry);

@@ -1,6 +1,6 @@
 /**
- * Parses cluster options into typed values. An absent or invalid value gets the default (1-state
- * C).
+ * Parses cluster options into typed values. An absent or invalid value gets the default (scheduler
+ * rules 1-state C).
  */
 import {
   type ClusterOptionName,
@@ -30,14 +30,14 @@ export interface Options {
   readonly stopOrphanResources: boolean;
   readonly stopOrphanActions: boolean;
   readonly removeAfterStop: boolean;
-  /** 0 means no delay. */
+  /** `priority-fencing-delay`; 0 means no delay. */
   readonly priorityFencingDelayMs: number;
   readonly shutdownLock: boolean;
   /** 0 means that the lock lasts until the node returns. */
   readonly shutdownLockLimitMs: number;
   readonly placement: ClusterValue<"placement-strategy">;
   readonly batchLimit: number;
-  /** 0 if not set. */
+  /** `node-action-limit`; 0 if not set. */
   readonly nodeActionLimit: number;
   readonly clusterName: string | null;
   readonly health: {
@@ -73,7 +73,7 @@ export function readOptionValues(
 
 /**
  * Parses the options. Unless `panicAllowed` is true, no-quorum-policy=suicide becomes `stop`
- * (1-state C2).
+ * (scheduler rule 1-state C2).
  */
 export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: boolean): Options {
   const read = <N extends ClusterOptionName>(name: N): ClusterValue<N> =>

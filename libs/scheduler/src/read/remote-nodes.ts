@@ -1,6 +1,6 @@
 /**
  * Creates the remote and guest nodes that resources define, and links them to their connections and
- * containers (1-state D1, D2, D5, I6).
+ * containers (scheduler rules 1-state D1, D2, D5, I6).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseIntervalMs } from "@quorate/cib";
@@ -111,7 +111,10 @@ function linkConnection(cluster: Cluster, resource: Resource): void {
   if (resource.container !== null) makeGuest(node);
 }
 
-/** Reads reconnect_interval, which also serves as the connection's failure-timeout (1-state E7). */
+/**
+ * Reads reconnect_interval, which also serves as the connection's failure-timeout (scheduler rule
+ * 1-state E7).
+ */
 function readReconnectInterval(cluster: Cluster, connection: Resource): void {
   connection.reconnectMs = parseIntervalMs(
     resourceParameters(cluster, connection, null).get("reconnect_interval") ?? "0",
@@ -126,7 +129,10 @@ function readReconnectInterval(cluster: Cluster, connection: Resource): void {
  */
 const ORPHAN_NODES_MAX = 100;
 
-/** Creates the node of an orphaned connection and marks it as shutting down (1-state F3). */
+/**
+ * Creates the node of an orphaned connection and marks it as shutting down (scheduler rule 1-state
+ * F3).
+ */
 export function linkOrphan(cluster: Cluster, resource: Resource): void {
   if (!isConnectionAgent(resource.agent)) return;
   if (

@@ -33,9 +33,10 @@ export function reportState(cluster: Cluster): ClusterState {
     nodes: cluster.nodes.filter((node) => node.kind !== "ping").map(reportNode),
     resources: leaves.map(reportResource),
     tree: shown.map(reportTree),
-    // The last failure can also be the last result, and then has two entries in the history
+    // Remove duplicates: a failure can be in the history both as the last result and as the last
+    // failure.
     failedOperations: distinct(cluster.failedOperations),
-    // The instances of an anonymous clone share one fail count
+    // Remove duplicates: the instances of an anonymous clone share one fail count.
     failCounts: distinct(
       cluster.nodes
         .filter(countsFailures)
@@ -49,8 +50,8 @@ function distinct<T extends object>(items: readonly T[]): T[] {
 }
 
 /**
- * False for inactive orphans. A clone with clone-max=0 still shows one instance, so that it is
- * visible.
+ * True if the status should show the resource. Inactive orphans are hidden, except that a clone
+ * with clone-max=0 still shows one instance so that it remains visible.
  */
 function isShown(leaf: Resource): boolean {
   return (

@@ -1,6 +1,6 @@
 /**
- * Creates resources from the configuration, including their settings and clone instances (1-state
- * E).
+ * Creates resources from the configuration, including their settings and clone instances (scheduler
+ * rules 1-state E).
  */
 import {
   type MetaName,
@@ -192,8 +192,8 @@ export function createResource(
 }
 
 /**
- * Returns the initial score table. In an opt-in cluster it is empty, except for implicit guest
- * connections.
+ * Returns a resource's initial score table. With symmetric-cluster=false it is empty, except for
+ * the implicit connections of guest nodes.
  */
 export function baseTable(cluster: Cluster, meta: ReadonlyMap<string, string>): ScoreTable {
   return cluster.options.symmetricCluster || meta.has("internal_rsc")
@@ -210,7 +210,8 @@ export function fullTable(cluster: Cluster): ScoreTable {
 }
 
 /**
- * Reads target-role. Only Stopped has an effect, and Unpromoted in a promotable clone (1-state E3).
+ * Reads target-role. Only two values have an effect: Stopped, and in a promotable clone also
+ * Unpromoted (scheduler rule 1-state E3).
  */
 function readTargetRole(
   meta: ReadonlyMap<string, string>,

@@ -1,4 +1,7 @@
-/** Evaluates rules: conditions on nodes, dates, resources and operations (1-state B6 to B15). */
+/**
+ * Evaluates rules: conditions on nodes, dates, resources and operations (scheduler rules 1-state B6
+ * to B15).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { dateExpressionPasses } from "./dates.ts";
 import { parseBoolean, parseIntervalMs } from "@quorate/cib";
@@ -114,7 +117,9 @@ function attributeExpressionPasses(element: XmlElement, context: RuleContext): b
   }
 }
 
-/** Returns the value to compare with. An empty value counts as absent (1-state B11). */
+/**
+ * Returns the value to compare with. An empty value counts as absent (scheduler rule 1-state B11).
+ */
 function wantedValue(element: XmlElement, context: RuleContext): string | undefined {
   const value = element.attributes["value"] || undefined;
   const source = element.attributes["value-source"]?.toLowerCase();

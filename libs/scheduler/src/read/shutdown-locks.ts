@@ -1,6 +1,6 @@
 /**
  * Implements `shutdown-lock`: the resources of a cleanly shut down node stay stopped until the node
- * returns or the lock expires (1-state H, 2-assignment G2).
+ * returns or the lock expires (scheduler rules 1-state H, 2-assignment G2).
  */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../actions/request-action.ts";
@@ -96,7 +96,7 @@ function newLock(cluster: Cluster, leaf: Resource): ShutdownLock | null {
 
 /**
  * Adds the lock time to actions on the locked node, so that it is recorded in the history
- * (3-actions G9).
+ * (scheduler rule 3-actions G9).
  */
 export function recordLocks(cluster: Cluster): void {
   for (const [resource, { node, since }] of cluster.locks) {

@@ -1,4 +1,4 @@
-/** Computes the start-delay of an operation for the executor (1-state E9). */
+/** Computes the start-delay of an operation for the executor (scheduler rule 1-state E9). */
 import { readOperationOption } from "@quorate/cib";
 import { parseDate } from "./dates.ts";
 

@@ -1,6 +1,6 @@
 /**
- * Expands resource templates. The primitive's own children follow those of its template (1-state
- * E2).
+ * Expands resource templates. The primitive's own children follow those of its template (scheduler
+ * rule 1-state E2).
  */
 import type { XmlElement } from "@quorate/cib";
 
@@ -45,8 +45,8 @@ function missingOperations(own: XmlElement, inherited: XmlElement): XmlElement[]
 }
 
 /**
- * Returns the key by which an `<op>` overrides the template's. The interval is ignored, and
- * Unpromoted counts as Started.
+ * Returns the key used to match a primitive's `<op>` with the template's `<op>` that it overrides.
+ * The interval is ignored, and Unpromoted counts as Started.
  */
 function operationKey(operation: XmlElement): string {
   const role = (operation.attributes["role"] ?? "started").toLowerCase();

@@ -49,8 +49,8 @@ function chainOf(action: PlannedAction): PlannedAction[] {
 }
 
 /**
- * Describes one step of a chain. Returns null for the resource's own actions, whose stop and start
- * only imply each other.
+ * Describes one step in a chain of causes. Returns null for the resource's own actions, because it
+ * explains nothing to say that its stop and start imply each other.
  */
 function stepText(step: PlannedAction, resource: Resource): string | null {
   if (step.task === "stonith")
@@ -133,7 +133,9 @@ function departureFacts(cluster: Cluster, resource: Resource): string[] {
   return [...facts, ...nodeFacts(cluster, current), ...(leaves ? banFacts(resource, current) : [])];
 }
 
-/** Describes the ban that excludes the node for this resource, or for one that must run with it. */
+/**
+ * Describes the ban that keeps this resource, or a resource that must run with it, off the node.
+ */
 function banFacts(resource: Resource, node: Node): string[] {
   const open = [resource],
     seen = new Set<Resource>();

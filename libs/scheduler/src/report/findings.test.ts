@@ -1,5 +1,6 @@
 /**
- * Tests which conditions are reported as findings. States that an administrator requested are not.
+ * Tests which conditions the scheduler reports as problems (findings). A state that an
+ * administrator requested is not a problem.
  */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";

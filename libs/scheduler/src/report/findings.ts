@@ -14,7 +14,10 @@ import { INFINITY } from "../model/score.ts";
 import { countsFailures } from "../read/history/fail-counts.ts";
 import { blockedText } from "../why/obstacles.ts";
 
-/** Returns all findings. A top-level resource that is down gets a single finding. */
+/**
+ * Returns the problems found. A top-level resource that is down is reported once, not once per
+ * member.
+ */
 export function reportFindings(cluster: Cluster): readonly Finding[] {
   return [
     ...cluster.resources.flatMap((top) => findingsOf(cluster, top)),
@@ -57,7 +60,10 @@ function findingsOf(cluster: Cluster, top: Resource): readonly Finding[] {
   return failureBans(cluster, leaves);
 }
 
-/** Unlike the other findings, this describes the state before the decision, which repairs it. */
+/**
+ * Reports a resource that is active on several nodes. Unlike the other findings, this describes the
+ * current state, not the state after the decision is carried out.
+ */
 function multipleActiveFindings(top: Resource): readonly Finding[] {
   const leaf = leavesOf(top).find((one) => one.managed && isActiveOnSeveral(one));
   if (leaf === undefined) return [];
@@ -99,7 +105,8 @@ function strandedOf(cluster: Cluster, top: Resource, leaves: readonly Resource[]
 
 function isStranded(cluster: Cluster, leaf: Resource): boolean {
   if (leaf.assigned !== null || !leaf.managed || isToBeStopped(leaf)) return false;
-  // If its colocation primary is stopped too, that is either reported separately or intended.
+  // Do not report a resource whose colocation primary is stopped too. The primary is either
+  // reported itself or stopped on purpose.
   const isFollower = leaf.thisWith.some(
     ({ score, primary }) => score >= INFINITY && leavesOf(primary).every(isNowhere),
   );

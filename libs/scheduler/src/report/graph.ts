@@ -1,6 +1,6 @@
 /**
- * Builds the transition graph from the required, runnable actions and their orderings (3-actions
- * G).
+ * Builds the transition graph from the required, runnable actions and their orderings (scheduler
+ * rules 3-actions G).
  */
 import type { Action, ActionKind, Graph } from "@quorate/transition";
 import { actionKey } from "../actions/request-action.ts";
@@ -135,7 +135,7 @@ export function merged(inputs: readonly Ordering[]): Ordering[] {
   return [...byFirst.values()];
 }
 
-/** True if the ordering becomes an edge in the graph (3-actions G4). */
+/** True if the ordering becomes an edge in the graph (scheduler rule 3-actions G4). */
 export function isKept({ first, next, flags }: Ordering): boolean {
   const weak = ORDER.optional | ORDER.printFirst | ORDER.printThen;
   if (!first.runnable && (flags & ~weak) === 0) return false;
@@ -249,7 +249,8 @@ function metaOf(action: PlannedAction, notifyMeta: NotifyMeta): Record<string, s
     meta
       .set("globally_unique", String(clone.clone.unique))
       .set("notify", String(clone.clone.notify));
-    // Database agents refuse to run without these. The master_* names predate Pacemaker 2.1.
+    // Database agents refuse to run without these variables. The master_* forms are the names used
+    // before Pacemaker 2.1.
     for (const word of clone.clone.promotable ? ["promoted", "master"] : []) {
       meta.set(`${word}_max`, String(clone.clone.promotedMax));
       meta.set(`${word}_node_max`, String(clone.clone.promotedNodeMax));

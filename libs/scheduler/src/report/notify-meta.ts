@@ -1,4 +1,7 @@
-/** Computes the `notify_*` meta attributes that are passed to a clone's agents (3-actions T10). */
+/**
+ * Computes the `notify_*` meta attributes that are passed to a clone's agents (scheduler rule
+ * 3-actions T10).
+ */
 import { willExecute } from "../actions/notifications.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { compareBytes, compareNodeNames } from "../model/node.ts";

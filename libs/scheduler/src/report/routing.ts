@@ -1,6 +1,6 @@
 /**
  * Determines which cluster node executes an action for a remote or guest node, and which nodes an
- * action takes down (3-actions Q6, G10).
+ * action takes down (scheduler rules 3-actions Q6, G10).
  */
 import type { NodeName } from "@quorate/core";
 import type { Cluster } from "../model/cluster.ts";
@@ -8,7 +8,10 @@ import { compareNodeNames, isRemote } from "../model/node.ts";
 import type { PlannedAction } from "../model/working-types.ts";
 import { currentNode } from "../model/resource.ts";
 
-/** Tasks that run before a moving connection leaves its old node. */
+/**
+ * When a remote connection moves to another cluster node, these tasks run through the old node,
+ * before the move.
+ */
 const BEFORE_THE_MOVE: ReadonlySet<string> = new Set([
   "cancel",
   "stop",

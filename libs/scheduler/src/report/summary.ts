@@ -1,5 +1,6 @@
 /**
- * Summarizes the actions for each resource, in the terms that `crm_simulate` uses (3-actions Z).
+ * Summarizes the actions for each resource, in the terms that `crm_simulate` uses (scheduler rules
+ * 3-actions Z).
  */
 import { isMoving } from "../actions/role-changes.ts";
 import type { Cluster } from "../model/cluster.ts";

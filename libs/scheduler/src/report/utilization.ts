@@ -5,7 +5,10 @@ import { inNameOrder } from "../model/name-order.ts";
 import { leavesOf } from "../model/resource.ts";
 import type { Amounts, UtilizationReport } from "../types.ts";
 
-/** Call this before assignment. Call the returned function after assignment to get the report. */
+/**
+ * Records the node capacities, and must be called before assignment. Returns a function that builds
+ * the report after assignment.
+ */
 export function watchUtilization(cluster: Cluster): () => UtilizationReport {
   const offers = cluster.nodes.map((node) => ({ node, amounts: amountsOf(node.free) }));
   return () => {

@@ -1,5 +1,6 @@
 /**
- * Types for a single change that an administrator could make to the CIB, and for its goal. Pure.
+ * Types that describe a single change that an administrator could make to the CIB, and the goal
+ * that the change should achieve. Pure.
  */
 import type { Cib } from "@quorate/cib";
 import type { Decision } from "../types.ts";

@@ -125,7 +125,10 @@ function tieText(attributes: Readonly<Record<string, string>>): string {
   return rsc !== undefined && ticket !== undefined ? ` (${rsc} needs ticket ${ticket})` : "";
 }
 
-/** Suggests more stickiness to keep the resource on the node, or none to let it move there. */
+/**
+ * Suggests raising the stickiness to keep the resource on the requested node, or removing it to let
+ * the resource move there.
+ */
 export function stickiness(context: ChangeContext): Change[] {
   const { decision, relations, node } = context;
   const { id } = relations;
@@ -159,7 +162,7 @@ export function preferences({
   return places.map(({ name }): Change => ({
     text: `Pin ${top} to ${name} (adds an INFINITY location constraint that stays until cleared)`,
     command: `quorate resource move ${top} ${name} --keep`,
-    // Uses the same id as `quorate resource move`, so it replaces an earlier move.
+    // The constraint has the id that `quorate resource move` uses, so it replaces an earlier move.
     edit: withConstraint(
       makeElement("rsc_location", {
         id: `cli-prefer-${top}`,
@@ -193,8 +196,8 @@ export function neededPromotions({
 }
 
 /**
- * Suggests a Promoted-role location constraint. It uses a move's id, so that `quorate resource
- * clear` removes it.
+ * Suggests a location constraint for the Promoted role. It has the id that `quorate resource move`
+ * uses, so that `quorate resource clear` removes it.
  */
 function promotions(
   nodes: readonly NodeState[],

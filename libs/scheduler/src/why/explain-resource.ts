@@ -117,8 +117,8 @@ export function explainResource(
 }
 
 /**
- * Computes the answer. If a promotable resource already runs as requested, answers for its
- * promotion.
+ * Determines whether the resource runs, or will run, as requested. If a promotable resource already
+ * does, the answer is about its promotion instead.
  */
 function answerOf(
   asked: Omit<ChangeContext, "promoted">,

@@ -139,7 +139,9 @@ function resourceObstacles({
   return lines;
 }
 
-/** True if no cluster-wide or node-wide setting explains why a resource is unmanaged. */
+/**
+ * True if no maintenance setting of the cluster or of a node explains why a resource is unmanaged.
+ */
 function hasNoMaintenance({ options, nodes, resources }: Decision["state"]): boolean {
   const maintained = nodes.some(({ maintenance }) => maintenance);
   return (
@@ -201,7 +203,10 @@ function hasObstacle({
   );
 }
 
-/** Describes dependencies that have obstacles of their own, which are then the root cause. */
+/**
+ * Describes the resources that this one depends on and that cannot run themselves. They are then
+ * the root cause.
+ */
 function neededObstacles(context: ObstacleContext): string[] {
   const { id } = context.relations;
   return needsOf(context.cib, context.relations).flatMap(({ relations, promoted }) => {
@@ -308,7 +313,8 @@ function nodeObstacles(context: ObstacleContext, primaryIsReported: boolean): st
   if (own.some(({ to }) => to === node) && relations.kind !== "group") return [];
   const places = unassigned.length > 0 ? [] : placedElsewhere(context, own);
   if (places.length > 0) return places;
-  // For a question about one instance, another instance on the node is a valid cause.
+  // If the user asked about one specific instance, another instance occupying the node is worth
+  // reporting.
   const isCause =
     relations.instance === "" ? isReported : (one: Candidate): boolean => one.excluded !== null;
   const lines = (
@@ -464,8 +470,8 @@ function reasonText(reasons: readonly NodeReason[]): string {
 }
 
 /**
- * True if the exclusion need not be reported: another instance of the clone is on the node, or the
- * resource follows a primary whose own reason is reported.
+ * True if the node's exclusion need not be reported. That is the case if another instance of the
+ * clone is on the node, or if it results from a colocation whose primary is already explained.
  */
 function isRedundantExclusion(
   candidate: Candidate,

@@ -11,7 +11,8 @@ export interface ConstraintLink {
   /** Ids of the resources that the constraint refers to, directly or through a tag or template. */
   readonly resources: readonly string[];
   /**
-   * Number of links from the queried resource; 0 if the constraint names it, a parent or a member.
+   * The number of constraints between the queried resource and this constraint. 0 if this
+   * constraint names the resource itself, a parent or a member.
    */
   readonly distance: number;
 }

@@ -10,8 +10,8 @@ import { plainId } from "./relations.ts";
 export const CANDIDATES_MAX = 16;
 
 /**
- * Formats the candidates of one representative assignment: the first without a node, else the one
- * on the requested node, else the first.
+ * Formats the candidate nodes of one representative assignment. It is the first assignment without
+ * a node, or else the one on the requested node, or else simply the first.
  */
 export function candidateLines(assignments: readonly Assignment[], node: string | null): string[] {
   const asked = node === null ? undefined : assignments.find(({ to }) => to === node);

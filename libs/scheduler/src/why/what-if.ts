@@ -18,7 +18,10 @@ export interface FoundChange {
   readonly text: string;
   /** The command that makes the change, or null if there is none. */
   readonly command: string | null;
-  /** Resources outside this group or clone whose assignment the change would also affect. */
+  /**
+   * Other resources that the change would also move, start or stop. Members of the same group or
+   * clone are not listed.
+   */
   readonly alsoMoves: readonly {
     readonly resource: string;
     readonly from: string | null;
@@ -47,7 +50,7 @@ const TOGETHER_MAX = 20;
 /** Maximum number of transitions to simulate until the resource runs. */
 const TRANSITIONS_MAX = 3;
 
-/** Maximum number of future recheck times (rule changes and failure expiries) to try. */
+/** Maximum number of future times to try, at which a date rule changes or a failure expires. */
 const DATES_MAX = 5;
 
 export function findChanges(
@@ -99,8 +102,9 @@ function findDate(context: ChangeContext): FoundChange[] {
 }
 
 /**
- * Finds a combination of changes. Tries all repairs, then adds a location preference, then the more
- * intrusive changes. Unnecessary changes are removed from the first combination that works.
+ * Finds a combination of changes. It starts with all changes that only remove an obstacle, then
+ * adds a location preference, then the more intrusive changes. Unnecessary changes are removed from
+ * the first combination that works.
  */
 function findTogether(context: ChangeContext, nowMs: number): FoundChange[] {
   const all = [...repairs(context), ...absences(context)];

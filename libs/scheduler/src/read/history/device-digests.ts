@@ -1,6 +1,6 @@
 /**
- * Compares the fence device parameters with which a node was unfenced to the configured ones
- * (1-state G7, 3-actions N20).
+ * Compares the configured fence device parameters with those that were used when a node was last
+ * unfenced (scheduler rules 1-state G7, 3-actions N20).
  */
 import { operationDigest } from "@quorate/ocf";
 import { setExtraMeta } from "../../model/action.ts";

@@ -1,6 +1,6 @@
 /**
- * Checks whether a recorded operation ran with the currently configured parameters (1-state G4,
- * G5).
+ * Checks whether a recorded operation ran with the currently configured parameters (scheduler rules
+ * 1-state G4, G5).
  */
 import { operationDigest } from "@quorate/ocf";
 import type { Cluster } from "../../model/cluster.ts";
@@ -15,9 +15,10 @@ import { operationOptions, optionsKey, resourceParameters } from "../operations.
 export type DigestVerdict = "same" | "changed" | "restart" | "unknown";
 
 /**
- * Compares a history entry's digests with the current parameters. A sanitized CIB lacks the
- * parameters in `op-secure-params`, so a matching secure digest is accepted too. As in Pacemaker,
- * `withSecrets` disables that fallback when checking whether a failure is still relevant.
+ * Compares a history entry's digests with the current parameters. A CIB with its secrets removed
+ * lacks the parameters listed in `op-secure-params`, so a match of the digest that excludes them is
+ * accepted too. `withSecrets` disables that fallback; as in Pacemaker, it is set when checking
+ * whether a failure is still relevant.
  */
 export function compareDigests(
   cluster: Cluster,

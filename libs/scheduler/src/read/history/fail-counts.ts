@@ -1,4 +1,6 @@
-/** Reads fail counts from node attributes and applies failure-timeout (1-state F8). */
+/**
+ * Reads fail counts from node attributes and applies failure-timeout (scheduler rule 1-state F8).
+ */
 import type { Cluster } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { cloneOf } from "../../model/resource.ts";
@@ -12,7 +14,10 @@ export interface Failures {
   readonly last: number;
 }
 
-/** True if fail count names omit the operation: the feature set is absent or older than 3.0.13. */
+/**
+ * True if fail count attribute names omit the operation, because the CIB's `crm_feature_set` is
+ * absent or older than 3.0.13.
+ */
 export function hasPlainFailCounts(root: XmlElement): boolean {
   return featureSetBefore(root.attributes["crm_feature_set"] ?? "", [3, 0, 13]);
 }
@@ -41,10 +46,7 @@ export function rawFailCount(cluster: Cluster, resource: Resource, node: Node): 
   return count === 0 && last === 0 ? NONE : { count, last };
 }
 
-/**
- * Returns the fail count, or 0 if it has expired (strictly after last failure plus
- * failure-timeout).
- */
+/** Returns the fail count, or 0 if more than failure-timeout has passed since the last failure. */
 export function effectiveFailCount(cluster: Cluster, resource: Resource, node: Node): Failures {
   const failures = rawFailCount(cluster, resource, node);
   const timeout = resource.failureTimeoutMs / 1000;

@@ -1,4 +1,4 @@
-/** Expires old failures and plans the clearing of their fail counts (1-state F7). */
+/** Expires old failures and plans the clearing of their fail counts (scheduler rule 1-state F7). */
 import { fenceAction } from "../../actions/fence-action.ts";
 import { requestAction } from "../../actions/request-action.ts";
 import { ORDER, setExtraMeta } from "../../model/action.ts";
@@ -62,8 +62,8 @@ function clearIfChanged(replay: Replay, entry: HistoryEntry): void {
 }
 
 /**
- * True for the monitor of a connection with a reconnect interval whose remote node is not fenced
- * yet. Its failure must not expire until then.
+ * True if the entry is the monitor of a remote connection that has a reconnect interval, and the
+ * remote node has not been fenced yet. The failure must not expire before the node is fenced.
  */
 function awaitsFencing({ cluster, resource }: Replay, entry: HistoryEntry): boolean {
   return (
@@ -77,8 +77,9 @@ function awaitsFencing({ cluster, resource }: Replay, entry: HistoryEntry): bool
 }
 
 /**
- * Disables failure-timeout after a failure with on-fail=block. Numbered instances are exempt, as in
- * Pacemaker, which looks up their operations under the numbered name and finds none.
+ * Disables failure-timeout after a failure with on-fail=block. Clone instances that appear in the
+ * history with a number (`db:1`) are exempt, because Pacemaker looks up their operations under that
+ * name and finds none.
  */
 function withdrawTimeoutIfBlocked({ resource, node, cluster }: Replay, entry: HistoryEntry): void {
   if (

@@ -1,4 +1,7 @@
-/** Parses and sorts the entries of the operation history (`lrm_rsc_op`) (1-state F4, F5). */
+/**
+ * Parses and sorts the entries of the operation history (`lrm_rsc_op`) (scheduler rules 1-state F4,
+ * F5).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { children } from "@quorate/cib";
 
@@ -142,7 +145,10 @@ export function historyEntries(history: XmlElement): readonly HistoryEntry[] {
   return entries.length < 2 ? entries : entries.sort((a, b) => compareEntries(a, b));
 }
 
-/** Negative if `a` happened before `b`. `sameNodeAssumed` is used if an entry has no `on_node`. */
+/**
+ * Compares two history entries; negative if `a` happened before `b`. If either lacks `on_node`,
+ * `sameNodeAssumed` says whether to treat them as coming from the same node.
+ */
 export function compareEntries(a: HistoryEntry, b: HistoryEntry, sameNodeAssumed = true): number {
   const nodes = [a.element.attributes["on_node"], b.element.attributes["on_node"]];
   const sameNode = nodes.includes(undefined) ? sameNodeAssumed : nodes[0] === nodes[1];

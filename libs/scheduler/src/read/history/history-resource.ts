@@ -1,4 +1,7 @@
-/** Maps an `lrm_resource` element to its resource, creating orphans as needed (1-state F2, F3). */
+/**
+ * Maps an `lrm_resource` element to its resource, creating orphans as needed (scheduler rules
+ * 1-state F2, F3).
+ */
 import type { XmlElement } from "@quorate/cib";
 import { bundleOf, replicaOn } from "../../model/bundle.ts";
 import type { Cluster } from "../../model/cluster.ts";
@@ -100,8 +103,9 @@ function placesOf(instance: Resource): readonly Node[] {
 }
 
 /**
- * Creates an orphan instance. A valid history needs at most one per node. Beyond a limit the last
- * instance is reused, so that a history with thousands of duplicates stays cheap.
+ * Creates an extra, orphaned clone instance. A valid history needs at most one per node. Above a
+ * limit, the last instance is reused instead, so that a history with thousands of duplicates is
+ * still fast to read.
  */
 function createSurplusInstance(cluster: Cluster, clone: Resource): Resource {
   const last = clone.children.at(-1);
@@ -136,7 +140,7 @@ function createOrphan(cluster: Cluster, element: XmlElement, id: string): Resour
     instance: null,
   });
   resource.orphan = true;
-  // An orphaned fence device still counts as long as its history exists.
+  // A fence device that was removed from the configuration still counts while it has a history.
   if (isFenceDevice(resource)) cluster.haveFenceDevice = true;
   linkOrphan(cluster, resource);
   if (cluster.options.stopOrphanResources)

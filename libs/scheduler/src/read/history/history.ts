@@ -1,6 +1,6 @@
 /**
- * Replays the operation histories of the status section to determine each resource's role (1-state
- * F1 to F5, F10).
+ * Replays the operation histories of the status section to determine each resource's role
+ * (scheduler rules 1-state F1 to F5, F10).
  */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../../actions/request-action.ts";
@@ -31,18 +31,22 @@ export interface NodeHistory {
   readonly recorded: readonly RecordedHistory[];
   /** The resource for each item of `recorded`; null if the history is ignored. */
   readonly resources: readonly (Resource | null)[];
-  /** The result of `absencesIn`; null if that shortcut is disabled. */
+  /**
+   * The resource indexes of the "not running" probes (see `absencesIn`); null if that fast path is
+   * disabled.
+   */
   readonly absences: Int32Array | null;
 }
 
 /**
- * Reads the histories in several passes, because the state of remote and guest nodes comes from
- * other nodes' histories (1-state F1). Nodes that no pass could read are read last if fencing is
- * enabled, because resources may be active on them. Otherwise they are skipped.
+ * Reads the histories in several passes, because the state of a remote or guest node depends on the
+ * histories of other nodes (scheduler rule 1-state F1). Nodes that remain after the last pass are
+ * still read if fencing is enabled, because resources may be active on them. Otherwise they are
+ * skipped.
  */
 export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory[] {
   const histories: NodeHistory[] = [];
-  // The shortcut for inactive resources would miss their shutdown locks.
+  // With shutdown-lock, disable the fast path for stopped resources, which would miss their locks.
   const resourceList = cluster.options.shutdownLock ? null : resourceListOf(cluster);
   const fastPath = new AbsenceFastPath(cluster);
   const read = new Set<Node>();
@@ -74,7 +78,7 @@ function isReadable(cluster: Cluster, node: Node): boolean {
 }
 
 interface HistoryCaches {
-  /** Null if the shortcut for inactive resources is disabled. */
+  /** Null if the fast path for stopped resources is disabled. */
   readonly resourceList: ResourceList | null;
   readonly fastPath: AbsenceFastPath;
 }
@@ -192,7 +196,7 @@ function rememberMonitors(
   });
 }
 
-/** Applies the final state of the replayed history to the resource (1-state F10). */
+/** Applies the final state of the replayed history to the resource (scheduler rule 1-state F10). */
 function conclude(replay: Replay): void {
   const { cluster, resource, node } = replay;
   if (replay.role !== "Unknown") markKnown(cluster, resource, node);
@@ -201,7 +205,8 @@ function conclude(replay: Replay): void {
     loseActive(cluster, resource, node);
   const onFail = node.unclean ? "ignore" : replay.onFail;
   react(replay, onFail, active);
-  // An unclean remote node whose connection failed will not return, so it is not merely unseen.
+  // An unclean remote node whose connection has failed will not come back by itself, so clear its
+  // `unseen` flag.
   if (resource.failed && resource.remoteNode?.unclean === true) resource.remoteNode.unseen = false;
   if (active) {
     addActive(cluster, resource, node);
@@ -229,8 +234,8 @@ function applyTargetRole(resource: Resource): void {
 }
 
 /**
- * Handles a resource that is active on an offline node. A remote node may return with its
- * connection, so it is marked as unseen until then.
+ * Handles a resource that is active on an offline node by marking the node for fencing. A remote
+ * node whose connection has not failed may still come back, so it is also marked as `unseen`.
  */
 function loseActive(cluster: Cluster, resource: Resource, node: Node): void {
   if (node.kind === "guest") fail(resource);

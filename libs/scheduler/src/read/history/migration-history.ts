@@ -1,7 +1,7 @@
 /**
- * Determines the state of a live migration from the histories of both source and target (1-state
- * F6). Neither is enough alone: migrate_to may or may not have completed, migrate_from may have
- * succeeded, failed or not begun, and either node may have newer operations.
+ * Determines the state of a live migration from the histories of both source and target (scheduler
+ * rule 1-state F6). Neither is enough alone: migrate_to may or may not have completed, migrate_from
+ * may have succeeded, failed or not begun, and either node may have newer operations.
  */
 import { findNode } from "../../model/find-node.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
@@ -11,8 +11,9 @@ import type { HistoryEntry } from "./history-entry.ts";
 import type { Replay } from "./replay-state.ts";
 
 /**
- * The source and target of a migration, with their history entries for this exact instance. As in
- * Pacemaker, the unnumbered history of an anonymous clone is not found.
+ * The source and target nodes of a migration, with their history entries for this exact resource
+ * id. As in Pacemaker, this misses the history of an anonymous clone if it is recorded without an
+ * instance number.
  */
 interface Migration {
   readonly source: Node;
@@ -20,8 +21,8 @@ interface Migration {
   readonly onSource: readonly HistoryEntry[];
   readonly onTarget: readonly HistoryEntry[];
   /**
-   * The `migrate_to` entry on the source (`arrival`: the `migrate_from` entry on the target). Null
-   * unless there is exactly one.
+   * `departure` is the `migrate_to` entry on the source, and `arrival` the `migrate_from` entry on
+   * the target. Each is null unless there is exactly one such entry.
    */
   readonly departure: HistoryEntry | null;
   readonly arrival: HistoryEntry | null;

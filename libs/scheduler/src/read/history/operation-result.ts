@@ -1,5 +1,6 @@
 /**
- * Interprets one history entry: remaps its exit code, then applies success or failure (1-state F5).
+ * Interprets one history entry: remaps its exit code, then applies success or failure (scheduler
+ * rule 1-state F5).
  */
 import { ocfExitName } from "@quorate/ocf";
 import { requestAction } from "../../actions/request-action.ts";
@@ -273,7 +274,8 @@ function applySuccess(replay: Replay, entry: HistoryEntry, rc: number): void {
 }
 
 /**
- * Resets the pending recovery after a success, except for on-fail actions that outlast a success.
+ * After a successful operation, discards the recovery planned for earlier failures. Some on-fail
+ * actions remain in effect even then.
  */
 function clearFailures(replay: Replay): void {
   switch (replay.onFail) {

@@ -41,8 +41,8 @@ export function readCluster(cib: Cib, nowMs: number): KnownState {
   for (const resource of cluster.allResources) evaluateParameterRules(cluster, resource);
   const status = child(cib.root, "status") ?? EMPTY;
   readNodeStates(cluster, status);
-  // Create the fence actions now, as optional: later phases visit actions in reverse creation
-  // order.
+  // Create the fence actions now, as optional ones, because the order in which actions are created
+  // determines the order in which later phases visit them.
   for (const node of cluster.nodes)
     if (node.fenceReason !== null) fenceAction(cluster, node, cluster.options.fencingAction);
   const histories = readHistories(cluster, status);
