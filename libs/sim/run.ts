@@ -26,7 +26,7 @@ import { oneOf, readToolOptions, whole } from "../../scripts/tool-options.ts";
 import { HEADING, mutationRow } from "./mutation-table.ts";
 import { share } from "./worker-pool.ts";
 
-/** Fewer seeds are not worth a thread. */
+/** The fewest seeds that justify a worker thread. */
 const SEEDS_PER_JOB_MIN = 20;
 const PROGRESS_EVERY = 100;
 const SHOWN_MAX = 20;

@@ -2,7 +2,9 @@
 import { Worker } from "node:worker_threads";
 import type { Order, Report } from "./seed-worker.ts";
 
-/** The young generation's size, large enough that most objects of a run die in it. */
+/**
+ * The size of V8's young generation, large enough that most objects of a run are collected there.
+ */
 const YOUNG_MB = 192;
 
 export async function share(

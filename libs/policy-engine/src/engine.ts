@@ -80,11 +80,13 @@ export interface EngineOptions {
 
 export class Engine {
   readonly replica: Replica;
-  /** How long unresponsive nodes, and the return of quorum, are still waited for. */
+  /** Tracks how much longer to wait for unresponsive nodes, and for quorum to return. */
   readonly allowances: PauseAllowances;
-  /** Used between steps, also while the disk stalls. */
+  /**
+   * Renews watchdog leases. It is called between steps, so it also works while the disk is stalled.
+   */
   readonly leases: LeaseQuorum;
-  /** Shared with the parts, which see the changes that `list` makes. */
+  /** Shared with the engine's components, so that they see the changes that `list` makes. */
   readonly #config: { -readonly [Key in keyof EngineConfig]: EngineConfig[Key] };
   readonly #codec: CommandCodec;
   readonly #out: StepOutput = new StepOutput();
@@ -108,7 +110,10 @@ export class Engine {
   #witness: Witness;
   /** The last non-recurring result of each resource on this node. */
   readonly #ownResults = new Map<string, OperationResult>();
-  /** The next scheduler token for use without quorum. These are negative; the DC's are positive. */
+  /**
+   * The token for the next scheduler run without quorum. These tokens are negative; the DC's are
+   * positive.
+   */
   #noQuorumToken = -1;
   /** The members last sent to the membership service in a `seed` effect. */
   #seeded = "";
@@ -213,7 +218,7 @@ export class Engine {
     return outlookOf({ replica, node: this.#config.node, report, own, suspects });
   }
 
-  /** Nodes a cold start waits for, as the DC on this node sees it. */
+  /** The nodes that a cold start is waiting for, according to the DC on this node. */
   get awaited(): readonly NodeName[] {
     return this.#dc.awaited;
   }
@@ -466,7 +471,7 @@ export class Engine {
   }
 
   #onPacket(packet: Packet, time: Time): void {
-    if (isLeasePacket(packet)) return; // the loop gives these to `leases`
+    if (isLeasePacket(packet)) return; // the policy loop passes lease packets to `leases`
     const sender = senderOf(packet);
     const { nowMs } = time;
     this.#contacts.note(sender, nowMs);
@@ -490,7 +495,7 @@ export class Engine {
         if (this.#observations.leads) this.#intake.acceptForwarded(packet, time);
         return;
       case "digest":
-        // Another version may keep more in its state
+        // Compare only within one feature level, because other versions may keep more state
         if (packet.featureLevel === FEATURE_LEVEL) this.#maintenance.onDigest(packet);
         return;
     }
@@ -534,7 +539,10 @@ export class Engine {
     else this.#maintenance.snapshotIfDue();
   }
 
-  /** Sends nothing from a stale store to old versions, which would count it as a valid reply. */
+  /**
+   * Sends a Raft message. A message from a stale store is not sent to old versions, which would
+   * count it as a valid reply.
+   */
   #send(message: Message): void {
     const isStale = "doubt" in message && message.doubt !== undefined;
     if (isStale && (this.#levels.of(message.to) ?? STALE_STORE_LEVEL) < STALE_STORE_LEVEL) return;
@@ -638,8 +646,8 @@ export class Engine {
   }
 
   /**
-   * Applies uncommitted entries too. The lost majority may have acknowledged them, and no client
-   * was told that they had failed.
+   * Creates a new cluster from this node's store. Uncommitted entries are applied too: the lost
+   * majority may have acknowledged them, and no client was told that they had failed.
    */
   #recover(asked: Extract<EngineInput, { kind: "recover" }>, { nowMs, wallMs }: Time): void {
     const { requestId, clusterUuid, by } = asked;

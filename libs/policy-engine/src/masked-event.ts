@@ -1,7 +1,10 @@
 /** Masks secrets in an event on its way to a log or a reader. Pure. */
 import { type ClusterEvent, maskValue } from "@quorate/core";
 
-/** Stored events stay unmasked, because they must be equal on nodes of all versions. */
+/**
+ * Returns a masked copy. Stored events stay unmasked, because they must be equal on nodes of all
+ * versions.
+ */
 export function maskedEvent(event: ClusterEvent): ClusterEvent {
   if (event.type !== "node.attribute-changed") return event;
   const { name = "", value = "" } = event.data;

@@ -54,7 +54,7 @@ export interface PolicyPorts {
   readonly seed: (members: readonly NodeName[]) => void;
   /** Sends an operation to this node's executor. */
   readonly executeLocal: (operation: Operation) => void;
-  /** Answered by input `scheduled` or `scheduleFailed`. */
+  /** Starts a scheduler run. The result arrives as the input `scheduled` or `scheduleFailed`. */
   readonly schedule: (query: Of<"schedule">) => void;
   /** Reboots this machine, for self-fencing. */
   readonly reboot: (why: string) => void;
@@ -137,7 +137,10 @@ export class PolicyLoop {
     return this.#latestReport;
   }
 
-  /** Never throws: a full queue drops the inputs that their senders repeat. */
+  /**
+   * Queues an input. Never throws: if the queue is full, inputs that their senders will repeat are
+   * dropped.
+   */
   post(input: EngineInput): void {
     switch (input.kind) {
       case "tick":

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { Cluster } from "./testbed/small-cluster.ts";
 
-/** In ticks: less than an election timeout. */
+/** A number of ticks that is less than an election timeout. */
 const SOON = 4;
-/** In ticks: more than an election timeout. */
+/** A number of ticks that is more than an election timeout. */
 const LONG = 30;
 
 test("a resigning leader hands over within an election timeout", () => {

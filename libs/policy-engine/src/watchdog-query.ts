@@ -50,7 +50,7 @@ export class WatchdogQueries {
       this.#hasRead = true;
       if (this.#unanswered === requestId) this.#unanswered = null;
       const notice = watchdogNotice(replica, boot, { session, noticeRequest, atMs: wallMs() });
-      // The next answer shows whether the notice was written
+      // The watchdog learns from its next query whether the notice was written
       if (notice !== null)
         loop.post({ kind: "request", requestId: notice.requestId, command: notice });
       answer(null);

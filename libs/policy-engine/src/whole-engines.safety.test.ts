@@ -76,7 +76,10 @@ class Cluster {
   hears = (_node: string, _other: string): boolean => true;
   /** If false, `heardBy` is empty, as it is when decoded from version 0.1.0. */
   saysWhoHears = true;
-  /** Pairs `node>other` where only `node` has never received a heartbeat from `other`. */
+  /**
+   * Pairs `node>other` in which `node` has never received a heartbeat from `other`, although the
+   * other nodes have.
+   */
   readonly unknown = new Set<string>();
   /** The answers to clients, by request id. */
   readonly answers = new Map<string, string>();
@@ -130,8 +133,8 @@ class Cluster {
   }
 
   /**
-   * Runs one step per input, back to back as with a slow disk, so that pending work joins the next
-   * input.
+   * Runs one step per input, back to back as with a slow disk, so that work left over from one step
+   * is done with the next input.
    */
   give(node: string, ...inputs: readonly EngineInput[]): void {
     const engine = this.engines.get(node)!;

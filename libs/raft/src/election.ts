@@ -60,9 +60,9 @@ export function tickElection(state: RaftState, isPassive: boolean): void {
 }
 
 /**
- * True if this node heard from its leader less than `electionTicks` ago and that leader has not
- * been declared dead. Always true on a leader, which steps down only through check-quorum or on
- * seeing a newer term in use.
+ * True if this node received a message from its leader less than `electionTicks` ago and that
+ * leader has not been declared dead. Always true on a leader, which steps down only through
+ * check-quorum or on seeing a newer term in use.
  */
 export function inLease(state: RaftState): boolean {
   const { roleState } = state;

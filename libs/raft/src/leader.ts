@@ -143,8 +143,8 @@ export function receiveAppendReply(
   progress.answeredTick = Math.max(progress.answeredTick, message.round);
   if (message.accepted) accepted(progress, message.index);
   else refused(progress, message.index);
-  // The backoff doubles, but must not enter the compacted part of the log if the follower's log
-  // reaches beyond it.
+  // The probe moves back twice as far each time, but must stay out of the compacted part of the
+  // log if the follower's log extends beyond it.
   const { start } = state.log;
   if (message.index >= start.index) progress.next = Math.max(progress.next, start.index + 1);
 }

@@ -50,7 +50,10 @@ export interface StaleEpisode {
    * follower.
    */
   readonly isSettled: boolean;
-  /** Tick at which the leader first sent `endsDoubt`; null if it has not yet. */
+  /**
+   * Tick at which the leader first told the follower that it is no longer stale (`endsDoubt`); null
+   * if it has not yet.
+   */
   endSentTick: number | null;
 }
 

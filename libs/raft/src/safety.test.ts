@@ -157,8 +157,8 @@ class World {
     this.#initialMembers = { voters: this.#names.slice(0, size), learners: [] };
     this.#restartOneIn = this.#any([8, 40, 200]);
     this.#contestOneIn = this.#any([40, 100, 10_000]);
-    // With one entry in flight, entries of older terms reach a majority before those of the
-    // leader's own (figure 8).
+    // With only one entry in flight, entries of older terms reach a majority before the leader's
+    // own entries do (Raft paper figure 8).
     const limits = { appendBytesMax: 12, inFlightMax: this.#any([1, 1, 2, 5]) };
     this.#members = this.#names.map((node) => ({
       config: {

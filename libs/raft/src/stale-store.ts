@@ -46,8 +46,8 @@ export function clearStale(state: RaftState, id: number | undefined): void {
 }
 
 /**
- * After a unanimous election, lets the stale voters recover without a commit by the others.
- * `doubts` maps each stale voter to its episode id.
+ * After a unanimous election, lets the stale voters count again without waiting for the other
+ * voters to commit a barrier entry. `doubts` maps each stale voter to its episode id.
  */
 export function settleStaleVoters(
   { log }: RaftState,
@@ -75,7 +75,7 @@ export function checkStaleReply(
   const known = progress.doubt;
   if (doubt === undefined) {
     if (known === null) return true;
-    // may predate the stale episode
+    // this reply may predate the stale episode
     if (known.endSentTick === null || round <= known.endSentTick) return false;
     progress.doubt = null;
     progress.endedEpisode = known.id;

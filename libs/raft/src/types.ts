@@ -205,7 +205,8 @@ export interface RaftStatus {
 export interface RaftConfig {
   readonly node: NodeName;
   /**
-   * The voters as of the state machine's starting point. This node is one of them, or a learner.
+   * The voters at the log position where the state machine starts. This node is one of them, or a
+   * learner.
    */
   readonly voters: readonly NodeName[];
   /** Default: none. */

@@ -27,7 +27,8 @@ test.each(logsOf("0.3.0"))("a log of 0.3.0 replays to exactly its state: $profil
   expect(replay(log)).toEqual(log.state);
 });
 
-// Releases up to 0.3.0 added fields to the state without a feature level
+// Releases up to 0.3.0 added fields to the state without a new feature level, so extra fields
+// are allowed
 test.each(logsOf("0.2.0"))("a log of 0.2.0 replays to all of its state: $profile", (log) => {
   expect(replay(log)).toMatchObject(log.state);
 });

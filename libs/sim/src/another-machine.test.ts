@@ -1,7 +1,7 @@
 /**
  * A node is silent, and no device confirms that it is off. A new boot under its name proves that
- * its resources have stopped only if it is the same machine. A second machine may have been set up
- * with its configuration while the first still runs.
+ * its resources have stopped only if it is the same machine: a second machine may have been set up
+ * with the same configuration while the first still runs.
  */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";

@@ -20,7 +20,7 @@ export const DAEMONS = ["membership", "policy-engine", "executor", "gateway", "n
 export type Daemon = (typeof DAEMONS)[number];
 
 const PROGRESS_MS = 500;
-/** How soon systemd starts a policy engine again that failed to start. */
+/** The delay before systemd restarts a policy engine that failed to start. */
 const RESTART_MS = 500;
 
 interface EngineRun extends EngineInstance {
@@ -47,9 +47,12 @@ export class NodeServices {
   #supervisor: Process | null = null;
   #engineRuns: EngineSupervisor<EngineRun> | null = null;
   readonly #killed = new Set<Daemon>();
-  /** The executor's disk wait at its last progress; null if it made none since the last report. */
+  /**
+   * The disk wait in the executor's last progress signal, or null if it has sent none since the
+   * last report.
+   */
   #executorProgress: number | null = null;
-  /** The members that the policy engine last told membership to expect. */
+  /** The members that the policy engine last passed to the membership service. */
   #expected: readonly string[] = [];
   #hasQuorum = false;
   #quorumAtMs = 0;
@@ -64,7 +67,7 @@ export class NodeServices {
     return this.#supervisor !== null;
   }
 
-  /** Changes when all daemons are started together. */
+  /** A token that changes whenever all daemons are started together. */
   get generation(): object | null {
     return this.#supervisor;
   }
@@ -81,7 +84,7 @@ export class NodeServices {
     return all.flatMap((process) => process ?? []);
   }
 
-  /** How long the executor has known of no connected quorum; 0 while there is one. */
+  /** The time since the executor last knew of connected quorum, or 0 while it has quorum. */
   get quorumLostForMs(): number {
     return this.#hasQuorum ? 0 : this.#world.queue.nowMs - this.#quorumAtMs;
   }

@@ -1,4 +1,7 @@
-/** One disturbance at a time on a settled cluster. The checkers of invariant 10 throw. */
+/**
+ * Applies one disturbance at a time to a settled cluster. The checkers of invariant 10 throw on a
+ * violation.
+ */
 import { Prng } from "@quorate/core";
 import { expect, test } from "vitest";
 import type { SimNode } from "./sim-node.ts";
@@ -8,7 +11,9 @@ import { World } from "./world.ts";
 const TOLERANCE_MS = 6_000;
 const BUFFERS = { buffered: 2_000, readsFirst: true };
 
-/** `idle` neither leads nor runs the group. */
+/**
+ * Returns a settled cluster. `idle` is a node that is not the leader and does not run the group.
+ */
 function settled(): { world: World; idle: SimNode; run: (forMs: number) => void } {
   const options = { seed: 3, nodes: 3, groups: 1, mutation: null, monitoredDevices: true };
   const world = new World({ ...options, pauseToleranceMs: TOLERANCE_MS });

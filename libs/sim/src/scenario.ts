@@ -94,12 +94,14 @@ function play({
     fenceDevice: profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0,
     plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
     pauseToleranceMs: toleranceMs,
-    // Not in `mixed`, where clock jumps may keep a fail count from ever expiring
+    // No device monitors in the `mixed` profile, where clock jumps may keep a fail count from
+    // ever expiring
     monitoredDevices: isFrail() && profile !== "mixed",
   });
   const hasOneLogin = isFrail();
   if (hasOneLogin) world.power.allowOneLogin();
-  // With unfencing, allow only `drops`: an outlet's status cannot confirm an unfencing
+  // With unfencing, allow only the `drops` fault, because an outlet's status cannot confirm an
+  // unfencing
   world.power.onlyFault = fencing.fault ?? (unfencing ? "drops" : null);
   const { layout, action } = world.power.plan;
   const devices = `fence devices: ${layout} (${action})`;

@@ -141,7 +141,9 @@ export class SimNode implements Machine {
     return this.clock.isPaused || this.services.membership?.process.isSuspended === true;
   }
 
-  /** While messages that waited during a pause are delivered: when that pause began. */
+  /**
+   * The start of the last pause while its buffered messages are being delivered, otherwise null.
+   */
   get bufferedSinceMs(): number | null {
     return this.#bufferedSinceMs;
   }
@@ -258,7 +260,7 @@ export class SimNode implements Machine {
     this.agents.lose(resource);
   }
 
-  /** Mutation: runs an operation without passing the executor's gate. */
+  /** Mutation: runs an operation without the executor's check of the DC's term and view. */
   forceRun(operation: Operation, authority: Authority): void {
     if (this.services.executor === null) return;
     this.#world.checker.spawned(this, { operation, authority });

@@ -35,7 +35,10 @@ import { FenceDevices } from "./world/power.ts";
 
 const NOTES_MAX = 400;
 const BOOT_MS = { least: 500, more: 6_000 };
-/** The most simulation events per second and pair of nodes. About 50 is normal. */
+/**
+ * More simulation events than this, per second and pair of nodes, count as a message storm. About
+ * 50 is normal.
+ */
 const STORM = 1_000;
 /** Added to the gateway's own timeout before the request counts as lost. */
 const FENCE_SLACK_MS = 1_000;
@@ -61,7 +64,7 @@ export interface WorldOptions {
   readonly plan?: DevicePlan;
   /** `pause-tolerance` in the first CIB. Default: 0, the property is absent. */
   readonly pauseToleranceMs?: number;
-  /** The primitives of the fence devices fail while their device does. Default: no. */
+  /** If true, a fence device's resource fails while the device has a fault. Default: no. */
   readonly monitoredDevices?: boolean;
   /** The policy engines run their background tasks and send proxy heartbeats. Default: no. */
   readonly backgroundTasks?: boolean;
@@ -402,7 +405,10 @@ export class World implements Environment {
     if (!this.power.liedAbout(targetBootId, [device])) this.checker.fenced(node, targetBootId);
   }
 
-  /** Mutation: fakes the executor's answer to a claim. */
+  /**
+   * Mutation: fakes the executor's answer to the DC's claim, so the executor never learns of the
+   * new DC.
+   */
   #forgeClaim(
     node: NodeName,
     { authority }: Extract<ExecutorRequest, { kind: "claim" }>,

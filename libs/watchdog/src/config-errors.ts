@@ -26,7 +26,10 @@ const SHORTEST_MS = leastWaitMs({
   resetsWithinMs: resetsWithinMs({ leaseMs: 2_000, timeoutMs: 2_000 }),
 });
 
-/** `state` is the CIB whose status section holds the nodes' watchdog notices. */
+/**
+ * Returns the errors in the configuration `root`. `state` is the CIB whose status section holds the
+ * reset times that the nodes' watchdogs have promised.
+ */
 export function watchdogErrors(root: XmlElement, state: XmlElement = root): Issue[] {
   const configured = configuredWait(root);
   if (configured === "as needed" || configured === 0) return [];

@@ -10,7 +10,7 @@ import {
 import { expect, test } from "vitest";
 import { resetsWithinMs } from "./lease-times.ts";
 
-/** A CIB in which node1 has published `notice`. */
+/** Returns a CIB in which node1 has published `notice`, its watchdog's promise to reset. */
 function document(option: string | null, notice: string | null): Parameters<typeof noticeOf>[0] {
   const pair = (name: string, value: string): string =>
     `<nvpair id="${name}" name="${name}" value="${value}"/>`;

@@ -18,8 +18,9 @@ export interface WatchdogTimes {
 }
 
 /**
- * The decision to feed the device is made within the lease. That write may be delayed by up to one
- * timeout, since otherwise the device resets anyway. The device then waits one more timeout.
+ * Returns the longest time until the machine is reset. The last decision to feed the device is made
+ * within the lease. That write may be delayed by up to one timeout, since otherwise the device
+ * resets anyway. The device then waits one more timeout.
  */
 export function resetsWithinMs({ leaseMs, timeoutMs }: WatchdogTimes): number {
   return leaseMs + 2 * timeoutMs;
@@ -28,15 +29,18 @@ export function resetsWithinMs({ leaseMs, timeoutMs }: WatchdogTimes): number {
 /**
  * The limits that the cluster's configuration puts on a node's lease. `leastLeaseMs` lets the node
  * survive a loss of quorum within `pause-tolerance`; it is absent without that property.
- * `resetsWithinMsMax` is the longest notice that a fixed `stonith-watchdog-timeout` covers; it is
- * absent if there is no limit.
+ * `resetsWithinMsMax` is the longest reset time that a node may promise under a fixed
+ * `stonith-watchdog-timeout`; it is absent if there is no limit.
  */
 export interface LeaseBounds {
   readonly leastLeaseMs?: number;
   readonly resetsWithinMsMax?: number;
 }
 
-/** The time to renew a lease after quorum returns: one query interval, an election, and the bus. */
+/**
+ * The time needed to renew a lease after quorum returns: one query interval, an election, and the
+ * recovery of the message bus.
+ */
 const LEASE_RENEWAL_MS = 5_000;
 
 export function leaseBounds(root: XmlElement): LeaseBounds {

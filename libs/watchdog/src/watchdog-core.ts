@@ -19,19 +19,24 @@ import { type LeaseBounds, resetsWithinMs } from "./lease-times.ts";
 
 /**
  * - `member`: in the view.
- * - `left`: closed its gate with nothing running.
+ * - `left`: left cleanly; it runs nothing and accepts no commands.
  * - `sentenced`: this boot has a fence intent and must end.
  * - `out`: any other state.
  */
 export type LeaseStatus = "member" | "left" | "out" | "sentenced";
 
-/** The notice that the watchdog wants the replicated state to hold. */
+/**
+ * The notice (the promise to reset in time) that the watchdog wants stored in the replicated state.
+ */
 export interface WatchdogNoticeRequest {
-  /** Each number is written to the log once, however often the request is repeated. */
+  /**
+   * Identifies the request. Each number is written to the log once, however often the request is
+   * repeated.
+   */
   readonly number: number;
-  /** Null if the node has no notice, or is withdrawing it. */
+  /** The promised reset time. Null if the node promises nothing, or is withdrawing its promise. */
   readonly resetsWithinMs: number | null;
-  /** The notice is withdrawn, but the device still runs. */
+  /** True if the promise to reset is withdrawn but the device is still running. */
   readonly isDisarming?: boolean;
 }
 
@@ -41,7 +46,7 @@ export type WatchdogInput =
       readonly kind: "answer";
       readonly askedAtMs: MonotonicMs;
       readonly standing: LeaseStatus;
-      /** The notice that the replicated state holds for this boot, or null. */
+      /** The reset time promised for this boot according to the replicated state, or null. */
       readonly announcedMs: number | null;
     })
   /** The answer to `arm`. `timeoutMs` is the value read back from the device. */
@@ -49,7 +54,10 @@ export type WatchdogInput =
   | { readonly kind: "notArmed"; readonly why: string };
 
 export type WatchdogEffect =
-  /** Queries the node's status, and has the notice written if the state does not hold it yet. */
+  /**
+   * Queries the node's status, and asks for the notice (the promise to reset) to be stored if it is
+   * not yet.
+   */
   | {
       readonly kind: "ask";
       readonly askedAtMs: MonotonicMs;
@@ -77,7 +85,10 @@ const REFUSED_PAUSE_MS = 10_000;
 /** Several queries per lease, because some may be lost or delayed by an election. */
 const QUERIES_PER_LEASE = 10;
 const ASK_MS_MAX = 1_000;
-/** A previous process's notice cannot be honoured if it leaves a shorter lease than this. */
+/**
+ * A reset time promised by a previous process cannot be honoured if it leaves a lease shorter than
+ * this.
+ */
 const LEASE_MS_MIN = 1_000;
 
 type Answer = Extract<WatchdogInput, { kind: "answer" }>;
@@ -90,13 +101,16 @@ export class WatchdogCore {
   #untilMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #mustReset = false;
   #noticeRequest: WatchdogNoticeRequest = { number: 0, resetsWithinMs: null };
-  /** True once the current notice has been seen in the replicated state. */
+  /** True once the current notice (the promise to reset) has been seen in the replicated state. */
   #isWritten = true;
   #askedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #notBeforeMs: MonotonicMs = Number.NEGATIVE_INFINITY;
-  /** The answer for which the device is being armed. */
+  /** The cluster's answer that caused the device to be armed, kept until arming finishes. */
   #first: Answer | null = null;
-  /** The lease of the previous notice, which the replicated state may still hold. */
+  /**
+   * The lease that belongs to the previously promised reset time, which the replicated state may
+   * still hold.
+   */
   #previousLeaseMs: number | null = null;
   #isPetted = false;
   #refused = "";
@@ -166,15 +180,18 @@ export class WatchdogCore {
     return [...this.#announce(), ...this.#followBounds(answer)];
   }
 
-  /** The lease that this node should have. A longer configured one takes effect after a leave. */
+  /**
+   * Returns the lease that this node should have. A longer configured lease takes effect only after
+   * the node has left the cluster.
+   */
   #wantedLeaseMs({ leastLeaseMs = 0, resetsWithinMsMax = Infinity }: LeaseBounds): number {
     const askedForMs = Math.min(leastLeaseMs, resetsWithinMsMax - this.#restMs);
     return Math.max(Math.min(this.#config.leaseMs, this.#leaseMs), askedForMs);
   }
 
   /**
-   * Changes the notice, once the current one is committed. A shorter lease takes effect before its
-   * notice is sent, and a longer one only after its notice is committed.
+   * Changes the notice (the promised reset time) once the current one is committed. A shorter lease
+   * takes effect before its notice is sent, and a longer lease only after its notice is committed.
    */
   #followBounds(answer: Answer): readonly WatchdogEffect[] {
     const wantedMs = this.#wantedLeaseMs(answer);
@@ -199,7 +216,8 @@ export class WatchdogCore {
     const { askedAtMs, announcedMs } = answer;
     const promisedMs = announcedMs === null ? this.#leaseMs : announcedMs - this.#restMs;
     if (promisedMs !== this.#leaseMs && promisedMs !== this.#previousLeaseMs) return;
-    // A previous process may have sent a notice with the wanted lease that is not committed yet
+    // Also cap at the wanted lease: a previous process may have promised it in a log entry that
+    // is not committed yet
     const leaseMs = Math.min(promisedMs, this.#leaseMs, this.#wantedLeaseMs(answer));
     this.#untilMs = Math.max(this.#untilMs, askedAtMs + leaseMs);
   }
@@ -210,7 +228,8 @@ export class WatchdogCore {
   }
 
   /**
-   * A committed notice that was later removed or changed needs a new number to be written again.
+   * Tracks whether the notice (the promise to reset) is stored. If it was committed and later
+   * removed or changed, it gets a new number so that it is written again.
    */
   #trackNotice(announcedMs: number | null): void {
     const isThere = announcedMs === this.#noticeRequest.resetsWithinMs;
@@ -228,7 +247,10 @@ export class WatchdogCore {
     return [];
   }
 
-  /** Withdraws the notice only after it is committed, or it could arrive after the withdrawal. */
+  /**
+   * Withdraws the promise to reset, but only after it is committed. Otherwise it could reach the
+   * log after its withdrawal.
+   */
   #withdraw(announcedMs: number | null): readonly WatchdogEffect[] {
     if (!this.#isWritten) return [];
     if (this.#noticeRequest.resetsWithinMs !== null) {
@@ -253,7 +275,8 @@ export class WatchdogCore {
     this.#device = "armed";
     this.#refused = "";
     this.#restMs = resetsWithinMs({ leaseMs: 0, timeoutMs });
-    // A notice already published in this boot stays binding, even if the configuration has changed
+    // A reset time already promised in this boot stays binding, even if the configuration has
+    // changed
     const { announcedMs } = first;
     this.#leaseMs = announcedMs === null ? this.#wantedLeaseMs(first) : announcedMs - this.#restMs;
     this.#setNotice(this.#noticeMs);

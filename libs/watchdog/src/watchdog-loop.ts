@@ -15,7 +15,7 @@ import {
 
 export interface WatchdogVerdict extends LeaseBounds {
   readonly standing: LeaseStatus;
-  /** The notice that the replicated state holds for this boot, or null. */
+  /** The reset time promised for this boot according to the replicated state, or null. */
   readonly announcedMs: number | null;
 }
 
@@ -38,7 +38,7 @@ export interface WatchdogPorts {
   ) => void;
 }
 
-/** The device is fed this often per timeout, because writes may be late on a busy machine. */
+/** The device is fed this many times per timeout, because writes may be late on a busy machine. */
 const PETS_PER_TIMEOUT = 10;
 const PET_MS_MAX = 500;
 

@@ -71,7 +71,8 @@ export function openWatchdog(paths: WatchdogPaths): WatchdogDevice {
     if (existsSync(join(attributes, "options"))) {
       refuseUnsafeFlags(device, parseOptions(read("options")));
     } else if (timeoutMs !== null) {
-      // wdctl would stop a running device, whose flags were already checked when it was started
+      // Only for a stopped device: wdctl would stop a running one, whose flags were checked when
+      // it was started
       refuseUnsafeFlags(device, await readFlags(device));
     }
     const seconds = timeoutMs === null ? null : Math.ceil(timeoutMs / 1_000);
@@ -126,7 +127,7 @@ async function wdctlFlags(device: string): Promise<readonly string[]> {
   return flags;
 }
 
-/** Returns its output. `goal` completes the error message. */
+/** Runs wdctl and returns its output. `goal` names the purpose of the call in the error message. */
 async function wdctl(args: readonly string[], goal: string): Promise<string> {
   const run = { command: "wdctl", args, env: { PATH, LC_ALL: "C" }, timeoutMs: WDCTL_MS };
   const { code, stdout, stderr, spawnError } = await runProcess(run).result;

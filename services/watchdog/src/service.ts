@@ -30,7 +30,10 @@ export interface WatchdogService {
   close(): Promise<void>;
 }
 
-/** A node that has left disarms its watchdog after three answers, and reports it with a fourth. */
+/**
+ * The time allowed for disarming. A node that has left needs three answered queries to disarm its
+ * watchdog, and a fourth to report that.
+ */
 const DISARM_MS = 8_000;
 const POLL_MS = 100;
 

@@ -13,7 +13,7 @@ export interface AttributeSetting {
   readonly name: string;
   /** Null removes the attribute. */
   readonly value: string | null;
-  /** See attribute-dampening.ts. */
+  /** How long the scheduler keeps seeing the previous value: see attribute-dampening.ts. */
   readonly dampenMs: number;
 }
 

@@ -47,7 +47,7 @@ export class DeviceChecker {
       const changes = this.#schedule.onResult(engine.replica, result, timeOf(context));
       submitInOrder(context, changes, (error) => {
         this.#isChecking = false;
-        // The next check records the result, if it still holds
+        // The next check will record the result if it is still the same
         if (error !== null)
           log.warn({ why: error.message }, "cannot record the result of a fence device check");
       });

@@ -1,4 +1,7 @@
-/** Submits the warnings about near misses that near-miss-warnings.ts selects. */
+/**
+ * Submits the warnings about near misses (silences that almost got a node declared lost) that
+ * near-miss-warnings.ts selects.
+ */
 import { NearMissWarnings } from "../problems/near-miss-warnings.ts";
 import { type TaskContext, isDc, timeOf } from "./task-context.ts";
 

@@ -21,7 +21,7 @@ import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
-/** Long enough that an ordinary failover raises no problem. */
+/** Debounce times for the cluster's problems, long enough that an ordinary failover raises none. */
 const CLUSTER_TIMES = { beginMs: 3_000, endMs: 10_000 };
 /** A previous DC keeps its list of announced problems this long, for its successor to read. */
 const HANDOVER_MS = 30_000;
@@ -38,7 +38,10 @@ export class ProblemReporter {
   readonly #findOwn: () => readonly Finding[];
   readonly #ownDebounce: ProblemDebounce;
   #own: readonly Problem[] = [];
-  /** From this DC's last decision. Null before the first: the resources' state is unknown. */
+  /**
+   * The findings of this DC's last scheduler run. Null before the first run, when the resources'
+   * state is unknown.
+   */
   #schedulerFindings: readonly Finding[] | null = null;
   /** Short-lived findings since the last tick, by problem key. The next decision may omit them. */
   readonly #momentary = new Map<string, Finding>();
@@ -116,7 +119,10 @@ export class ProblemReporter {
     return { debounce: new ProblemDebounce(CLUSTER_TIMES, announced, nowMs), announced };
   }
 
-  /** Only members have transient attributes. */
+  /**
+   * Stores the problems in a transient attribute. Does nothing unless this node is a member,
+   * because only members have such attributes.
+   */
   #record(name: string, problems: readonly Problem[]): void {
     const { engine, node } = this.#context;
     if (engine.replica.nodes.get(node)?.condition !== "member") return;

@@ -63,7 +63,10 @@ export class ClusterDiscovery {
     return null;
   }
 
-  /** Greets every reachable peer: one may know our cluster even if our node list is wrong. */
+  /**
+   * Sends a hello to every reachable peer: a peer may know our cluster even if our node list is
+   * wrong.
+   */
   #sayHello(nowMs: MonotonicMs): void {
     const { config, store } = this.#options;
     if (nowMs - this.#helloAtMs < config.helloIntervalMs) return;

@@ -93,7 +93,8 @@ test("one of three voters does not lead even if it lists only itself, and logs a
   ]);
   expect(warnings(effects)).toEqual([engine.electorate.listWarning]);
   expect(engine.electorate.listWarning).toContain("lacks a, b");
-  // The list can be fixed at runtime, and the cluster's own list may name a node that is joining
+  // The node list can be corrected at runtime. A list from the cluster may name a node that is
+  // still joining
   const list = (voters: string[], isOfCluster = false): string => {
     engine.list({ voters, witnesses: [], isOfCluster });
     return engine.electorate.listWarning;

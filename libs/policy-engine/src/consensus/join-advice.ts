@@ -1,6 +1,9 @@
 import type { NodeName } from "@quorate/core";
 
-/** How to add a node. A node outside the cluster cannot know how the cluster is configured. */
+/**
+ * Returns advice on adding the node. It is generic, because a node outside the cluster cannot know
+ * how the cluster is configured.
+ */
 export function joinAdvice(node: NodeName): string {
   return (
     `run \`quorate token\` on a member, then on ${node} the \`quorate join\` command that it prints. ` +

@@ -77,10 +77,13 @@ export class LeaseQuorum {
     }
   }
 
-  /** True if neither this replica nor its unapplied entries contradict the request. */
+  /**
+   * True if this voter may grant the lease: neither its replica nor its unapplied log entries
+   * contradict the request.
+   */
   mayGrant({ from: node, bootId, announcedMs }: LeaseRequest): boolean {
     const { codec, consensus, replica, observations, store } = this.#options;
-    // A restored store is marked as stale in the first step
+    // Grant nothing before the first tick, because a restored store is marked as stale only then
     if (observations.tickedAtMs === 0 || observations.raft.hasStaleStore || !store.isMember)
       return false;
     const view = watchdogView(replica, { node, bootId });

@@ -47,7 +47,10 @@ export class LocalStore {
   readonly #out: StepOutput;
   readonly #writeCounter: WriteCounter;
   #saved: HardState;
-  /** A hard state that differs from `#saved` only in its commit index. */
+  /**
+   * The Raft hard state that is not persisted yet. It differs from `#saved` only in its commit
+   * index.
+   */
   #unsaved: HardState | null = null;
 
   constructor({ config, stored, hash, out }: LocalStoreOptions) {
@@ -172,7 +175,10 @@ export class LocalStore {
     return true;
   }
 
-  /** Version 0.1.0 did not store the founders. Until the first change, they are the voters. */
+  /**
+   * Returns the identity with a new member list. Version 0.1.0 did not store the bootstrap nodes
+   * (`founders`), so the voters before the first change are used instead.
+   */
   #identityWith(roster: Roster): StoredIdentity {
     const { identity } = this;
     const founders = identity.founders ?? this.electorate.voters;
@@ -200,7 +206,10 @@ export class LocalStore {
     this.#out.send(to, { ...this.head(this.#cluster, to), kind: "hello", hello });
   }
 
-  /** Classifies the sender's store. Version 0.1.0 sends no store id, so its name is trusted. */
+  /**
+   * Classifies the sender's store. Version 0.1.0 sends no store id, so such a sender is identified
+   * by its node name alone.
+   */
   senderStoreOf(packet: Packet): SenderStore {
     const known = membersOf(this.identity)?.[senderOf(packet)]?.storeId;
     const { storeId = known } = packet.kind === "hello" ? packet.hello : packet;

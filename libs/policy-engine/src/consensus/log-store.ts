@@ -169,7 +169,8 @@ export class LogStore {
   }
 
   /**
-   * A copy that belongs to no cluster gets a new id, since machines may be cloned from one image.
+   * Loads or creates the store's identity. A copied store that belongs to no cluster gets a new id,
+   * since machines may be cloned from one image.
    */
   #identity(isCopy: boolean): { identity: StoredIdentity; changes: RecordChange[] } {
     const stored = this.#text(IDENTITY);
@@ -226,7 +227,10 @@ export class LogStore {
     return keys.filter((key) => !key.startsWith(ours)).map((key) => ({ remove: key }));
   }
 
-  /** Returns no record for a file so new that its fingerprint is not available yet. */
+  /**
+   * Returns the record that stores the file's fingerprint, or nothing if the file is too new to
+   * have a fingerprint.
+   */
   #placeRecord(): RecordChange[] {
     const found = this.#options.place();
     if (found === null) return [];

@@ -9,10 +9,16 @@ import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 
-/** `copy` is a copy of the known store, or an earlier state of it. */
+/**
+ * `known`: the member's own store. `copy`: a copy or an earlier state of it. `other`: any other
+ * store.
+ */
 export type SenderStore = "copy" | "known" | "other";
 
-/** A store that waits to be admitted sends a hello five times a second. */
+/**
+ * A store counts as present for this long after a packet. One that waits to be admitted sends five
+ * hellos a second.
+ */
 const PRESENT_MS = 3_000;
 /** Packets from a node's policy-engine may arrive before its first heartbeat. */
 const EARLY_MS = 5_000;
@@ -49,7 +55,10 @@ export class PeerStores {
   }
 }
 
-/** True if the node is lost, is not confirmed off, and `heard` is not the boot that was lost. */
+/**
+ * True if the node's lost boot may still be running: it is not confirmed off, and the heartbeats
+ * now come from a different boot (`heard`).
+ */
 export function mayStillRun(
   { nodes, cib }: Pick<Replica, "cib" | "nodes">,
   { node, bootId: heard }: { readonly node: NodeName; readonly bootId: BootId | null },
@@ -60,7 +69,10 @@ export function mayStillRun(
   return isOpen && bootId !== null && bootId !== heard && isFencingEnabled(cib.root);
 }
 
-/** Shown in the status, and when someone tries to admit the new machine. */
+/**
+ * The warning that another machine may have taken the node's name. Shown in the status, and when a
+ * user tries to admit that machine.
+ */
 export function anotherMachineText(node: NodeName): string {
   return (
     `${node} may now be a different machine: its store is not the one that the cluster knows. ` +

@@ -101,8 +101,8 @@ export class RaftDriver {
   }
 
   /**
-   * Schedules an early campaign when a majority suspects the leader. Live followers are staggered
-   * by rank. Returns true if a campaign was scheduled; it may already be due.
+   * Schedules an early campaign when a majority suspects the leader. Live followers campaign one
+   * after another, by rank. Returns true if a campaign was scheduled; it may already be due.
    */
   leaderMayBeDead(
     report: MembershipReport,
@@ -138,7 +138,10 @@ export class RaftDriver {
   }
 }
 
-/** Witnesses and leaving nodes campaign last, because they would only hand leadership on. */
+/**
+ * Sorts nodes into campaign order. Witnesses and leaving nodes come last, because they would only
+ * transfer leadership again.
+ */
 function byRank(
   nodes: readonly NodeName[],
   { replica, witnesses }: { replica: Replica; witnesses: readonly NodeName[] },

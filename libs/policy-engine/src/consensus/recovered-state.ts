@@ -5,8 +5,8 @@
  * The other nodes may have done anything since their last contact with this one, so all of them
  * count as lost, even those that were fenced before. Nothing starts until a fence device or an
  * administrator confirms that they are off. The term jumps ahead because executors and gateways
- * obey the highest authority that they have seen. The log index jumps ahead because it identifies
- * events. Source: docs/adr/0023.
+ * obey the DC with the highest term and view that they have seen. The log index jumps ahead because
+ * it identifies events. Source: docs/adr/0023.
  */
 import {
   type BootId,

@@ -36,7 +36,10 @@ export interface RecoveryContext {
   readonly storeless: readonly NodeName[];
 }
 
-/** A node finds its peers within a second or two of starting, or later if bus routes are broken. */
+/**
+ * How long to listen for peers before a recovery is allowed. A node finds them within a second or
+ * two of starting, or later if bus routes are broken.
+ */
 const LISTEN_MS = 10_000;
 
 export function planRecovery(known: RecoveryContext): RecoveryPlan {
@@ -80,7 +83,10 @@ function isReachable({ state, heardBy = [] }: PeerReport): boolean {
   return state === "alive" || state === "leaving" || heardBy.length > 0;
 }
 
-/** A witness would be the only voter but never becomes the DC, so the cluster would have none. */
+/**
+ * Explains why a witness cannot recover the cluster: it would be the only voter, and a witness
+ * never becomes the DC.
+ */
 function witnessText(node: NodeName): string {
   return (
     `${node} is a witness and cannot lead. If no other node has the data, remove its \`witness\` ` +

@@ -18,7 +18,10 @@ export interface Difference {
   readonly isNew: boolean;
 }
 
-/** Entries between comparisons. Serialising the state takes a few milliseconds per MiB. */
+/**
+ * The number of log entries between comparisons. Serialising the state takes a few milliseconds per
+ * MiB.
+ */
 export const COMPARED_EVERY = 5_000;
 
 export class ReplicaComparison {

@@ -138,7 +138,7 @@ export class ReplicaMaintenance {
     if (!isNew) return null;
     const message = differenceText(difference);
     out.log("error", message, { index });
-    if (isWrong) return null; // the next leader raises the alarm
+    if (isWrong) return null; // the next leader raises the event
     return {
       kind: "alarm",
       atMs: wallMs,

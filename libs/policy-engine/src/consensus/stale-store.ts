@@ -14,10 +14,14 @@ type Alarm = Extract<Command, { kind: "alarm" }>;
 
 /** How often a stale store is announced to peers. */
 const ANNOUNCE_MS = 1_000;
-/** How often followers send each other remembered write counts. Otherwise only the leader would. */
+/**
+ * How often followers send each peer the highest write count seen from it. Without this, only the
+ * leader would.
+ */
 const REMIND_MS = 10_000;
 /**
- * Only the latest start and end are kept for events. Earlier ones appear only in the node's log.
+ * Only the latest start and end of a stale period are kept for events. Earlier ones appear only in
+ * the node's log.
  */
 const CHANGES_MAX = 2;
 
@@ -100,7 +104,7 @@ function alarmOf(
 
 export interface CampaignContext {
   readonly members: readonly NodeName[];
-  /** `nodes` of the configuration. */
+  /** The nodes listed in the configuration (`nodes`). */
   readonly listed: readonly NodeName[];
   readonly report: MembershipReport | null;
   /** True once this node has listened long enough to know all running peers. */

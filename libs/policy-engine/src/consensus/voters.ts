@@ -45,7 +45,8 @@ export class Electorate {
   }
 
   /**
-   * The sorted voters, or null if no cluster is known. A cluster that rejected this store counts.
+   * The sorted voters, or null if no cluster is known. They may be those of a cluster that rejected
+   * this store.
    */
   get roster(): readonly NodeName[] | null {
     return this.#known.roster === null ? null : namesOf(this.#known.roster);
@@ -75,8 +76,8 @@ function namesOf(roster: NonNullable<Roster>): readonly NodeName[] {
 }
 
 /**
- * Keeps the configured order if it names the same nodes: version 0.1.0 applies the log in that
- * order, and replicas must be equal.
+ * Returns the voters. Keeps the configured order if the configuration names the same nodes, because
+ * version 0.1.0 applies the log with that order and replicas must be equal.
  */
 export function votersOf(listed: readonly NodeName[], roster: Roster): readonly NodeName[] {
   const names = roster === null ? listed : namesOf(roster);

@@ -10,8 +10,8 @@ import type { MonotonicMs } from "@quorate/core";
 import type { StoreCount, StoredPromises } from "../io/store-identity.ts";
 
 /**
- * Added to the count of a stale store, to pass any count that it may have reached before. A
- * thousand such jumps stay far below 2^53.
+ * Added to the write count of a stale store, so that it exceeds any count that the store had before
+ * it was rolled back. A thousand such jumps stay far below 2^53.
  */
 const LEAP = 1_000_000_000;
 /** Enough for all members and the stores that they recently replaced. */
@@ -21,7 +21,10 @@ const UNSAVED_MS = 1_000;
 
 export class WriteCounter {
   #count: number;
-  /** By store id, with the most recently updated last. */
+  /**
+   * The highest write count seen from each peer, by store id. The most recently updated entry is
+   * last.
+   */
   readonly #peerCounts: Map<string, number>;
   #unsavedSinceMs: MonotonicMs | null = null;
 

@@ -1,6 +1,7 @@
 /**
- * The Designated Controller (DC) runs on the Raft leader. It maintains the view, claims the
- * executors, and carries out the scheduler's decisions.
+ * The Designated Controller (DC) runs on the Raft leader. It maintains the view (the agreed list of
+ * members), claims each node's executor so that it obeys only this DC, and carries out the
+ * scheduler's decisions.
  *
  * It is pure: inputs arrive through the methods, and effects leave through `drain`. It acts only on
  * committed state, so views, joins, fencing and results take effect when their log entry is
@@ -44,9 +45,15 @@ import { type ViewProposal, proposeView, viewDiffers } from "./view/view-policy.
 import { LastHeartbeats } from "./fencing/watchdog-countdown.ts";
 import type { DcConfig } from "../io/engine-config.ts";
 
-/** A longer gap between ticks means that this process stalled. Executors are not blamed for it. */
+/**
+ * A longer gap between ticks means that this process stalled. That time does not count towards
+ * executor timeouts.
+ */
 const TICK_GAP_MS_MAX = 500;
-/** The time that a new DC allows for claims, and for simultaneous losses to be reported. */
+/**
+ * How long a new DC waits for executors to accept it as their DC, and for simultaneous node losses
+ * to be reported.
+ */
 const CLAIM_GRACE_MS = 500;
 /** A view that is not applied within this time is assumed lost, and is proposed again. */
 const PROPOSAL_TIMEOUT_MS = 3_000;
@@ -128,7 +135,7 @@ export class Dc {
     return effects;
   }
 
-  /** Nodes a cold start is waiting for; empty when it waits for none. */
+  /** The nodes that a cold start is waiting for. Empty if there are none. */
   get awaited(): readonly NodeName[] {
     return this.#leading === null ? [] : this.#awaited;
   }
@@ -249,7 +256,10 @@ export class Dc {
     if (leading.suspectMembers.onFenceReply(reply, time)) this.#advance(time);
   }
 
-  /** Replaces an order to cut power by a probe, if its gateway might be paused. */
+  /**
+   * If the effect is a power-off request and its gateway might be paused, returns a probe to send
+   * first (gateway-probes.ts).
+   */
   #probedFirst(effect: DcEffect): DcEffect {
     if (effect.kind !== "fenceRequest" || this.#leading === null) return effect;
     const { gateway, request } = effect;
@@ -404,7 +414,8 @@ export class Dc {
   }
 
   /**
-   * Considers a leadership transfer. Returns the unresponsive nodes that a new DC would not help.
+   * Considers a leadership transfer. Returns the unresponsive nodes that a different DC could not
+   * reach either.
    */
   #considerTransfer(
     { executors, transfer, sinceMs, suspectMembers }: Leading,
@@ -439,7 +450,8 @@ export class Dc {
   }
 
   /**
-   * False while a cold start waits for nodes, or a responsive member has not reported its history.
+   * True if the scheduler may run. False while a cold start waits for nodes, or a responsive member
+   * has not reported its operation history.
    */
   #mayDecide({ executors, suspectMembers }: Leading): boolean {
     if (executors.authority === null || this.#awaited.length > 0) return false;

@@ -24,7 +24,10 @@ export interface CheckedNode {
   readonly results: readonly DeviceCheckResult[];
 }
 
-/** A device that cannot report the power status counts as working, as it does when it fences. */
+/**
+ * True if the results show that the fencing plan works. A device that cannot report the power
+ * status counts as working, as it does in a real fencing.
+ */
 export function isPlanProven(
   plan: readonly FenceLevel[],
   results: readonly DeviceCheckResult[],

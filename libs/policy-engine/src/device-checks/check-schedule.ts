@@ -32,7 +32,9 @@ const SETTLE_MS = 10_000;
 const PAUSE_MS = 2_000;
 const RETRY_MS = 30_000;
 const RETRY_MS_MAX = 300_000;
-/** A single failure may be transient, so it is not reported. */
+/**
+ * The number of failed checks before a failure is reported, since a single one may be transient.
+ */
 const FAILURES_MIN = 2;
 
 interface NodeCheck {
@@ -110,7 +112,10 @@ export class DeviceCheckSchedule {
     return null;
   }
 
-  /** A failure that `quorate fence rehearse` recorded is retried like one that was found here. */
+  /**
+   * Schedules a retry for a failure that `quorate fence rehearse` recorded, as for one that a
+   * periodic check found.
+   */
   #adoptFailure(replica: Replica, node: NodeName, nowMs: MonotonicMs): void {
     const dueMs = this.#dueMs.get(node);
     if (dueMs === undefined || dueMs <= nowMs + RETRY_MS || this.#failures.has(node)) return;

@@ -18,7 +18,8 @@ import { lastDeviceCheck } from "./check-schedule.ts";
 import type { DeviceCheckResult } from "./fence-test.ts";
 
 /**
- * `results` may cover only some devices. A node fails only if the rest could not fence it either.
+ * Returns the commands that record the results, which may cover only some devices. A node is
+ * recorded as failed only if its untested devices could not fence it either.
  */
 export function fenceTestChanges(
   replica: Replica,

@@ -3,9 +3,14 @@ import { type FenceReply, type FenceRequest, requestTimes } from "@quorate/fenci
 import type { MembershipReport } from "@quorate/membership";
 import { type DeviceCheckResult, type FenceTestStep, judgeFenceTest } from "./fence-test.ts";
 
-/** A slower device would delay a failover too. `pcmk_status_timeout` overrides this. */
+/**
+ * The timeout of a status request, unless `pcmk_status_timeout` overrides it. A slower device would
+ * also delay a failover.
+ */
 const TIMEOUT_MS = 30_000;
-/** Gateways answer status requests under any authority. */
+/**
+ * A placeholder, because gateways answer status requests whatever their authority (term and view).
+ */
 const ANY_AUTHORITY = { term: 1, view: 0 };
 
 export function statusRequest({ target, device }: FenceTestStep, fenceId: string): FenceRequest {

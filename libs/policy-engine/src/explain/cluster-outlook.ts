@@ -54,7 +54,10 @@ interface Sight {
   readonly hasQuorum: boolean;
 }
 
-/** With quorum, the majority's suspicion decides, so that all nodes show the same status. */
+/**
+ * Returns why a member's state is unknown, or null. With quorum this follows the majority's
+ * suspicion, so that all nodes show the same status.
+ */
 function whyMissing(replica: Replica, { other, peer, hasQuorum }: Sight): string | null {
   const isIn = replica.view.members.some((member) => member.node === other);
   if (hasQuorum && !isIn) return "not seen since the cluster started";

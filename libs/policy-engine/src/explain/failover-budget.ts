@@ -64,7 +64,7 @@ export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): F
   // Suspicion spreads with the next heartbeat, and losing the DC adds an election
   const { deadTimeMs, beatIntervalMs, electionMs } = settings;
   const pauseToleranceMs = Math.max(clusterValue(cib, "pause-tolerance"), 0);
-  // The election takes place while the tolerance runs
+  // The election overlaps with the wait for `pause-tolerance`
   const toleratedMs = pauseToleranceMs === 0 ? 0 : pauseToleranceMs + 3 * beatIntervalMs;
   const noticeMs = Math.max(deadTimeMs + beatIntervalMs + electionMs, toleratedMs);
   const fencing = fencingBudgets(cib, nodes);

@@ -67,7 +67,7 @@ export function fencingBudgets(cib: Cib, nodes: readonly NodeName[]): FencingBud
     const bootId = noticeOf(cib.root, node)?.bootId ?? null;
     const wait = watchdogWait(cib.root, { node, bootId });
     if (!wait.ok) return { node, steps, maxMs: devicesMs };
-    // The watchdog's time runs while the devices are tried
+    // The watchdog countdown runs while the devices are tried
     const level = (steps.at(-1)?.level ?? 0) + 1;
     const watchdog = { devices: [WATCHDOG_DEVICE.id], level, maxMs: wait.waitMs };
     return { node, steps: [...steps, watchdog], maxMs: Math.max(devicesMs, wait.waitMs) };

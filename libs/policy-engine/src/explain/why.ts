@@ -29,7 +29,7 @@ export interface WhyQuestion {
   readonly resource: ResourceId;
   /** Restricts the candidates to this node. Null shows all of them. */
   readonly node: NodeName | null;
-  /** Wall time now, for ages. */
+  /** The current wall time, used to compute ages. */
   readonly nowMs: number;
 }
 

@@ -11,7 +11,10 @@ import type { ExecutorRequest, Operation } from "@quorate/executor";
 /** The part of a scheduler decision that the engine needs. The rest is only for display. */
 export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings">;
 
-/** The context of a scheduler run on the DC. Runs without quorum have none, and keep no history. */
+/**
+ * The context of a scheduler run on the DC. Scheduler runs without quorum have no such context, and
+ * keep no history.
+ */
 export interface DecisionAbout {
   /** The reason for this scheduler run. */
   readonly trigger: string;

@@ -13,7 +13,7 @@ export interface ViewRules {
 export interface AllowanceRules {
   readonly commandDeadTimeMs: number;
   readonly initialDeadTimeMs: number;
-  /** Membership's timers. Defaults: 600 and 100. */
+  /** The membership service's dead time and heartbeat interval. Defaults: 600 and 100. */
   readonly deadTimeMs?: number;
   readonly beatIntervalMs?: number;
 }
@@ -22,7 +22,10 @@ export interface DcConfig extends ViewRules, AllowanceRules {
   readonly node: NodeName;
   /** Identifies this policy-engine process. It appears in transition keys, with the term. */
   readonly session: SessionId;
-  /** A node is lost if its executor does not answer a claim within this time. */
+  /**
+   * A node is declared lost if its executor does not accept a new DC (answer its claim) within this
+   * time.
+   */
   readonly claimTimeoutMs: number;
   /** The limit of concurrent operations per node, unless the CIB sets one. */
   readonly nodeActionLimit: number;
@@ -36,14 +39,17 @@ export interface SnapshotLimits {
 
 export interface EngineConfig extends DcConfig {
   readonly cluster: string;
-  /** The configured nodes, used for bootstrap. Afterwards the member list counts (voters.ts). */
+  /**
+   * The configured nodes, used for bootstrap. Afterwards the stored member list decides who votes
+   * (voters.ts).
+   */
   readonly voters: readonly NodeName[];
   /** How long to listen for other nodes before bootstrapping a cluster. Default: 0. */
   readonly bootstrapListenMs?: number;
   readonly configHash: string;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
-  /** The delay per rank between followers' campaigns after the leader has failed. */
+  /** After the leader fails, followers campaign in rank order with this delay between them. */
   readonly campaignStaggerMs: number;
   readonly helloIntervalMs: number;
   /** Time a client's request may wait for a leader and a majority. */
@@ -54,6 +60,6 @@ export interface EngineConfig extends DcConfig {
   readonly initialCib: string | null;
   /** Default: SNAPSHOT_LIMITS. */
   readonly snapshots?: SnapshotLimits;
-  /** Entries after which replicas are compared. Default: COMPARED_EVERY. */
+  /** The number of log entries between replica comparisons. Default: COMPARED_EVERY. */
   readonly comparedEvery?: number;
 }

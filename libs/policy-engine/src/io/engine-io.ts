@@ -11,8 +11,8 @@ import type { Packet } from "./packet.ts";
 import type { RequestCommand } from "./request-command.ts";
 
 /**
- * How commands become log entries: `libs/wire` in the service, anything reversible in the
- * simulator.
+ * Converts commands to and from log entries. The service uses `libs/wire`; the simulator may use
+ * any reversible encoding.
  */
 export interface CommandCodec {
   /**

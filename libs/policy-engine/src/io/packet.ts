@@ -37,7 +37,10 @@ export interface LeaseRequest {
   /** Unique for each request. The grant repeats it. */
   readonly id: string;
   readonly bootId: BootId;
-  /** The watchdog notice that the sender's replica holds for this boot. */
+  /**
+   * The time within which the sender's watchdog has promised to reset this boot, according to the
+   * sender's replica.
+   */
   readonly announcedMs: number;
 }
 

@@ -23,7 +23,10 @@ export interface Observer {
   readonly leads: boolean;
 }
 
-/** A running policy-engine or executor sends messages more often than this. */
+/**
+ * A node counts as quiet after this long without a message. A running policy-engine or executor
+ * sends more often.
+ */
 const QUIET_MS = 3_000;
 
 export class RecentContacts {

@@ -1,8 +1,8 @@
 /**
  * Decides how long to wait for an unresponsive node before it is declared lost, and how long this
- * node waits without quorum. Every node times its peers' silences, so that a new DC can continue
- * the count. These allowances only delay decisions, and never prove that a node is off. Source:
- * decision D14.
+ * node waits without quorum. Every node measures how long its peers have been silent, so that a new
+ * DC can continue the wait. These waits (allowances) only delay decisions, and never prove that a
+ * node is off. Source: decision D14.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import { type BootId, type MonotonicMs, type NodeName, OUTAGE_EVENTS_LEVEL } from "@quorate/core";
@@ -16,9 +16,9 @@ import type { AllowanceRules } from "../io/engine-config.ts";
 /** A node that a majority suspects, and that is still waited for. */
 export interface Suspect {
   readonly node: NodeName;
-  /** Identifies this silence among all that this process has seen. */
+  /** A number that is unique to this period of silence within this process. */
   readonly episode: number;
-  /** A lower bound: time in which this node did not listen is not counted. */
+  /** How long the node has been silent, not counting time in which this node was not listening. */
   readonly silentMs: number;
   readonly leftMs: number;
 }
@@ -29,7 +29,10 @@ export const DISK_ALLOWANCE_MS = 120_000;
 /** Without fencing: how long a node that resumes from an announced pause waits for its quorum. */
 const UNFENCED_RESUME_MS = 2_000;
 
-/** Times are those of the running clock. */
+/**
+ * One period of silence of a peer. Times are on the `RunningClock`, which stops while this process
+ * is paused.
+ */
 interface Silence {
   readonly episode: number;
   readonly bootId: BootId | null;
@@ -48,10 +51,14 @@ export class PauseAllowances {
   /** When each peer last reported a wait for its disk. */
   readonly #diskWaitAtMs = new Map<NodeName, number>();
   /**
-   * Peers that are not fully reachable again since a quorum outage, with `#quorateMs` at its end.
+   * Peers that have not been fully reachable since this node last lost quorum, with the value of
+   * `#quorateMs` when quorum returned.
    */
   readonly #notBack = new Map<NodeName, number>();
-  /** Entries moved out of `#notBack` because a tolerance of `toleranceMs` gives them more time. */
+  /**
+   * Peers that were moved out of `#notBack` because `pause-tolerance` (then `toleranceMs`) gives
+   * them more time.
+   */
   readonly #covered = new Map<
     NodeName,
     { readonly sinceMs: number; readonly toleranceMs: number }
@@ -89,7 +96,8 @@ export class PauseAllowances {
       if (isWaiting) this.#diskWaitAtMs.set(node, runningMs);
     }
     if (!connectedQuorum) {
-      // The fault may be this node's own link, so nothing that it saw counts against a peer
+      // The fault may be in this node's own link, so the silences that it saw do not count
+      // against its peers
       this.#quorumLostAtMs ??= runningMs;
       this.#silences.clear();
       return;
@@ -111,12 +119,14 @@ export class PauseAllowances {
     return this.#tolerance.ms;
   }
 
-  /** Whether a paused node may resume as a member, and find old messages waiting for it. */
+  /**
+   * True if a paused node may resume as a member, in which case old messages may be waiting for it.
+   */
   get allowsPauses(): boolean {
     return this.toleranceMs > 0 || this.expectedPauses.isAnnounced;
   }
 
-  /** Null if no majority suspects the node, or if its allowance is used up. */
+  /** Returns null if no majority suspects the node, or if the time to wait for it has run out. */
   suspect(node: NodeName): Suspect | null {
     const silence = this.#silences.get(node);
     if (silence === undefined || silence.endedBy !== null) return null;
@@ -165,9 +175,9 @@ export class PauseAllowances {
   }
 
   /**
-   * The time left until this node applies `no-quorum-policy`, or 0 if it has quorum. It uses the
-   * same count as the majority, so that it starts stopping resources no later than it is declared
-   * lost.
+   * The time left until this node applies `no-quorum-policy`, or 0 if it has quorum. It is measured
+   * as the majority measures this node's silence, so that the node starts stopping resources no
+   * later than it is declared lost.
    */
   get quorumWaitLeftMs(): number {
     if (this.#quorumLostAtMs === null) return 0;
@@ -175,8 +185,8 @@ export class PauseAllowances {
     const announcedMs = this.expectedPauses.leftMs(this.#node, this.#nowMs);
     const { cib, featureLevel } = this.#replica;
     if (isFencingEnabled(cib.root)) return Math.max(this.#toleranceLeftMs(silentMs), announcedMs);
-    // Without fencing, only this node's own stops end an overlap. An older DC does not wait at all,
-    // and the majority may count an announcement differently.
+    // Without fencing, a resource may run twice until this node stops it. So limit the wait: an
+    // older DC does not wait at all, and the majority may time an announced pause differently.
     if (featureLevel < OUTAGE_EVENTS_LEVEL) return 0;
     const resumeMs = Math.min(announcedMs, UNFENCED_RESUME_MS - silentMs);
     return Math.max(this.#toleranceLeftMs(silentMs), resumeMs, 0);
@@ -184,14 +194,15 @@ export class PauseAllowances {
 
   #toleranceLeftMs(silentMs: number): number {
     const { toleranceMs } = this;
-    // A disturbance is preceded and followed by up to one interval without a heartbeat
+    // Allow for up to one heartbeat interval before the disturbance, and one after it
     const limitMs = toleranceMs === 0 ? 0 : toleranceMs + 2 * this.#rules.beatIntervalMs;
     return limitMs - silentMs;
   }
 
   /**
-   * Switch ports come back seconds apart, so after an outage a peer gets as long as at a cold start.
-   * Further outages suspend that time and do not renew it. Null if the peer has been back since.
+   * Returns how much longer to wait for a peer after a network outage, or null if it has come back.
+   * Switch ports recover seconds apart, so the peer gets as long as at a cold start. Further
+   * outages pause this wait, but do not restart it.
    */
   #comebackLeftMs(node: NodeName): number | null {
     const sinceMs = this.#notBack.get(node);
@@ -200,7 +211,10 @@ export class PauseAllowances {
     return limitMs - (this.#quorateMs - sinceMs);
   }
 
-  /** The rest of a peer's allowance after an outage, if the tolerance was lowered meanwhile. */
+  /**
+   * Returns the rest of a peer's wait after a network outage if `pause-tolerance` has been lowered
+   * since, otherwise 0.
+   */
   #uncoveredLeftMs(node: NodeName): number {
     const covered = this.#covered.get(node);
     if (covered === undefined || this.toleranceMs >= covered.toleranceMs) return 0;

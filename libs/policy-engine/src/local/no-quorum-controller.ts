@@ -197,7 +197,8 @@ export class NoQuorumController {
   }
 
   /**
-   * A separate key space, so that these results are never mistaken for those of a DC's transition.
+   * Returns transition key fields that no DC uses, so that these results are never mistaken for
+   * those of a DC's transition.
    */
   #key(): { transition: number; session: string } {
     return {

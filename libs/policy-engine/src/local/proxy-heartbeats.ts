@@ -27,9 +27,15 @@ export interface ProxyPorts {
 }
 
 const NATS_LINK = "nats";
-/** Membership counts as hung after this fraction of the dead time without a liveness signal. */
+/**
+ * The membership service counts as hung after this fraction of the dead time without a liveness
+ * signal.
+ */
 const HANG_FRACTION = 1 / 3;
-/** Fewer proxy heartbeats in a row are not logged: this process may just have been busy. */
+/**
+ * Proxy heartbeats are logged only after this many in a row, because this process may just have
+ * been busy.
+ */
 const LOGGED_HEARTBEATS_MIN = 5;
 
 export class ProxyHeartbeats {
@@ -38,7 +44,9 @@ export class ProxyHeartbeats {
   readonly #cancelTimer: () => void;
   #sequence = 0;
   #lastReport: MembershipReport | null = null;
-  /** The report stream closed, and no process has reported since. */
+  /**
+   * True if the membership report stream has closed, and no membership process has reported since.
+   */
   #isDown = false;
   /** Null if membership has sent no liveness signal yet. Version 0.1.0 never does. */
   #aliveAtMs: MonotonicMs | null = null;

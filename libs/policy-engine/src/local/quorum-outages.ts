@@ -8,10 +8,16 @@ import { secondsText } from "../liveness/format-seconds.ts";
 
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 
-/** A node that resumes from a pause lacks quorum for one round trip, which is no outage. */
+/**
+ * Shorter periods without quorum are not reported: a node that resumes from a pause lacks quorum
+ * for one round trip.
+ */
 const OUTAGE_MS_MIN = 100;
 const UNREPORTED_MAX = 8;
-/** The bus may stay down for a while after the heartbeats are back. */
+/**
+ * The pause before an event is submitted again. The bus may stay down for a while after the
+ * heartbeats are back.
+ */
 const RETRY_MS = 11_000;
 const ATTEMPTS_MAX = 6;
 

@@ -1,6 +1,7 @@
 /**
- * A problem is held for a while after it was last found, so that alerts do not flap. A status page
- * must not show it beside a resource state that contradicts it.
+ * Filters problems for status output. A problem stays open for a while after its cause has gone, so
+ * that alerts do not flap. The status must not show such a problem beside a resource state that
+ * contradicts it.
  */
 import type { Problem } from "@quorate/core";
 import type { ClusterState } from "@quorate/scheduler";

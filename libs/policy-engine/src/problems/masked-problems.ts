@@ -8,7 +8,9 @@ import type { NodeCondition, Replica } from "@quorate/replica";
 import { familyOf, isDown } from "./resource-family.ts";
 
 const LOST: ReadonlySet<NodeCondition | undefined> = new Set(["lost", "fencing", "fenced"]);
-/** These kinds describe the lost node itself, so its loss does not mask them. */
+/**
+ * Problems of these kinds are about the lost node itself, so losing the node does not mask them.
+ */
 const OF_LOST_NODES: ReadonlySet<string> = new Set(["fencing", "old-store"]);
 
 /** Returns a predicate that says whether a problem missing from `found` is only masked. */
@@ -33,14 +35,17 @@ export function maskedProblems(
     if (isNodeLost || isStillBanned(problem, state)) return true;
     const critical = found.filter((one) => one.resource !== null && one.severity === "critical");
     if (critical.some((one) => one.resource === family.top.id)) return true;
-    // The scheduler does not report a stopped resource while one that it depends on is down too,
-    // or while a node is joining
+    // The scheduler does not report a stopped resource while a resource that it depends on is
+    // down too, or while a node is joining
     const isUndecided = critical.length > 0 || state.nodes.some(({ pending }) => pending);
     return isUndecided && isDown(state, family);
   };
 }
 
-/** The scheduler reports bans only on available nodes, which excludes those in standby. */
+/**
+ * True if the failure that caused a ban is still recorded. The scheduler itself reports no bans on
+ * unavailable nodes, such as those in standby.
+ */
 function isStillBanned({ kind, node, resource }: Problem, { failCounts }: ClusterState): boolean {
   if (kind !== "resource-banned") return false;
   const own = failCounts.find((count) => count.node === node && count.resource === resource);

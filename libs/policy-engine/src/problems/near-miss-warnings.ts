@@ -1,7 +1,7 @@
 /**
- * Decides which near misses raise the event `node.near-miss`: those above half of
- * `pause-tolerance`. Every node records near misses, but only the DC warns, so that one pause
- * raises one event. Pure.
+ * Decides which near misses (silences that a node survived) raise the event `node.near-miss`: those
+ * longer than half of `pause-tolerance`. Every node records near misses, but only the DC warns, so
+ * that one pause raises one event. Pure.
  */
 import { clusterValue } from "@quorate/cib";
 import type { ClusterEvent, MonotonicMs, NodeName, WallMs } from "@quorate/core";
@@ -12,7 +12,10 @@ import { EXPECTED_PAUSE_ATTRIBUTE } from "../state-queries/expected-pause.ts";
 type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
 
 const TYPE = "node.near-miss";
-/** A DC that was paused needs a moment to learn that another node has taken over. */
+/**
+ * A near miss must be this old before it is reported, because a DC that was paused needs a moment
+ * to learn that another node has taken over.
+ */
 const AGE_MS_MIN = 2_000;
 /** A node that becomes the DC within this time after a near miss still warns of it. */
 const AGE_MS_MAX = 60_000;
@@ -61,7 +64,10 @@ export class NearMissWarnings {
     return longest === undefined ? null : this.#warning(longest, toleranceMs, wallMs);
   }
 
-  /** An announcement may expire while the near miss that it covered is still recent. */
+  /**
+   * Remembers which nodes announced a pause, because an announcement may expire while its near miss
+   * is still recent.
+   */
   #noteAnnouncements(replica: Replica, nowMs: MonotonicMs): void {
     for (const node of replica.nodes.keys()) {
       if (transientAttribute(replica.cib, node, EXPECTED_PAUSE_ATTRIBUTE) !== null)
@@ -69,7 +75,10 @@ export class NearMissWarnings {
     }
   }
 
-  /** While this node is being migrated, its peers appear silent to it. */
+  /**
+   * True if an announced pause explains the near miss. That includes this node's own pause, during
+   * which its peers appear silent to it.
+   */
   #wasAnnounced({ node, ageMs, cause }: NearMiss, nowMs: MonotonicMs): boolean {
     const involved = cause === "network" ? [node, this.#node] : [node];
     return involved.some((one) => (this.#announcedAtMs.get(one) ?? -Infinity) >= nowMs - ageMs);

@@ -22,16 +22,19 @@ export interface HeldProblem extends Problem {
 
 export const FLAPPING_SUFFIX = " (it comes and goes)";
 
-/** The cluster repairs these within moments, but they are worth an alert however short they are. */
+/**
+ * True for findings that the cluster repairs within moments, but that deserve an alert however
+ * briefly they last.
+ */
 export function isMomentary({ kind }: Finding): boolean {
   return kind === "resource-multiple-active";
 }
 
 interface Entry {
   problem: HeldProblem;
-  /** The start of the current unbroken run of findings, or null if it is absent now. */
+  /** Since when the finding has been present without a break, or null if it is absent now. */
   foundSinceMs: MonotonicMs | null;
-  /** When it was last found, and when it was last found at its recorded severity. */
+  /** When the finding was last seen, and when it was last seen at its recorded severity. */
   foundAtMs: MonotonicMs;
   worstAtMs: MonotonicMs;
   counts: boolean;
@@ -60,7 +63,10 @@ export class ProblemDebounce {
     }
   }
 
-  /** Returns the active problems. One that is no longer found stays active while `isMasked`. */
+  /**
+   * Returns the active problems. A problem that is no longer found stays active while `isMasked`
+   * returns true for it.
+   */
   update(
     found: readonly Found[],
     time: Time,

@@ -4,7 +4,7 @@ import { type Command, ownAlarm } from "@quorate/replica";
 
 type Alarm = Omit<Extract<Command, { readonly kind: "alarm" }>, "requestId">;
 
-/** These kinds have dedicated event types. */
+/** Problems of these kinds have dedicated event types. */
 const HAVE_OWN_EVENTS: ReadonlySet<Finding["kind"]> = new Set(["fencing", "old-store"]);
 
 /** Returns the events for the changes between `before` and `now`. */

@@ -26,7 +26,7 @@ export function isNamed(leaf: ResourceState, id: ResourceId): boolean {
   return leaf.id === id || leaf.configId === id;
 }
 
-/** Whether an enabled primitive does not run. One running instance of a clone is enough. */
+/** True if an enabled primitive is not running. A clone counts as running if any instance is. */
 export function isDown(state: ClusterState, { top, leaves }: ResourceFamily): boolean {
   const online = new Set(
     state.nodes.flatMap(({ name, online: isOnline, unclean }) =>

@@ -71,7 +71,8 @@ export class Intake {
   }
 
   /**
-   * Accepts a client's write. A non-empty `outsideWhy` rejects it because this node is no member.
+   * Accepts a client's write. If this node is not a member, `outsideWhy` holds the reason and the
+   * write is rejected.
    */
   take(requestId: string, command: RequestCommand, outsideWhy: string, time: Time): void {
     const { out } = this.#options;
@@ -123,7 +124,10 @@ export class Intake {
 
   // Reads.
 
-  /** Starts a linearizable read. `outsideWhy` is as for `take`. */
+  /**
+   * Starts a linearizable read. If this node is not a member, `outsideWhy` holds the reason and the
+   * read is rejected.
+   */
   read(requestId: string, outsideWhy: string, nowMs: MonotonicMs): void {
     const { config, observations, levels, out } = this.#options;
     const { leader } = observations.raft;
@@ -179,8 +183,8 @@ export class Intake {
   }
 
   /**
-   * Cursors are sent once and not waited for: a lost one costs a repeated delivery, never a lost
-   * event.
+   * Forwards a notifier's delivery cursor once, without retries. A lost cursor causes a repeated
+   * delivery, never a lost event.
    */
   #forwardCursor(requestId: string, command: Command, time: Time): void {
     const { observations, out } = this.#options;
@@ -212,14 +216,16 @@ export class Intake {
     if (danger !== null) return refusedConfirmation(command, danger);
     const { allowances } = this.#options;
     if (!allowances.suspects.some(({ node }) => node === command.target)) return command;
-    // Only a lost node can be confirmed off. End the wait, so that the resent request finds it lost
+    // Only a lost node can be confirmed off. Stop waiting for the node, so that it is lost by
+    // the time the request is resent
     allowances.endWait(command.target, `powered off according to ${command.by}`);
     return null;
   }
 
   /**
-   * Waits until an entry of this leader's term is committed. Before that it may not know the last
-   * membership change, and two concurrent changes could create two majorities.
+   * Decides on a membership change, but only once an entry of this leader's term is committed.
+   * Before that the leader may not know the last change, and two concurrent changes could create
+   * two majorities.
    */
   #decideMembers(command: Extract<Command, { kind: "members" }>, { nowMs }: Time): Command | null {
     const { config, store, consensus, observations, replica, isDc } = this.#options;
@@ -242,7 +248,7 @@ export class Intake {
    * leader that received it.
    */
   #encodingError(command: RequestCommand): CommandOutcome["error"] {
-    // check first, since the codec has its own limit
+    // check the size before encoding, since the codec has its own limit
     const least = command.kind === "cib" ? command.operation.xml.length : 0;
     if (least > REQUEST_BYTES_MAX) return tooLarge(command, least);
     try {

@@ -9,9 +9,9 @@ export interface JoinToken {
   readonly id: string;
   readonly createdBy: string;
   readonly expiresAtMs: number;
-  /** It yields the cluster key only once. */
+  /** True if the token can be used only once to get the cluster key. */
   readonly once: boolean;
-  /** The latest machines that received the cluster key with it. */
+  /** The most recent machines that received the cluster key with this token. */
   readonly usedBy: readonly NodeName[];
 }
 
@@ -78,9 +78,9 @@ export function withTokenUse(list: JoinTokens, id: string, node: NodeName): Join
 }
 
 /**
- * Why an authentic, unexpired token is refused; null if it is accepted. `id` is empty for a token of
- * release 0.3.0. `admitting` names the node that asks for membership: that is the only step left to
- * a used single-use token, and only for the machine that used it.
+ * Returns why an authentic, unexpired token is refused, or null if it is accepted. `id` is empty
+ * for a token of release 0.3.0. `admitting` names the node that asks for membership. A single-use
+ * token that has been used allows only that request, and only from the machine that used it.
  */
 export function tokenRefusal(
   list: JoinTokens,

@@ -7,7 +7,7 @@ import { refusalOf } from "./refusal.ts";
 
 type ChangeMembers = Extract<Command, { kind: "members" }>;
 
-/** A store that waits to be admitted sends a hello five times a second. */
+/** An applicant counts as present for this long after a hello. It sends five hellos a second. */
 const PRESENT_MS = 3_000;
 const APPLICANTS_MAX = 64;
 

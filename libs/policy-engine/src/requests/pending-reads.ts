@@ -10,7 +10,10 @@ const ASKED_AGAIN_MS = 500;
 interface Reader {
   readonly requestId: string;
   readonly untilMs: MonotonicMs;
-  /** The first query sent after this read arrived. A reply to it, or to a later one, counts. */
+  /**
+   * The id of the first query sent after this read arrived. A reply to that query or a later one
+   * serves the read.
+   */
   queryId: number | null;
   /** The read may proceed once this entry is applied. */
   index: LogIndex | null;

@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { PendingRequests } from "./pending-requests.ts";
 
-/** Steps: `add:ID`, `due:LEADER` (none: no leader), `done:ID`, `expire`, `+MS`. */
+/**
+ * Runs a script. Steps: `add:ID` and `done:ID` for a request, `due:LEADER` to list the requests to
+ * send (a plain `due` means that there is no leader), `expire`, and `+MS` to advance time.
+ */
 function trace(script: string): string {
   const pending = new PendingRequests(10_000);
   let nowMs = 0;

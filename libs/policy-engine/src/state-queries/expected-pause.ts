@@ -48,7 +48,10 @@ export class ExpectedPauses {
     }
   }
 
-  /** A new announcement never shortens the current one, on which a paused node may depend. */
+  /**
+   * Records an announcement. It never shortens the current one, because a paused node may depend on
+   * that.
+   */
   #extend(node: NodeName, announced: Window): void {
     const current = this.#windows.get(node);
     if (current?.text === announced.text) return;
@@ -61,7 +64,7 @@ export class ExpectedPauses {
     return [...this.#windows.keys()].some((node) => this.#windowOf(node) !== null);
   }
 
-  /** The time left of the node's announced pause; 0 if there is none. */
+  /** The remaining time of the node's announced pause, or 0 if there is none. */
   leftMs(node: NodeName, nowMs: MonotonicMs): number {
     return Math.max((this.#windowOf(node)?.endsAtMs ?? nowMs) - nowMs, 0);
   }
@@ -74,7 +77,10 @@ export class ExpectedPauses {
     });
   }
 
-  /** A reboot or a fencing clears the attribute without a command of its own. */
+  /**
+   * Returns the node's announced pause if its attribute still exists. A reboot or a fencing clears
+   * the attribute without an `attribute` command.
+   */
   #windowOf(node: NodeName): Window | null {
     const window = this.#windows.get(node);
     if (window === undefined) return null;

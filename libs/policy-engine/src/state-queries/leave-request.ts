@@ -1,8 +1,8 @@
 /**
  * Planned departure of a node. As in Pacemaker, it is requested by setting the transient attribute
  * `shutdown`. The scheduler moves the node's resources away and then emits `do_shutdown`. The
- * executor durably closes its gate, and only then does the node leave the view, without fencing. It
- * stays out until the attribute is removed or it reboots.
+ * executor durably records that it accepts no more commands, and only then does the node leave the
+ * view, without fencing. It stays out until the attribute is removed or it reboots.
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";

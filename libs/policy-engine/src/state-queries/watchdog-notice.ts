@@ -26,7 +26,10 @@ export interface NodeBoot {
 
 export interface WatchdogView extends LeaseBounds {
   readonly standing: LeaseStatus;
-  /** The reset time in this boot's notice, or null if there is no notice. */
+  /**
+   * The time within which this boot's watchdog has promised to reset the node, or null if it has
+   * made no promise.
+   */
   readonly announcedMs: number | null;
 }
 
@@ -50,8 +53,8 @@ function leaseStatusOf(replica: Replica, { node, bootId }: NodeBoot): LeaseStatu
 }
 
 /**
- * Returns the command that writes the notice, or null if none is needed. `session` identifies the
- * watchdog process.
+ * Returns the command that writes the watchdog's notice (its promise to reset), or null if no write
+ * is needed. `session` identifies the watchdog process.
  */
 export function watchdogNotice(
   replica: Replica,
@@ -70,7 +73,8 @@ export function watchdogNotice(
   const present = state === null ? null : transientAttributes(state).get(WATCHDOG_ATTRIBUTE);
   const value = attributeValue(noticeRequest, bootId);
   if ((present ?? null) === value) return null;
-  // The marker and its removal share a number, and each is written once
+  // The "disarming" marker and its later removal have the same number, so they need different
+  // request ids
   const step = noticeRequest.isDisarming === true ? "/disarming" : "";
   const requestId = `watchdog/${bootId}/${session}/${noticeRequest.number}${step}`;
   return { kind: "attribute", atMs, requestId, node, name: WATCHDOG_ATTRIBUTE, value };

@@ -5,7 +5,7 @@ import type { TaskContext } from "../background/task-context.ts";
 
 export interface FakeTaskOptions {
   readonly node: NodeName;
-  /** Its view says which node leads. */
+  /** The replica's view determines which node is the leader. */
   readonly replica: Replica;
   readonly clock: { readonly nowMs: number };
   readonly onApplied?: (command: Command, outcome: CommandOutcome) => void;

@@ -52,7 +52,8 @@ export function applyCibCommand(
 }
 
 /**
- * The initial CIB must be the first change and apply only once, so it never overwrites a client's.
+ * Returns why the change is refused, or null. The initial CIB must be the first change and apply
+ * only once, so that it never overwrites a client's change.
  */
 function refusal(replica: Replica, initial: boolean): string | null {
   const isUninitialised = replica.lastChange.atMs === 0;

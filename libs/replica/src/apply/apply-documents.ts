@@ -32,7 +32,8 @@ export function applyDocument(replica: Replica, index: LogIndex, command: Change
 }
 
 function eventsOf({ name, by, atMs }: ChangeDocument): readonly EventDraft[] {
-  if (name === "recipients") return []; // notifiers update it automatically
+  // no event, because notifiers update this document automatically
+  if (name === "recipients") return [];
   if (name === "silences") {
     const message = `${by} changed the notification silences`;
     return [draft("notifier.silences-changed", "info", atMs, message, { data: { by } })];

@@ -107,7 +107,10 @@ function applyResult(
   return events;
 }
 
-/** The result reaches the log only after quorum has returned, long after the operation ended. */
+/**
+ * Adjusts the event for an operation that ran without quorum. Its result reaches the log only after
+ * quorum has returned, long after the operation ended.
+ */
 function asWithoutQuorum(event: EventDraft, { startedAtMs, execMs }: OperationResult): EventDraft {
   return {
     ...event,
@@ -153,7 +156,8 @@ function failureEvent(
   const data = { task, intervalMs: String(intervalMs), rc: String(rc), status, exitReason };
   const all = { ...data, targetRc: String(targetRc), execMs: String(execMs) };
   const event = draft("resource.failed", severity, atMs, message, { node, resource, data: all });
-  return featureLevel < DOCUMENTS_LEVEL ? { ...event, data } : event; // must match older versions
+  // at older feature levels, the event must equal that of older versions
+  return featureLevel < DOCUMENTS_LEVEL ? { ...event, data } : event;
 }
 
 function failureText({ status, execMs, rc, exitReason }: OperationResult): string {

@@ -1,4 +1,7 @@
-/** What was decided and how it ended, kept so that `why` answers from data. */
+/**
+ * Records each transition and its outcome, so that `quorate why` can answer from the replicated
+ * state.
+ */
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import { type Applied, DECISIONS_PER_RESOURCE_MAX, type Replica } from "../state/replica.ts";

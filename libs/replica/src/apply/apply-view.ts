@@ -75,7 +75,7 @@ function viewEvent({ view, roster, nodes, featureLevel }: Replica): EventDraft {
   return draft("quorum.view", "info", view.atMs, message, { data: { members, votes, expected } });
 }
 
-/** Replaces the node's operation history with the one that its executor reported when claimed. */
+/** Replaces the node's operation history with the one that its executor reported to the DC. */
 export function applyJoined(
   replica: Replica,
   command: Extract<Command, { kind: "joined" }>,
@@ -224,8 +224,8 @@ export function asLost(state: XmlElement, reason: string): XmlElement {
 }
 
 /**
- * Handles a node that is still running after it was confirmed off. It must be fenced again, by
- * other devices than those that reported wrongly (decision D5).
+ * Handles a node that is still running after it was confirmed off. It must be fenced again, without
+ * the devices that gave the false report (decision D5).
  */
 function markContradicted(
   replica: Replica,

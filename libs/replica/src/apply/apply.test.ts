@@ -216,7 +216,7 @@ function trace(script: string, replica = fresh()): string {
   return output.join(" | ");
 }
 
-/** b runs with session S. */
+/** Steps after which b is a member with executor session S. */
 const UP = ".view:a1,b1 .join:b1:S";
 
 describe("views and joins", () => {
@@ -540,7 +540,7 @@ describe("clean-up and node attributes", () => {
   ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 });
 
-/** b ran r and the group, and is lost. */
+/** Steps after which b, which ran r and the group, is lost. */
 const LOST = `${UP}:r.start=0,g1.start=0,g2.start=0 .view:a1,-b`;
 const RAN = "r{last_0=start/0} g1{last_0=start/0} g2{last_0=start/0}";
 

@@ -90,7 +90,7 @@ function eventOf(alarm: Extract<Command, { kind: "alarm" }>): EventDraft {
   return { type, severity, atMs, node, resource, message, data };
 }
 
-/** A cursor only moves forward. */
+/** Advances a recipient's event delivery cursor. A cursor never moves back. */
 function applyCursor(replica: Replica, command: Extract<Command, { kind: "cursor" }>): Applied {
   const before = replica.cursors.get(command.recipient);
   if (

@@ -15,7 +15,7 @@ export function attributeEvents(
   { cib, featureLevel }: Replica,
   { node, name, value, atMs }: Extract<Command, { kind: "attribute" }>,
 ): EventDraft[] {
-  // must match older versions
+  // older versions raise no such event, and all replicas must stay equal
   if (featureLevel < DOCUMENTS_LEVEL || name.startsWith(INTERNAL)) return [];
   const configuration = child(cib.root, "configuration");
   const alerts = configuration === null ? null : child(configuration, "alerts");

@@ -17,7 +17,7 @@ type Alarm = Extract<Command, { kind: "alarm" }>;
 type TakeLetters = Extract<Command, { kind: "letters" }>;
 
 const LETTERS_MAX = 1_000;
-/** The limit on the total length of all letters' texts. */
+/** The limit on the total text length of all dead letters. */
 const CHARACTERS_MAX = 4 * 1_048_576;
 
 /**

@@ -5,7 +5,7 @@ import { configuredId, resourceIndex } from "../state/resource-index.ts";
 
 export function withGroup(replica: Replica, event: ClusterEvent): ClusterEvent {
   const { resource } = event;
-  // must match older versions
+  // older versions add no group, and all replicas must stay equal
   if (resource === null || replica.featureLevel < DOCUMENTS_LEVEL) return event;
   const id = configuredId(resource);
   const group = resourceIndex(replica).topOf.get(id);

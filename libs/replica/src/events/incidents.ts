@@ -19,7 +19,7 @@ const INCIDENTS_MAX = 500;
 
 /** Returns the event tagged with its incident, if any. Also opens and closes incidents. */
 export function withIncident(replica: Replica, event: ClusterEvent): ClusterEvent {
-  if (replica.featureLevel < DOCUMENTS_LEVEL) return event; // must match older versions
+  if (replica.featureLevel < DOCUMENTS_LEVEL) return event; // older versions track no incidents
   const { type, node, resource } = event;
   const [family] = type.split(".");
   const top = resource === null ? null : topOf(replica, resource);

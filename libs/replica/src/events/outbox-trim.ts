@@ -7,7 +7,7 @@ import { type ClusterEvent, DOCUMENTS_LEVEL, eventId } from "@quorate/core";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import { OUTBOX_KEPT_MAX, OUTBOX_KEPT_MIN, type Replica } from "../state/replica.ts";
 
-/** Trimming scans the whole outbox, so it runs only at this interval. */
+/** Trimming scans the whole outbox, so it runs only once in this many log entries. */
 const TRIM_EVERY_ENTRIES = 50;
 /** Events are dropped in batches of at least this size, to limit the number of notifications. */
 const DROPPED_MIN = 2_000;

@@ -13,7 +13,10 @@ const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_
   <primitive id="web" class="ocf" provider="x" type="y"/></resources>
   <constraints/></configuration><status/></cib>`;
 
-/** `words`: call id, resource, task and exit code. By default call N ends in second N. */
+/**
+ * Parses a result from `words`: call id, resource, task and exit code. By default, call N ends at
+ * second N.
+ */
 function result(words: string, second?: number): OperationResult {
   const [callId = "", resource = "", task = "", rc = ""] = words.split(" ");
   const targetRc = task === "monitor" ? 7 : 0;
@@ -53,7 +56,10 @@ function cleanedUp(featureLevel = FEATURE_LEVEL) {
   replica.featureLevel = featureLevel;
   const apply = (command: Command): void =>
     expect(applyCommand(replica, replica.applied + 1, command).error).toBeNull();
-  /** A new DC claims the executor. Returns the failures that the status then shows. */
+  /**
+   * Simulates a new DC reading the executor's history. Returns the failures that the status then
+   * shows.
+   */
   const claim = (history: readonly OperationResult[], bootId = "a1"): string[] => {
     apply({ kind: "view", atMs: 1, dc: "a", members: [{ node: "a", bootId }], gone: [] });
     apply({ kind: "joined", atMs: 1, node: "a", bootId, session: "s", history });

@@ -8,10 +8,16 @@ import type { ResourceId } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { CleanupMark, NodeRecord } from "./replica.ts";
 
-/** Marks of deleted resources stay until the node is claimed again. The oldest are dropped. */
+/**
+ * The most cleanup marks per node; the oldest are dropped. Marks of deleted resources stay until a
+ * DC next reads the executor's history.
+ */
 const MARKS_MAX = 4_096;
 
-/** `removed`: `lrm_resource` elements. History without a failure needs no mark. */
+/**
+ * Adds a cleanup mark for each removed `lrm_resource` element that has a failure. Other history
+ * needs no mark.
+ */
 export function withCleanupMarks(record: NodeRecord, removed: readonly XmlElement[]): NodeRecord {
   const added = removed.filter(hasFailure).map(markOf);
   if (added.length === 0) return record;
@@ -41,7 +47,10 @@ export function withoutCleanedResults(
   };
 }
 
-/** An executor that restarts may reuse call ids, so the time must agree too. */
+/**
+ * True if the cleanup mark covers the result. A restarted executor may reuse call ids, so the times
+ * are compared too.
+ */
 function covers(mark: CleanupMark | undefined, result: OperationResult): boolean {
   if (mark === undefined) return false;
   return result.callId <= mark.callId && Math.floor(result.rcChangedAtMs / 1_000) <= mark.atSeconds;

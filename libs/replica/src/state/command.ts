@@ -30,7 +30,10 @@ export interface LostNode {
    * For people, for example "silent on nats, udp:san for 612 ms; suspected by node1, node3, node4".
    */
   readonly reason: string;
-  /** A `lost` node must be fenced. A node that `left` closed its gate with nothing running. */
+  /**
+   * A `lost` node must be fenced. A node that `left` runs nothing and has stopped accepting
+   * commands.
+   */
   readonly how: "lost" | "left";
   /** How long the node had been silent on all links. Absent if it was not silent, or if unknown. */
   readonly silentMs?: number;
@@ -65,7 +68,8 @@ export type Command =
       readonly gone: readonly LostNode[];
     }
   /**
-   * An executor answered the claim. Its history replaces the node's, which may now run resources.
+   * An executor has accepted the DC. The history that it reported replaces the node's history, and
+   * the node may now run resources.
    */
   | {
       readonly kind: "joined";
@@ -116,7 +120,10 @@ export type Command =
       readonly requestId: string;
       readonly target: NodeName;
       readonly by: string;
-      /** Set if the leader rejected this request, or one of another kind: see refusal.ts. */
+      /**
+       * The reason why the leader rejected a request. Rejections of other kinds of request are
+       * encoded this way too: see refusal.ts.
+       */
       readonly refused?: string;
     }
   | {
@@ -214,7 +221,7 @@ export type Command =
       readonly ordinal: number;
     };
 
-/** Answer to a request that became an entry. */
+/** The answer to a request that was committed as a log entry. */
 export interface CommandOutcome {
   readonly index: LogIndex;
   readonly error: { readonly code: string; readonly message: string } | null;

@@ -29,8 +29,9 @@ export function applyFenceRequest(replica: Replica, command: AttributeChange): v
 }
 
 /**
- * Removes `terminate`, which only a member needs. Like Pacemaker, the scheduler takes an offline
- * node with this attribute as already fenced, and would start its resources a second time.
+ * Removes the `terminate` attribute, which is needed only while the node is a member. Like
+ * Pacemaker, the scheduler takes an offline node with this attribute as already fenced, and would
+ * start its resources a second time.
  */
 export function withoutFenceRequest(state: XmlElement): XmlElement {
   const values = transientAttributes(state);

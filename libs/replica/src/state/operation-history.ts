@@ -1,7 +1,7 @@
 /**
- * Operation results as the status section keeps them: `lrm_resource` with its `lrm_rsc_op` entries.
- * Shape after Pacemaker Explained, "Status: operation history", so that the scheduler and old tools
- * read it alike.
+ * Stores operation results in the status section, as `lrm_resource` elements with `lrm_rsc_op`
+ * entries. The format follows Pacemaker Explained, "Status: operation history", so that the
+ * scheduler and existing tools can read it.
  */
 import { type XmlElement, attribute, children, makeElement } from "@quorate/cib";
 import { type OperationResult, isDefinite, isFailure } from "@quorate/executor";
@@ -32,7 +32,8 @@ export function operationStatus(result: OperationResult): number {
 }
 
 /**
- * True for a probe with an unexpected result, such as a resource that was thought to be stopped.
+ * True for a probe with an unexpected result, for example one that finds a supposedly stopped
+ * resource running.
  */
 export function isUnexpectedProbeResult({ status, rc, operation }: OperationResult): boolean {
   return (

@@ -21,7 +21,7 @@ import type { Roster } from "./member-list.ts";
 import type { ResourceIndex } from "./resource-index.ts";
 
 export interface View {
-  /** Log index of its entry; 0 before the first. */
+  /** The log index of the view's entry, or 0 before the first view. */
   readonly id: LogIndex;
   readonly dc: NodeName | null;
   readonly members: readonly ViewMember[];
@@ -34,14 +34,14 @@ export interface View {
  * - `lost`: must be fenced before its resources start elsewhere.
  * - `fencing`: like `lost`, and its boot id will never be admitted again.
  * - `fenced`: confirmed off.
- * - `left`: closed its gate with nothing running.
+ * - `left`: left cleanly; it runs nothing and accepts no commands.
  */
 export type NodeCondition = "pending" | "member" | "lost" | "fencing" | "fenced" | "left";
 
 export interface NodeRecord {
   readonly condition: NodeCondition;
   readonly bootId: BootId | null;
-  /** The executor process that was last claimed in this boot. */
+  /** The executor process that last accepted a DC in this boot. */
   readonly session: SessionId | null;
   /** The number of that executor's last committed report. */
   readonly reportSequence: number;
@@ -54,15 +54,15 @@ export interface NodeRecord {
   readonly absent?: readonly ResourceId[];
   /** Set by a recovery: the node stays lost until it is confirmed off (recovered-state.ts). */
   readonly isCutOff?: true;
-  /** History of this boot that cleanups removed (cleaned-history.ts). */
+  /** Marks for the operation history that cleanups removed in this boot (cleaned-history.ts). */
   readonly cleaned?: readonly CleanupMark[];
 }
 
-/** The newest result of a resource on one node that a cleanup removed. */
+/** Identifies the newest result that a cleanup removed from a resource's history on one node. */
 export interface CleanupMark {
   readonly resource: ResourceId;
   readonly callId: number;
-  /** By the clock of that node, as in `last-rc-change`. */
+  /** The result's time by the node's own clock, as in `last-rc-change`. */
   readonly atSeconds: number;
 }
 
@@ -142,7 +142,10 @@ export interface DeadLetter {
 export const FENCE_RECORDS_MAX = 200;
 export const DECISIONS_PER_RESOURCE_MAX = 20;
 export const OUTBOX_KEPT_MIN = 2_000;
-/** Beyond this size, even undelivered events are dropped: see outbox-trim.ts. */
+/**
+ * The most events in the outbox. Beyond that, even undelivered events are dropped: see
+ * outbox-trim.ts.
+ */
 export const OUTBOX_KEPT_MAX = 20_000;
 export const REQUESTS_REMEMBERED_MAX = 2_000;
 export const FENCED_BOOT_IDS_MAX = 1_000;
@@ -188,8 +191,8 @@ export interface Replica {
 }
 
 /**
- * The state before the first entry. `nodes` are the voters, `cib` the initial document every node
- * starts from.
+ * Returns the state before the first log entry. `nodes` are the voters, and `cib` is the initial
+ * document that every node starts from.
  */
 export function createReplica(nodes: readonly NodeName[], cib: Cib): Replica {
   const replica: Replica = {
@@ -243,7 +246,7 @@ export interface Applied {
   readonly error: CommandOutcome["error"];
 }
 
-/** Equal on replicas that applied the same entries; compared between nodes. */
+/** Returns a summary for comparing nodes. It is equal on replicas that applied the same entries. */
 export function replicaDigest(replica: Replica): string {
   return `${replica.applied}:${replica.view.id}:${replica.transition}:${replica.fences.length}:${replica.outbox.at(-1)?.index ?? 0}:${digestCib(replica.cib)}`;
 }

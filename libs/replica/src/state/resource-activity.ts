@@ -20,7 +20,10 @@ export function isHealthy(history: XmlElement): boolean {
   return !["stop", "migrate_to"].includes(attribute(newest, "operation") ?? "");
 }
 
-/** True if the resource's last operation on the node was a failed start. `ids` lists its names. */
+/**
+ * True if the resource's last operation on the node was a failed start. `ids` lists the ids under
+ * which its history may be stored.
+ */
 export function hasFailedStart(cib: Cib, ids: readonly ResourceId[], node: NodeName): boolean {
   const state = nodeState(cib, node);
   const all = state === null ? [] : historyOf(state);
@@ -35,7 +38,7 @@ function newestOperation(history: XmlElement): XmlElement | undefined {
   return [...history.children].sort((a, b) => callId(b) - callId(a))[0];
 }
 
-/** Nodes on which a primitive is active by its history. */
+/** Returns the nodes on which a primitive is active according to the operation history. */
 export function activeOn(replica: Replica, resource: ResourceId): NodeName[] {
   return [...replica.nodes.keys()].filter((node) => {
     const state = nodeState(replica.cib, node);

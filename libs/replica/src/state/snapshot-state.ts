@@ -7,7 +7,7 @@ import { type XmlElement, makeCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import type { Replica } from "./replica.ts";
 
-/** Name, attributes, children. */
+/** An XML element as its name, attributes and children. */
 type Tree = readonly [string, Readonly<Record<string, string>>, readonly Tree[]];
 
 type Entries<M> = M extends ReadonlyMap<infer K, infer V> ? readonly (readonly [K, V])[] : never;

@@ -12,8 +12,8 @@ function settled(seed: number): { world: World; node: SimNode } {
   return { world, node: node! };
 }
 
-// The executor is killed while it writes a claim. Half of the time the claim reaches the disk
-// without an answer.
+// The executor is killed while it stores a new DC's claim. Half of the time the claim reaches
+// the disk but is never answered.
 test.each([1, 2, 3, 4, 5, 6])(
   "a claim that reached the disk counts, even if it was never answered: seed %i",
   (seed) => {

@@ -24,9 +24,12 @@ import { Violation } from "./violation.ts";
 
 /** Wall time at virtual time 0. */
 export const WALL_START_MS = 1_700_000_000_000;
-/** An older suspicion no longer justifies removing a node from the view. */
+/** A suspicion older than this no longer justifies removing a node from the view. */
 const SUSPICION_MEMORY_MS = 5_000;
-/** The time allowed between the gate's decision and the agent's start, including a disk write. */
+/**
+ * The time allowed between the executor's decision to run an operation and the agent's start,
+ * including a disk write.
+ */
 const SPAWN_LAG_MS = 200;
 /** The number of log entries between replica comparisons. */
 const COMPARE_EVERY = 8;
@@ -35,7 +38,7 @@ const ALLOWED_WITHOUT_QUORUM: ReadonlySet<string> = new Set(["stop", "demote", "
 /** True if the given devices (default: any) wrongly reported this boot as off. */
 type LiedAbout = (bootId: BootId | null, devices?: readonly string[]) => boolean;
 
-/** The authority of an executor before its first claim. */
+/** The authority (term and view) that an executor holds before any DC has claimed it. */
 const NOBODY: Authority = { term: 0, view: 0 };
 
 export class Checker {
@@ -43,18 +46,21 @@ export class Checker {
   readonly #health: Health;
   readonly #nodes: () => readonly Machine[];
   readonly #leaders = new Map<number, NodeName>();
-  /** `store/term` -> the candidate it voted for. */
+  /** The candidate that each store voted for in each term, keyed by `store/term`. */
   readonly #votes = new Map<string, NodeName>();
   /** Committed entries by index, as the first node applied them. */
   readonly #log = new Map<number, string>();
-  /** For each term, the highest index that was first applied in it. */
+  /** For each Raft term, the highest log index that was first applied during that term. */
   readonly #newestIn = new Map<number, number>();
   readonly lists: MemberLists;
   /** If true, no resource may start on a node before it is unfenced. */
   needsUnfencing = false;
   /** Called when a CIB change is committed. */
   onChange: (requestId: string, index: number) => void = () => {};
-  /** The virtual time at which each view was proposed, by its text. Node clocks may be wrong. */
+  /**
+   * The virtual time at which each view was proposed, keyed by the command's JSON. The nodes' own
+   * clocks may be wrong.
+   */
   readonly #proposedAtMs = new Map<string, number>();
   readonly #decidedAtMs = new Map<number, number>();
   readonly #states = new Map<number, Readonly<Record<string, string>>>();
@@ -63,7 +69,7 @@ export class Checker {
     string,
     { readonly target: NodeName; readonly bootId: BootId | null }
   >();
-  /** The authority stored on each executor's disk. */
+  /** The DC's authority (term and view) as stored on each executor's disk. */
   readonly #claimed = new Map<NodeName, Authority>();
   /** `observer>target` -> when the observer last suspected the target. */
   readonly #suspected = new Map<string, number>();
@@ -264,8 +270,8 @@ export class Checker {
   }
 
   /**
-   * Invariant 4: an executor's stored authority never decreases. Called when a claim reaches the
-   * disk, whether or not it is answered.
+   * Invariant 4: the authority (term and view) that an executor has stored never decreases. Called
+   * when a DC's claim reaches the disk, whether or not it is answered.
    */
   claimed(node: NodeName, authority: Authority): void {
     const known = this.#claimed.get(node) ?? NOBODY;
@@ -276,12 +282,18 @@ export class Checker {
     this.#claimed.set(node, authority);
   }
 
-  /** Resets the stored authority after the node's disk was swapped while it was off. */
+  /**
+   * Resets the executor's stored authority (term and view) after the node's disk was swapped while
+   * it was off.
+   */
   otherDisk(node: NodeName, authority: Authority | null): void {
     this.#claimed.set(node, authority ?? NOBODY);
   }
 
-  /** Invariant 4: a claim must be durable before it is answered, because the DC relies on it. */
+  /**
+   * Invariant 4: an executor must store a DC's claim durably before it answers, because the DC
+   * relies on it to refuse older DCs.
+   */
   claimAnswered(node: NodeName, authority: Authority): void {
     const known = this.#claimed.get(node) ?? NOBODY;
     if (compareAuthority(authority, known) !== 0)
@@ -291,9 +303,9 @@ export class Checker {
   }
 
   /**
-   * Invariant 4: an operation runs only for the authority that last claimed the executor. Without
-   * connected quorum, a node only stops, demotes and monitors. Operations on one resource never
-   * overlap on a node.
+   * Invariant 4: an operation runs only for the DC (term and view) that last claimed the executor.
+   * Without connected quorum, a node only stops, demotes and monitors. Operations on one resource
+   * never overlap on a node.
    */
   spawned(
     node: Machine,
@@ -349,7 +361,10 @@ export class Checker {
     }
   }
 
-  /** Checks a loss as of its proposal time, because another leader may commit it much later. */
+  /**
+   * Checks that a node's loss was justified when it was proposed, because another leader may commit
+   * it much later.
+   */
   #onLost(node: NodeName, { index, message }: ClusterEvent): void {
     const decidedAtMs = this.#decidedAtMs.get(index) ?? this.#now();
     this.#health.onLost({ node, atMs: decidedAtMs }, message);

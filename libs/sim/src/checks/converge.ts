@@ -12,8 +12,8 @@ import { outOfReach } from "./unfenceable-nodes.ts";
 import { unfinishedTasks } from "./background-tasks.ts";
 
 /**
- * Four times what the slowest of many seeds needed. A policy-engine whose disk was full may pause
- * for 30 s.
+ * The time allowed for convergence: four times what the slowest of many seeds needed. A
+ * policy-engine whose disk was full may pause for 30 s.
  */
 const CONVERGE_MS = 60_000;
 /** The time allowed for the administrator's last task, which waits for the cluster. */
@@ -97,7 +97,8 @@ function poll(world: World): void {
   }
   for (const name of world.names) {
     const node = world.nodes.get(name)!;
-    // Healing corrects all clocks, but a pause that outlasts it sets one back again
+    // Clocks were corrected when the faults ended, but a machine that was still paused then
+    // falls behind again
     node.clockSkewMs = 0;
     if (!node.powered) node.powerOn();
     else if (!node.up) node.start();
@@ -106,7 +107,7 @@ function poll(world: World): void {
   world.run(world.queue.nowMs + POLL_MS);
 }
 
-/** `quorate notify retry --all`, on any node. */
+/** Redelivers all dead letters, like `quorate notify retry --all` on any node. */
 function retryLetters(world: World): void {
   const node = world.nodes.get(world.names[0]!)!;
   const letters = node.engine?.replica.deadLetters ?? [];

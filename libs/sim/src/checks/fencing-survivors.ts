@@ -14,7 +14,10 @@ import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
 import { Violation } from "./violation.ts";
 
-/** The time allowed to notice. The DC itself waits 3 s, to ignore heartbeats still in flight. */
+/**
+ * The time allowed for the DC to notice that a fenced node is still running. The DC itself waits 3
+ * s, to ignore heartbeats still in flight.
+ */
 const NOTICED_MS = 6_000;
 
 /** The parts of the world that this checker reads. */
@@ -33,7 +36,7 @@ export class FencingSurvivors {
     this.#world = world;
   }
 
-  /** Checks that the DC notices a survivor in time. */
+  /** Checks that the DC notices in time when a node has survived its fencing. */
   reported(observer: Machine, { peers, connectedQuorum }: MembershipReport): void {
     const { engine, engineSession } = observer;
     if (engine?.raftStatus.role !== "leader" || engineSession === null) return;
@@ -56,7 +59,7 @@ export class FencingSurvivors {
     }
   }
 
-  /** Checks that no resource starts while a survivor is known. */
+  /** Checks that no resource starts while a node is known to have survived its fencing. */
   commanded(request: ExecutorRequest, replica: Replica): void {
     if (request.kind !== "execute" || request.operation.task !== "start") return;
     const { resource, agent } = request.operation;
@@ -81,11 +84,15 @@ export class FencingSurvivors {
     );
   }
 
-  /** The survivors, which an administrator would restart after reading the events. */
+  /**
+   * The nodes that survived their fencing, which an administrator would restart after reading the
+   * events.
+   */
   get toRestart(): readonly Machine[] {
     const { nodes } = this.#world;
     const replicas = [...nodes.values()].flatMap(({ engine }) => engine?.replica ?? []);
-    // Check both in the same replica, because a removed node's replica has outdated boot ids
+    // Read the fencing and the boot id from the same replica, because a removed node's replica
+    // has outdated boot ids
     return [...nodes.values()].filter(({ name, powered, bootId }) =>
       replicas.some((replica) => {
         const isPresent = replica.nodes.get(name)?.bootId === bootId;

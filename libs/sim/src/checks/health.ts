@@ -11,7 +11,7 @@ import type { MemberLists } from "./member-lists.ts";
 import { Violation } from "./violation.ts";
 
 const SAMPLE_MS = 100;
-/** Longest time in which a fault that is over may still have consequences for a node. */
+/** How long after its end a fault may still have consequences for a node. */
 const AFTERMATH_MS = 12_000;
 /** The longest time from a node's loss to the start of its fencing, without other faults. */
 const FENCE_START_MS = 4_000;
@@ -92,8 +92,8 @@ export class Health {
   }
 
   /**
-   * A broken path is no fault of a node that still reaches a majority of voters. Nodes that await
-   * fencing do not count towards that majority.
+   * True if the node has a fault. A broken network path does not count while the node still reaches
+   * a majority of voters, excluding nodes that await fencing.
    */
   #isFaulty(name: NodeName): boolean {
     const { nodes, network, checker } = this.#world;

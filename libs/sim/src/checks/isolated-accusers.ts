@@ -15,7 +15,10 @@ const QUIET_MS = 1_500;
 export class IsolatedAccuser {
   readonly #network: Network;
   #quietSinceMs: number | null = null;
-  /** When the current accusations began; null if there are none, or no quiet time came before. */
+  /**
+   * Since when this node has been suspecting peers. Null if it suspects none, or if no quiet period
+   * came before.
+   */
   #accusingSinceMs: number | null = null;
   #isIsolated = false;
 

@@ -21,9 +21,15 @@ export interface NodeLife {
 
 /** Messages delayed by a bad network or a hung node may arrive this long after the fault. */
 const AFTERMATH_MS = 6_000;
-/** With one heartbeat interval on each side, a pause of this length reaches the dead time. */
+/**
+ * The shortest pause that gets a node suspected: with one heartbeat interval on each side, it
+ * reaches the dead time.
+ */
 const SUSPECTED_PAUSE_MS = 400;
-/** For this long after such a pause, the suspicions that it caused may still be on their way. */
+/**
+ * For this long after a node resumes from a long pause, suspicions caused by the pause may still be
+ * in flight.
+ */
 const RESUMING_MS = 300;
 
 export class ReachableNodes {
@@ -53,7 +59,10 @@ export class ReachableNodes {
     }
   }
 
-  /** `reported` sees a pause only if some node makes a report during it. */
+  /**
+   * Records the end of a pause. `reported` alone would miss a pause during which no node makes a
+   * membership report.
+   */
   resumed(node: NodeName, pausedMs: number): void {
     if (pausedMs >= SUSPECTED_PAUSE_MS) this.#resumedAtMs.set(node, this.#now());
   }
@@ -75,7 +84,7 @@ export class ReachableNodes {
       if (isResuming && reason.startsWith("not heard by")) continue;
       // This boot has a fence intent, and a device falsely reported it as off
       if (hasFenceIntent(known, { node, bootId: life.bootId })) continue;
-      // The DC acted on an earlier report, in which the previous boot was silent
+      // The DC acted on an earlier report, in which the node's previous boot was silent
       if (reason.startsWith("silent on")) continue;
       const { session, bootId } = life;
       const isHeard = session !== null && this.#heard.get(`${dc}>${node}`) === session;

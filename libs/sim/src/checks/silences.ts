@@ -11,11 +11,17 @@ import type { Network } from "../world/network.ts";
 import type { FenceDevices } from "../world/power.ts";
 import type { MemberLists } from "./member-lists.ts";
 
-/** Observers measure a silence from the last heartbeat before it to the first one after it. */
+/**
+ * Observers overestimate a silence by up to this much, since they measure from the last heartbeat
+ * before it to the first one after it.
+ */
 const MEASURING_ERROR_MS = 500;
 /** Two silences with a shorter gap count as one. */
 const GAP_MS = 1_000;
-/** Nodes may miss a shorter total outage; a port that stays down is then an ordinary silence. */
+/**
+ * Nodes may not notice a total outage shorter than this. A switch port that stays down then counts
+ * as an ordinary silence.
+ */
 const NOTICED_OUTAGE_MS = 1_500;
 const NEVER = Number.NEGATIVE_INFINITY;
 
@@ -32,11 +38,14 @@ export interface Observed {
 export interface Silence {
   readonly beganAtMs: number;
   lastAtMs: number;
-  /** The lowest tolerance that any node had in its CIB meanwhile. */
+  /** The lowest `pause-tolerance` that any node had in its CIB during the silence. */
   toleranceMs: number;
   /** True if the only cause is a total network outage. */
   isOutage: boolean;
-  /** The end of the pause that was announced before it; in the past if none was. */
+  /**
+   * The end of the pause that was announced before this silence. It lies in the past if no pause
+   * was announced.
+   */
   readonly announcedUntilMs: number;
 }
 
@@ -51,7 +60,10 @@ export interface NodeHistory {
   /** Undisturbed time since the last fault that justifies stops for lack of quorum. */
   sinceStopCauseMs: number;
   life: string | null;
-  /** A pause announcement that every node has applied, and that no silence has used yet. */
+  /**
+   * A pause announcement that every node has applied, and that has not been matched to a silence
+   * yet.
+   */
   announced: { readonly bootId: BootId; readonly untilMs: number } | null;
 }
 
@@ -94,7 +106,8 @@ export class Silences {
     const voterNames = voters.join(" ");
     const isRegrouped = voterNames !== this.#voters;
     this.#voters = voterNames;
-    // The consequences of a fault can wait for as long as the cluster cannot commit anything
+    // Count only time in which the cluster can commit, because a fault's consequences may be
+    // delayed until then
     const isWorking =
       machines.some(({ engine, isHeld }) => engine?.raftStatus.role === "leader" && !isHeld) &&
       !machines.some(({ disk }) => disk.isStalled);

@@ -14,14 +14,19 @@ const IN_FLIGHT_MS = 10;
 export interface Arrival {
   readonly request: ExecutorRequest;
   readonly sentAtMs: number;
-  /** Beginning of the pause during which the command waited; null if it did not wait. */
+  /**
+   * The start of the pause during which the command was buffered, or null if it was not buffered.
+   */
   readonly pausedAtMs: number | null;
   /** True if `pause-tolerance` was set on every node when the command was sent. */
   readonly isPromised: boolean;
 }
 
 export class StaleStarts {
-  /** By node and command: how long after the pause began it was sent; null after a fresh copy. */
+  /**
+   * For each node and start command, how long after the node's pause began the command was sent.
+   * Null if the node may obey it, for example because it was resent after the pause.
+   */
   readonly #lateMs = new Map<string, number | null>();
 
   arrived(node: NodeName, { request, sentAtMs, pausedAtMs, isPromised }: Arrival): void {
@@ -32,7 +37,10 @@ export class StaleStarts {
     else if (!this.#lateMs.has(key)) this.#lateMs.set(key, lateMs);
   }
 
-  /** A gateway executes every order that it receives, so no order may wait out a pause. */
+  /**
+   * Checks that no fence request was buffered during a gateway's pause, because a gateway executes
+   * every request that it receives.
+   */
   orderArrived(
     gateway: NodeName,
     { action, target }: FenceRequest,

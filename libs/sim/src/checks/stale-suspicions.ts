@@ -1,6 +1,6 @@
 /**
- * Invariant 10: a machine that resumes ignores suspicions in buffered heartbeats if their sender
- * had already given up on that machine.
+ * Invariant 10: a machine that resumes from a pause ignores the suspicions in buffered heartbeats
+ * whose sender already suspected that machine too.
  */
 import type { NodeName } from "@quorate/core";
 import type { Beat, MembershipReport } from "@quorate/membership";

@@ -7,7 +7,9 @@ export const QUERY_WINDOW_MS = 60_000;
 const QUERIES_MAX = 12;
 
 export class StatusQueries {
-  /** By DC, target and device: when each query of the last minute was first sent, by its id. */
+  /**
+   * The send times of the last minute's queries: by DC, target and device, and then by query id.
+   */
   readonly #sent = new Map<string, Map<string, number>>();
   readonly #lastAtMs = new Map<string, number>();
 

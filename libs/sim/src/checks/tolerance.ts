@@ -14,15 +14,18 @@ import { QUERY_WINDOW_MS, StatusQueries } from "./status-queries.ts";
 import { Violation } from "./violation.ts";
 
 const SAMPLE_MS = 100;
-/** After this much undisturbed time, a fault no longer justifies a loss. */
+/** After this much undisturbed time, a fault no longer justifies declaring the node lost. */
 const SETTLED_MS = 6_000;
-/** A loss that comes later than this after a silence or stall is left to invariant 8. */
+/**
+ * A node that is declared lost more than this long after a silence or stall is checked by invariant
+ * 8 instead.
+ */
 const AFTERMATH_MS = 12_000;
 /** `deadTimeMs` of the simulated nodes. */
 const SUSPECTED_MS = 600;
-/** Allowed for the status query, the decision and its commit. */
+/** The time allowed for the power status query, the DC's decision and its commit. */
 const MARGIN_MS = 1_000;
-/** Allowed for the election if the dead machine was the DC. */
+/** The time allowed for an election if the dead machine was the DC. */
 const ELECTION_MS = 2_500;
 
 /** A machine that stopped while nothing else was wrong. */
@@ -30,9 +33,12 @@ interface Death {
   readonly bootId: BootId;
   readonly atMs: number;
   readonly wasDc: boolean;
-  /** True if its devices show it as off, and the DC has not used up its queries. */
+  /**
+   * True if the machine's fence devices show it as off, and the DC has not reached its rate limit
+   * for status queries.
+   */
   readonly isVisible: boolean;
-  /** The highest tolerance that any node had in its CIB meanwhile. */
+  /** The highest `pause-tolerance` that any node has had in its CIB since the machine stopped. */
   toleranceMs: number;
 }
 
@@ -42,7 +48,10 @@ export class Tolerance {
   readonly starts: StaleStarts = new StaleStarts();
   readonly suspicions: StaleSuspicions = new StaleSuspicions();
   readonly #world: Observed;
-  /** Violations by the text of the proposed command. They count only if it is committed. */
+  /**
+   * Violations, keyed by the text of the proposed command. They count only if that command is
+   * committed.
+   */
   readonly #unjustified = new Map<string, string>();
   readonly #deaths = new Map<NodeName, Death>();
   /** When an announced pause of the node ends at the latest; Infinity until it is applied. */

@@ -22,7 +22,7 @@ export interface EngineProcess {
 }
 
 const DEVICE_CHECK_INTERVAL_MS = 60_000;
-/** More than any run adds, so that the network lists every machine. */
+/** More machines than any run has, so that the network configuration can list them all. */
 const MACHINES_MAX = 16;
 
 export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): BackgroundTasks {

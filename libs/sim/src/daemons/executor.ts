@@ -41,7 +41,10 @@ export function startExecutor({
   const writer = new Writer(process, disk, prng);
   const losesInput = (): boolean => world.mutated("executor-loses-input") && writer.isBusy;
 
-  /** A claim counts once it is stored, even if the process dies before it answers. */
+  /**
+   * Saves the executor's records. A DC's claim counts once it is stored, even if the process dies
+   * before it answers.
+   */
   function save(records: readonly StoredRecord[]): null {
     disk.saveExecutor(records);
     for (const authority of records.map(recordedAuthority)) {

@@ -81,7 +81,10 @@ export function startGateway(node: Machine, world: Environment, process: Process
   };
 }
 
-/** Checks that a power-off is in the ledger first, so that a restarted gateway knows of it. */
+/**
+ * Checks that a power-off is in the ledger before the device runs, so that a restarted gateway
+ * knows of it.
+ */
 function checkLedger({ ledger }: StoredFencing, { action, target }: DeviceRun): void {
   const isOff = action === "off" || action === "reboot";
   if (!isOff || ledger.some((entry) => entry.target === target && entry.reply === null)) return;

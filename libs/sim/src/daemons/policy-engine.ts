@@ -197,7 +197,8 @@ export class PolicyEngine {
         const reports = inputs.flatMap((input) =>
           input.kind === "membership" ? input.report : [],
         );
-        // Record only the first report now: a decision in this step may precede the later ones
+        // Record only the first report before the step, because the engine may decide before it
+        // reads the later reports
         for (const report of reports.slice(0, 1)) world.heard.read(node.name, report);
         const effects = engine.step(inputs, time);
         for (const report of reports.slice(-1)) world.heard.read(node.name, report);

@@ -24,9 +24,12 @@ const POLL_MS = 100;
 /** Longer than the policy-engine's own request timeout. */
 const ANSWER_MS_MAX = 11_000;
 const RETRY_MS = 1_000;
-/** After this time, the administrator confirms by hand that an unfenceable machine is off. */
+/** After this time, the administrator manually confirms that an unfenceable machine is off. */
 const VOUCHED_AFTER_MS = 30_000;
-/** The time in which every node tells its peers what it remembers of their stores. */
+/**
+ * The time within which every node sends each peer the highest write count that it has seen from
+ * that peer.
+ */
 const REMINDED_MS = 11_000;
 /** The time until all nodes see a powered-off machine as silent. */
 const SILENT_MS = 3_000;
@@ -190,7 +193,8 @@ export class Administrator {
   }
 
   /**
-   * Replaces a disk, then briefly puts the old one back, before or after the new one is admitted.
+   * Replaces a disk, then briefly puts the old disk back, either before or after the new store is
+   * admitted.
    */
   *#replaceDisk(): Task {
     const node = this.#anyNode();
@@ -208,8 +212,8 @@ export class Administrator {
   }
 
   /**
-   * Restores a backup of the disk, or a machine snapshot, which only peers can detect. Sometimes
-   * all machines are powered off for it.
+   * Restores a backup of the disk, or a machine snapshot (a rollback that only peers can detect).
+   * Sometimes all machines are powered off during the restore.
    */
   *#restoreDisk(): Task {
     const node = this.#anyNode();
@@ -333,7 +337,10 @@ export class Administrator {
     return this.#send(`${change} ${name}`, { kind: "members", change, node: name, by });
   }
 
-  /** Sends through a random node. The returned function is true once answered or hopeless. */
+  /**
+   * Sends the command through a random node. The returned function returns true once an answer has
+   * arrived or can no longer arrive.
+   */
   #send(what: string, command: Order): () => boolean {
     const asked = this.#anyNode();
     const { engineSession } = asked;

@@ -1,6 +1,6 @@
 /**
  * A fault: one node's services restart with an invalid configuration. They must fall back to the
- * last good one (decision D13), so it should be an ordinary restart.
+ * last good configuration (decision D13), so the effect should be that of an ordinary restart.
  */
 import { Prng } from "@quorate/core";
 import type { World } from "../world.ts";

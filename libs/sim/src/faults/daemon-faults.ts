@@ -17,9 +17,15 @@ interface DaemonFault {
 }
 
 const KINDS: readonly Kind[] = ["is killed", "hangs", "restarts"];
-/** Membership is drawn most often, because its faults look like the death of the node. */
+/**
+ * The daemons to pick from. The membership service is picked most often, because its faults look
+ * like the death of the node.
+ */
 const TARGETS: readonly Daemon[] = [...DAEMONS, "membership", "membership", "policy-engine"];
-/** Well within the five seconds for which proxy heartbeats count and the DC waits for a command. */
+/**
+ * The longest fault that must be tolerated. Peers accept proxy heartbeats, and the DC waits for an
+ * executor, for five seconds.
+ */
 const TOLERATED_MS = 3_000;
 /** An announced restart of membership may take 15 s. */
 const TOLERATED_RESTART_MS = 10_000;

@@ -10,9 +10,12 @@ import { Operator } from "./operator.ts";
 import type { Profile } from "./profile.ts";
 
 const LONGEST_MS = 25_000;
-/** Ports come back this far apart at most: less than `initialDeadTimeMs`. */
+/** The longest spread between the recovery of switch ports. It is less than `initialDeadTimeMs`. */
 const PORTS_APART_MS = 5_000;
-/** The checkers expect nothing of a cluster that has only just started. */
+/**
+ * The quiet time at the start of a run, because the checkers expect nothing of a cluster that has
+ * only just started.
+ */
 const QUIET_MS = 5_000;
 const WATCH_MS = 4;
 const WATCHES_MAX = 250;
@@ -98,7 +101,10 @@ class Disturbances {
     watch(WATCHES_MAX);
   }
 
-  /** The second machine may be the gateway for the first, or may need the same device. */
+  /**
+   * Loses one machine and pauses another. The paused one may be the fencing gateway for the first,
+   * or may need the same device.
+   */
   loseOneAndPauseAnother(): void {
     const machines = this.#machines();
     const lost = machines[this.#prng.below(machines.length)]!;
@@ -145,7 +151,10 @@ class Disturbances {
     else this.#cut(node);
   }
 
-  /** A device answers status queries slowly or wrongly, and there is a suspect to ask about. */
+  /**
+   * Makes a device answer status queries slowly or wrongly, and silences a node so that the DC
+   * queries the device.
+   */
   misreportStatus(): void {
     const { power, queue } = this.#world;
     const fault = STATUS_FAULTS[this.#prng.below(STATUS_FAULTS.length)]!;
@@ -195,7 +204,7 @@ class Disturbances {
     world.queue.after(lastsMs, () => node.powerOn());
   }
 
-  /** Gives the cluster something to do meanwhile, often at once and on the disturbed node. */
+  /** Gives the cluster work during a disturbance, often immediately and on the disturbed node. */
   #work(disturbed: SimNode, lastsMs: number): void {
     const prng = this.#prng;
     for (let left = prng.below(4); left > 0; left--) {
@@ -216,7 +225,9 @@ class Disturbances {
     node.kill(resource);
   }
 
-  /** Most silences are below the tolerance, if there is one. */
+  /**
+   * Picks the length of a silence. If `pause-tolerance` is set, most silences are shorter than it.
+   */
   #silenceMs(longestMs: number): number {
     const isShort = this.#prng.below(3) > 0;
     const mostMs = isShort ? this.#world.pauseToleranceMs || 3_000 : longestMs;

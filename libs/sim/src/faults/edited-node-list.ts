@@ -23,7 +23,7 @@ function restartWith(
   world: World,
   { node, listed, downMs }: { node: SimNode; listed: readonly NodeName[]; downMs: number },
 ): void {
-  // Skip this before bootstrap, which really depends on a correct list
+  // Skip this fault before bootstrap, because bootstrap needs a correct node list
   if (node.disk.log.identity.clusterUuid === null) return;
   world.note(`${node.name} restarts with the node list ${listed.join(" ")}`);
   node.crash();

@@ -94,10 +94,10 @@ function begin(
     case "stalls":
     case "outage":
     case "suspects":
-      // Their own faults are in disturbances.ts
+      // The specific faults of these profiles are in disturbances.ts
       return times(prng.below(4) === 0 ? 1 : 0, () => injectRandomFault(context));
     case "daemons":
-      // Its own faults are in daemon-faults.ts
+      // The specific faults of this profile are in daemon-faults.ts
       times(prng.below(3), () => crashResource(context));
       return times(prng.below(3), () => injectRandomFault(context));
     case "path":
@@ -372,8 +372,8 @@ function loseFencers(context: FaultContext): void {
 }
 
 /**
- * Partitions a new leader before its first message, and crashes other nodes, which must remember
- * their votes.
+ * Cuts off a new leader before its first message, and crashes other nodes, which must remember
+ * their votes after restarting.
  */
 function ambush({ world, prng }: FaultContext, leader: NodeName): void {
   if (prng.below(2) === 0) return;

@@ -15,7 +15,10 @@ export const INVALID_PAIR = "invalid-tolerance";
 const POLL_MS = 100;
 const POLLS_MAX = 50;
 
-/** 2 to 10 s in half of the draws, otherwise 0: the property is absent. */
+/**
+ * Returns a random `pause-tolerance`: 2 to 10 s half of the time, otherwise 0, which leaves the
+ * property unset.
+ */
 export function drawTolerance(prng: Prng): number {
   return prng.below(2) === 0 ? 0 : 2_000 + 500 * prng.below(17);
 }
@@ -69,7 +72,7 @@ export class Operator {
     poll(POLLS_MAX);
   }
 
-  /** A value that admission must reject. */
+  /** Tries to set an invalid `pause-tolerance`, which the cluster must reject. */
   setInvalidTolerance(): void {
     this.#world.note("an operator sets an invalid pause-tolerance");
     const pair = `<nvpair id="${INVALID_PAIR}" name="pause-tolerance" value="never"/>`;

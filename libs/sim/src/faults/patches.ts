@@ -1,6 +1,6 @@
 /**
  * Mutations of rules that lie deep inside the policy-engine. Each replaces a method of a class for
- * the length of one run, so the product needs no switch for it.
+ * one run, so production code needs no test switch.
  */
 import { CoreLoop } from "@quorate/core";
 import { Isolation, LocalProgress, MembershipLoop } from "@quorate/membership";
@@ -107,7 +107,7 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
     ),
 };
 
-/** Applies the mutation, if it is of this kind. Returns the function that undoes it. */
+/** Applies the mutation if `PATCHES` has an entry for it. Returns the function that undoes it. */
 export function applyPatch(mutation: Mutation | null): Undo {
   return (mutation === null ? undefined : PATCHES[mutation]?.()) ?? ((): void => {});
 }

@@ -55,7 +55,7 @@ function bytesOf(text: string): Uint8Array {
 const CHUNK_UNITS = 8_192;
 
 function textOf(bytes: Uint8Array): string {
-  // The copy is aligned, which a slice of a record need not be
+  // Copy the bytes, because a slice of a record may not be aligned
   const units = new Uint16Array(new Uint8Array(bytes).buffer);
   let text = "";
   for (let at = 0; at < units.length; at += CHUNK_UNITS) {

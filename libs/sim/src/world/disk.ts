@@ -20,7 +20,7 @@ export class NodeDisk {
   isFull = false;
   /** Stalls that have begun and not ended. */
   readonly #stalls = new Set<object>();
-  /** Writes that wait for the end of the stalls. */
+  /** Writes that are waiting for all stalls to end. */
   readonly #waiting: (() => void)[] = [];
 
   constructor(log: RecordDisk) {

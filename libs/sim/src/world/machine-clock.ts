@@ -57,7 +57,7 @@ export class MachineClock {
     else this.#due.push(act);
   }
 
-  /** The caller calls `resume` after `lastsMs`, or `reset` before that. */
+  /** Pauses the machine. The caller must call `resume` after `lastsMs`, or `reset` earlier. */
   pause({ lastsMs, stopsClock }: ClockPause): void {
     this.#due = [];
     this.#pausedMs += lastsMs;

@@ -1,6 +1,6 @@
 /**
- * Mutations between a fencing-gateway and its devices. Each trusts a device in a plausible way that
- * one of the faults in power.ts defeats.
+ * Mutations that sit between a fencing-gateway and its devices. Each one trusts a device too much,
+ * in a way that one of the faults in power.ts exposes.
  */
 import type { NodeName } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";

@@ -40,7 +40,10 @@ export class Network {
     this.#prng = prng;
   }
 
-  /** Delivers later, perhaps never, perhaps twice. A cut counts at sending and at arrival. */
+  /**
+   * Delivers a message after a delay; it may also be lost or duplicated. It is dropped if the path
+   * is cut when it is sent or when it arrives.
+   */
   send(from: NodeName, to: NodeName, deliver: () => void, traffic: Traffic = "message"): void {
     if (from === to) return this.#queue.after(0.1, deliver);
     const { drop, duplicate, slow, slowMs } = this.faults[traffic];
@@ -63,12 +66,14 @@ export class Network {
     return this.cut.size === 0 && this.#dark.size === 0;
   }
 
-  /** For how long the current total outage keeps all ports down; 0 once the last one is back. */
+  /**
+   * How long the current total outage keeps all switch ports down, or 0 once the last port is back.
+   */
   get outageMs(): number {
     return this.#dark.size === 0 ? 0 : this.#outageMs;
   }
 
-  /** All ports go down. Each comes back after `lastsMs` and its own further delay. */
+  /** Takes all switch ports down. Each comes back after `lastsMs` plus its own delay in `ports`. */
   beginOutage(lastsMs: number, ports: ReadonlyMap<NodeName, number>): void {
     this.#outageMs = lastsMs;
     for (const [node, delayMs] of ports) {

@@ -41,7 +41,8 @@ export class Outlets {
   }
 
   /**
-   * A machine goes off with the last outlet of a circuit, and starts when all circuits have power.
+   * Switches an outlet. A machine goes off when the last outlet of any circuit does, and starts
+   * when all circuits have power.
    */
   set(device: string, node: NodeName, isOn: boolean): void {
     this.#note(device, node, isOn);

@@ -15,7 +15,7 @@ function bench({ isFencing = false } = {}) {
     inService: () => ["n1", "n2", "n3"],
     isFencing: () => isFencing,
   });
-  /** Sends that many status requests at once. */
+  /** Sends `count` status requests at once. */
   const status = (count = 1): readonly (boolean | string | null)[] => {
     const results: DeviceResult[] = [];
     for (let at = 0; at < count; at++) {

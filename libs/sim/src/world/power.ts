@@ -33,8 +33,9 @@ export const DEVICE_FAULTS = [
 export type DeviceFault = (typeof DEVICE_FAULTS)[number];
 
 /**
- * Faults of status queries that are not part of a fencing. `slow-status`: the answer takes seconds,
- * and is as old. `false-off` and `false-on`: the answer is the same whatever the outlet's state.
+ * Faults of status queries that are not part of a fencing.
+ * - `slow-status`: the answer takes seconds, and is that much out of date.
+ * - `false-off`, `false-on`: the answer is the same whatever the outlet's state.
  */
 export const STATUS_FAULTS = ["slow-status", "false-off", "false-on"] as const;
 export type StatusFault = (typeof STATUS_FAULTS)[number];
@@ -296,7 +297,8 @@ export class FenceDevices {
     const meant = isCrossed ? neighbourOf(target) : target;
     const id = isCrossed ? this.#feederOf(meant, device.id) : device.id;
     if (action === "on") this.#machines.unfence(meant);
-    // This restores a supply that was already verified as off, so that report becomes false
+    // This switches on a supply that was already verified as off, so the earlier "off" report
+    // becomes false
     if (isCrossed && action === "on" && !this.#outlets.isOn(id, meant)) this.#noteLie(meant, id);
     if (action === "off" || action === "on") this.#outlets.set(id, meant, action === "on");
     const isStale = this.#faults.get(device.id) === "stale";

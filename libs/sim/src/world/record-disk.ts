@@ -75,7 +75,10 @@ export class RecordDisk {
     }
   }
 
-  /** Loses nothing, except with the `synced-too-early` mutation, which undoes the last batch. */
+  /**
+   * Simulates a power loss. No data is lost, except with the `synced-too-early` mutation, which
+   * undoes the last batch.
+   */
   losePower(): void {
     if (!this.#options.isMutated("synced-too-early")) return;
     for (const [key, value] of this.#before.splice(0).toReversed()) {

@@ -154,7 +154,10 @@ export class DcFencing {
     return this.#find(fenceId)?.operation.onIntentCommitted(context, time) ?? [];
   }
 
-  /** `authority` is the DC's current one, for the requests that follow. */
+  /**
+   * Handles a gateway's reply. `authority` is the DC's current term and view, used for the requests
+   * that follow.
+   */
   onReply(reply: FenceReply, authority: Authority, time: Time): readonly DcEffect[] {
     const fencing = this.#fencings.find(({ operation }) => operation.awaits(reply.fenceId));
     if (fencing === undefined) return [];

@@ -42,7 +42,9 @@ function bench() {
       results: [result],
     });
   };
-  /** The seconds at which a cleanup is proposed; `then` follows each one. */
+  /**
+   * Returns the times, in seconds, at which a cleanup is proposed. Calls `then` after each cleanup.
+   */
   const cleanups = (seconds: number, then = (): void => {}): number[] => {
     const times: number[] = [];
     for (let second = 0; second <= seconds; second += 1) {

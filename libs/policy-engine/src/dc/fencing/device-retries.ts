@@ -36,7 +36,7 @@ export class DeviceRetries {
   #failed: ReadonlyMap<ResourceId, ReadonlySet<NodeName>> = new Map();
   #count = 0;
 
-  /** `name` identifies this leadership. */
+  /** `name` identifies this DC's leadership term. */
   constructor(options: { name: string; replica: Replica }) {
     this.#name = options.name;
     this.#replica = options.replica;

@@ -12,7 +12,7 @@ import type { DcEffect } from "../../io/effects.ts";
 import type { Replica } from "@quorate/replica";
 
 interface Wait {
-  /** Identifies the loss. */
+  /** When the node was lost. A different time means a new loss, with a new delay. */
   readonly lostAtMs: WallMs;
   readonly dueAtMs: MonotonicMs;
 }

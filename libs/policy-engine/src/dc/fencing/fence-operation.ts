@@ -25,7 +25,10 @@ import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-se
 import type { GatewaySelection } from "./gateway-selection.ts";
 import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countdown.ts";
 
-/** A gateway gets this much more than its own timeout before the outcome counts as unknown. */
+/**
+ * The DC waits this much longer than the gateway's own timeout before it counts the outcome as
+ * unknown.
+ */
 const REPLY_SLACK_MS = 2_000;
 
 export interface DcFencingContext {
@@ -42,20 +45,20 @@ export interface DcFencingContext {
 export interface FenceIntent {
   readonly fenceId: string;
   readonly target: NodeName;
-  /** The boot of the target that must end. */
+  /** The target's boot that this fencing must end. */
   readonly bootId: BootId | null;
   readonly action: FenceAction;
   readonly plan: readonly FenceLevel[];
-  /** `stonith-timeout`. */
+  /** The value of `stonith-timeout`. */
   readonly deviceTimeoutMs: number;
 }
 
-/** Exists from the moment the intent is committed. */
+/** The state of a fencing whose intent has been committed. */
 interface Committed {
   readonly targetBootId: BootId | null;
-  /** Counts from the commit, even while devices are tried. */
+  /** The watchdog countdown. It starts at the commit, and runs while the devices are tried. */
   readonly watchdog: WatchdogCountdown;
-  /** The DC's latest authority. Gateways refuse an older one. */
+  /** The DC's latest authority (term and view). Gateways refuse requests with an older one. */
   authority: Authority;
 }
 
@@ -83,7 +86,7 @@ export type TargetStatus = "sameBoot" | "rebooted" | "superseded";
 export class FenceOperation {
   readonly intent: FenceIntent;
   readonly #selection: GatewaySelection;
-  /** The gateway for each part of each level. */
+  /** The gateway for each request, by fencing level and by position within the level. */
   readonly #gateways: readonly NodeName[][];
   #state: State = { kind: "committingIntent" };
   #position: PlanPosition = startOfLevel(0);
@@ -152,7 +155,10 @@ export class FenceOperation {
     return this.#changeGateway(committed, context, time);
   }
 
-  /** Ends without an answer, because a later boot of the target must be fenced now. */
+  /**
+   * Ends this fencing without waiting for the gateway's reply, because a later boot of the target
+   * must be fenced now.
+   */
   supersede(time: Time): readonly DcEffect[] {
     if (!("committed" in this.#state)) return [];
     // The gateway is still busy with this request
@@ -179,7 +185,10 @@ export class FenceOperation {
     return { outcome: outcome === "refused" ? "failed" : outcome, device, detail };
   }
 
-  /** If no other gateway is left, the request runs into its timeout. */
+  /**
+   * Resends the request through another gateway. If there is none, the current request is left to
+   * time out.
+   */
   #changeGateway(committed: Committed, context: DcFencingContext, time: Time): readonly DcEffect[] {
     const { target } = this.intent;
     const gateway = this.#selection.choose({ ...context, target, devices: this.#part, busy: [] });
@@ -223,7 +232,10 @@ export class FenceOperation {
     return this.#send(committed, time);
   }
 
-  /** A reboot through several devices is sent as "off" to each, so that all are off together. */
+  /**
+   * Sends the current request. A reboot through several devices is sent as "off" to each, so that
+   * all power supplies are off together.
+   */
   #send(committed: Committed, { nowMs }: Time): readonly DcEffect[] {
     const { level, intent } = this;
     if (isWatchdog(level)) {
@@ -239,7 +251,10 @@ export class FenceOperation {
     return [effect];
   }
 
-  /** The second half of a reboot through several devices. Nothing waits for the answers. */
+  /**
+   * Switches the power back on, to complete a reboot through several devices. The replies are not
+   * awaited.
+   */
   #powerOn(committed: Committed): readonly DcEffect[] {
     const { level, intent } = this;
     if (intent.action !== "reboot" || level.length === 1) return [];

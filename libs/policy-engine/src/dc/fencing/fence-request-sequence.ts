@@ -1,7 +1,7 @@
 /**
- * The position of one fencing in its plan. Levels are tried in order until one succeeds. Each part
- * of a level is one request. After the last part the earlier ones are read again, because all
- * power supplies must be off at the same time.
+ * Tracks how far one fencing has got in its plan. Levels are tried in order until one succeeds. A
+ * level consists of parts, with one gateway request each. After the last part, the status of the
+ * earlier parts is checked again, because all power supplies must be off at the same time.
  */
 import { type FenceAction, type FenceLevel, canConfirm } from "@quorate/fencing-gateway";
 

@@ -383,7 +383,7 @@ test.each([
   expect(steps.join(" | ")).toBe(want);
 });
 
-/** A previous DC started the fencing through c, which may still be working on it. */
+/** A previous DC started the fencing through gateway c, which may still be working on it. */
 test.each([
   { name: "the same boot", bootId: "d1", want: "c" },
   { name: "an earlier boot", bootId: "d0", want: "a" },

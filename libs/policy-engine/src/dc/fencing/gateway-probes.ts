@@ -24,10 +24,13 @@ export function probeRequest(fenceId: string, authority: Authority): FenceReques
 }
 
 export class GatewayProbes {
-  /** By the id of their probe. Every probe gets a reply, from the gateway or from a timeout. */
+  /**
+   * The held power-off requests, by the id of their probe. Every probe ends with a reply or a
+   * timeout.
+   */
   readonly #held = new Map<string, Order>();
 
-  /** Returns the probe to send in place of the order. */
+  /** Holds the power-off request, and returns the probe to send instead. */
   hold(order: Order): Order {
     const request = probeRequest(`${order.request.fenceId}/probe`, order.request.authority);
     this.#held.set(request.fenceId, order);

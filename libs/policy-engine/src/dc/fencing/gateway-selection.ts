@@ -19,7 +19,10 @@ export interface GatewayQuery {
   readonly busy: readonly NodeName[];
 }
 
-/** Enough for several rounds in the largest cluster. */
+/**
+ * The most failed attempts to remember: enough to try every gateway of the largest cluster several
+ * times.
+ */
 const FAILURES_MAX = 256;
 
 export class GatewaySelection {

@@ -10,7 +10,7 @@ const device = (id: string, type = "fence_x"): string =>
 const level = (index: number, devices: string): string =>
   `<fencing-level id="l${index}" target="n3" index="${index}" devices="${devices}"/>`;
 
-/** The DC on n1, with n3 as its suspect. */
+/** A DC on n1 that suspects n3. */
 function bench({ devices = device("pdu"), levels = "", options = "" } = {}) {
   const topology = levels === "" ? "" : `<fencing-topology>${levels}</fencing-topology>`;
   const parsed = parseCib(

@@ -1,6 +1,6 @@
 /**
- * Asks the fence devices whether a suspect still has power. The answer "off" only ends the wait:
- * the node is then declared lost, and fenced and confirmed as usual. Source: decision D14.
+ * Asks the fence devices whether a suspected node still has power. The answer "off" only ends the
+ * wait for the node, which is then declared lost and fenced as usual. Source: decision D14.
  */
 import type { Authority, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
@@ -18,15 +18,24 @@ import type { Suspect } from "../../liveness/pause-allowances.ts";
 import { probeRequest } from "./gateway-probes.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
 
-/** Pauses between the checks of one device in one silence; the last one repeats. */
+/**
+ * The pauses between successive checks of one device while a node is silent. The last value
+ * repeats.
+ */
 const PAUSES_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, 10_000];
-/** The limit per node and device, across repeated silences. Cloud APIs have rate limits. */
+/**
+ * The most checks per minute for one node and device, even if the node falls silent repeatedly.
+ * Cloud APIs have rate limits.
+ */
 const CHECKS_PER_MINUTE_MAX = 12;
 /** The pause after a check that the gateway refused in favour of a fencing. */
 const REFUSED_PAUSE_MS = 300;
 const MINUTE_MS = 60_000;
 const TIMEOUT_MS_MAX = 20_000;
-/** With less time left, an answer would come too late to shorten anything. */
+/**
+ * No check is started with less than this time left to wait for the node, because the answer would
+ * come too late to help.
+ */
 const TIMEOUT_MS_MIN = 200;
 
 export interface PowerCheckContext {
@@ -41,7 +50,7 @@ export interface PowerCheckContext {
 /** One power supply of a node. Any one of its devices can report its status. */
 interface Supply {
   readonly devices: readonly FenceDevice[];
-  /** Names the node and the devices. */
+  /** A key built from the node's name and the device ids. */
   readonly key: string;
   pending: { readonly fenceId: string; readonly gateway: NodeName; isCancelled: boolean } | null;
   checks: number;
@@ -55,7 +64,10 @@ export type RecentChecks = Map<string, readonly MonotonicMs[]>;
 
 interface Watch {
   readonly episode: number;
-  /** The node is off when all supplies of any one level are. */
+  /**
+   * The power supplies of each fencing level. The node is off when all supplies of any one level
+   * are off.
+   */
   readonly levels: readonly (readonly Supply[])[];
 }
 
@@ -65,12 +77,15 @@ export class PowerChecks {
   readonly #replica: Replica;
   readonly #gateways = new GatewaySelection();
   readonly #watches = new Map<NodeName, Watch>();
-  /** Checks of nodes that are no longer suspects. They may still hold a device's only login. */
+  /**
+   * Running checks of nodes that are no longer suspected. They may still occupy a device that
+   * allows only one login.
+   */
   #abandoned: Supply[] = [];
   readonly #checkedAtMs: RecentChecks;
   #count = 0;
 
-  /** `name` identifies this leadership. */
+  /** `name` identifies this DC's leadership term. */
   constructor(options: {
     node: NodeName;
     name: string;
@@ -148,7 +163,10 @@ export class PowerChecks {
     return { episode, levels };
   }
 
-  /** The fencing may go through another gateway, which cannot abort this check itself. */
+  /**
+   * Cancels a check whose device a fencing needs. The fencing may go through another gateway, which
+   * could not abort the check itself.
+   */
   #cancelIfInUse(supply: Supply, context: PowerCheckContext): readonly DcEffect[] {
     const { pending } = supply;
     if (pending === null || pending.isCancelled || !isInUse(supply, context)) return [];

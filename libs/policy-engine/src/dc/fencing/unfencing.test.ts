@@ -13,7 +13,7 @@ import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { Unfencing, type UnfencingContext } from "./unfencing.ts";
 
-/** The time allowed after the command for the status to confirm it. */
+/** How long after a command the device's status may take to confirm it. */
 const CONFIRM_MS = 20_000;
 const TIMEOUT_MS = 20_000;
 const BOTH = "scsi:fence_scsi:111,fabric:0:fence_brocade:222,";

@@ -26,7 +26,10 @@ import type { DcEffect } from "../../io/effects.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
 
 const PAUSE_MAX_MS = 10_000;
-/** The gateway gets this much longer than its own budget before its answer counts as unknown. */
+/**
+ * The DC waits this much longer than the gateway's own timeout before it counts the outcome as
+ * unknown.
+ */
 const REPLY_SLACK_MS = 2_000;
 
 export interface UnfencingContext {
@@ -45,7 +48,7 @@ interface Order {
   readonly bootId: BootId | null;
   /** The transition action that waits for this unfencing, or null if none does. */
   actionId: number | null;
-  /** `stonith-timeout`. */
+  /** The value of `stonith-timeout`. */
   readonly deviceTimeoutMs: number;
   /** Node attributes that record the device parameters used. */
   readonly digests: Readonly<Record<string, string>>;
@@ -171,7 +174,10 @@ export class Unfencing {
     return { effects: [{ kind: "fenceRequest", gateway: target, request }], completions: [] };
   }
 
-  /** Writes `#node-unfenced` last, so that a reader who sees it also finds the digests. */
+  /**
+   * Records the unfencing in node attributes. `#node-unfenced` is written last, so that the digests
+   * exist whenever it does.
+   */
   #record(running: RunningOrder, { wallMs: atMs }: Time): Step {
     const { id, target, digests, devices } = running;
     const values = { ...digests, "#node-unfenced": String(Math.floor(atMs / 1_000)) };
@@ -251,7 +257,7 @@ function failureOf({ target, actionId }: RunningOrder, detail: string): FenceCom
 
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 
-/** Uses an alarm entry, which older versions apply as a plain event. */
+/** Builds an event as an `alarm` log entry, which older versions can apply too. */
 function alarm(
   { target, atMs, id }: { readonly target: NodeName; readonly atMs: number; readonly id: string },
   type: "fencing.unfenced" | "fencing.unfencing-failed",

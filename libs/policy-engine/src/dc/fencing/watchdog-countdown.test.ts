@@ -9,7 +9,7 @@ import { LastHeartbeats } from "./watchdog-countdown.ts";
 
 interface Given {
   readonly option?: string;
-  /** The watchdog notice that d has published. */
+  /** The watchdog notice (the promise to reset in time) that node d has published. */
   readonly notice?: string;
   readonly devices?: string;
 }

@@ -10,7 +10,7 @@ import type { Replica } from "@quorate/replica";
 
 export interface FenceTarget {
   readonly target: NodeName;
-  /** The boot that must end. */
+  /** The target's boot that this fencing must end. */
   readonly bootId: BootId | null;
 }
 
@@ -20,7 +20,10 @@ export interface WatchdogOutcome {
   readonly detail: string;
 }
 
-/** A node that was reset has been silent for longer than this when the countdown ends. */
+/**
+ * When the countdown ends, a heartbeat more recent than this shows that the watchdog did not reset
+ * the node.
+ */
 const RECENT_HEARTBEAT_MS = 800;
 
 /** Appends the watchdog to the plan as its last level, if it can be relied on. */
@@ -50,8 +53,9 @@ export function isWatchdog(level: FenceLevel | undefined): boolean {
 }
 
 /**
- * Created from the state at the moment the fence intent is applied. The node can withdraw its
- * notice and disarm its watchdog only through an earlier entry.
+ * Counts down until the watchdog must have reset the node. It uses the state at the moment the
+ * fence intent is applied: the node can withdraw its promise to reset, and disarm its watchdog,
+ * only through an earlier log entry.
  */
 export class WatchdogCountdown {
   readonly #fenceTarget: FenceTarget;

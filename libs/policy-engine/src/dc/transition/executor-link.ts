@@ -1,7 +1,8 @@
 /**
- * The DC's side of the protocol with one executor: a claim, then numbered commands, each repeated
- * until it is accepted. It is go-back-N: the executor accepts commands only in order, and says
- * which one it expects next. Source: decision D4.
+ * The DC's side of the protocol with one executor. The DC first claims the executor, which then
+ * refuses older DCs. Numbered commands follow, each repeated until it is accepted. The protocol is
+ * go-back-N: the executor accepts commands only in order, and says which one it expects next.
+ * Source: decision D4.
  */
 import {
   type Authority,
@@ -24,9 +25,9 @@ export type LinkEvent =
   | { readonly kind: "taken"; readonly tags: readonly string[] }
   /** The executor restarted and must be claimed again. Running operations may be lost. */
   | { readonly kind: "restarted" }
-  /** The executor has seen a newer authority, and no longer obeys this DC. */
+  /** The executor has seen a newer authority (term and view), and no longer obeys this DC. */
   | { readonly kind: "deposed"; readonly authority: Authority }
-  /** The executor has durably closed its gate and runs nothing. */
+  /** The executor runs nothing, and has durably recorded that it accepts no more commands. */
   | { readonly kind: "closed" }
   /** The executor permanently rejected the commands with these tags. */
   | { readonly kind: "refused"; readonly tags: readonly string[]; readonly message: string };
@@ -88,7 +89,9 @@ export class ExecutorLink {
   #heldFrom: number | null = null;
 
   #isClosing = false;
-  /** Tokens of the close requests under the current authority. A reply to any of them counts. */
+  /**
+   * Tokens of the close requests sent in the current term and view. A reply to any of them counts.
+   */
   #closeTokens: readonly number[] = [];
 
   constructor(
@@ -124,11 +127,14 @@ export class ExecutorLink {
     this.#receivedAtMs = Math.min(this.#receivedAtMs + heldUpMs, nowMs);
   }
 
-  /** Claims the executor under `authority`. Unaccepted commands are resent after the claim. */
+  /**
+   * Claims the executor for this DC's `authority` (term and view). Unaccepted commands are resent
+   * after the claim.
+   */
   claim(authority: Authority, dc: NodeName, nowMs: MonotonicMs): OutgoingRequest {
     this.#authority = authority;
     this.#session = null;
-    this.#closeTokens = []; // the claim opens the gate again
+    this.#closeTokens = []; // after a new claim, the executor accepts commands again
     this.#sentAtMs = nowMs;
     const request = this.#out({ kind: "claim", authority, dc });
     this.#firstToken = request.token;
@@ -172,7 +178,8 @@ export class ExecutorLink {
   }
 
   /**
-   * Asks a leaving node's executor to close its gate. The request repeats until it is confirmed.
+   * Asks a leaving node's executor to stop accepting commands. The request repeats until it is
+   * confirmed.
    */
   close(nowMs: MonotonicMs): OutgoingRequest[] {
     if (this.#isClosing) return [];
@@ -213,7 +220,7 @@ export class ExecutorLink {
     if (this.#session === null) {
       if (idle < RESEND_MS) return [];
       this.#sentAtMs = nowMs;
-      // a reply to either claim counts
+      // a reply to the earlier claim request still counts
       return [this.#out({ kind: "claim", authority: this.#authority, dc })];
     }
     if (this.#pending.length > 0 && idle >= RESEND_MS) {
@@ -222,7 +229,8 @@ export class ExecutorLink {
     }
     if (this.#pending.length === 0 && idle >= (this.#isClosing ? RESEND_MS : PING_MS)) {
       this.#sentAtMs = nowMs;
-      // A close is answered only after the last agent exits, so ping as well to check liveness
+      // A close request is answered only after the last agent exits, so also ping the executor
+      // to check that it is alive
       return [...this.acknowledge(this.#reportSequence), ...this.#closing()];
     }
     return [];

@@ -49,7 +49,7 @@ export function excuseUnreached(
       !isBlocked &&
       age !== null &&
       age <= rules.admitProgressMs;
-    // Use half the timeout, because one fault does not silence all links at the same moment
+    // Use half the timeout, because one fault does not silence all executors at the same moment
     return works && link !== undefined && 2 * link.silentMs(nowMs) > timeoutFor(link, rules)
       ? [link]
       : [];

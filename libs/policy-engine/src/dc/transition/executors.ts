@@ -1,6 +1,6 @@
 /**
- * Manages the executors of the view for one leadership term: claims each one, commits its history,
- * sends commands and receives results. Source: decision D4.
+ * Manages the members' executors for one leadership term: claims each executor so that it obeys
+ * this DC, commits its operation history, sends commands and receives results. Source: decision D4.
  */
 import {
   type Authority,
@@ -52,10 +52,15 @@ export class Executors {
   readonly links: Map<NodeName, ExecutorLink> = new Map();
   /** Nodes whose executor has timed out, with the reason. */
   readonly uncommandable: Map<NodeName, string> = new Map();
-  /** Nodes that have closed their gate under the current authority and may leave the view. */
+  /**
+   * Nodes that may leave the view, because their executors have stopped accepting commands in the
+   * current term and view.
+   */
   readonly closed: Set<NodeName> = new Set();
   readonly #options: ExecutorsOptions;
-  /** Null until this leader has committed a view of its own. */
+  /**
+   * This DC's authority (term and view). Null until this leader has committed a view of its own.
+   */
   #authority: Authority | null = null;
   /** Nodes whose history has been committed in this term. */
   readonly #joined = new Set<NodeName>();
@@ -77,8 +82,8 @@ export class Executors {
   }
 
   /**
-   * The members whose history the scheduler still needs. A node that has never been claimed in its
-   * current boot does not delay scheduling while a fencing is pending.
+   * The members whose operation history the scheduler still needs. While a fencing is pending, this
+   * omits nodes whose executor no DC has claimed in their current boot.
    */
   get missing(): readonly NodeName[] {
     const { replica, ports } = this.#options;
@@ -90,7 +95,7 @@ export class Executors {
     return replica.view.members.map(({ node }) => node).filter(isMissing);
   }
 
-  /** Claims every member under a view that this leader has just committed. */
+  /** Claims the executor of every member of a view that this leader has just committed. */
   onView(index: LogIndex, view: readonly ViewMember[], time: Time): void {
     const { replica, term, node: dc } = this.#options;
     const authority: Authority = { term, view: index };
@@ -138,7 +143,9 @@ export class Executors {
     this.#options.ports.transitions.onRefused(tag, `${node} is not in the view`, time);
   }
 
-  /** Closes the gate of a leaving node once its resources have moved away. */
+  /**
+   * Tells a leaving node's executor to stop accepting commands, once its resources have moved away.
+   */
   close(node: NodeName, time: Time): void {
     const link = this.links.get(node);
     if (link !== undefined) this.#request(link.close(time.nowMs));
@@ -161,7 +168,7 @@ export class Executors {
     const { node, session, sequence } = report;
     const link = this.links.get(node);
     if (link === undefined || !link.claimed) return;
-    // The report is late, or the executor has restarted. A ping shows which
+    // Either the report is late or the executor has restarted. Ping the executor to find out
     if (link.session !== session) return this.#request(link.acknowledge(0));
     if (!this.#joined.has(node) && !this.#joining.has(node)) return;
     const record = replica.nodes.get(node);
@@ -243,7 +250,10 @@ export class Executors {
     }
   }
 
-  /** Commands sent before the restart may be lost. Fails them, and reads the history again. */
+  /**
+   * Handles an executor restart, which may have lost commands: fails those commands, and reads the
+   * history again.
+   */
   #onRestarted({ node }: ExecutorLink, time: Time): void {
     const { ports } = this.#options;
     const message = "executor restarted: claiming it again";

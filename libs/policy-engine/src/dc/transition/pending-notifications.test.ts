@@ -26,7 +26,10 @@ function known(): ReturnType<typeof createReplica> {
   return replica;
 }
 
-/** `promote.db@a`, `post.db@b<0`: a notification after a promotion. Numbered from 0. */
+/**
+ * Parses an action such as `promote.db@a`, or `post.db@b<0` for a post-notification that follows
+ * action 0.
+ */
 function actionOf(text: string, id: number): Action {
   const [, word = "", resource = "", node = "", after] =
     /^(\w+)\.(\w+)@(\w)(?:<([\d,]+))?$/.exec(text) ?? [];

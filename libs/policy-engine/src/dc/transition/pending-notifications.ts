@@ -92,7 +92,8 @@ export class PendingNotifications {
       [...open].some(
         ({ node, operation }) => this.#isOf(one, operation) && one.nodes.includes(node),
       );
-    // A transition that adopts the change already includes its notifications
+    // Drop changes whose running operation the new transition adopts, since it includes their
+    // notifications
     const mine = this.#pending.filter((one) => !isAmong(one, adopted.values()));
     this.#pending = mine.filter((one) => isAmong(one, left));
     const members = new Set(this.#replica.view.members.map(({ node }) => node));

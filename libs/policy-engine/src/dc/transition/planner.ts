@@ -25,7 +25,10 @@ export class Planner {
   /** The time of the next attempt after a scheduler failure, or null if the last run succeeded. */
   #undecidedUntilMs: number | null = null;
   #recheckAtMs: number | null = null;
-  /** The first rate-limited configuration change since the last run, or null. */
+  /**
+   * The reason for the first configuration change that the rate limit has delayed since the last
+   * run, or null.
+   */
   #changed: string | null = null;
   #askedAtMs = Number.NEGATIVE_INFINITY;
 
@@ -33,7 +36,7 @@ export class Planner {
     this.#options = options;
   }
 
-  /** Why the scheduler must run; null when it need not. */
+  /** The reason why the scheduler must run, or null if no run is needed. */
   get wanted(): string | null {
     return this.#wanted;
   }
@@ -80,7 +83,7 @@ export class Planner {
     emit({ kind: "schedule", token, cib, wallMs, about: { trigger, transition } });
   }
 
-  /** Returns the trigger of the run, or null if the decision is no longer awaited. */
+  /** Returns the reason for the scheduler run, or null if its decision is no longer awaited. */
   onDecision(token: number, decision: DecisionInBrief): string | null {
     const trigger = this.#takeAnswer(token);
     if (trigger === null) return null;

@@ -7,7 +7,7 @@ import { type Replica, createReplica } from "@quorate/replica";
 
 const AGENT = { class: "ocf", provider: "test", type: "Dummy" };
 
-/** a, b and c are primitives, g a group of x and y. */
+/** Returns a replica with the primitives a, b and c, and the group g of x and y. */
 function known(constraints: string): Replica {
   const primitive = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="test" type="Dummy"/>`;

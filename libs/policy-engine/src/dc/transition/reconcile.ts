@@ -80,7 +80,10 @@ function sameValues(
   return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
 }
 
-/** A start that follows a stop of the same resource is not the start that is already running. */
+/**
+ * True if the action follows another change of the same resource. For example, a start after a stop
+ * is not the start that is already running.
+ */
 function comesAfterChange(graph: Graph, action: Action): boolean {
   const seen = new Set<ActionId>();
   const isChanged = (id: ActionId): boolean => {

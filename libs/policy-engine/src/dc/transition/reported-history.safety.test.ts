@@ -1,4 +1,7 @@
-/** An executor omits superseded results from its history. The CIB must come out the same. */
+/**
+ * An executor omits superseded results from the history that it reports. That must not change the
+ * resulting CIB.
+ */
 import { type Cib, attribute, emptyCib } from "@quorate/cib";
 import { Prng } from "@quorate/core";
 import { type OperationResult, type StoredRecord, createExecutorCore } from "@quorate/executor";

@@ -12,7 +12,10 @@ export class StartDelays {
   #before: ReadonlyMap<string, MonotonicMs> = new Map();
   #now = new Map<string, MonotonicMs>();
 
-  /** Call for each new decision. Delays that it does not repeat are dropped. */
+  /**
+   * Call for each new scheduler decision. Delays of actions that are not in that decision are
+   * dropped.
+   */
   renew(): void {
     this.#before = this.#now;
     this.#now = new Map();

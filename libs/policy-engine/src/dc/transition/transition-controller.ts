@@ -79,7 +79,10 @@ export class TransitionController {
   #run: TransitionRun | null = null;
   /** Running operations that are not part of the current transition. */
   #leftover: readonly OpenOperation[] = [];
-  /** Operations that ended during the scheduler run. Its decision assumes that they still run. */
+  /**
+   * Operations that ended while the scheduler was running. Its decision assumes that they are still
+   * in progress.
+   */
   #ended: OpenOperation[] = [];
   /** True while the scheduler is running. */
   #asked = false;
@@ -228,7 +231,7 @@ export class TransitionController {
     this.#close({ outcome: "aborted", detail: why }, time);
   }
 
-  /** Records the operations that a newly claimed executor is still running. */
+  /** Records the operations that an executor is still running when this DC takes control of it. */
   onFound(node: NodeName, operations: readonly Operation[]): void {
     const known = [...this.#leftover, ...(this.#run?.open ?? [])];
     const found = operations.map((operation) => ({ node, operation, tag: null }));

@@ -7,7 +7,7 @@ import { TransitionRun } from "./transition-run.ts";
 
 const TIME = { nowMs: 0, wallMs: 1_000 };
 
-/** a and b are members. `fails` lists the attributes to set on b. */
+/** Returns a replica with the members a and b. `fails` lists the attributes to set on b. */
 function known(fails: readonly string[] = []): Replica {
   const parsed = parseCib(
     `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`,

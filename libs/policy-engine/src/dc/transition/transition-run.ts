@@ -19,7 +19,7 @@ export interface RunPorts {
   emit(effect: DcEffect): void;
   /** Lets a node leave; the action is done when the node is out of the view. */
   leave(node: NodeName, time: Time): void;
-  /** Returns an action's remaining delay. If this port is absent, no action is delayed. */
+  /** Returns an action's remaining delay. If this callback is absent, no action is delayed. */
   waitMs?(action: Action, time: Time): number;
 }
 
@@ -41,7 +41,7 @@ export class TransitionRun {
   readonly #session: string;
   readonly #replica: Replica;
   readonly #ports: RunPorts;
-  /** Proposals that stand for an action: request id -> action id. */
+  /** Maps the request id of each proposed log entry to the action that waits for it. */
   readonly #proposals = new Map<string, number>();
   /** The due time of each delayed action, by action id. */
   readonly #waiting = new Map<number, number>();
@@ -161,7 +161,7 @@ export class TransitionRun {
 
   /**
    * Fails the node's running operations, since their results will never arrive, and completes its
-   * leave.
+   * `do_shutdown` action.
    */
   onNodeGone(node: NodeName, time: Time): void {
     for (const action of this.#walk.inFlight()) {
@@ -244,7 +244,9 @@ export class TransitionRun {
     });
   }
 
-  /** Runs an action on the DC itself. Only a leave and clearing a fail count need any work. */
+  /**
+   * Runs an action on the DC itself. Only `do_shutdown` and clearing a fail count need any work.
+   */
   #startClusterAction(action: Action, time: Time): void {
     if (action.task === LEAVE && action.node !== null) return this.#ports.leave(action.node, time);
     const names =

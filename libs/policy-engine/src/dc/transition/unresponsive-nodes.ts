@@ -21,7 +21,10 @@ import {
 } from "@quorate/replica";
 import { tiedTo, topOf } from "./related-resources.ts";
 
-/** The committed state at the moment when this DC first saw the executor as unclaimed. */
+/**
+ * The committed state at the moment when this DC first noticed that an executor had not accepted it
+ * as DC.
+ */
 interface Baseline {
   readonly cib: Cib;
   readonly members: readonly NodeName[];
@@ -58,7 +61,9 @@ export class UnresponsiveNodes {
     return removed === undefined ? null : `${removed} responds again`;
   }
 
-  /** Sets the members whose executors this DC has not claimed. Call after every step. */
+  /**
+   * Sets the members whose executors have not yet accepted this DC's claim. Call after every step.
+   */
   noteUnclaimed(nodes: readonly NodeName[]): void {
     for (const node of this.#unclaimed.keys())
       if (!nodes.includes(node)) this.#unclaimed.delete(node);
@@ -69,7 +74,9 @@ export class UnresponsiveNodes {
     for (const node of added) this.#unclaimed.set(node, { cib, members });
   }
 
-  /** The scheduler's input, with bans that keep other resources off these nodes. */
+  /**
+   * Returns the scheduler's input, with bans that keep other resources off the unresponsive nodes.
+   */
   withBans(cib: Cib): Cib {
     if (this.#nodes.length === 0) return cib;
     const configuration = child(cib.root, "configuration");
@@ -92,7 +99,7 @@ export class UnresponsiveNodes {
     return { ...cib, root: withChild(cib.root, withChild(configuration, more)) };
   }
 
-  /** The part of a plan that can be carried out safely without these nodes. */
+  /** Returns the part of a plan that can be carried out safely without the unresponsive nodes. */
   restrict(graph: Graph): HeldPlan {
     if (this.#nodes.length === 0) return { graph, held: new Set() };
     const replica = this.#replica;
@@ -135,8 +142,8 @@ export class UnresponsiveNodes {
 }
 
 /**
- * Whether the rest of the plan holds without this action. A probe is not passive: the plan assumes
- * that it finds nothing, and a promotion elsewhere is not ordered after it.
+ * True if the rest of the plan stays valid without this action. That is not so for a probe: the
+ * plan assumes that it finds nothing, and a promotion elsewhere does not wait for it.
  */
 function isPassive({ task, intervalMs }: Action): boolean {
   return task === "cancel" || (task === "monitor" && intervalMs > 0);

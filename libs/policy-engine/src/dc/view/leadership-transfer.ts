@@ -23,11 +23,14 @@ import {
   unreachedNote,
 } from "./unreachable-executors.ts";
 
-/** Time for the next leader to take over, and for a record to be applied. */
+/** The time allowed for the next leader to take over, and for a log entry to be applied. */
 const TRANSFER_TIMEOUT_MS = 3_000;
 /** How long an unreachable node is spared from being declared lost. */
 const SPARED_MS = 3 * TRANSFER_TIMEOUT_MS;
-/** Longer than an announced restart of the membership service may take. */
+/**
+ * How long a node's services may be starting. It exceeds the longest announced restart of the
+ * membership service.
+ */
 const STARTING_MS = 20_000;
 
 export interface LeadershipTransferOptions {
@@ -49,7 +52,9 @@ export interface LeadershipTransferInput {
   readonly leaves: boolean;
   /** Nodes that this DC cannot command. */
   readonly uncommandable: ReadonlyMap<NodeName, string>;
-  /** Healthy nodes that this DC cannot reach. Empty unless they are most of the members. */
+  /**
+   * Healthy nodes that this DC cannot reach. Empty unless they are a majority of the other members.
+   */
   readonly unreached: readonly NodeName[];
   /** Nodes whose history this DC lacks while a fencing is pending. */
   readonly missing: readonly NodeName[];
@@ -114,7 +119,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Hands over to a node that reaches a missing member, so that the fencing need not wait for it.
+   * Transfers leadership to a node that can reach a member whose history is missing, so that a
+   * pending fencing can proceed.
    */
   #transferToConnectedPeer(
     { report, uncommandable, missing }: LeadershipTransferInput,
@@ -130,7 +136,10 @@ export class LeadershipTransfer {
     }
   }
 
-  /** False for a node that has left or is leaving, since it would only hand over again. */
+  /**
+   * False for a node that has left or is leaving the cluster, since it would only transfer
+   * leadership again.
+   */
   #stays(node: NodeName): boolean {
     const { view, cib } = this.#options.replica;
     return view.members.some((member) => member.node === node) && !isAskedToLeave(cib, node);
@@ -173,7 +182,8 @@ export class LeadershipTransfer {
     if (silentMs > SPARED_MS) return false;
     if (!mayBeReached(peer, rules)) return false;
     const able = successorsFor(report, peer, uncommandable);
-    // A previous DC could not reach it either, or no other node is better placed
+    // Give up if no other node is better connected, or if a previous DC could not reach the node
+    // either
     if (able.length === 0 || (known === undefined && replica.unreached.has(node))) return false;
     this.#silences.set(node, silence);
     const staying = able.filter((name) => this.#stays(name));

@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { StaleReports } from "./stale-reports.ts";
 
 /**
- * Steps at these times, with a report where marked `r`. Returns the times with only stale reports.
+ * Runs one step at each given time, with a membership report where marked `r`. Returns the times at
+ * which the latest report is stale.
  */
 function staleTimes(steps: string): string {
   const reports = new StaleReports();

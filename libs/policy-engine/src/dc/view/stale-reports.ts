@@ -4,9 +4,12 @@
  */
 import type { MonotonicMs } from "@quorate/core";
 
-/** Longer than any step of a busy process, including the takeover of a large cluster. */
+/**
+ * A longer gap between steps counts as a pause. Even a busy process that takes over a large cluster
+ * is faster.
+ */
 const GAP_MS = 2_000;
-/** All queued reports have been read after this time. */
+/** The time that it takes to read all queued reports after a pause. */
 const SETTLE_MS = 100;
 /**
  * After this many consecutive gaps, reports are trusted again, so that a slow process still acts.

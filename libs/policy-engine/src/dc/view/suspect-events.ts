@@ -1,4 +1,4 @@
-/** The events with which the DC records suspects and announced pauses. */
+/** Builds the events that the DC raises for suspected nodes and announced pauses. */
 import type { MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
@@ -11,11 +11,14 @@ import { secondsText } from "../../liveness/format-seconds.ts";
 
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 
-/** A removal that was not applied within this time is proposed again. */
+/**
+ * If the removal of an expired pause announcement is not applied within this time, it is proposed
+ * again.
+ */
 const EXPIRY_RETRY_MS = 3_000;
 
 export interface SuspectEventsOptions {
-  /** Identifies this leadership. */
+  /** Identifies this DC's leadership term. */
   readonly name: SessionId;
   readonly replica: Replica;
   readonly allowances: PauseAllowances;

@@ -17,7 +17,7 @@ import { SuspectEvents } from "./suspect-events.ts";
 
 export interface SuspectMembersOptions {
   readonly node: NodeName;
-  /** Identifies this leadership. */
+  /** Identifies this DC's leadership term. */
   readonly name: string;
   readonly replica: Replica;
   readonly allowances: PauseAllowances;
@@ -79,8 +79,9 @@ export class SuspectMembers {
   }
 
   /**
-   * Returns why the scheduler must run, or null. `gone`: the nodes that are about to leave the view.
-   * They stay unresponsive until that is committed, because a plan may already be on its way.
+   * Returns why the scheduler must run, or null. `gone` lists the nodes that are about to leave the
+   * view. They count as unresponsive until that is committed, because a scheduler run may already
+   * be in progress.
    */
   update(report: MembershipReport, gone: readonly LostNode[], time: Time): string | null {
     const { node: self, executors, allowances, emit } = this.#options;
@@ -92,7 +93,8 @@ export class SuspectMembers {
       ...[...executors.uncommandable.keys()].filter((node) =>
         this.#isTolerated(node, report, time.nowMs),
       ),
-      // A claim needs a write, so it cannot be answered before the disk is back
+      // An executor must write to disk before it accepts a new DC, so it cannot answer while its
+      // disk is stalled
       ...executors.unclaimed.filter((node) => allowances.isWaitingForDisk(node)),
       ...gone.map(({ node }) => node).filter((node) => this.unresponsive.has(node)),
     ]);
@@ -122,7 +124,10 @@ export class SuspectMembers {
     if (command !== null) this.#options.emit({ kind: "propose", command });
   }
 
-  /** A node that has rebooted has lost its resources, so there is nothing to wait for. */
+  /**
+   * True if the DC should keep waiting for the node. False once it has rebooted, since its
+   * resources are then gone anyway.
+   */
   #isTolerated(node: NodeName, { peers }: MembershipReport, nowMs: number): boolean {
     const { replica, executors, allowances } = this.#options;
     const bootId = peers.find((peer) => peer.node === node)?.bootId ?? null;

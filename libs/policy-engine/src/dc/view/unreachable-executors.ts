@@ -1,8 +1,8 @@
 /**
- * Handles a node that is reachable for its peers but whose executor does not answer this DC. The
- * path between the two is probably broken, so leadership is transferred once per outage before the
- * node is declared lost. The attempt is recorded in the log: if the next DC cannot command the node
- * either, it is lost.
+ * Handles a node that its peers can reach but whose executor does not answer this DC. The path
+ * between the two is probably broken, so leadership is transferred once per outage before the node
+ * is declared lost. The attempt is recorded in the log: if the next DC cannot command the node
+ * either, the node is declared lost.
  */
 import type { NodeName, WallMs } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";

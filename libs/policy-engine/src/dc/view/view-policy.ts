@@ -1,7 +1,7 @@
 /**
- * Computes the next view from this DC's current knowledge. Pure; called at every step of the DC.
- * Source: decisions D3 (removal needs suspicion by a majority of voters), D4 (unanswered claims)
- * and D5 (boot ids, cold start).
+ * Computes the next view (the agreed list of members) from this DC's current knowledge. Pure;
+ * called at every step of the DC. Source: decisions D3 (removal needs suspicion by a majority of
+ * voters), D4 (executors that do not answer the DC) and D5 (boot ids, cold start).
  */
 import { DOCUMENTS_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
@@ -24,7 +24,8 @@ export interface ViewInput {
   readonly report: MembershipReport;
   readonly nowMs: MonotonicMs;
   /**
-   * When this node started listening: the later start of its policy-engine and membership service.
+   * When this node started listening: the start time of its policy-engine or of its membership
+   * service, whichever is later.
    */
   readonly startedAtMs: MonotonicMs;
   /** Since when this node has led, and since when a peer has been reachable. Default: always. */
@@ -34,15 +35,18 @@ export interface ViewInput {
   readonly addedAtMs?: (node: NodeName) => MonotonicMs;
   /** Returns which store a peer uses, or null if it has sent no packet yet. Default: `known`. */
   readonly storeOf?: (node: NodeName) => "known" | "other" | null;
-  /** True if this DC committed the current view, and so has seen and claimed its members. */
+  /**
+   * True if this DC committed the current view, and so has seen its members and claimed their
+   * executors.
+   */
   readonly ownView: boolean;
-  /** Nodes whose executor did not answer a claim or command in time, with the reason. */
+  /** Nodes whose executor did not answer a request from the DC in time, with the reason. */
   readonly uncommandable: ReadonlyMap<NodeName, string>;
   /** Nodes that still send heartbeats although their fencing succeeded. */
   readonly contradicted?: ReadonlySet<NodeName>;
-  /** Nodes that were asked to leave and whose executors have closed their gates. */
+  /** Nodes that were asked to leave and whose executors have stopped accepting commands. */
   readonly closed?: ReadonlySet<NodeName>;
-  /** Which unresponsive nodes are still waited for. Default: none is. */
+  /** Says which unresponsive nodes are still waited for. By default, no node is waited for. */
   readonly allowances?: Pick<PauseAllowances, "suspect" | "endedBy" | "toleratesExecutor">;
   readonly rules: ViewRules;
 }
@@ -230,7 +234,7 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
 
 /**
  * True if the peer is reachable from a member that has not rebooted since the view was committed.
- * This is then no cold start: the peer is up, but has no path to this node.
+ * In that case this is not a cold start: the peer is up, but has no path to this node.
  */
 function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefined): boolean {
   const boots = new Map(report.peers.map(({ node, bootId }) => [node, bootId]));
@@ -252,9 +256,10 @@ function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeNa
 }
 
 /**
- * Judges a node with no heartbeat since this process started: it is awaited for the initial dead
- * time, then lost. If another node reaches it, that time starts with this leadership, because the
- * election may have been faster than the first heartbeat on a restored link.
+ * Judges a node that has sent no heartbeat since this process started: it is awaited for the
+ * initial dead time, then declared lost. If another node reaches it, the wait starts when this node
+ * became leader, because the election may have been faster than the first heartbeat on a restored
+ * link.
  */
 function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
   const { replica, nowMs, startedAtMs, leadingSinceMs = startedAtMs, rules } = input;
@@ -286,7 +291,7 @@ function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Ve
   const endedBy = allowances?.endedBy(peer.node) ?? null;
   const reason = `${silence(input, peer)}${endedBy === null ? "" : `; ${endedBy}`}`;
   const times = peer.links.flatMap(({ silentMs }) => silentMs ?? []);
-  // older versions would not store it
+  // older versions would not store `silentMs`
   const isKnown = times.length > 0 && input.replica.featureLevel >= DOCUMENTS_LEVEL;
   const more = isKnown ? { silentMs: Math.round(Math.min(...times)) } : {};
   return { kind: "gone", gone: { node: peer.node, reason, how: "lost", ...more } };

@@ -1,7 +1,8 @@
 /**
- * The decision table for one node's place in the view, and so for who gets fenced. Exactly one row
- * matches any combination of facts, so the order of the rows does not matter. A row ignores the
- * facts that it omits. view-policy.ts collects the facts and carries out the rule.
+ * The decision table that says whether a node belongs in the view, and therefore which nodes get
+ * fenced. Exactly one row matches any combination of facts, so the order of the rows does not
+ * matter. A row ignores the facts that it omits. view-policy.ts collects the facts and carries out
+ * the rule.
  */
 
 export const FACTS = {
@@ -24,8 +25,9 @@ export const FACTS = {
    */
   view: ["sameBoot", "otherBoot", "expected", "absent"],
   /**
-   * The first that applies: a majority suspects it, its executor did not answer the DC, its
-   * membership service is shutting down, its executor reports no progress.
+   * The first of these that applies: a majority suspects the node (`suspected`), its executor did
+   * not answer the DC (`noAnswer`), its membership service is shutting down (`leaving`), or its
+   * executor reports no progress (`hung`).
    */
   health: ["suspected", "noAnswer", "leaving", "hung", "ok"],
 } as const;
