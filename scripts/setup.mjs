@@ -12,7 +12,10 @@ const installed = join(projectDir, "node_modules", ".package-lock.json");
 const bin = join(projectDir, "node_modules", ".bin");
 /** The project's own Node, independent of the machine's. */
 export const nodeBinary = join(bin, "node");
-/** The path at which the systemd units of 0.1.0 expect Node in a copied tree. */
+/**
+ * The path at which the systemd units of release 0.1.0 expect Node, if Quorate was installed by
+ * copying the checkout.
+ */
 const nodeOfUnits = join(projectDir, "node_modules", "node", "bin", "node");
 
 /** The environment for child processes: the project's tools first in PATH, and no telemetry. */

@@ -190,7 +190,10 @@ console.log(dc, haveQuorum, isQuorateError(error) && error.code);
   expect(output === "node1 true QUORATE_NOT_FOUND\n", `the client says: ${output}`);
 }
 
-/** The compiler is installed elsewhere, so that no types but the package's own are found. */
+/**
+ * Compiles a program that uses the client library. The compiler is installed in another directory,
+ * so that it finds only the package's own types.
+ */
 async function compileClient() {
   const compiler = join(home, "compiler");
   mkdirSync(compiler);

@@ -33,7 +33,7 @@ export async function unpackDebianPackage(
   home: string,
   { withDependencies = false, suite, prepare }: Unpacking = {},
 ): Promise<void> {
-  const isBroken = existsSync(home); // callers only ask if an existing copy is unusable
+  const isBroken = existsSync(home); // callers unpack over an existing copy only if it is unusable
   await mkdir(dirname(home), { recursive: true });
   const work = await mkdtemp(`${home}.`);
   const apt: Apt = async (...args) => {

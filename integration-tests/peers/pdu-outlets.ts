@@ -31,7 +31,10 @@ interface Socket {
   delayMs: number;
   /** The most recently queued command. The commands for one outlet run sequentially. */
   last: Promise<unknown>;
-  /** The pending command. An identical command shares its outcome, as a retransmission should. */
+  /**
+   * The pending command. A repeat of it, such as a retransmitted SNMP request, gets the same
+   * outcome.
+   */
   current: {
     readonly command: number;
     readonly outcome: Promise<"done" | "refused" | null>;

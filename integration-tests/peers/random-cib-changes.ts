@@ -1,4 +1,4 @@
-/** Random changes of a CIB, as an inventive user would try them. Many are invalid. */
+/** Generates random CIB changes, such as an inventive user might try. Many are invalid. */
 import {
   type CibOperation,
   type CibSection,

@@ -20,7 +20,7 @@ export interface SnmpdOptions {
   readonly sysObjectId: string;
   /** OIDs below 1.3.6.1.4.1.318.1.1 with their values. */
   readonly rows: Readonly<Record<string, string | number>>;
-  /** A write to the key OID is copied to the value OID, so that a command changes the state. */
+  /** Maps a command OID to a state OID. A value written to the first is copied to the second. */
   readonly effects?: Readonly<Record<string, string>>;
   /** An SNMPv3 user (authPriv, SHA and AES). Passwords need at least eight characters. */
   readonly user?: { readonly name: string; readonly auth: string; readonly priv: string };

@@ -111,7 +111,8 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * STEP_TIMEOUT_MS 
       DRBD_NODE_ID_1: "node2",
       DRBD_PEER_NODE_ID: "1",
       UP_TO_DATE_NODES: upToDate,
-      // The kernel does not set this, but test machines share one file system and need it
+      // DRBD does not set this variable. It is needed here because the test machines share one file
+      // system.
       QUORATE_SOCKET: `unix:${join(cluster.machine("node1").place.dir, "run", "policy-engine.sock")}`,
     };
     const args = name.startsWith("crm-") ? ["--lock-file=NONE"] : [];

@@ -81,7 +81,7 @@ test.runIf(ROUNDS > 0)(
       await Promise.all(UNITS.map((unit) => machine.stopProgram(unit)));
       for (const unit of UNITS) machine.startProgram(unit);
       await cluster.until(`${name} to vote again`, () => votes(name), ROUND_MS);
-      await sleep(6_000); // longer than the timeout for a silent executor
+      await sleep(6_000); // longer than the timeout for an unresponsive executor
       await cluster.settled();
       measured(`${round + 1}: the services of ${name} are restarted`, Date.now() - startedMs);
       expectNobodyLost(mark);

@@ -172,7 +172,10 @@ function install(files: string, { virtualAddresses }: Layout, ocfRoot: string): 
   for (const group of GROUPS) mkdirSync(join(files, `san_mount${group}`));
 }
 
-/** Returns a check that all of group N runs on the Nth node, by both cluster and kernel state. */
+/**
+ * Returns a function that checks that group N runs entirely on the Nth of `nodes`, according to
+ * both the cluster status and the kernels.
+ */
 function serversRunOn(nodes: readonly string[]): () => Promise<boolean> {
   return async () => {
     const { resources } = await cluster.client("node1").status();

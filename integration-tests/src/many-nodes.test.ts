@@ -17,7 +17,8 @@ const LOST = Math.floor((NODES - 1) / 2);
 const WORKERS = 3;
 const START_MS = 10 * 60_000;
 /**
- * A longer dead time slows the heartbeats. At the default rate, sixteen nodes saturate two CPUs.
+ * A longer dead time also lowers the heartbeat rate. At the default rate, sixteen nodes saturate
+ * two CPUs.
  */
 const DEAD_MS = 3_000;
 

@@ -75,7 +75,8 @@ const onMachine = async (node: string, script: string): Promise<void> => {
 test.skipIf(KIND !== "namespaces")(
   "a node with one link needs the new address before the old one is removed",
   async () => {
-    // Otherwise Linux deletes all addresses of a subnet together with the primary one
+    // Without this setting, deleting the primary address of a subnet also deletes its other
+    // addresses
     const keep = "echo 1 > /proc/sys/net/ipv4/conf/eth0/promote_secondaries";
     for (const node of nodes()) await onMachine(node, keep);
     const refused = await cluster.cli("node1", "network", "set", "node3", "10.77.0.53");

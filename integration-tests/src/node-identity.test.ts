@@ -77,7 +77,8 @@ function change(node: string, name: string): Promise<unknown> {
 
 test("a node that lists only itself does not become a second DC, warns, and keeps voting", async () => {
   listItselfOnly();
-  // Restart them one at a time, so that each sends heartbeats while the other is down
+  // Restart the two services one at a time, so that one of them sends heartbeats while the other is
+  // down
   const before = majorities();
   await restart("membership");
   await cluster.until("its membership", async () => majorities() > before, STEP_TIMEOUT_MS);

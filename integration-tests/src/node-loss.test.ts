@@ -198,7 +198,7 @@ test("while the fence device refuses, nothing of a lost node starts elsewhere; w
   const mark = cluster.events.mark();
   const lostMs = Date.now();
   await (KIND === "namespaces" ? cluster.machine(node).disconnect() : cluster.crash(node));
-  // A crash takes a moment, during which a sample may still see the node hold its group
+  // A crash takes a moment, during which the ownership check may still see the group on the node
   const goneMs = KIND === "namespaces" ? lostMs : Date.now() + 1;
   await cluster.until(
     "two failed attempts",

@@ -85,7 +85,7 @@ test("the new node runs resources, and the cluster survives its loss", async () 
 });
 
 test("a node that reboots cleanly is not fenced, and its group moves once", async () => {
-  // Otherwise the group would return to the node that it was moved to
+  // Clear the earlier move, or the group would return to the node that it was moved to
   expect(await cluster.cli("node1", "resource", "clear", "server0")).toMatchObject({ code: 0 });
   await cluster.powerOn("node4");
   await cluster.settled();

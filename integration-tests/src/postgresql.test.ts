@@ -71,7 +71,8 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * STEP_TIMEOUT_MS }
     const [fenced] = events.find({ type: "fencing.succeeded", node: primary, after: mark });
     const [promoted] = events.find({ type: "resource.promoted", after: mark });
     expect([promoted?.node, promoted!.index > fenced!.index]).toEqual([standby, true]);
-    const sure = acknowledged(); // before the query, as the client keeps writing
+    // Take this list before the query, because the client keeps writing
+    const sure = acknowledged();
     const written = new Set((await query("select number from rows")).split("\n"));
     const lost = sure.filter((number) => !written.has(number));
     expect(lost).toEqual([]);

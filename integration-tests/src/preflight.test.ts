@@ -16,7 +16,7 @@ esac
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  // With the property set, the output does not depend on the platform that runs the test.
+  // Setting `pause-tolerance` makes the output independent of the platform that runs the test.
   cluster = await startTestCluster({ nodes: 3, groups: 2, properties: { "pause-tolerance": "0" } });
 });
 afterAll(() => cluster?.close());
@@ -29,7 +29,7 @@ async function findings(): Promise<readonly PreflightFinding[]> {
   return rows.filter(({ level }) => level !== "ok");
 }
 
-// Without namespaces all nodes have the host name of this machine
+// Needs namespaces, because without them all nodes have the host name of this machine
 test.runIf(KIND === "namespaces")("a healthy cluster passes all checks", async () => {
   const { code, stdout, stderr } = await cluster.cli("node2", "preflight");
   expect(code, stdout + stderr).toBe(0);

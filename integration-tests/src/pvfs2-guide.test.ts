@@ -1,6 +1,6 @@
 /**
- * docs/pvfs2-guide.md, typed line by line on five machines that meet the requirements of its
- * section 2. The output must match the page. PVFS2 is a fake, unless PVFS2_PREFIX names a real
+ * Runs docs/pvfs2-guide.md line by line on five machines that meet the requirements of its section
+ * 2. The output must match the guide. PVFS2 is faked, unless PVFS2_PREFIX names a real
  * installation.
  */
 import { execFileSync } from "node:child_process";
@@ -31,9 +31,9 @@ const GUIDE = join(installation.root, "docs", "pvfs2-guide.md");
 const LUNS = [1, 2, 3, 4];
 /** The test machines share the host's /dev, so the LUNs are in another directory. */
 const LUN_DIR = { inGuide: "/dev/mapper/", here: "/srv/" };
-/** Commands that are repeated until their output matches the page. */
+/** Commands that are repeated until their output matches the output shown in the guide. */
 const IS_WATCHED = /^crm_mon /;
-/** Exit codes that a user would retry: no connection, no quorum, no DC, timeout. */
+/** Exit codes after which a user would retry: no connection, no quorum, no DC, timeout. */
 const NOT_YET: ReadonlySet<number | null> = new Set([102, 106, 114, 124]);
 const AGAIN_MS = 500;
 

@@ -165,7 +165,7 @@ test("a power cut of all nodes loses no configuration or history, and not even t
     async () => (await cluster.status("node1")).dc !== null,
     STEP_TIMEOUT_MS,
   );
-  await sleep(3_000 + DEAD_TIME_MS); // until all of them suspect node5
+  await sleep(3_000 + DEAD_TIME_MS); // until all other nodes suspect node5
   await cluster.powerOn("node5");
   await cluster.settled([...cluster.machines.keys()]);
   measured("from power on to all groups running", Date.now() - cutMs);

@@ -272,7 +272,7 @@ function nonEmpty<T>(items: readonly T[]): readonly T[] | null {
 
 test("a resource that cannot run is reported by every node, by one event and to Nagios", async () => {
   const mark = cluster.events.mark();
-  // Without an address it can run nowhere
+  // An IPaddr2 resource without an `ip` parameter cannot run on any node
   const xml = `<primitive id="broken" class="ocf" provider="heartbeat" type="IPaddr2"/>`;
   expect(
     await cluster.cli("node1", "cib", "create", "--section", "resources", "--xml-text", xml),

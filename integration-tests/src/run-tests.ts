@@ -63,7 +63,8 @@ await Promise.all([
   findNatsServer(installation.cacheDir),
   findResourceAgents(installation.cacheDir),
 ]);
-// The private network of the namespaces reaches no mirror. On loopback each test fetches its own.
+// Download now, because no mirror is reachable inside the namespaces. Without namespaces, each test
+// downloads what it needs.
 if (kind === "namespaces") {
   await Promise.all([
     findDrbdFiles(),
@@ -100,7 +101,7 @@ async function runTests(): Promise<number> {
   const limit = setTimeout(() => lanes.kill("SIGKILL"), LIMIT_MS);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
-      lanes.kill("SIGTERM"); // harmless if a terminal has already signalled them
+      lanes.kill("SIGTERM"); // harmless if the terminal has already signalled the tests
       setTimeout(() => lanes.kill("SIGKILL"), GRACE_MS).unref();
     });
   }

@@ -21,7 +21,7 @@ import {
   startTestCluster,
 } from "./testbed/test-cluster.ts";
 
-/** Longer than the silence after which a node counts as lost. */
+/** Longer than the time without heartbeats after which a node counts as lost. */
 const DEAD_MS = 1_000;
 /** The timeout after which a node that does not answer commands counts as lost. */
 const COMMAND_DEAD_MS = 5_000;
@@ -372,7 +372,8 @@ test("a command that was delayed past a view change is refused and not run", asy
   try {
     await cluster.until("the bus", async () => bus.connected());
     const { node, payload } = await captureStart(bus);
-    // Move the group away again, then force a view change, so that the executors are claimed anew
+    // Move the group away again, then force a membership change, so that the DC takes control of
+    // the executors again with a newer view
     expect(await cluster.cli(node, "node", "standby", node)).toMatchObject({ code: 0 });
     await cluster.until(
       `server1 to leave ${node}`,
@@ -422,8 +423,8 @@ test("a command that was delayed past a view change is refused and not run", asy
       cluster.machine(node).holdings().addresses,
       "the address was not brought up there",
     ).not.toContain(cluster.layout.virtualAddresses[1]);
-    // With the current authority, the same request is accepted. Use a probe, which is harmless even
-    // though the DC does not expect it.
+    // With the DC's current authority (term and view), the same request is accepted. Send it as a
+    // probe, which is harmless even though the DC does not expect it.
     const probe = {
       ...late,
       authority,

@@ -83,7 +83,8 @@ async function run(words: readonly string[], stdin = "", own = {}): Promise<RunR
 }
 
 describe("attributes can be read after they are set, and are gone after they are deleted", () => {
-  // Not `db`: it would be demoted without its score, and its agent would set a new one
+  // Do not use the resource `db`: deleting its score would demote it, and its agent would set a new
+  // score
   const env = { OCF_RESOURCE_INSTANCE: "thing" };
   test.each(works.filter(isAttributeCall))("%s", async (call) => {
     for (const { words, code, output } of attributeSteps(call)) {

@@ -23,7 +23,10 @@ import {
 /** The directory of the built old release, or "" if there is none. */
 const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
 const NODES = ["node1", "node2", "node3"];
-/** Restart one at a time, because the policy-engine sends heartbeats while membership is down. */
+/**
+ * The restart order. Services restart one at a time, so that the policy-engine can send heartbeats
+ * while membership is down.
+ */
 const ORDER: readonly ProgramName[] = [
   "policy-engine",
   "membership",
@@ -31,7 +34,7 @@ const ORDER: readonly ProgramName[] = [
   "fencing-gateway",
   "notifier",
 ];
-/** Longer than the timeout for a silent executor. */
+/** Longer than the timeout for an unresponsive executor. */
 const QUIET_PERIOD_MS = 6_000;
 const WRITE_EVERY_MS = 200;
 /**

@@ -1,6 +1,6 @@
 /**
- * Runs test files sequentially or in parallel lanes, each lane with its own network and processes.
- * The largest files start first, because they take longest.
+ * Runs test files sequentially or in parallel. Each parallel runner (a "lane") has its own network
+ * and processes. The largest files start first, because they take longest.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { globSync, mkdirSync, statSync } from "node:fs";
@@ -8,7 +8,10 @@ import { constants } from "node:os";
 import { join } from "node:path";
 import { PRIVATE_NAMESPACES } from "./testbed/private-namespaces.ts";
 
-/** The default is one lane, because a starting cluster keeps two CPUs busy. */
+/**
+ * The number of test files that run in parallel. The default is one, because a starting cluster
+ * keeps two CPUs busy.
+ */
 const LANES = Number(process.env["QUORATE_TEST_LANES"] ?? 1);
 
 export interface LaneOptions {
@@ -100,7 +103,7 @@ export function makeLanes(files: readonly string[], options: LaneOptions): Lanes
   };
 }
 
-/** Starts vitest. When lanes run in parallel, its output is buffered until it exits. */
+/** Starts vitest. If several runs are parallel, its output is buffered until it exits. */
 function start(
   files: readonly string[],
   dir: string,

@@ -1,6 +1,6 @@
 /**
- * A client that is waiting for a reply when its server's node dies is reset as soon as the address
- * has moved, so that it can reconnect.
+ * Tests that a client that is waiting for a reply when its server's node dies gets a TCP reset as
+ * soon as the address has moved, so that it can reconnect.
  */
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
@@ -39,7 +39,9 @@ async function connect(): Promise<Socket> {
   return client;
 }
 
-/** True if all nodes know of the client, so that the address's next owner can reset it. */
+/**
+ * True if all nodes know of the client's connection, so that the address's next owner can reset it.
+ */
 function isKnown({ localPort }: Socket): boolean {
   const bytes = cluster.layout.virtualAddresses[0]!.split(".").map(Number);
   const address = Buffer.from(bytes).toString("hex");

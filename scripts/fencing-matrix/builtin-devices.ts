@@ -1,4 +1,4 @@
-/** Starts an emulated outlet for a measurement with one of our built-in adapters. */
+/** Starts an emulated PDU outlet, to test one of our built-in fence agents against it. */
 import { type MeasuredDevice, type Setting, secretFor } from "./conditions.ts";
 import {
   LOGIN,

@@ -1,6 +1,7 @@
 /**
- * `npm run fencing-matrix [-- AGENT …]`: measures every cell of these agents, several in parallel,
- * and writes the table. Without arguments it measures all agents, which takes 15 minutes.
+ * `npm run fencing-matrix [-- AGENT …]`: measures each action of these fence agents under each
+ * fault condition, several in parallel, and writes the table in docs/fence-devices.md. Without
+ * arguments it measures all agents, which takes 15 minutes.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +11,10 @@ import { findThirdPartyPrograms } from "./third-party-devices.ts";
 import { AGENTS, type Agent, measure } from "./measure.ts";
 import { ACTIONS, type Measurement, PAGE, readOutcome, withMeasurements } from "./page.ts";
 
-/** Parallelism. Measurements mostly wait, but third-party agents start a process per request. */
+/**
+ * The number of parallel measurements, for built-in (`own`) and third-party (`field`) agents.
+ * Measurements mostly wait, but third-party agents start a process per request.
+ */
 const SIDE_BY_SIDE = { own: 24, field: 10 };
 
 const file = join(import.meta.dirname, "..", "..", PAGE);

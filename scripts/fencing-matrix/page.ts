@@ -46,7 +46,9 @@ function outcomeOf(
   return found.outcome;
 }
 
-/** Returns the outcome that the page lists for a cell, or null if it lists none. */
+/**
+ * Returns the outcome that docs/fence-devices.md lists for a table cell, or null if it lists none.
+ */
 export function readOutcome(
   page: string,
   { agent, action, condition }: Setting & { readonly agent: Agent },

@@ -1,6 +1,6 @@
 /**
- * Returns a replica of any release as JSON data, without caches, source positions and messages for
- * people.
+ * Converts the replicated state of any release to JSON data, without caches, source positions and
+ * human-readable messages.
  */
 export function plainState({ index: _cache, cib, ...replica }) {
   const text = JSON.stringify({ ...replica, cib: cib.root }, (key, value) => {

@@ -1,5 +1,6 @@
-// `record.mjs RELEASE_DIR OUTPUT`: one log for each fault profile of that release's simulator, in
-// its wire format, with the state in which the release's own applyCommand leaves a replica.
+// `record.mjs RELEASE_DIR OUTPUT`: records one Raft log for each fault profile of that release's
+// simulator, in the release's wire format. Each log is saved with the replicated state that the
+// release's own applyCommand produces from it.
 import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -18,7 +19,7 @@ const { applyCommand, createReplica } = await load("libs/{controller,policy-engi
 const { decodeCommand, encodeCommand } = await load("libs/wire/src/index.ts");
 const { parseCib } = await load("libs/cib/src/index.ts");
 
-/** Returns the founding nodes and the committed commands of one run. */
+/** Returns the bootstrap nodes and the committed commands of one simulator run. */
 function simulate(seed, profile) {
   const commands = new Map();
   let nodes = null;

@@ -50,7 +50,8 @@ const bundle = await rolldown({
 rmSync(dist, { recursive: true, force: true });
 const { output } = await bundle.write({
   dir: dist,
-  // Each thread keeps its modules' source in memory, and one non-ASCII character doubles the size
+  // Each thread keeps its modules' source in memory, and one non-ASCII character would double a
+  // module's size there
   charset: "ascii",
   comments: false,
   entryFileNames: "[name].js",

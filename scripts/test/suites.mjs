@@ -20,7 +20,10 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
  */
 
 const SYSTEM_DIR = "integration-tests/";
-/** Its first twelve steps contain all nine kinds of administration, and three disturbances. */
+/**
+ * With this seed, the first twelve steps of the simulated year include all nine kinds of
+ * administrative action and three disturbances.
+ */
 const YEAR_SEED = "950599";
 const SHORT_NOTIFY_RUN = ["--events", "200", "--seconds", "35", "--optional"];
 /** The tests of node-loss.test.ts that `quick` runs. */
@@ -177,7 +180,8 @@ export const GROUPS = {
   integration: named("failures", "nodes", "resources", "interfaces", "agents", "containers"),
   quick: [
     ...named("types", "lint"),
-    // The tests of `sim` and `runtime` take minutes, and those of the services start programs
+    // Leave out the tests of `sim` and `runtime`, which take minutes, and those of the services,
+    // which start programs
     unit(["libs/", "--exclude", "libs/{sim,runtime}/**"]),
     simulation(40),
     ...named("clusters").map((suite) => ({

@@ -4,7 +4,7 @@ import { MISSING_TOOLS } from "../../services/pacemaker-tools/src/missing-tools.
 import { parseFlags } from "../../services/pacemaker-tools/src/parse-flags.ts";
 import { toolNamed } from "../../services/pacemaker-tools/src/tools.ts";
 
-/** The suggested alternative to a refused call, or null if the call works. */
+/** The suggested alternative to a call that Quorate refuses, or null if the call is supported. */
 export type Instead = string | null;
 
 /** The advice for `stonith_admin --confirm`, whose prompt a script cannot answer. */

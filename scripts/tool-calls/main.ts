@@ -45,7 +45,7 @@ function readPackage(name: string, home: string): void {
   for (const path of paths) {
     const isProgram = lstatSync(join(home, path)).isFile() && !NO_PROGRAMS.test(`/${path}`);
     const text = isProgram ? readFileSync(join(home, path), "latin1") : "";
-    if (text.includes("\0")) continue; // a binary: see COMPOSED
+    if (text.includes("\0")) continue; // Skip binaries. Their calls are listed by hand in COMPOSED.
     for (const { tool, options } of findCalls(text, { tools: TOOLS, aliases: ALIASES })) {
       add([tool, ...options].join(" "), `${name}/${basename(path)}`);
     }

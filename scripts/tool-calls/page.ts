@@ -32,7 +32,10 @@ export function toolCallsPage(list: CallList): string {
   return HEAD + [...tools].map(([tool, own]) => section(tool, own)).join("");
 }
 
-/** Returns a key that ignores the spelling and the order of a call's options. */
+/**
+ * Returns a key that is the same for calls that differ only in the spelling or order of their
+ * options.
+ */
 function formOf(call: string): string {
   const [tool = "", ...words] = call.split(" ");
   const options = optionsOf(tool);

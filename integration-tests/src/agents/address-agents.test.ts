@@ -36,7 +36,7 @@ END
   printf 'addr\\nroute\\n' >show6`;
 
 /**
- * The packets that `listen.pl` captures enter the transcript once a step copies them to the file
+ * The packets that `listen.pl` captures are compared only after a step has copied them to the file
  * `heard`.
  */
 const compare = agentComparison({
@@ -402,7 +402,10 @@ const WRONG: Readonly<Record<string, readonly Record<string, string>[]>> = {
   ],
 };
 
-/** Invalid parameters that Debian's agent passes on to `ip`, so that it exits with 1. */
+/**
+ * Invalid parameters that Debian's agent does not check. It passes them to `ip`, and then exits
+ * with 1.
+ */
 const FOUND_LATE: readonly Record<string, string>[] = [
   { ip: "2001:db8::12345" },
   { ip, cidr_netmask: "024" },
@@ -541,7 +544,7 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
 
   test("detects a duplicate IPv6 address", async () => {
     await machine.shell(`ip -n client addr add ${ip6}/64 dev eth0 nodad`);
-    // The first start may finish before the other machine answers
+    // Retry, because the first start may finish before the other machine has answered
     await expect
       .poll(() => act("start", { OCF_RESKEY_ip: ip6 }), { timeout: 20_000 })
       .toMatchObject({

@@ -56,8 +56,8 @@ export interface AgentCase {
   /** The expected stderr of our agent. */
   readonly says?: RegExp;
   /**
-   * Runs the case in the suite `agents`. The other cases take minutes, and run only with `npm run
-   * compare:agents`.
+   * If true, the case runs in the suite `agents`. Cases without this flag take minutes in total,
+   * and run only with `npm run compare:agents`.
    */
   readonly always?: true;
 }

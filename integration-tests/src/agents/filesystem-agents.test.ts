@@ -426,7 +426,10 @@ const FAR_DISK = `$
   losetup -d "$(readlink disk)"
   ln -sfn "$(losetup -f --show far)" disk`;
 const HANGS = "Debian's hangs until the manager kills it";
-/** An action that must fail on the hung disk. Its timeout is short, because it uses all of it. */
+/**
+ * Returns a step whose action must fail on the hung disk. The timeout is short, because the action
+ * waits until it is nearly over.
+ */
 const fails = (action: string, level = "0"): AgentStep => ({
   action,
   code: 1,

@@ -1,4 +1,7 @@
-/** Clients that wait for a reply from a powered-off node are reset after the address has moved. */
+/**
+ * Tests that clients that wait for a reply from a powered-off node get a TCP reset after the
+ * address has moved.
+ */
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { installation } from "../testbed/installation.ts";

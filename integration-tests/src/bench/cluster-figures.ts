@@ -4,7 +4,7 @@
 export interface Goal {
   readonly most?: number;
   readonly least?: number;
-  /** If true, `most` is a fraction of Pacemaker's result in the same run. */
+  /** If true, the limit `most` is a fraction of Pacemaker's result in the same run. */
   readonly ofPeer?: boolean;
 }
 

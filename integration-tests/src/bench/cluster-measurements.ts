@@ -12,11 +12,16 @@ import { simulateOurs, simulatePeer } from "./simulate.ts";
 /** The number of concurrent writers in the throughput measurement. */
 const MANY = 32;
 const LASTING_CHANGES = "65000";
-/** Added to five full nodes. Sixteen full nodes would overload a small machine. */
+/**
+ * The number of witnesses that join five full nodes. Sixteen full nodes would overload a small
+ * machine.
+ */
 const WITNESSES = 11;
 const DUMMIES = 500;
 
-/** The measurements to take in one turn. */
+/**
+ * The measurements to take in one turn. Quorate and Pacemaker are measured in alternating turns.
+ */
 export interface Turn {
   readonly rows: ReadonlySet<RowName>;
   readonly runs: number;
@@ -77,7 +82,9 @@ const changes: Source = {
       ];
     });
   },
-  /** Includes the startup time of `cibadmin`, on a node that is not the DC. */
+  /**
+   * Pacemaker's times include the startup of `cibadmin`, which runs on a node that is not the DC.
+   */
   async peer({ rows }, dir) {
     if (!rows.has("change")) return [];
     const records = await withPeerCluster({ dir, nodes: 5 }, (measure) =>
@@ -169,7 +176,10 @@ export const SOURCES: readonly Source[] = [
   manyPeers,
 ];
 
-/** Crashes are power losses, in a cluster with the pause tolerance that `quorate init` writes. */
+/**
+ * Builds the failover benchmark's plan for a turn. Nodes fail by power loss, and the pause
+ * tolerance is the one that `quorate init` writes.
+ */
 function planOf({ rows, runs, colds }: Turn, idleMeasurements: Plan["idleMeasurements"]): Plan {
   return {
     toleranceMs: TOLERANCE_MS,

@@ -40,7 +40,7 @@ export interface Stored {
   readonly entries: number;
   /** The number of entries after the snapshot, which a start must replay. */
   readonly behind: number;
-  /** The size of the data directory: allocated blocks here, file lengths in `fileBytes`. */
+  /** The allocated size of the data directory. `fileBytes` is the sum of its file lengths. */
   readonly diskBytes: number;
   readonly fileBytes: number;
 }

@@ -26,7 +26,8 @@ export async function writeLog({ config, entries, onIndex }: Writing): Promise<v
   const store = openStore(join(config.paths.data, "policy-engine"));
   const logStore = createLogStore(store);
   const stored = await logStore.load();
-  // Time advances only with ticks, so the engine never times out on the omitted services
+  // The clock advances only with ticks, so that the engine never times out waiting for the omitted
+  // services
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, wallMs: () => Date.now() };
   const never = (): (() => void) => () => {};

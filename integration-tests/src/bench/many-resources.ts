@@ -27,7 +27,7 @@ const resources = whole("--resources", values.resources, 1);
 
 const cluster = await startTestCluster({ nodes: NODES, groups: 1, logLevel: "info" });
 try {
-  // Watching who owns each resource uses more CPU than the cluster does
+  // Stop the resource ownership check, because it uses more CPU than the cluster does
   cluster.owners.stop();
   await new Promise((resolve) => setTimeout(resolve, WARM_UP_MS));
   process.stdout.write(`${JSON.stringify(await startMany())}\n`);

@@ -8,11 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { installation } from "../testbed/installation.ts";
 
-/** The default directory of the peer's scripts. It may not exist. */
+/** The default directory of the scripts that create a Pacemaker cluster. It may not exist. */
 export const PEER_DIR: string = join(installation.root, "..", "shared", "peer");
 const PYTHON = "/usr/bin/python3";
 const INSTANCE = "qbench";
-/** Corosync's default. */
+/** Corosync's default token timeout. */
 const TOKEN_MS = "3000";
 const NEEDED = ["pacemakerd", "corosync", "crmadmin", "losetup", "mkfs.ext4"];
 const SIDE_MS_MAX = 60 * 60_000;
@@ -21,7 +21,10 @@ export interface PeerCluster {
   /** The directory with peer.py and measure.py. */
   readonly dir: string;
   readonly nodes: number;
-  /** If true, the cluster starts without the groups of address, file system and server. */
+  /**
+   * If true, the cluster starts without its resource groups (each an address, a file system and a
+   * server).
+   */
   readonly isEmpty?: boolean;
   /** The effective token timeout. Default: Corosync's own, which grows with the number of nodes. */
   readonly tokenMs?: number;
@@ -46,7 +49,7 @@ pacemaker corosync crmsh resource-agents cluster-glue e2fsprogs psmisc kmod.\n`;
   return false;
 }
 
-/** Returns the programs that the peer needs and that are not installed. */
+/** Returns the programs that a Pacemaker cluster needs and that are not installed. */
 function missingForPeer(): readonly string[] {
   return NEEDED.filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
 }
@@ -88,7 +91,7 @@ export async function withPeerCluster<T>(
   }
 }
 
-/** Returns a numeric field, or NaN if the peer did not measure it. */
+/** Returns a numeric field, or NaN if measure.py did not measure it. */
 export function numberOf(record: Measured, name: string): number {
   const value = record[name];
   return typeof value === "number" ? value : Number.NaN;

@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { checkArrivals } from "./arrivals.ts";
 
-/** In `a1 b2`, event 1 belongs to resource a and event 2 to b. An event's number is its time. */
+/**
+ * Parses a list of events: in `a1 b2`, event 1 belongs to resource a and event 2 to resource b. An
+ * event's number is also its timestamp.
+ */
 const sent = (text: string) =>
   text
     .split(" ")

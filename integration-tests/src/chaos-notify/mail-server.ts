@@ -157,7 +157,7 @@ function borrowUser(dir: string): void {
     writeFileSync(own, `${others.join("\n")}\n${line}`);
     execFileSync("mount", ["--bind", own, `/etc/${file}`]);
   }
-  // Let that user traverse the parent directories
+  // Let Exim's user traverse the parent directories
   for (let at = dirname(dir); at !== "/tmp" && at !== "/"; at = dirname(at)) chmodSync(at, 0o711);
 }
 

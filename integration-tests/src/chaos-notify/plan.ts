@@ -15,7 +15,7 @@ interface Range {
 interface Draw {
   readonly forMs: number;
   readonly fault: NotifyFault;
-  /** The time after the fault until the same component may have another. */
+  /** The minimum time between the end of this fault and the next fault of the same component. */
   readonly recoveryMs: number;
 }
 
@@ -27,7 +27,7 @@ const PROGRAM_RECOVERY_MS = 4_000;
 const POWER_RECOVERY_MS = 20_000;
 const VICTIMS = ["dc", "dc", "dc", "node1", "node2", "node3"] as const;
 const PROGRAMS = ["notifier", "notifier", "policy-engine", "nats-server"] as const;
-/** Only one in this many cluster faults is a power loss, because its recovery is slow. */
+/** Only one of every N cluster faults is a power loss, because recovery from it is slow. */
 const POWER_OFF_EVERY = 5;
 
 export function planFaults({ seed, ms }: { seed: number; ms: number }): readonly PlannedFault[] {

@@ -18,7 +18,10 @@ import { seconds } from "./result.ts";
 
 const NEEDED = ["unshare", "nsenter", "ip", "tc", "losetup", "mkfs.ext4", "mount", "flock"];
 const LEVELS = ["debug", "info"] as const;
-/** A run counts as hung after `factor` times its planned length, plus `ms` to start and settle. */
+/**
+ * A run counts as hung after `factor` times its planned length, plus `ms` for starting and
+ * settling.
+ */
 const LIMIT = { ms: 10 * 60_000, factor: 2 };
 
 const values = readToolOptions({

@@ -35,7 +35,9 @@ export interface ObserverOptions {
 
 const POLL_MS = 100;
 const DC_POLL_MS = 500;
-/** An outage is long if it exceeds a failover that includes a node's reboot. */
+/**
+ * An outage counts as long above this time, which is enough for a failover that includes a reboot.
+ */
 const LONG_MS = 15_000;
 
 export function startObserver(options: ObserverOptions): Observer {
@@ -45,7 +47,7 @@ export function startObserver(options: ObserverOptions): Observer {
   const resources = new LongestGap();
   const fencings: Fencing[] = [];
   const reported = new Set<string>();
-  /** For each node outside the cluster, the last time at which it was known to be out. */
+  /** For each node that is not a cluster member, the last time at which that was observed. */
   const awayMs = new Map<string, number>();
   let mark = cluster.events.mark();
   let stopped = false;

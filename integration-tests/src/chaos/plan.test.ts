@@ -41,7 +41,7 @@ test("plans contain every kind of fault, and every fault ends within its round",
   }
 });
 
-/** True if the fault leaves no majority. */
+/** True if the fault leaves the cluster without a majority. */
 function isTotal({ fault }: PlannedFault): boolean {
   if (fault.kind === "partition") return fault.parts.length > 2;
   return fault.kind === "power-off" && fault.nodes.length === NODES.length;

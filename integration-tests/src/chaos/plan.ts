@@ -38,9 +38,15 @@ const PAUSE_MS = { least: 500, most: 4_000 };
 const RECOVERY_MS = 15_000;
 /** A fault this short does not get a node fenced, so its recovery is shorter. */
 const BRIEF = { ms: 500, recoveryMs: 5_000 };
-/** Only one in this many faults leaves no majority, because all other faults must wait for it. */
+/**
+ * Only one of every N faults leaves the cluster without a majority, because no other fault may
+ * overlap such a fault.
+ */
 const TOTAL_EVERY = 50;
-/** How often a fault is redrawn until it is compatible with the faults already planned. */
+/**
+ * The maximum number of random draws to find a fault that is compatible with the faults already
+ * planned.
+ */
 const DRAWS_MAX = 20;
 
 export function planRounds({ seed, ms, nodes, programs }: PlanOptions): Round[] {
@@ -160,7 +166,8 @@ const GRAVE: readonly Draw[] = [
 ];
 
 /**
- * Faults that every node must survive. They fit with any other fault, so they are drawn less often.
+ * Faults that every node must survive. They are compatible with any other fault and so are never
+ * redrawn; to compensate, they are drawn less often.
  */
 const SLIGHT: readonly Draw[] = [
   (random, { nodes }) => {
@@ -180,7 +187,7 @@ const SLIGHT: readonly Draw[] = [
   }),
 ];
 
-/** Faults that leave no majority. */
+/** Faults that leave the cluster without a majority. */
 const TOTAL: readonly Draw[] = [
   (random, { nodes }) => ({
     forMs: random.between({ least: 300, most: 12_000 }),

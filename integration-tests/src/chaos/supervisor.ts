@@ -17,7 +17,7 @@ export interface Supervisor {
 export interface SupervisorOptions {
   readonly cluster: TestCluster;
   readonly programs: readonly ProgramName[];
-  /** Called when a process exits that no fault has killed. */
+  /** Called when a process exits without having been killed by a fault. */
   readonly onEnded: (node: string, program: ProgramName) => void;
   readonly onPowerOn: (node: string) => void;
 }

@@ -111,7 +111,7 @@ describe.runIf(programs !== null)("containers", { timeout: 5 * STEP_TIMEOUT_MS }
     const metrics = await fetch(`http://${address}:9664/metrics`).then((answer) => answer.text());
     expect(metrics).toMatch(/^quorate_failover_phase_seconds\{resource="web",phase="start"\} \d/m);
 
-    // Fencing is a reboot: the engine starts the container again
+    // Fencing acts as a reboot, because Docker starts the container again
     await expect.poll(online, LIMITS).toEqual(NODES);
     const now = bootIds();
     const changed = NODES.filter((_, at) => now[at] !== bootIdsBefore[at]);

@@ -1,4 +1,6 @@
-/** The site for the database tests: three Debian nodes, a power switch and a client machine. */
+/**
+ * The environment for the database tests: three Debian nodes, a power switch and a client machine.
+ */
 import { type SystemdCluster, startSystemdCluster } from "../systemd/machines/cluster.ts";
 import { TEST_ADDRESS } from "../systemd/machines/network.ts";
 import { type Workstation, makeWorkstation } from "./workstation.ts";

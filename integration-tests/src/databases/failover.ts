@@ -42,7 +42,10 @@ export function testFailover(server: ReplicatedServer): void {
   let writer: Writer;
   let primary = "";
 
-  /** Returns the nodes whose instance has this role (or "failed"), as `observer` sees them. */
+  /**
+   * Returns the nodes whose database instance has this role (or "failed"), according to the node
+   * `observer`.
+   */
   const nodesOf = async (role: string, observer: string): Promise<readonly string[]> => {
     const status = await site.cluster.status(observer).catch(() => null);
     const instances = status?.resources.find(({ id }) => id === server.clone)?.children ?? [];
@@ -89,7 +92,8 @@ export function testFailover(server: ReplicatedServer): void {
       const next = writer.written().find(({ atMs }) => atMs > lostMs)!;
       measured(`from the power cut to the promotion on ${promoted!.node}`, promoted!.atMs - lostMs);
       measured("from the power cut to the next row of the client", next.atMs - lostMs);
-      const acknowledged = writer.written(); // before the read, as the client keeps writing
+      // Take this list before reading the rows, because the client keeps writing
+      const acknowledged = writer.written();
       const kept = linesOf(workstation.must(client.read));
       expect(acknowledged.filter(({ row }) => !kept.has(row))).toEqual([]);
     });

@@ -82,7 +82,8 @@ describe.runIf(HAS_MACHINES)("Files over NFS", { timeout: LIMIT_MS }, () => {
     await expect.poll(() => since(lostMs), WAIT).toBeGreaterThan(ROWS);
     const next = writer.written().find(({ atMs }) => atMs > lostMs)!;
     measured("from the power cut to the next file of the client", next.atMs - lostMs);
-    const written = writer.written(); // before the listing, as the client keeps writing
+    // Take this list before listing the files, because the client keeps writing
+    const written = writer.written();
     const names = new Set(
       workstation
         .must(`nfs-ls ${FILES}`)

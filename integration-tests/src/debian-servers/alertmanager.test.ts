@@ -1,4 +1,6 @@
-/** Tests the webhook form `alertmanager` against the Alertmanager of each Debian release. */
+/**
+ * Tests the webhook payload format `alertmanager` against the Alertmanager of each Debian release.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";

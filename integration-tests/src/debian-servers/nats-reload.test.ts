@@ -1,5 +1,5 @@
 /**
- * Tests reloads and restarts of the nats-server of each Debian release. The test stands in for
+ * Tests reloads and restarts of the nats-server of each Debian release. The test plays the role of
  * systemd, and advances the policy-engine's clock by one second per poll.
  */
 import { X509Certificate } from "node:crypto";

@@ -206,7 +206,8 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
     `${VICTIM} loses its power now${dc === VICTIM ? " (it is the DC: an election is part of the failover)" : ""}.`,
   );
   const crashedMs = Date.now();
-  // Cut at the outlet: the PDU must report the node off, or the DC waits out the tolerance.
+  // Cut the power at the PDU. Unless the PDU reports the node as off, the DC waits for the whole
+  // pause tolerance.
   const outlet = cluster.layout.nodes.findIndex(({ name }) => name === VICTIM) + 1;
   await cluster.pdu.command(outlet, OUTLET_OFF);
   if (cluster.pdu.state()[outlet] !== false) throw new Error(`the PDU did not cut ${VICTIM} off`);
@@ -219,7 +220,8 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
     );
   const observer = "node1";
   await cluster.until(`${GROUP} to run again`, () => Promise.resolve(done()), STEP_TIMEOUT_MS);
-  // The daemon's start completes when its server answers, so only later replies count
+  // The group's last start completes only when its server answers, so count only the client's
+  // replies after that
   const startedAtMs =
     events.findLast(
       ({ event }) =>

@@ -118,7 +118,8 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
     const purged = await cluster.machine(node).run(PURGE);
     expect(purged.code).not.toBe(0);
     expect(`${purged.stdout}${purged.stderr}`).toContain("nothing of it was purged");
-    await must(node, "test -s /etc/quorate/quorate.yaml && sleep 12"); // two monitors
+    // The sleep spans two monitor intervals
+    await must(node, "test -s /etc/quorate/quorate.yaml && sleep 12");
     await cluster.settled();
     expect(await holder()).toBe(node);
     expect(cluster.events.find({ type: "resource.failed", after: start })).toEqual([]);
@@ -134,7 +135,7 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
   });
 });
 
-/** Returns the commands in a section of a page, in order. */
+/** Returns the commands in a section of a docs page, in order. */
 function commandsOf(page: string, title: string): readonly string[] {
   const { steps = [] } = guideSections(page).find((section) => section.title === title) ?? {};
   return steps.flatMap((step) => (step.kind === "command" ? [step.command] : []));
@@ -164,7 +165,9 @@ function release(file: string, version: string, dir: string): string {
   return made;
 }
 
-/** Makes `file` the only package file in root's home directory, as the page requires. */
+/**
+ * Makes `file` the only package file in root's home directory, as the documented commands require.
+ */
 async function replacePackageFile(node: string, file: string): Promise<void> {
   await must(node, "rm quorate_*.deb");
   copyFileSync(file, join(cluster.machine(node).root, "root", basename(file)));

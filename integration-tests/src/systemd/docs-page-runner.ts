@@ -1,4 +1,7 @@
-/** Runs the commands of a docs page on Debian machines, and compares their output with the page. */
+/**
+ * Runs the commands of a docs page on Debian machines, and compares their output with the output
+ * that the page shows.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -14,17 +17,18 @@ import type { SystemdMachine } from "./machines/machine.ts";
 
 /** The timeout for one step. The slowest installs 200 packages on three machines at once. */
 export const STEP_MS: number = 20 * 60_000;
-/** The timeout for the cluster to reach the state that a page shows. */
+/** The timeout for the cluster to reach the state that the docs page shows. */
 export const WAIT_MS: number = 5 * 60_000;
 /** Commands that change nothing. They are repeated until the cluster is in the state shown. */
 const READ_ONLY = /^(quorate (status|why)|curl)\b/;
 const RETRY_MS = 1_000;
-/** The join token, which a page shows as `...`. */
+/** Matches the join token, which the docs abbreviate as `...`. */
 const TOKEN = /--token (\w{20,})/;
 
 export interface PageReader {
   /**
-   * Runs a command. `on` is a node or `each`. `want` is the page's output; "" matches any output.
+   * Runs a command. `on` is a node name or `each`. `want` is the output shown in the docs; ""
+   * matches any output.
    */
   run(on: string, command: string, want: string): Promise<void>;
 }
@@ -37,7 +41,7 @@ export function makePageReader(machines: ReadonlyMap<string, SystemdMachine>): P
   async function typeOn(machine: SystemdMachine, command: string, want: string): Promise<void> {
     const limit = performance.now() + WAIT_MS;
     for (;;) {
-      // One stream keeps the lines in the order in which a terminal shows them.
+      // Merge stderr into stdout, to keep the lines in the order in which a terminal shows them.
       const { code, stdout, stderr } = await machine.run(`exec 2>&1\n${command}`, STEP_MS);
       const printed = `${stdout}${stderr}`;
       token = TOKEN.exec(printed)?.[1] ?? token;

@@ -84,7 +84,8 @@ async function follow(step: GuideStep): Promise<void> {
       return reader.run(step.on, step.command, step.want);
     case "crash":
       await cluster.settled();
-      // Events arrive asynchronously: the mark must follow the last start.
+      // Events arrive asynchronously, so wait for the last start event before marking the position
+      // in the event log.
       await expect
         .poll(() => cluster.events.find({ type: "resource.started", resource: "server" }), {
           timeout: WAIT_MS,

@@ -41,13 +41,16 @@ install -D -m 644 /root/new/quorate.yaml /etc/quorate/quorate.yaml
 install -m 600 /root/new/nats-server.conf /root/new/cib.xml /etc/quorate
 install -D -m 600 /root/new/keys/cluster.key /etc/quorate/keys/cluster.key
 install -m 600 /root/new/keys/nats.password /etc/quorate/keys`;
-/** Fakes the nats-server of a node that version 0.2.0 imported, for a single connection. */
+/**
+ * Fakes the nats-server of a node that was imported with Quorate 0.2.0. It accepts a single
+ * connection.
+ */
 const GREETING = `perl -MIO::Socket::INET -e '
 $server = IO::Socket::INET->new(LocalPort => 4222, Listen => 1, ReuseAddr => 1);
 $client = $server->accept;
 print $client qq(INFO {"cluster":"linux-ha"}\\r\\n)' > /dev/null 2>&1 &
 sleep 1`;
-/** Long enough that a node would have bootstrapped on its own, if it wrongly could. */
+/** Long enough to detect a node that wrongly bootstraps a cluster on its own. */
 const BOOTSTRAP_WAIT_MS = 8_000;
 
 let cluster: ObservedCluster;

@@ -1,4 +1,7 @@
-/** The resource agents for the groups of the 2007 document, with and without root. */
+/**
+ * The resource agents for the PVFS2 server groups (see "2007 document" in docs/glossary.md), with
+ * and without root.
+ */
 import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +14,7 @@ const run = promisify(execFile);
 export const PVFS2_PORT = 3334;
 const DISK_SIZE = "16M";
 
-/** The provider of IPaddr2 and Filesystem on namespace machines: ours or Debian's. */
+/** The provider of the IPaddr2 and Filesystem agents on namespace machines: ours or Debian's. */
 export const AGENT_PROVIDERS = ["quorate", "heartbeat"] as const;
 export type AgentProvider = (typeof AGENT_PROVIDERS)[number];
 

@@ -17,7 +17,7 @@ export const BRIDGE = "quorate0";
 const BRIDGE_MAC = "02:51:55:4f:52:41";
 
 export interface Cable {
-  /** Name of the interface at the bridge. */
+  /** The name of the interface on the bridge's side of the veth pair. */
   readonly port: string;
   /** A process in the machine's network namespace. */
   readonly pid: number;
@@ -27,7 +27,10 @@ export interface Cable {
   readonly bridge?: string;
 }
 
-/** `cidr` is the address of the test process, and so of the power switch and other fake peers. */
+/**
+ * Creates the bridge. `cidr` is the address of the test process, which also hosts the power switch
+ * and the other fake servers.
+ */
 export async function makeBridge(cidr: string): Promise<void> {
   await ip("link", "set", "lo", "up");
   await ip("link", "add", BRIDGE, "address", BRIDGE_MAC, "type", "bridge");

@@ -1,6 +1,7 @@
 /**
- * Builds the CIB of the 2007 document for a test cluster: groups of address, disk and daemon, a
- * spare node, and a switched PDU.
+ * Builds a test cluster's CIB, modelled on the 2007 PVFS2 guide ("2007 document" in
+ * docs/glossary.md). Each group has an address, a disk and a daemon. There is also a spare node and
+ * a switched PDU.
  */
 import type { Layout } from "./layout.ts";
 
@@ -27,8 +28,8 @@ export interface ClusterCib {
 }
 
 /**
- * Uses the constraints of the 2007 document: `run_serverN` prefers node N+1, and the disk and the
- * address start before the daemon.
+ * Uses the constraints of the 2007 PVFS2 guide: `run_serverN` prefers node N+1, and the disk and
+ * the address start before the daemon.
  */
 export function clusterCib({ layout, groups, agents, pdu, properties }: ClusterCib): string {
   const numbers = Array.from({ length: groups }, (_, group) => group);

@@ -59,7 +59,10 @@ export async function makeNetwork(layout: Layout, kind: TestbedOptions["kind"]):
   if (kind === "namespaces") await makeBridge(`${layout.hostAddress}/${layout.networkBits}`);
 }
 
-/** Needed only if another cluster follows, because the network disappears with its namespace. */
+/**
+ * Removes the machines' network. This is needed only if another cluster follows; otherwise the
+ * network disappears with its namespace.
+ */
 export async function removeNetwork(kind: TestbedOptions["kind"]): Promise<void> {
   if (kind === "namespaces") await removeBridge();
 }

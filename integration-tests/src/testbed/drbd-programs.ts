@@ -7,7 +7,10 @@ import { installation } from "./installation.ts";
 export interface DrbdFiles {
   /** The directory with `crm-fence-peer.9.sh` and the other handlers. */
   readonly handlers: string;
-  /** The directory with the agent and the shell library that the handlers share with it. */
+  /**
+   * The directory with DRBD's resource agent and the shell library that it shares with the
+   * handlers.
+   */
   readonly agent: string;
 }
 

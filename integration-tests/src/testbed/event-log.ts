@@ -13,14 +13,14 @@ export interface EventFilter {
 export interface EventLog {
   /** Returns the current end of the log, for use as `after`. */
   mark(): EventPosition;
-  /** Returns the matching events, in outbox order. */
+  /** Returns the matching events, in the order in which they were committed. */
   find(filter: EventFilter): ClusterEvent[];
   /** Lists events that differ between nodes, and streams that failed. Must stay empty. */
   problems(): readonly string[];
   close(): void;
 }
 
-/** A cluster with any kind of machine. */
+/** The cluster whose events are collected. Its machines may be of any kind. */
 export interface EventSource {
   readonly machines: ReadonlyMap<string, unknown>;
   client(node: string): QuorateClient;

@@ -20,7 +20,10 @@ const BLOCK = /^( *)```(yaml|ini|console)\n([^]*?)^ *```/;
 const NOTE = /<!-- test: (crash|boot|copy) (\w+)(?: (\S+))? -->/;
 const PARTS = new RegExp(`${BLOCK.source}|${NOTE.source}`, "gm");
 
-/** A file's path is the last absolute path quoted before its block. Blocks may be inside lists. */
+/**
+ * Returns the steps of a docs page. A code block with a file's content is written to the last
+ * absolute path quoted before the block. Blocks may be inside lists.
+ */
 export function guideSteps(page: string): readonly GuideStep[] {
   return [...page.matchAll(PARTS)].flatMap((part): readonly GuideStep[] => {
     const [, indent = "", kind, block = "", note, node = "", file = ""] = part;
@@ -58,7 +61,10 @@ function commandsOf(text: string): readonly GuideStep[] {
     });
 }
 
-/** Matches output against a page, where `...` matches any text and spaces match any whitespace. */
+/**
+ * True if `printed` matches the output `want` that the docs show. In `want`, `...` matches any text
+ * and spaces match any whitespace.
+ */
 export function isAsShown(printed: string, want: string): boolean {
   const literal = (text: string): string =>
     text.replaceAll(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`).replaceAll(/ +/g, String.raw`\s+`);

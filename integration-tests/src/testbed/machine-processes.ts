@@ -66,7 +66,10 @@ function inspect(name: string, dir: string): Found[] {
   }
 }
 
-/** The marker is the machine's directory in HOME (services) or in HA_RSCTMP (agents). */
+/**
+ * Returns a test for the environment variable that marks a machine's processes: HOME (services) or
+ * HA_RSCTMP (agents), containing the machine's directory.
+ */
 function isMark(dir: string): (variable: string) => boolean {
   return (variable) => variable === `HOME=${dir}` || variable.startsWith(`HA_RSCTMP=${dir}/`);
 }

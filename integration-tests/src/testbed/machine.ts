@@ -43,7 +43,10 @@ export interface Machine {
   setPacketLoss(losses: readonly PacketLoss[]): Promise<void>;
   /** Runs a shell script on the machine. Needs namespaces. */
   run(script: string): Promise<RunResult>;
-  /** Returns the current addresses and mounts, or none if off. Only reads files, so it is cheap. */
+  /**
+   * Returns the machine's current IP addresses and mounts, or none if it is off. Only reads files,
+   * so it is cheap.
+   */
   holdings(): Holdings;
 }
 
@@ -84,7 +87,10 @@ export interface ProgramSettings {
   readonly natsServer: string;
   /** With `none`, nothing is started at boot, and the test starts its own processes. */
   readonly layout: "node" | "services" | "none";
-  /** Returns a node's installed version, at each process start. Default: the version under test. */
+  /**
+   * Returns the version that is installed on a node. Called at each process start. Default: the
+   * version under test.
+   */
   readonly releaseOf?: (node: string) => Release;
 }
 
@@ -97,8 +103,8 @@ export interface ProgramCommand {
 }
 
 /**
- * The priorities of deploy/systemd (where membership is real-time). Without root, the processes run
- * at 0 and `nice` logs a warning.
+ * The nice values of the units in deploy/systemd, except that membership is real-time there.
+ * Without root, the processes run at 0 and `nice` logs a warning.
  */
 const NICE: Partial<Record<ProgramName, number>> = {
   membership: -20,
@@ -114,7 +120,10 @@ const NICE: Partial<Record<ProgramName, number>> = {
  */
 const HONOUR_NICE = 'nice > /proc/self/autogroup; exec "$0" "$@"';
 
-/** A server that Quorate configures must run in the data directory, next to its other files. */
+/**
+ * Returns the nats-server command. If Quorate generates the server's configuration, the server must
+ * run in the data directory, next to its other files.
+ */
 function natsServer({ dir }: TestNode, { natsServer: program }: ProgramSettings): string[] {
   const own = `${dir}/data`;
   if (!existsSync(`${own}/nats-server.conf`)) return [program, "-c", `${dir}/nats.conf`];

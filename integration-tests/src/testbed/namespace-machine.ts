@@ -115,7 +115,7 @@ export function namespaceMachine(place: TestNode, options: NamespaceOptions): Ma
     signalProgram(name, signal) {
       const daemon = daemons.get(name)!;
       process.kill(innerPid(daemon.pid), signal);
-      // nsenter stops when its child does, and must be continued too, or it would never reap it
+      // nsenter stops when its child does. Continue it too, or it would never reap the child.
       if (signal === "SIGCONT") daemon.signal(signal);
     },
     disconnect: () => setPortForwarding(port, false),

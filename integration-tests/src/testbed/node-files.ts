@@ -150,7 +150,7 @@ function nodeConfig(place: TestNode, settings: NodeSettings): object {
   };
 }
 
-/** The product's default, which is raised if `deadTimeMs` is longer. */
+/** Quorate's default. The testbed raises it if `deadTimeMs` is longer. */
 const COMMAND_DEAD_TIME_MS = 5_000;
 
 function pace({ deadTimeMs }: NodeSettings): object {

@@ -64,7 +64,7 @@ const ANSWERS: readonly (readonly [RegExp, Partial<Answer>])[] = [
   [/^crmadmin .*-S/, { output: /^Controller on node1 in state S_\w+: ok\n$/ }],
   [/^pacemakerd/, { output: /^Pacemaker 2\.1\.\d+\n/ }],
   [/^stonith_admin -L/, { output: /\d+ fence devices? found\n$/ }],
-  // These run last, when the node is off, because they remove it
+  // These calls remove a node, so they run last, when that node is off
   [/^crm_node .*--remove/, {}],
   [/^crm_node .*-R/, { code: UNSAFE }],
 ];

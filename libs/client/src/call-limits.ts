@@ -1,11 +1,14 @@
 /** Timeouts for calls to a cluster, in milliseconds. */
 
 export interface CallLimits {
-  /** Calls that only read. */
+  /** The timeout for calls that only read. */
   readonly read: number;
-  /** Changes, which are answered once committed. */
+  /** The timeout for changes, which are answered once they are committed. */
   readonly change: number;
-  /** Fencing. Must exceed the devices' combined timeouts, so that the server answers first. */
+  /**
+   * The timeout for fencing. It must exceed the fence devices' combined timeouts, so that the
+   * server answers first.
+   */
   readonly fence: number;
 }
 

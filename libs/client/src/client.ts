@@ -61,7 +61,8 @@ export interface ClientOptions {
 }
 
 /**
- * Duplicates a type of @quorate/runtime, so that users of this package do not depend on that one.
+ * Duplicates a type of @quorate/runtime, so that users of this package need not depend on
+ * @quorate/runtime.
  */
 export interface ClientCertificates {
   readonly ca: Uint8Array;
@@ -140,7 +141,10 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
     node: NodeName;
     by: string;
   }): Promise<void>;
-  /** Finishes an upgrade and returns the new feature level. Nodes can no longer be downgraded. */
+  /**
+   * Finishes an upgrade and returns the new feature level. Afterwards, nodes can no longer be
+   * downgraded.
+   */
   finishUpgrade(request: { by: string }): Promise<number>;
   /** Previews `recover` on this node, including any reason to refuse it. Unix socket only. */
   planRecovery(): Promise<RecoveryPlan>;
@@ -164,11 +168,17 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
   /** A null `value` removes the attribute. */
   setAttribute(request: { node: NodeName; name: string; value: string | null }): Promise<void>;
   raiseAlarm(alarm: Alarm): Promise<void>;
-  /** Lists the decisions that this node made as DC, newest first. Without `limit`, lists all. */
+  /**
+   * Lists the scheduler decisions that this node made as DC, newest first. Without `limit`, lists
+   * all.
+   */
   listDecisions(request?: {
     limit?: number;
   }): Promise<{ decisions: readonly KeptDecision[]; node: NodeName; dc: NodeName | null }>;
-  /** `document` is the zlib-compressed JSON `{ cib, outline }`. The CIB includes secrets. */
+  /**
+   * Returns one scheduler decision. `document` is the zlib-compressed JSON `{ cib, outline }`: the
+   * input CIB, including secrets, and a summary of the result.
+   */
   getDecision(id: number): Promise<{ decision: KeptDecision; document: Uint8Array }>;
   followEvents(options: FollowOptions): EventStream;
   /** Ends all streams. Calls in progress fail with QUORATE_DISCONNECTED. */

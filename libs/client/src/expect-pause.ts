@@ -16,7 +16,7 @@ export async function expectPause(
   request: { readonly node: NodeName; readonly durationMs: number },
 ): Promise<void> {
   const { node, durationMs } = request;
-  // Loaded on demand, so that other users of the client do not pay for it at startup.
+  // Loaded on demand, to keep the startup fast for programs that do not call this function.
   const { EXPECTED_PAUSE_ATTRIBUTE, EXPECTED_PAUSE_MS_MAX, expectedPauseText } =
     await import("@quorate/policy-engine");
   if (!(durationMs >= 1 && durationMs <= EXPECTED_PAUSE_MS_MAX)) {
@@ -26,7 +26,8 @@ export async function expectPause(
   }
   const status = await client.status();
   const { online, state } = findNode(status, node);
-  // Checking only the current DC would not do: the pause itself can cause an election.
+  // Check the cluster's feature level and not just the DC's version, because the pause itself can
+  // cause an election.
   if (status.featureLevel < EXPECTED_PAUSE_LEVEL) {
     const message =
       `the pause is not announced: a DC older than 0.4.0 would ignore it and fence ${node}. ` +

@@ -32,7 +32,7 @@ export interface MachineReport {
   readonly token: string;
   /** The result of `gatherFacts`, as JSON. */
   readonly facts: string;
-  /** How far this machine's clock is ahead of the node's. */
+  /** How far the joining machine's clock is ahead of the clock of the cluster node. */
   readonly aheadMs: number;
   readonly uncertaintyMs: number;
 }
@@ -54,7 +54,10 @@ export interface Entry {
 }
 
 const INSPECT_MS = 60_000;
-/** Also used for reads, because the node needs a majority to validate each token. */
+/**
+ * The timeout for changes. It also applies to reads, because the node needs a majority to validate
+ * each token.
+ */
 const CHANGE_MS = 15_000;
 
 /** `authority` is the CA certificate (PEM) that must have signed the node's certificate. */

@@ -72,7 +72,10 @@ async function proveOwner(address: string, socket: string): Promise<string> {
   }
 }
 
-/** Checks the socket's owner, since a rogue server could relay the proof and act as this user. */
+/**
+ * Checks the socket's owner, because a rogue server could relay the caller's proof of identity and
+ * act as this user.
+ */
 async function requireTrustedOwner(socket: string): Promise<void> {
   const { uid } = await stat(socket);
   if (uid === 0 || uid === process.getuid?.()) return;

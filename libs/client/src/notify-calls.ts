@@ -1,4 +1,4 @@
-/** Manages event recipients, dead letters and silences. */
+/** Manages event recipients, undeliverable events (dead letters) and silences. */
 import { unaryCall } from "@quorate/runtime/rpc";
 import {
   type DeadLetterStatus,
@@ -35,7 +35,7 @@ export interface TestOutcome {
 }
 
 export interface SilenceRequest {
-  /** Recipients, or sinks with all of their recipients. */
+  /** Names of recipients. The name of a sink stands for all of its recipients. */
   readonly recipients: readonly string[];
   readonly forMs: number;
   /** Default: all events. */
@@ -44,7 +44,7 @@ export interface SilenceRequest {
   readonly by: string;
 }
 
-/** The server answers within a minute. */
+/** The timeout for `testRecipient`. The server answers within a minute. */
 const TEST_MS = 75_000;
 
 export function notifyCalls(client: NotifyServiceClient, limits: CallLimits): NotifyCalls {

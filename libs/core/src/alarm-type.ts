@@ -15,7 +15,10 @@ const RESERVED_FAMILIES: ReadonlySet<string> = new Set([
   "transition",
 ]);
 
-/** In other families only the catalogued types are reserved: `node.too-hot` is allowed. */
+/**
+ * Outside the reserved families, only the types in the event catalogue are reserved. For example,
+ * `node.too-hot` is allowed.
+ */
 const RESERVED_TYPES: ReadonlySet<string> = new Set(Object.keys(EVENT_CATALOGUE));
 
 const ALARM_TYPE_LENGTH_MAX = 200;

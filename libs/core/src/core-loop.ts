@@ -1,7 +1,7 @@
 /**
- * A daemon's event loop: feeds inputs to a pure core and performs the core's effects in order. A
- * persist effect reaches the disk before any later effect runs; inputs that arrive meanwhile are
- * queued. Both the services and the simulator run this code.
+ * A daemon's event loop. It feeds inputs to a pure state machine (the "core") and performs the
+ * resulting effects in order. A persist effect reaches the disk before any later effect runs;
+ * inputs that arrive meanwhile are queued. Both the services and the simulator run this code.
  */
 import type { Written } from "./ports.ts";
 
@@ -66,8 +66,8 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
   }
 
   /**
-   * Queues an input that must not be lost. The caller bounds the number of such inputs: each one
-   * answers an effect, such as the end of an agent that the core started.
+   * Queues an input that must not be lost. The caller must limit the number of such inputs: each is
+   * the result of an earlier effect, such as the exit of an agent that was started.
    */
   post(input: Input): void {
     if (this.#isStopped) return;
@@ -84,7 +84,7 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
     return true;
   }
 
-  /** Queues an input of which only the newest of its `kind` matters, such as a tick. */
+  /** Queues an input, such as a tick, that replaces any waiting input of the same `kind`. */
   postLatest(kind: string, input: Input): void {
     if (this.#isStopped) return;
     const older = this.#latest.get(kind);

@@ -13,7 +13,9 @@ export class DiskWait {
     this.#clock = clock;
   }
 
-  /** Call when a write begins. Returns the callback to give to the store instead of `written`. */
+  /**
+   * Call when a write begins. Returns a wrapper of the callback `written`, to pass to the store.
+   */
   track(written: Written): Written {
     this.#sinceMs = this.#clock.nowMs();
     return (failure) => {
@@ -22,7 +24,7 @@ export class DiskWait {
     };
   }
 
-  /** The age of the pending write once it counts as a stall, otherwise 0. */
+  /** The age of the pending write if it is old enough to count as a stall, otherwise 0. */
   get stalledMs(): number {
     const waitedMs = this.#sinceMs === null ? 0 : this.#clock.nowMs() - this.#sinceMs;
     return waitedMs >= DISK_STALL_MS ? Math.round(waitedMs) : 0;

@@ -27,9 +27,9 @@ export const QUORATE_ERRORS = {
 export type QuorateErrorCode = keyof typeof QUORATE_ERRORS;
 
 /**
- * The only error class that crosses a package boundary. Branch on `code`, never on `message`, and
- * recognize one with `isQuorateError`: a bundled program and the packages that it loads have a copy
- * of this class each.
+ * The only error class that crosses a package boundary. Branch on `code`, never on `message`. Use
+ * `isQuorateError` instead of `instanceof`, because a bundled program and the packages that it
+ * loads each have their own copy of this class.
  */
 export class QuorateError extends Error {
   override readonly name = "QuorateError";

@@ -1,6 +1,6 @@
 /**
- * The catalogue of all events that the cluster emits. docs/events.md is generated from it, and code
- * that emits an event must supply the facts listed here.
+ * The catalogue of all events that the cluster emits. docs/events.md is generated from it. Code
+ * that emits an event must supply the data fields ("facts") listed here.
  */
 import type { EventSeverity } from "./event.ts";
 
@@ -841,7 +841,9 @@ export const EVENT_CATALOGUE = {
 
 export type EventType = keyof typeof EVENT_CATALOGUE;
 
-/** The `data` of an event type: exactly the facts that the catalogue lists for it. */
+/**
+ * The `data` of an event type: exactly the fields that the catalogue lists for it under `facts`.
+ */
 export type EventFacts<T extends EventType> = {
   readonly [Name in keyof (typeof EVENT_CATALOGUE)[T]["facts"]]: string;
 };

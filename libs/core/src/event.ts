@@ -48,7 +48,10 @@ export interface ClusterEvent {
   readonly message: string;
   /** Machine-readable facts; values are short; never secrets. */
   readonly data: Readonly<Record<string, string>>;
-  /** For a redelivery: the earlier event, which is sent to the recipient instead of this one. */
+  /**
+   * Set if this event requests a redelivery: the earlier event, which is sent to the recipient
+   * instead of this one.
+   */
   readonly original?: ClusterEvent;
 }
 
@@ -71,7 +74,7 @@ export function eventPosition({ index, ordinal }: EventPosition): string {
   return `${index}.${ordinal}`;
 }
 
-/** Compares events in outbox order. */
+/** Compares events by their position in the log. */
 export function compareEvents(a: ClusterEvent, b: ClusterEvent): number {
   return a.index - b.index || a.ordinal - b.ordinal;
 }

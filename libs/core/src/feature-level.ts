@@ -28,11 +28,13 @@ export const UNFENCING_LEVEL = 2;
 export const STALE_STORE_LEVEL = 3;
 export const DOCUMENTS_LEVEL = 4;
 export const OUTAGE_EVENTS_LEVEL = 5;
-/** From this level on every node refuses join tokens that were revoked or used up. */
+/** From this feature level on, every node refuses join tokens that were revoked or used up. */
 export const JOIN_TOKENS_LEVEL = 5;
-/** From this level on every possible DC honours `quorate node expect-pause`. */
+/**
+ * From this feature level on, every node that could become DC honours `quorate node expect-pause`.
+ */
 export const EXPECTED_PAUSE_LEVEL = 5;
 export const CLEANED_HISTORY_LEVEL = 5;
 export const VIEW_VOTES_LEVEL = 5;
-/** From this level on every node answers the lease requests of watchdogs. */
+/** From this feature level on, every node answers the lease requests of watchdogs. */
 export const LEASE_QUORUM_LEVEL = 5;

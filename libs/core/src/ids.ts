@@ -25,7 +25,9 @@ export interface Authority {
   readonly view: LogIndex;
 }
 
-/** Negative when `a` is older than `b`, 0 when equal, positive when newer. */
+/**
+ * Compares by term, then by view. Negative if `a` is older than `b`, 0 if equal, positive if newer.
+ */
 export function compareAuthority(a: Authority, b: Authority): number {
   return a.term - b.term || a.view - b.view;
 }

@@ -14,8 +14,8 @@ import { type Result, err, ok } from "./result.ts";
 export type NetworkChange = Result<ClusterNetwork, string>;
 
 /**
- * Adds a node. `addresses` maps link names to the node's address on each link. The node also joins,
- * with its main address, every link on which other nodes use theirs.
+ * Adds a node. `addresses` maps link names to the node's address on each link. The node is also
+ * added, with its main address, to every link on which other nodes use their main address.
  */
 export function withNode(
   network: ClusterNetwork,
@@ -46,7 +46,9 @@ export function withoutNode(network: ClusterNetwork, name: string): NetworkChang
   return checked({ ...withoutFormer(network, node.name), nodes, links });
 }
 
-/** Removes the node from `former`, once it has adopted the cluster's settings. */
+/**
+ * Removes the node from `former`, the list of nodes that have yet to run `quorate init --adopt`.
+ */
 export function withoutFormer(network: ClusterNetwork, name: string): ClusterNetwork {
   const { former = [], ...rest } = network;
   const left = former.filter((other) => other !== name);
@@ -56,7 +58,10 @@ export function withoutFormer(network: ClusterNetwork, name: string): ClusterNet
 export interface AddressChange {
   readonly node: string;
   readonly address: string;
-  /** If null, changes the node's main address, including on the links that use it. */
+  /**
+   * The link whose address changes. If null, the node's main address changes, including on the
+   * links that use it.
+   */
   readonly link: string | null;
 }
 

@@ -21,7 +21,7 @@ export const TIME_RANGES = {
 export const LINK_PORT = 7_694;
 
 export interface NetworkFlaw {
-  /** Relative to the list of nodes or links. */
+  /** The path of the invalid value, relative to the list of nodes or links. */
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
@@ -39,7 +39,7 @@ interface NamedLink {
   readonly multicast?: string | undefined;
 }
 
-/** Checks the node list as a whole, for duplicates and for at least one full node. */
+/** Checks that the node list has no duplicates, and has at least one node that is not a witness. */
 export function nodeFlaws(nodes: readonly NamedNode[]): NetworkFlaw[] {
   const flaws: NetworkFlaw[] = [];
   if (nodes.every((node) => node.witness === true)) {

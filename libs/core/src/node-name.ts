@@ -1,5 +1,6 @@
 /**
- * Accepts the node names that Corosync and Heartbeat 2 do, if valid in a NATS subject and an id.
+ * Accepts the node names that Corosync and Heartbeat 2 accept, provided that they are also valid in
+ * a NATS subject and in an id.
  */
 export const NODE_NAME: RegExp = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/;
 export const NODE_NAME_TEXT = "letters, digits, '.', '_' and '-'";

@@ -15,7 +15,10 @@ const DESCRIBING_WORD = /(?:file|path|dir|directory|timeout)$/;
 const ASSIGNMENT = /(?<![\w-])([\w-]{1,80})(\s{0,3}=\s{0,3})/g;
 const LONG_OPTION = /(?<![\w-])--([\w-]{1,80})(\s{1,3})(?!-)/g;
 const ASSIGNED_VALUE = /'[^']+'|"[^"]+"|[^\s,;&'"]+/y;
-/** The password may contain `@` and `/`. Digits before a slash are a port. */
+/**
+ * Matches the password in a URL, which may contain `@` and `/`. Digits between the colon and a
+ * slash are a port number, not a password.
+ */
 const URL_PASSWORD = /(:\/\/[^\s:/@]{0,200}:)(?!\d{1,5}\/)\S{1,300}(?=@)/g;
 const URL_TOKEN = /(\bhttps?:\/\/)[^\s:/@]{1,300}(?=@)/gi;
 const AUTHORIZATION = /(\b(?:Bearer|Basic)\s{1,3})[\w+/=.~-]{8,}/g;
@@ -81,8 +84,9 @@ function maskAssigned(text: string, pattern: RegExp, secrets: string[]): string 
 }
 
 /**
- * The secrets in an agent's parameters, to be removed from its output. The longest comes first,
- * because replacing a secret that another one contains would leave the rest of the other.
+ * Returns the secrets in an agent's parameters, to be removed from its output. They are sorted
+ * longest first: if one secret contains another, masking the shorter one first would leave part of
+ * the longer one visible.
  */
 export function parameterSecrets(
   parameters: Readonly<Record<string, string>>,

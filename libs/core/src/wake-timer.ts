@@ -4,7 +4,9 @@ import type { Timers } from "./ports.ts";
 /** Extra delay, because a timer that fires slightly early would have to be set again. */
 const SLACK_MS = 1;
 
-/** Wakes a core at the deadline that the core requests after each step. */
+/**
+ * A timer that wakes a service's state machine at the deadline that it requests after each step.
+ */
 export class WakeTimer {
   readonly #timers: Timers;
   readonly #onWake: () => void;

@@ -33,7 +33,10 @@ export async function interfaceFacts(): Promise<readonly InterfaceFacts[]> {
 
 const DISCARD_PORT = 9;
 const ASK_MS = 500;
-/** The kernel uses a cached entry for 5 s, and then probes three times, a second apart. */
+/**
+ * The timeout for resolving an address. The kernel uses a cached entry for 5 s, and then probes
+ * three times, a second apart.
+ */
 const TIMEOUT_MS = 9_000;
 
 /** Skips addresses that this machine has itself or reaches only through a router. */

@@ -42,7 +42,7 @@ export async function agentFacts(
   needs: readonly AgentNeed[],
   places: AgentPlaces,
 ): Promise<readonly AgentFacts[]> {
-  // Check every agent once before checking any agent again.
+  // Check one resource of every agent before a second resource of any agent.
   const first = new Map(needs.toReversed().map((need) => [need.name, need]));
   const once = needs.filter((need) => first.get(need.name) === need);
   const again = needs.filter((need) => first.get(need.name) !== need);
@@ -65,7 +65,7 @@ export async function agentFacts(
   return [...found.values()];
 }
 
-/** Returns null if the agent itself is not installed. */
+/** Returns the programs that the agent lacks, or null if the agent itself is not installed. */
 async function missingFor(
   inspector: Inspector,
   need: AgentNeed,
@@ -89,7 +89,10 @@ async function isScript(standard: string, type: string): Promise<boolean> {
   return standard === "service" && AGENT_FILE.test(type) && isExecutable(`/etc/init.d/${type}`);
 }
 
-/** Also true if systemd does not answer, since the result is then unknown. */
+/**
+ * True if systemd knows the unit. Also true if systemd does not answer, since the unit may then
+ * exist.
+ */
 async function hasUnit(inspector: Inspector, type: string): Promise<boolean> {
   const args = ["show", "--property=LoadState", "--value", "--", type];
   const { code, stdout } = await inspector.call("systemctl", args);
@@ -176,5 +179,8 @@ export async function alertAgentFacts(
   );
 }
 
-/** Paths of programs that an agent always needs. ssh, telnet and sudo are only sometimes needed. */
+/**
+ * Matches the parameters that name a program that the fence agent always needs. ssh, telnet and
+ * sudo are needed only sometimes.
+ */
 const ALWAYS = /^(?:ipmitool|snmpget|snmpset|snmpwalk|amttool|virsh|vmrun)_path$/;

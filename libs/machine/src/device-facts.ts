@@ -124,8 +124,8 @@ export function volumeGroupFacts(
 }
 
 /**
- * Identifies each definition by its digest. The secret is excluded, as a short one could be
- * guessed.
+ * Identifies each DRBD resource definition by its digest. The shared secret is excluded, because a
+ * short one could be guessed from the digest.
  */
 export function drbdFacts(
   inspector: Inspector,
@@ -145,11 +145,14 @@ export function drbdFacts(
 
 interface Definition {
   readonly result: RunResult;
-  /** Valid only if the command succeeded. */
+  /** Identifies the definition. Valid only if the command succeeded. */
   readonly id: string;
 }
 
-/** If a query times out, records a problem and omits the name, since it may well exist. */
+/**
+ * Queries the definition of each name. If a query times out, records a problem and omits the name
+ * instead of reporting it as missing.
+ */
 async function definitions(
   inspector: Inspector,
   names: readonly string[],

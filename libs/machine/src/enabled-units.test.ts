@@ -28,7 +28,7 @@ test.each([
   onTestFinished(() => rmSync(etc, { recursive: true }));
   for (const link of links) {
     mkdirSync(dirname(join(etc, link)), { recursive: true });
-    // Directly in systemd/system, such a link masks the unit
+    // A link to /dev/null directly in systemd/system masks the unit
     symlinkSync("/dev/null", join(etc, link));
   }
   const [standard = "", type = ""] = agent.split(":");

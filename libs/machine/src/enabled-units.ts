@@ -1,6 +1,7 @@
 /**
- * Finds units that start a daemon at boot although a resource manages it. Debian enables the unit
- * of every daemon that is installed. Reads the links that `systemctl enable` makes; runs nothing.
+ * Finds systemd units that start a daemon at boot although a cluster resource manages that daemon.
+ * Debian enables the unit of every installed daemon. Only reads the links that `systemctl enable`
+ * creates, and runs no program.
  */
 import { readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Asks the agents on this machine which of their parameters are private. */
+/** Queries the agents on this machine for the parameters that they mark as private. */
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { type CandidateName, privateParameterNames } from "@quorate/ocf";
@@ -18,10 +18,16 @@ export interface AgentDefinition {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-/** "unknown" if the agent is not installed here or did not answer. */
+/**
+ * The names of an agent's private parameters, or "unknown" if the agent is not installed here or
+ * did not answer.
+ */
 export type PrivateNames = ReadonlySet<string> | "unknown";
 
-/** Never rejects. The returned function answers for the given agents. */
+/**
+ * Queries the agents, and resolves with a function that looks up the private parameters of each.
+ * Never rejects.
+ */
 export type ReadPrivateParameters = (
   agents: readonly AgentDefinition[],
 ) => Promise<(agent: AgentDefinition) => PrivateNames>;
@@ -43,7 +49,10 @@ interface Answer {
 }
 
 const NONE: ReadonlySet<string> = new Set();
-/** No agent is asked after this time; those that remain are unknown until the next call. */
+/**
+ * No further agent is queried after this time. The remaining agents count as "unknown" until the
+ * next call.
+ */
 const START_LIMIT_MS = 2_000;
 const ANSWER_TIMEOUT_MS = 3_000;
 const RETRY_MS = 60_000;

@@ -4,7 +4,8 @@ import { isUtf8 } from "node:buffer";
 export interface DecodedText {
   readonly text: string;
   /**
-   * The first line that is not UTF-8 if the text was assumed to be Windows-1252, otherwise null.
+   * If the text is not UTF-8 and was decoded as Windows-1252, the number of the first offending
+   * line. Otherwise null.
    */
   readonly guessedLine: number | null;
 }

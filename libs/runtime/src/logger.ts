@@ -114,8 +114,9 @@ function writerFor({ plain, careful }: Writers, fields: Fields): Logger {
 }
 
 /**
- * pino would write both a field and a binding with the same name, which is ambiguous JSON. This
- * wrapper keeps the binding and renames the field: `node` becomes `aboutNode`.
+ * If a log call's field has the same name as a field bound to the logger, pino writes both, which
+ * is ambiguous JSON. This wrapper keeps the bound field and renames the other: `node` becomes
+ * `aboutNode`.
  */
 function withDistinctNames(writers: Writers, bound: Fields, threshold: Threshold): Logger {
   const write = (level: LogLevel): Logger[LogLevel] => {
@@ -143,7 +144,10 @@ function withDistinctNames(writers: Writers, bound: Fields, threshold: Threshold
   };
 }
 
-/** Renames fields that collide with a binding. Drops them if the values are equal. */
+/**
+ * Renames fields whose name is already bound to the logger. Drops such a field if the two values
+ * are equal.
+ */
 function distinct(fields: Fields, bound: Fields): Record<string, unknown> {
   const named: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(fields)) {

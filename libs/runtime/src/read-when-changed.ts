@@ -1,7 +1,10 @@
 /** Caches reads of files that are polled several times a second and rarely change. */
 import { stat } from "node:fs/promises";
 
-/** Two writes within this interval may leave the same timestamp. */
+/**
+ * A file's timestamp is trusted only at this age, because two writes in quick succession may leave
+ * the same timestamp.
+ */
 const SETTLED_MS = 1_000;
 
 /** Wraps `read` so that it returns its last result while none of the files has changed. */

@@ -1,13 +1,15 @@
 /**
  * A time limit that does not count time during which this thread was not running. The monotonic
  * clock keeps running through a cgroup freeze and through many VM pauses, so an ordinary timer
- * expires on resume, before the work that it guards has had its time.
+ * would expire right after the pause, before the guarded work could finish.
  *
  * The limit checks the clock periodically. A check that comes late reveals a pause, and the whole
- * interval since the previous check is then not counted. Nothing runs while no limit is pending.
+ * interval since the previous check is then not counted. No timer runs while no limit is pending.
  */
 
-/** The most that pauses add to one limit, so that a starved machine still times out. */
+/**
+ * The maximum time by which pauses can extend one limit, so that a starved machine still times out.
+ */
 export const PAUSE_EXTENSION_MS_MAX = 180_000;
 
 const CHECK_MS = 200;
@@ -58,7 +60,10 @@ export class TimeLimit {
     this.#timer = null;
   }
 
-  /** Accounts for a pause, also when I/O is handled before the overdue timer. Returns the time. */
+  /**
+   * Extends the limit if a pause has occurred, and returns the current time. This also works if I/O
+   * is handled before the overdue timer fires.
+   */
   #observe(): number {
     const nowMs = performance.now();
     if (this.#timer !== null && nowMs - this.#dueMs > LATE_MS) {

@@ -693,7 +693,7 @@ function wireType<T>(
   return { name: type, arbitrary, encode: (value) => encode(value as T), decode };
 }
 
-/** For types that only occur inside other messages. */
+/** Builds the test case for a type that only occurs inside other messages. */
 function part<T, P>(
   type: string,
   arbitrary: Arbitrary<T>,

@@ -15,7 +15,10 @@ export interface Field {
   readonly field: string;
 }
 
-/** Names the fields of one message: `const at = fieldsOf("Beat"); at("link")`. */
+/**
+ * Returns a function that names the fields of one message in errors: `const at = fieldsOf("Beat");
+ * at("link")`.
+ */
 export function fieldsOf(message: string): (field: string) => Field {
   return (field) => ({ message, field });
 }

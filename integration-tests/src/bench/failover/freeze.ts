@@ -13,7 +13,7 @@ export function freeze({ pid: namespace }: Namespaces): number {
   let fresh = processesIn("pid", namespace);
   if (fresh.length === 0) throw new Error(`no process to freeze in ${namespace}`);
   const frozenMs = Date.now();
-  // A process may have forked between the listing and its signal
+  // Repeat, because a process may have forked after it was listed and before it was stopped
   while (fresh.length > 0) {
     for (const pid of fresh) {
       signal(pid, "SIGSTOP");
@@ -25,8 +25,8 @@ export function freeze({ pid: namespace }: Namespaces): number {
 }
 
 /**
- * Resumes a frozen machine. Selects by network namespace to include each `nsenter`, which stops
- * when its child does.
+ * Resumes a frozen machine. Processes are selected by network namespace, so that the `nsenter`
+ * wrappers are included: each stops when its child does.
  */
 export function thaw({ net }: Namespaces): void {
   for (const pid of processesIn("net", net)) signal(pid, "SIGCONT");

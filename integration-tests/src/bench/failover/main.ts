@@ -40,7 +40,10 @@ const HELP = `npm run bench:failover -- [OPTIONS]
 const SYSTEMS = ["quorate", "pacemaker"] as const;
 const CASES = [...FAULTS, "pause", "rest"] as const;
 const LONG_RUNS = 3;
-/** Below this, Corosync's consensus timeout would be too short for its token timeout. */
+/**
+ * The lowest pause tolerance. Below it, Corosync's consensus timeout would be too short for its
+ * token timeout.
+ */
 const TOLERANCE_S_MIN = 2;
 const TOLERANCE_S_MAX = 60;
 

@@ -1,10 +1,13 @@
 /** A bounded search for the longest pause that a cluster survives. */
 import type { Pause } from "./samples.ts";
 
-/** The first two pauses, as multiples of the configured tolerance. */
+/** The lengths of the first two pauses to try, as multiples of the configured tolerance. */
 export const JUST_BELOW = 0.95;
 export const JUST_ABOVE = 1.15;
-/** How often the pause is halved or doubled when the limit is not between the first two. */
+/**
+ * The maximum number of times that the pause is halved or doubled, if the longest survivable pause
+ * is not between the first two tries.
+ */
 const WIDENINGS_MAX = 5;
 
 export interface PauseLimit {
@@ -23,7 +26,10 @@ export function pauseLimit(pauses: readonly Pause[]): PauseLimit {
   };
 }
 
-/** Brackets the limit, starting around `toleranceMs`, then bisects the bracket `steps` times. */
+/**
+ * Finds one pause that is survived and one that is not, starting around `toleranceMs`. Then bisects
+ * the interval between them `steps` times.
+ */
 export async function searchPauseLimit(
   { toleranceMs, steps }: { readonly toleranceMs: number; readonly steps: number },
   survives: (pauseMs: number) => Promise<boolean>,

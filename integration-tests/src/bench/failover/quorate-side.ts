@@ -54,7 +54,7 @@ const cluster = await startTestCluster({
   releaseOf: () => release,
 });
 try {
-  // Watching who owns each resource uses more CPU than the cluster does
+  // Stop the resource ownership check, because it uses more CPU than the cluster does
   cluster.owners.stop();
   if (plan.idleMeasurements.length > 0) await sleep(WARM_UP_MS);
   for (const kind of plan.idleMeasurements) await measurements[kind]();

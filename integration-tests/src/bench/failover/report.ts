@@ -39,7 +39,10 @@ export interface Goal {
 
 export interface PauseRow extends PauseLimit {
   readonly system: System;
-  /** True if the system survived a pause just below the tolerance and fenced for one just above. */
+  /**
+   * True if the system survived a pause just below the tolerance, and fenced the node after a pause
+   * just above it.
+   */
   readonly verified: boolean;
 }
 
@@ -49,14 +52,20 @@ export interface Report {
   readonly commit: string | null;
   readonly pauses: readonly PauseRow[];
   readonly failovers: readonly Row[];
-  /** The steps of a failover after a non-DC loses power, with the quick device. */
+  /**
+   * The steps of a failover after a node other than the DC loses power, with the quick fence
+   * device.
+   */
   readonly phases: readonly Row[];
   readonly others: readonly Row[];
   readonly goals: readonly Goal[];
   readonly errors: readonly string[];
 }
 
-/** The slow device adds the same time whichever node fails, so it is not tried with the DC. */
+/**
+ * The slow fence device adds the same delay whichever node fails, so it is not tried with a failure
+ * of the DC.
+ */
 export const SCENARIOS: readonly Scenario[] = (["power-loss", "frozen"] as const).flatMap(
   (fault): Scenario[] => [
     { fault, device: "quick", victim: "non-dc" },
@@ -152,7 +161,7 @@ function pauseRows(system: System, samples: readonly Sample[], toleranceMs: numb
   return [{ system, ...limit, verified }];
 }
 
-/** Goals apply to medians, and only with the quick device. */
+/** Goals apply to medians, and only to failovers with the quick fence device. */
 function goalsOf(
   { fault, device }: Scenario,
   { title, quorate, ratios }: Row,

@@ -8,9 +8,15 @@ export interface Selection {
   readonly systems: readonly System[];
   readonly scenarios: readonly Scenario[];
   readonly toleranceMs: number;
-  /** Runs of Quorate's power loss with the quick device, which takes about a second. */
+  /**
+   * The number of Quorate failovers after a power loss with the quick fence device. Each takes
+   * about a second.
+   */
   readonly runs: number;
-  /** Runs of every other failover; these mostly wait for timers and vary little. */
+  /**
+   * The number of runs of each other kind of failover. These mostly wait for timers and vary
+   * little.
+   */
   readonly longRuns: number;
   readonly searchSteps: number | null;
   readonly colds: number;
@@ -45,7 +51,8 @@ export function schedule(selection: Selection): readonly Turn[] {
   };
   const early = repeat(short, Math.ceil(runs / 2));
   const late = repeat(short, Math.floor(runs / 2));
-  // The runs that are compared with the other commit come first, so both have the same history
+  // The runs that are compared with the `--against` commit come first, so that both clusters have
+  // the same history
   const turns: readonly Turn[] = [
     { system: "against", plan: { ...nothing, failovers: early } },
     { system: "quorate", plan: { ...others, failovers: [...early, ...repeat(long, longRuns)] } },

@@ -13,9 +13,12 @@ import {
   scenarioTitle,
 } from "./samples.ts";
 
-/** How the benchmark waits for either cluster manager. */
+/** The timeout and poll interval for waiting on either cluster manager. */
 export const WAIT = { timeoutMs: 120_000, pollMs: 100 };
-/** A cluster may decide to fence just before the node resumes, and do it a little later. */
+/**
+ * The wait after a pause. A cluster may decide to fence just before the node resumes, and fence it
+ * a little later.
+ */
 const AFTER_PAUSE_MS = 3_000;
 
 export interface Placement {
@@ -159,7 +162,10 @@ async function powerCycle(cluster: ClusterUnderTest, node: string): Promise<void
   }
 }
 
-/** The time at which the last of the groups started `member`; null until all have. */
+/**
+ * Returns the time by which all the groups had started their resource `member`, or null if some
+ * group has not yet.
+ */
 export function lastStart(
   groups: readonly number[],
   member: "address" | "fs" | "daemon",

@@ -26,7 +26,9 @@ const HEARTBEAT_MS = 100;
 const DEAD_MS = 600;
 /** Heartbeats are staggered over this many slots per interval. */
 const PHASES = 10;
-/** The progress that the services of a healthy node report. */
+/**
+ * The progress report in a healthy node's heartbeat: how long ago its services were last active.
+ */
 const PROGRESS = { policyEngineAgeMs: 200, executorAgeMs: 200 };
 
 export class EmulatedMembers {
@@ -89,7 +91,7 @@ export class EmulatedMembers {
     if (from === this.#options.real.name) this.#session = session;
   }
 
-  /** Sends a heartbeat of `node`. By default only every second one also goes over NATS. */
+  /** Sends a heartbeat of `node`. By default only every second heartbeat is also sent over NATS. */
   #sendHeartbeat(
     node: NodeName,
     links: readonly LinkName[] = this.#round % 2 === 0 ? [UDP, NATS] : [UDP],

@@ -51,7 +51,7 @@ describe.runIf(HAS_MACHINES)("short disturbances", { timeout: LIMIT_MS }, () => 
     let change: Promise<unknown> = Promise.resolve();
     await cluster.machine(dc).stallDiskDuring(async () => {
       const minimum = sleep(10_000);
-      change = observer.run(harmlessChange()); // it may fail, as its DC steps down
+      change = observer.run(harmlessChange()); // may fail, because the DC steps down
       await expect.poll(() => dcNode(cluster, active), EVENTUALLY).not.toBe(dc);
       await minimum;
       expect(trial.switchedOff()).toEqual([]);
@@ -70,7 +70,8 @@ describe.runIf(HAS_MACHINES)("short disturbances", { timeout: LIMIT_MS }, () => 
   test("a machine loses power: it is fenced without waiting for the tolerance", async () => {
     const cluster = shared();
     const { dc, active } = await separateRoles(cluster);
-    // With a tolerance longer than the test, any fencing shows that the DC did not wait for it
+    // The pause tolerance is longer than the test, so any fencing shows that the DC did not wait
+    // for it to expire
     await cluster.machine(dc).must("quorate property set pause-tolerance=5min");
     try {
       const trial = await beginTrial(cluster);
@@ -89,7 +90,8 @@ describe.runIf(HAS_MACHINES)("short disturbances", { timeout: LIMIT_MS }, () => 
   test("the fence device fails for 15 s: it is retried without an administrator", async () => {
     const cluster = shared();
     const { dc, active, spare } = await separateRoles(cluster);
-    // When that node is lost, the device must start elsewhere, where it fails and is banned
+    // Put the fence device on the node that will be lost. The device must then start on other
+    // nodes, where it fails and is banned.
     await cluster.machine(dc).must(`quorate resource move power ${active} --keep`);
     await cluster.machine(dc).must("quorate wait healthy");
     const trial = await beginTrial(cluster);
@@ -97,7 +99,7 @@ describe.runIf(HAS_MACHINES)("short disturbances", { timeout: LIMIT_MS }, () => 
       await cluster.machine(active).pauseDuring(async () => {
         await trial.waitFor({ type: "fencing.failed", node: active });
       });
-      const minimum = sleep(5_000); // after the tolerance of 10 s
+      const minimum = sleep(5_000); // 5 s on top of the 10 s pause tolerance
       for (const node of [dc, spare]) {
         await trial.waitFor({ type: "resource.failed", resource: "power", node });
       }
@@ -108,7 +110,7 @@ describe.runIf(HAS_MACHINES)("short disturbances", { timeout: LIMIT_MS }, () => 
       expect(trial.events({ type: "resource.started", resource: "address" })).toEqual([]);
     });
     await trial.waitFor({ type: "fencing.succeeded", node: active });
-    await trial.recover(); // the device runs again, like every other resource
+    await trial.recover(); // also waits until the fence device runs again
     expect(trial.switchedOff()).toEqual([active]);
     expect(await activeNode(cluster)).not.toBe("nowhere");
     await expect.poll(async () => (await cluster.status()).failCounts, EVENTUALLY).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * A cluster of three machines, made with `quorate init` and `quorate join` and otherwise left at its
- * defaults: a fence device, and the group `web` of an address, a file system and nginx.
+ * A cluster of three machines, created with `quorate init` and `quorate join` and otherwise left at
+ * its defaults. It has a fence device and the group `web` (an address, a file system and nginx).
  */
 import { bootCluster } from "../machines/boot-cluster.ts";
 import { ADDRESS } from "../machines/node-config-files.ts";

@@ -22,7 +22,7 @@ export async function blockPortsDuring(nodes: readonly string[], work: Work): Pr
   }
 }
 
-/** Blocks the ports of all these nodes at once, each for its own time in ms. */
+/** Blocks the switch ports of all these nodes at once, each for its own duration in ms. */
 export async function blockPortsFor(durationsMs: Readonly<Record<string, number>>): Promise<void> {
   await Promise.all(
     Object.entries(durationsMs).map(([node, ms]) => blockPortsDuring([node], () => sleep(ms))),

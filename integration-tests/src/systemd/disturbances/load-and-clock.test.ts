@@ -8,7 +8,7 @@ import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
 import { EVENTUALLY, beginTrial, harmlessChange } from "./trial.ts";
 import { installAdjustableClock, setClockOffset } from "./wall-clock.ts";
 
-/** Long enough that a node that fell silent at the start would be fenced. */
+/** Long enough that a node whose heartbeats stopped at the start would be fenced. */
 const DURATION_MS = TOLERANCE_MS + 5_000;
 const HOUR_S = 3_600;
 

@@ -16,7 +16,10 @@ const STALLED_DISK = /node\d: the data disk has not completed a write for \d+ s/
  * policy-engine would reach its limit of 20,000 waiting inputs in 100 s instead of 17 minutes.
  */
 const FAST_TICKS = "policyEngine: { tickMs: 5, electionTicks: 200, heartbeatTicks: 20 }";
-/** Long enough to fill that queue, but within the 120 s that a daemon may wait for its disk. */
+/**
+ * Long enough to fill the policy-engine's input queue, but within the 120 s that a daemon may wait
+ * for its disk.
+ */
 const QUEUE_FILLED_MS = 112_000;
 
 describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
@@ -27,7 +30,7 @@ describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
     const { dc, active, spare } = await separateRoles(cluster);
     const trial = await beginTrial(cluster);
     const beganMs = Date.now();
-    // The last port returns more than the tolerance after quorum is restored
+    // After quorum is restored, the last node stays cut off for longer than the pause tolerance
     await blockPortsFor({
       [dc]: OUTAGE_MS,
       [spare]: OUTAGE_MS + 2_000,
@@ -54,7 +57,9 @@ describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
     const answers: string[] = [];
     await stallAllDisks(cluster, async (change) => {
       const stall = sleep(60_000);
-      await sleep(30_000); // at first the DC has nothing to write, and could declare a node lost
+      // Until the change the DC has nothing to write, so its stalled disk does not keep it from
+      // declaring a node lost
+      await sleep(30_000);
       change();
       await sleep(15_000);
       answers.push(...(await Promise.all([...cluster.machines.values()].map(statusText))));
@@ -71,7 +76,7 @@ describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
     await cluster.machine(active).must("quorate resource cleanup server");
   });
 
-  // Last, because it changes the configuration of the nodes
+  // This test comes last, because it changes the configuration of the nodes
   test("the disks stall for 20,000 ticks: no daemon exits", async () => {
     const cluster = shared();
     for (const machine of cluster.machines.values()) {

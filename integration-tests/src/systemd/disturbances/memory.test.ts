@@ -14,7 +14,10 @@ import { beginTrial } from "./trial.ts";
 const NODE = "node3";
 const ROUNDS = 30;
 const REPEATS_MAX = 4;
-/** Code is locked when it is first used, so a path that never ran before still faults once. */
+/**
+ * Code is locked in memory when it is first used, so code that never ran before still causes one
+ * page fault.
+ */
 const LOCKED_FAULTS_MAX = 10;
 const UNLOCKED_FAULTS_MIN = 50;
 /** Index of majflt in /proc/PID/stat; see proc_pid_stat(5). */

@@ -1,4 +1,7 @@
-/** Near misses on real machines: their causes, the warning, and `quorate report`. */
+/**
+ * Tests near misses (a node is unresponsive, but returns before it is declared lost): their causes,
+ * the warning, and `quorate report`.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
@@ -23,13 +26,13 @@ describe.runIf(HAS_MACHINES)("near misses", { timeout: LIMIT_MS }, () => {
     await cluster.machine(active).pauseDuring(() => sleep(DURATION_MS));
     const warning = await trial.waitFor({ type: TYPE, node: active });
     expect(Number(warning.data["durationMs"])).toBeGreaterThan(TOLERANCE_MS / 2);
-    expect(warning.data["cause"]).not.toBe("network"); // the machines share the host's pressure
+    expect(warning.data["cause"]).not.toBe("network"); // the exact cause depends on the host's load
     expect(await trial.harm()).toEqual([]);
     expect(trial.events({ type: TYPE })).toEqual([warning]);
     const report = await cluster.machine(active).must(`quorate report /tmp/report.tgz >&2
       tar --extract --to-stdout --wildcards --file /tmp/report.tgz '*/near-misses.txt'`);
     expect(report).toMatch(new RegExp(`${active} did not run for \\d{4,} ms`));
-    // The announcement would also excuse the silences of the next test
+    // Cancel the announced pause, or it would also cover the pauses of the next test
     await cluster.machine(dc).must(`quorate node expect-pause ${spare} --cancel`);
   });
 

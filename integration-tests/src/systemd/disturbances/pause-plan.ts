@@ -5,13 +5,19 @@ const KINDS = ["pause", "pause", "node outage", "switch outage"] as const;
 const TARGETS = ["dc", "active", "any"] as const;
 const DURATION_MS_MIN = 500;
 const DURATION_MS_MAX = 8_000;
-/** Enough for a few heartbeats, so that two silences do not add up to one. */
+/**
+ * The shortest gap between interruptions. It allows a few heartbeats, so that two interruptions do
+ * not look like one.
+ */
 const GAP_MS_MIN = 500;
 const GAP_MS_MAX = 2_000;
 
 export interface Interruption {
   readonly kind: (typeof KINDS)[number];
-  /** The node with that role when the interruption begins. `any` selects the node `anyIndex`. */
+  /**
+   * The role of the node to interrupt, resolved when the interruption begins. `any` selects the
+   * node at `anyIndex`.
+   */
   readonly target: (typeof TARGETS)[number];
   readonly anyIndex: number;
   readonly durationMs: number;

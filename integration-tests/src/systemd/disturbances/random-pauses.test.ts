@@ -42,7 +42,7 @@ describe.runIf(HAS_MACHINES)("random pauses", () => {
   });
 });
 
-/** Returns a description of what it did. */
+/** Performs the interruption, and returns a description of it. */
 async function interrupt(cluster: ObservedCluster, interruption: Interruption): Promise<string> {
   const { kind, target, anyIndex, durationMs } = interruption;
   const nodes = [...cluster.machines.keys()];

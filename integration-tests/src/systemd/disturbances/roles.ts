@@ -31,13 +31,13 @@ export async function moveGroup(cluster: ObservedCluster, node: string): Promise
   await cluster.settled();
 }
 
-/** The node that runs nginx, as `asked` reports it; "nowhere" if none does. */
+/** The node that runs nginx according to the node `asked`, or "nowhere" if no node does. */
 export async function activeNode(cluster: ObservedCluster, asked?: string): Promise<string> {
   const { resources } = await cluster.status(asked);
   return resources.find(({ id }) => id === "web")?.children.at(-1)?.nodes[0] ?? "nowhere";
 }
 
-/** The DC, as `asked` reports it; "none" during an election. */
+/** The DC according to the node `asked`, or "none" during an election. */
 export async function dcNode(cluster: ObservedCluster, asked?: string): Promise<string> {
   return (await cluster.status(asked)).dc ?? "none";
 }

@@ -8,7 +8,9 @@ import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
 import { statusText } from "./status-text.ts";
 import { EVENTUALLY, beginTrial } from "./trial.ts";
 
-/** Silence is measured from the last heartbeat, which may precede the pause by this much. */
+/**
+ * A node's downtime is measured from its last heartbeat, which may precede the pause by this much.
+ */
 const LAST_HEARTBEAT_MS = 500;
 const BEYOND_TOLERANCE_MS = TOLERANCE_MS + 4_000;
 

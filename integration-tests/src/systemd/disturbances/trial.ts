@@ -96,7 +96,7 @@ async function flushEvents(cluster: ObservedCluster): Promise<void> {
   await expect.poll(() => cluster.events.find(filter).length, EVENTUALLY).toBeGreaterThan(0);
 }
 
-/** Maps "NODE PROGRAM" to its process id, and the boot in which that id is valid. */
+/** Maps "NODE PROGRAM" to the process id and the boot in which that id is valid. */
 async function listProcesses({ machines }: ObservedCluster): Promise<ReadonlyMap<string, string>> {
   const processes = new Map<string, string>();
   for (const machine of machines.values()) {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { shareNetwork } from "../../bare-machine/network.ts";
 import { mustRun } from "../../testbed/must-run.ts";
 
-/** Runs a shell script chrooted in `root`, and prevents packages from starting services. */
+/** Runs a shell script in a chroot at `root`, and prevents packages from starting services. */
 export function typeInto(root: string, script: string): void {
   for (const name of ["dev", "proc"]) run("mount", ["--rbind", `/${name}`, join(root, name)]);
   const profile = shareNetwork(root);

@@ -77,7 +77,7 @@ export function serverLayers({ servers, debian }: Images): readonly string[] {
 export interface ImageOptions {
   /** A working directory, which must not exist yet. */
   readonly dir: string;
-  /** Whether tests run on machines with the npm package. */
+  /** True if some test needs machines with the npm package installed. */
   readonly withNpmPackage: boolean;
   /** Whether tests need databases and file servers. */
   readonly withServers: boolean;
@@ -103,7 +103,7 @@ export function makeImages(options: ImageOptions): void {
   const node = [process.execPath, "--conditions=@quorate/source", PROGRAM, JSON.stringify(recipe)];
   const { status } = spawnSync("unshare", [...unshareArgs(), ...node], { stdio: "inherit" });
   if (status !== 0) throw new Error("cannot build the disk images for the test machines");
-  // Copy it, because another run in this checkout may replace the cached archive
+  // Copy the archive, because another run in this checkout may replace the cached one
   const installed = join(dir, "installed.tar");
   if (withNpmPackage) copyFileSync(made.installed, installed);
   process.env[IMAGES] = JSON.stringify({ ...made, installed });

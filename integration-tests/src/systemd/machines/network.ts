@@ -47,7 +47,10 @@ export async function setPacketLoss(machine: string, percent: number): Promise<v
   await ifPlugged(setPortLosses(portOf(machine), [{ direction: "in", peer: null, percent }]));
 }
 
-/** Ignores a missing port. A machine that is off has none, and gets a fresh one when it boots. */
+/**
+ * Ignores the error for a missing switch port. A machine that is off has no port, and gets a new
+ * one when it boots.
+ */
 async function ifPlugged(change: Promise<unknown>): Promise<void> {
   await change.catch((error: unknown) => {
     if (!/Cannot find device|No such device/.test(String(error))) throw error;

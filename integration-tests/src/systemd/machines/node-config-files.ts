@@ -27,7 +27,10 @@ const CIB = "/etc/quorate/cib.xml";
 
 export type WriteFiles = (machine: SystemdMachine, hosts: readonly Host[]) => Promise<void>;
 
-/** Returns a writer that gives all nodes the same secrets. `site` is the CIB in crmsh syntax. */
+/**
+ * Returns a function that writes a node's files, with the same secrets for all nodes. `site` is the
+ * CIB in crmsh syntax.
+ */
 export function clusterFiles(site: string): WriteFiles {
   const secrets = new Map<SecretPurpose, string>();
   const secret = (purpose: SecretPurpose): string => {
@@ -43,7 +46,10 @@ export function clusterFiles(site: string): WriteFiles {
   };
 }
 
-/** Returns a writer of the minimal files for `secure: true`. The policy-engine creates the rest. */
+/**
+ * Returns a function that writes the minimal files for `secure: true`. The policy-engine creates
+ * the rest.
+ */
 export function secureFiles(site: string): WriteFiles {
   const key = randomBytes(32).toString("hex");
   return async (machine, hosts) => {

@@ -3,8 +3,8 @@ import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import type { SystemdMachine } from "./machine.ts";
 
 /**
- * Describes the first deficiency. Returns null if every machine reports that all nodes vote and
- * that each resource runs once.
+ * Returns null if every machine reports that all nodes vote and that each resource runs once.
+ * Otherwise describes the first problem.
  */
 export async function missingRedundancy(
   machines: readonly SystemdMachine[],

@@ -12,13 +12,16 @@ import type { SystemdCluster } from "../machines/cluster.ts";
 import { type ActionContext, RESTART, waitForPower } from "./actions.ts";
 import type { Disturbance } from "./plan.ts";
 
-/** The `pause-tolerance` of the year's cluster. */
+/** The `pause-tolerance` of the cluster in the simulated year. */
 export const TOLERANCE_MS = 10_000;
 const SHORT_MS = { min: 500, max: 8_000 };
 const LONG_MS = { min: 12_000, max: 30_000 };
-/** Switch ports come back up to this far apart after a long outage. */
+/** After a long outage, the switch ports come back up at different times within this range. */
 const STAGGER_MS = { min: 0, max: 5_000 };
-/** A lost SYN costs the client a second, and that can happen a few times in a row. */
+/**
+ * The allowance for TCP retransmissions: a lost SYN costs the client a second, and several may be
+ * lost in a row.
+ */
 const RETRANSMISSIONS_MS = 3_000;
 const HOUR_S = 3_600;
 

@@ -27,7 +27,10 @@ const SHARES = { ...ACTION_SHARES, ...DISTURBANCE_SHARES };
 export type Action = keyof typeof ACTION_SHARES;
 export type Disturbance = keyof typeof DISTURBANCE_SHARES;
 export type StepKind = Action | Disturbance;
-/** `server` is the machine that serves the client at the time. The others are the remaining two. */
+/**
+ * The machine that a step acts on. `server` is the one that serves the client at the time; `other`
+ * and `last` are the remaining two.
+ */
 export type Target = "server" | "other" | "last";
 
 export interface Step {

@@ -9,9 +9,15 @@ import { type Step, type StepKind, type Target, isDisturbance } from "./plan.ts"
 
 /** A client outage of this length is noticeable. */
 const NOTICED_MS = 1_000;
-/** After an outage the client needs this long to time out, resolve the address and ask again. */
+/**
+ * After an outage the client needs this long to time out, resolve the address and send a new
+ * request.
+ */
 const RECONNECT_MS = 3_000;
-/** Administration causes no outage of its own, but may move the group. */
+/**
+ * The allowed impact of an administrative action: it causes no outage itself, but may move the
+ * group.
+ */
 const ADMINISTRATION: Impact = { outageMs: 0, mayRestart: true, harm: [] };
 
 export interface Year {

@@ -1,6 +1,6 @@
 /**
  * Simulates a year of routine administration and disturbances on three machines, chosen by a seed.
- * No healthy machine may be fenced, the client must get its page, and the cluster must fully
+ * No healthy machine may be fenced, the client must get its web page, and the cluster must fully
  * recover after each step. Run it with `npm run endurance -- --year`.
  */
 import { expect, test } from "vitest";

@@ -11,7 +11,8 @@ import { type PreviousBus, readPreviousBus } from "./previous-bus-settings.ts";
 const POLL_MS = 1_000;
 
 /**
- * Connects with both the previous and the new settings of each server, and uses whichever works.
+ * Tries each server with both the settings from before `quorate init --adopt` and the new ones, and
+ * uses whichever work.
  */
 export async function connectDuringAdoption(
   previous: PreviousBus,
@@ -51,7 +52,10 @@ export async function connectDuringAdoption(
   });
 }
 
-/** The first previous server is taken to be this node's own, whatever its address. */
+/**
+ * Pairs each server with its URL from before the adoption. The first of those URLs is assumed to be
+ * this node's own server, whatever its address.
+ */
 function candidateServers(
   servers: readonly string[],
   previous: PreviousBus,

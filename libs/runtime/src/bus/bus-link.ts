@@ -230,7 +230,8 @@ async function answersPing(link: Link): Promise<boolean> {
   const limit = new TimeLimit(PING_TIMEOUT_MS, { onExpiry, ref: false });
   await Promise.race([pong, late.promise]);
   limit.cancel();
-  // If this process was stalled, the reply may be queued behind the timer.
+  // Wait briefly: if this process was stalled, the timer may have fired before a reply that has
+  // already arrived is read.
   if (!answered) await Promise.race([pong, sleep(50, undefined, { ref: false })]);
   return answered;
 }

@@ -198,7 +198,8 @@ test("clients and servers reject unknown users and nodes of another cluster", as
     foreignAuthority: "certificate",
   });
 
-  // The foreign server knows all our addresses and the cluster name, but gets no messages.
+  // The server from outside the cluster knows all our addresses and the cluster name, but must get
+  // no messages.
   const received: string[] = [];
   const subscribeAs = async (login: Omit<Login, "role">): Promise<NatsConnection> => {
     const connection = await logIn({ ...login, role: "membership" });

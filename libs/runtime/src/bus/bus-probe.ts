@@ -74,7 +74,8 @@ async function logIn(
   const timer = setTimeout(expire, timeoutMs);
   try {
     await receive(plain, /^INFO .*\r\n/);
-    // Pinned instead of validated: no password is sent unless it is exactly our certificate
+    // The certificate is compared with our own instead of being validated. No password is sent
+    // unless they are identical.
     const secure = connectTls({ socket: plain, rejectUnauthorized: false });
     socket = secure;
     await once(secure, "secureConnect");
@@ -95,7 +96,10 @@ async function logIn(
   }
 }
 
-/** Resolves with the first match. The error listener stays, so that a late error is harmless. */
+/**
+ * Resolves with the first received text that matches `pattern`. The error listener is left in
+ * place, so that a late error is harmless.
+ */
 function receive(socket: Socket, pattern: RegExp): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = "";

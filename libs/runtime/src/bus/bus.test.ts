@@ -101,7 +101,8 @@ test("publish reaches every subscriber on the mesh, with its subject, and wildca
       if (seen.length === 2) resolve();
     });
   });
-  let isKnown = false; // true once the subscriptions, which stay in order, have propagated
+  // Subscriptions propagate in order, so once this last one works, the earlier ones do too
+  let isKnown = false;
   b.subscribe("known", () => void (isKnown = true));
   while (!isKnown) {
     a.publish("known", bytes(""));
@@ -237,7 +238,8 @@ test(
     let sent = 0;
     const counting = setInterval(() => other.publish("count", bytes(String((sent += 1)))), 5);
     await expect.poll(() => counted.size).toBeGreaterThan(100);
-    const unsubscribed = Math.min(...counted.keys()) - 1; // sent before the subscription propagated
+    // The number of messages that were sent before the subscription had propagated
+    const unsubscribed = Math.min(...counted.keys()) - 1;
     await startServer(0);
     const answers: Promise<Uint8Array>[] = [];
     const ask = (): void => {

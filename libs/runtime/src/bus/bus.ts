@@ -82,11 +82,14 @@ const BUS_PAYLOAD_BYTES_MAX = 1_048_576;
 /** Beyond this many unacknowledged bytes the server is not reading, and messages are dropped. */
 const UNCONFIRMED_BYTES_MAX = 32 * 1_048_576;
 const RETRY_MS = 100;
-/** On startup, only the home server is tried for this long. */
+/** On startup, only this node's own ("home") server is tried for this long. */
 const HOME_FIRST_MS = 1_500;
 const HOME_CHECK_MS = 2_000;
 const HOME_PROBE_MS = 5_000;
-/** Time for subscriptions to propagate over all routes after the new server's first echo. */
+/**
+ * After the first test message through the new server has arrived, wait this long for subscriptions
+ * to propagate over all routes.
+ */
 const HOME_SETTLE_MS = 300;
 const RETIRE_MS = 5_000;
 /** Messages published before a switch may still arrive on the old connection for this long. */
@@ -100,7 +103,8 @@ interface BusSubscription {
   readonly made: Map<Link, Subscription>;
   readonly assembler: ChunkAssembler;
   /**
-   * Reply subjects of the requests delivered during a switch, when both connections receive them.
+   * The reply subjects of the requests delivered during a server switch, when the old and the new
+   * connection both receive them.
    */
   readonly seen: Set<string>;
 }
@@ -334,10 +338,10 @@ class NatsBus implements Bus {
   }
 
   /**
-   * Switches back to the home server, away from a server that was removed from the list, or to the
-   * currently preferred login. The switch waits until a message published on the new connection
-   * arrives on the current one: a server accepts clients before its routes are up, and switching
-   * earlier would isolate this client.
+   * Switches to a better connection: back to this node's own server, away from a server that was
+   * removed from the list, or to the currently preferred login. The switch waits until a message
+   * published on the new connection arrives on the current one. A server accepts clients before its
+   * routes are up, so switching earlier would isolate this client.
    */
   async #move(): Promise<void> {
     const away = this.#active;
@@ -433,8 +437,8 @@ class NatsBus implements Bus {
   }
 
   /**
-   * Deduplicates during a switch. Accepts each request once from either connection, and other
-   * messages only from the active connection.
+   * Removes duplicates during a server switch. Accepts each request once from either connection,
+   * and other messages only from the active connection.
    */
   #shouldDeliver({ seen }: BusSubscription, link: Link, { reply = "" }: Msg): boolean {
     const isActive = link === this.#active;
@@ -462,12 +466,15 @@ class NatsBus implements Bus {
 
   #answer(link: Link, answerTo: string, payload: Uint8Array): void {
     const large = payload.byteLength > BUS_PAYLOAD_BYTES_MAX;
-    // the bus may have switched since the request
+    // the bus may have switched servers since the request arrived
     const way = link.connection.isClosed() ? this.#active : link;
     this.#send(way, answerTo, large ? this.#answers.keep(payload, performance.now()) : payload);
   }
 
-  /** Stays silent about an unknown chunk, because another subscriber may hold that reply. */
+  /**
+   * Answers a request for a chunk of a large reply. Ignores an unknown chunk, because another
+   * subscriber may hold that reply.
+   */
   #answerChunk(chunk: Chunk, reply: BusContext["reply"]): void {
     const found = this.#answers.chunk(chunk);
     if (found !== null) reply?.(found);

@@ -105,8 +105,8 @@ test(
     expect((await vi.waitFor(streamInfo, RETRIES)).state.messages).toBe(2);
     expect(await vi.waitFor(() => forget(left), RETRIES)).toEqual({ forgotten: [], others: [] });
 
-    // Remove a third server during a full restart, so that no server has ever seen it. Keep the
-    // original replica, which may hold the only copy of the oldest event.
+    // Remove a third server while all servers restart, so that none of the restarted servers has
+    // seen it. Keep the original replica, which may hold the only copy of the oldest event.
     const survivor = holders.find((name) => !lost.includes(name));
     const gone = left.findLast((name) => name !== "n1" && name !== survivor)!;
     const rest = left.filter((name) => name !== gone);

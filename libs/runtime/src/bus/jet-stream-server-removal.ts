@@ -27,7 +27,8 @@ export interface ForgetServersOptions {
 export interface ForgottenServers {
   readonly forgotten: readonly string[];
   /**
-   * Servers without a node that were not removed this time. The caller should check again later.
+   * Servers that belong to no node but were not removed this time. The caller should check again
+   * later.
    */
   readonly others: readonly string[];
 }
@@ -37,7 +38,7 @@ const SILENT_MS_MIN = 30_000;
 const ANSWER_MS = 3_000;
 /** Servers that do not answer within this time are ignored when checking replication. */
 const ALL_ANSWER_MS = 500;
-/** Timeout for replication, since no server may be left that can take a replica. */
+/** The timeout for replication. It may never finish, if no remaining server can take a replica. */
 const COPY_MS_MAX = 10_000;
 const POLL_MS = 200;
 const TIMES_SEEN = 3;
@@ -45,7 +46,10 @@ const NS_PER_MS = 1_000_000;
 const ID_LENGTH = 8;
 const ID_DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-/** `active` is the nanoseconds since the leader last saw the server. If offline, 0 means never. */
+/**
+ * A JetStream peer. `active` is the time in nanoseconds since the leader last saw it. For an
+ * offline peer, 0 means that the leader never saw it.
+ */
 const MEMBER = z.object({
   name: z.string(),
   peer: z.string(),
@@ -138,7 +142,10 @@ async function findOrphanServers(
   return replicas.filter(({ name, peer }) => !known.includes(peer) && !nodes.includes(name));
 }
 
-/** Derives the peer id as nats-server does, to recognize servers that were never seen. */
+/**
+ * Derives the peer id from a server name as nats-server does, to recognize servers that the
+ * JetStream leader has never seen.
+ */
 function idOf(server: string): string {
   const bytes = createHash("sha256").update(server).digest().subarray(0, ID_LENGTH);
   return [...bytes].map((byte) => ID_DIGITS[byte % ID_DIGITS.length]).join("");

@@ -18,7 +18,7 @@ const dir = mkdtempSync(join(tmpdir(), "quorate-js-"));
 const servers: NatsServerHandle[] = [];
 const buses: Bus[] = [];
 let binary = "";
-/** Exceeds the test timeout, so a call that returns at all did not wait for it. */
+/** Longer than the test's own timeout, so any call that returns has not waited for this timeout. */
 const timeoutMs = 3_600_000;
 const RETRIES = { timeout: 120_000, interval: 250 };
 
@@ -132,7 +132,7 @@ test("still stores events after losing two of five servers", { timeout: 600_000 
   const [bus] = mesh as [Bus];
   const open = (): ReturnType<typeof ensureEventStream> =>
     ensureEventStream({ bus, cluster: "five", servers: 5, timeoutMs: 5_000 });
-  // The fifth is missing at first
+  // The fifth server is not running yet
   const early = await vi.waitFor(open, RETRIES);
   const publish = (id: string): Promise<number> =>
     early.publishEvent("quorate.five.events.node.lost", id, Buffer.from("{}"));

@@ -59,7 +59,7 @@ export interface StreamEnd {
 export interface EventStreamOptions {
   readonly bus: Bus;
   readonly cluster: string;
-  /** Number of nats-servers in the mesh: see `copiesFor`. */
+  /** The number of nats-servers in the mesh. It determines the replica count: see `copiesFor`. */
   readonly servers: number;
   readonly timeoutMs?: number;
   readonly maxAgeMs?: number;

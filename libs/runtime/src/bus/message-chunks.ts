@@ -67,7 +67,10 @@ export function splitIntoChunks(payload: Uint8Array): readonly Uint8Array[] {
   });
 }
 
-/** Limit on partly received messages. In practice fewer senders send large messages at once. */
+/**
+ * The maximum number of partly received messages. In practice, fewer large messages than this are
+ * in transit at once.
+ */
 const UNFINISHED_MAX = 8;
 
 /** Reassembles published chunks. A message's chunks arrive in order; a gap drops the message. */
@@ -89,7 +92,10 @@ export class ChunkAssembler {
   }
 }
 
-/** A requester that takes longer than this must repeat its request. */
+/**
+ * How long a large reply is kept. A requester that needs longer to fetch the chunks must repeat its
+ * request.
+ */
 const ANSWER_KEPT_MS = 10_000;
 const ANSWERS_KEPT_MAX = 8;
 

@@ -77,7 +77,8 @@ async function connectSecurely(
     paths,
     // other services log key changes
     log: { info: () => undefined, warn: options.log.warn.bind(options.log) },
-    // Keep the previous login as a fallback, since other nodes may retire it later.
+    // Keep the previous login as a fallback, since other nodes may switch to the new key later than
+    // this one.
     onChange: (next) => (logins = [...loginsOf(next), ...logins.slice(0, 1)]),
   });
   function loginsOf(keys: typeof ring.ring): readonly BusLogin[] {

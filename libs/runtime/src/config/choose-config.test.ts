@@ -190,7 +190,8 @@ test.each([
     expect.stringMatching(new RegExp(`^network.json: ${why}; its last good copy is used$`)),
   ]);
   expect(source).toBeNull();
-  // The copy also applies to the last good file, but not to another cluster.
+  // The saved network.json is also used with the last good quorate.yaml, but not for another
+  // cluster.
   expect(choose(`${short()}qourum: 2\n`).config?.nodes).toHaveLength(2);
   expect(choose(short().replace("cluster: c", "cluster: d"))).toHaveProperty("refused");
 });

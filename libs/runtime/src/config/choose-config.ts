@@ -104,7 +104,8 @@ function readKept(service: ServiceName, lastGood: LastGood): Kept | null {
 function isSameNode(reading: ConfigReading | null, kept: QuorateConfig): boolean {
   const named = reading?.config ?? null;
   if (reading === null || named === null) return true;
-  const isListed = named.nodes.some(({ name }) => name === named.node); // otherwise assume a typo
+  // A node name that is missing from the node list is taken to be a typo, not another node
+  const isListed = named.nodes.some(({ name }) => name === named.node);
   const isOther = (key: "cluster" | "node"): boolean =>
     reading.holds([key]) && named[key] !== kept[key];
   return !isOther("cluster") && !(isListed && isOther("node"));

@@ -10,15 +10,18 @@ import { findNetwork, networkFileOf, networkOf } from "./network-file.ts";
 
 interface FilledValue {
   readonly value: unknown;
-  /** Keys that came from the network. */
+  /** The keys whose values came from the cluster's network document. */
   readonly filled: readonly ConfigPath[];
 }
 
 export interface NetworkUse extends FilledValue {
   readonly file: string;
-  /** The copy to save for later starts. Null if no key came from the network. */
+  /** The copy of network.json to save for later starts. Null if no key came from that file. */
   readonly source: NetworkCopy | null;
-  /** `lost` means that the file is needed, but neither it nor a copy is usable. */
+  /**
+   * The state of network.json. `lost` means that it is needed, but neither it nor a saved copy is
+   * usable.
+   */
   readonly state: "whole" | "absent" | "lost" | "copied";
   /** The problem with network.json, if any. */
   readonly problem: ConfigProblem | null;
@@ -131,7 +134,8 @@ export function withNetwork(value: unknown, network: ClusterNetwork): FilledValu
   fill(["nats", "servers"], serversOf({ nodes, own, isSecure, port: network.ports.nats }));
   fill(["membership", "links"], linksOf(network, nodes));
   const times = Object.entries(network.times ?? {});
-  // Take all timings or none, since a mix of both sources may be inconsistent.
+  // Take all timings from the network document or none, since a mix with those in quorate.yaml may
+  // be inconsistent.
   if (times.every(([key]) => isMissing(value, ["membership", key]))) {
     for (const [key, ms] of times) fill(["membership", key], ms);
   }

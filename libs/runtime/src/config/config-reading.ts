@@ -17,7 +17,10 @@ import { withPlainSpaces } from "./yaml-whitespace.ts";
 /** The environment variable that names the configuration file. */
 export const FILE_VARIABLE = "QUORATE_CONFIG";
 
-/** Commands and scripts read these, and a service may inherit them from a shell or a container. */
+/**
+ * Variables that are meant for commands and scripts, not for the configuration. A service may
+ * inherit them from a shell or a container.
+ */
 const COMMAND_VARIABLES: ReadonlySet<string> = new Set([
   "QUORATE_ATTRIBUTES",
   "QUORATE_CLI",
@@ -25,7 +28,9 @@ const COMMAND_VARIABLES: ReadonlySet<string> = new Set([
   "QUORATE_SOCKET",
 ]);
 
-/** Whether an environment variable must be the name of a configuration key. */
+/**
+ * True if the environment variable is treated as an override, and so must name a configuration key.
+ */
 export function isOverride(name: string): boolean {
   return name.startsWith("QUORATE_") && name !== FILE_VARIABLE && !COMMAND_VARIABLES.has(name);
 }
@@ -81,7 +86,8 @@ export function readConfig(given: ConfigSourceText): ConfigReading {
   const ofText = textProblems(source.problems, isYaml).map(({ line, message }) => {
     return { severity: "error", source: file, line, field: "", message } as const;
   });
-  // After a syntax error, keys may only seem to be missing, so skip the key errors.
+  // After a syntax error, keys that are in the file may appear to be missing, so skip the key
+  // errors.
   const ofKeys = isYaml ? checked.notes.map((note) => locate(note, "error")) : [];
   const problems = [
     ...ofText,
@@ -170,7 +176,10 @@ interface Checked extends Pick<ConfigReading, "config" | "holds"> {
   readonly notes: readonly ConfigNote[];
 }
 
-/** Removing a wrong value can leave its section incomplete, which is then removed too. */
+/**
+ * The maximum number of validation passes. Several are needed, because removing an invalid value
+ * can leave its section incomplete, which is then removed too.
+ */
 const ROUNDS_MAX = 8;
 
 /** Removes invalid values until the schema passes, so that cross-field checks still run. */
@@ -210,7 +219,10 @@ const PLACEHOLDERS: Readonly<Record<string, unknown>> = {
   "nats.servers": ["nats://0.0.0.0:4222"],
 };
 
-/** Removes a list as a whole. If removing a key did not help, removes its section. */
+/**
+ * Chooses what to remove for an invalid value at `path`: the whole list if the value is in one, or
+ * the enclosing section if removing the key did not help.
+ */
 function pathToRemove(path: ConfigPath, removed: readonly ConfigPath[]): ConfigPath {
   const index = path.findIndex((part) => typeof part === "number");
   let place = index < 0 ? path : path.slice(0, index);

@@ -253,7 +253,7 @@ const JETSTREAM_SINK = "jetstream";
 export interface CrossFieldProblem {
   readonly path: readonly (string | number)[];
   readonly message: string;
-  /** Sections and keys that it depends on, besides `path`. */
+  /** The sections and keys that the check reads, besides `path`. */
   readonly reads: readonly (readonly string[])[];
 }
 

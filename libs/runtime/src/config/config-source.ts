@@ -104,8 +104,8 @@ export interface EnvKey {
 }
 
 /**
- * Variable names for every key that is one value or a list of strings: `membership.deadTimeMs` is
- * QUORATE_MEMBERSHIP_DEAD_TIME_MS.
+ * Returns the environment variable names of all keys that hold a single value or a list of strings.
+ * For example, `membership.deadTimeMs` is QUORATE_MEMBERSHIP_DEAD_TIME_MS.
  */
 export function envKeys(schema: z.ZodType): ReadonlyMap<string, EnvKey> {
   const keys = new Map<string, EnvKey>();

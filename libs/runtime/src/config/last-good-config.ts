@@ -14,9 +14,9 @@ import type { ServiceName } from "./referenced-files.ts";
 
 export interface GoodConfig {
   readonly text: string;
-  /** The QUORATE_* variables at that time. */
+  /** The QUORATE_* variables when the configuration was saved. */
   readonly env: Environment;
-  /** network.json at that time. Null if the configuration did not use it. */
+  /** network.json when the configuration was saved. Null if the configuration did not use it. */
   readonly network: NetworkCopy | null;
 }
 
@@ -32,7 +32,10 @@ interface Context {
   readonly env: Environment;
   /** The machine id, so that a directory copied to another machine is ignored. */
   readonly machine: string;
-  /** Digest of the configuration text, because the two files are not written atomically. */
+  /**
+   * A digest of the configuration text. It detects a mismatch, because the text and this metadata
+   * are written separately.
+   */
   readonly digest: string;
   /** Absent if written by a version without network.json. */
   readonly network?: NetworkCopy | null;
@@ -161,8 +164,8 @@ const SEPARATE: readonly ServiceName[] = [
 ];
 
 /**
- * A node runs either quorate-node or the separate services. Returns the services of the other mode,
- * whose copies would go stale.
+ * A node runs either quorate-node or the separate services. Returns the services of the mode that
+ * `service` does not belong to, whose saved configurations would go stale.
  */
 function replacedBy(service: ServiceName): readonly ServiceName[] {
   if (service === "node") return SEPARATE;

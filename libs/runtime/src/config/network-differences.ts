@@ -1,5 +1,6 @@
 /**
- * Finds where quorate.yaml differs from the cluster's network. The file wins, on this node only.
+ * Finds where quorate.yaml differs from the cluster's network document. The file takes precedence,
+ * but only on this node.
  */
 import type { ClusterNetwork } from "@quorate/core";
 import { withNetwork } from "./config-network.ts";

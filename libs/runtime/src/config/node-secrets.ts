@@ -5,7 +5,10 @@ import { readAgentEnvironment } from "../process/agent-environment.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import { isSecret, namedFiles } from "./referenced-files.ts";
 
-/** Shorter lines would also match ordinary text. */
+/**
+ * The shortest line of a multi-line secret that is redacted. Shorter lines would also match
+ * ordinary text.
+ */
 const LINE_LENGTH_MIN = 16;
 
 /** Multi-line keys and credentials are listed line by line. Unreadable files are skipped. */

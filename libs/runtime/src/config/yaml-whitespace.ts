@@ -1,6 +1,6 @@
 /**
- * YAML allows only ordinary spaces for indentation. Tabs and no-break spaces are converted if every
- * tab width that parses gives the same document.
+ * YAML allows only ordinary spaces for indentation. Tabs and no-break spaces are converted to
+ * spaces, provided that all tab widths that yield valid YAML give the same document.
  */
 import { parseConfigText } from "./config-source.ts";
 

@@ -51,7 +51,7 @@ export function authorityKey(clusterKey: string): KeyObject {
   const bytes = Buffer.from(scalar.toString(16).padStart(64, "0"), "hex");
   const curve = createECDH("prime256v1");
   curve.setPrivateKey(bytes);
-  const point = curve.getPublicKey(); // 04, then both coordinates
+  const point = curve.getPublicKey(); // the byte 04, followed by the x and y coordinates
   const base64 = (part: Buffer): string => part.toString("base64url");
   const place = { x: base64(point.subarray(1, 33)), y: base64(point.subarray(33)) };
   const key = { kty: "EC", crv: "P-256", d: base64(bytes), ...place };

@@ -27,7 +27,10 @@ export interface LiveRing extends RingSeal {
   close(): void;
 }
 
-/** Must be shorter than the dead time, since heartbeats may be rejected until the key is reread. */
+/**
+ * The interval for rereading the key files. It must be shorter than the dead time, since heartbeats
+ * may be rejected until a new key is read.
+ */
 const POLL_MS = 500;
 
 export function createRingSeal({ key, former }: KeyRing): RingSeal {

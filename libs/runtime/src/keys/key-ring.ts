@@ -70,7 +70,7 @@ export function isSameRing(a: KeyRing, b: KeyRing): boolean {
   return a.key === b.key && a.former === b.former;
 }
 
-/** The files that a ring is read from. */
+/** Returns the files that the key ring is read from. */
 export function ringFiles(paths: Paths): readonly string[] {
   return [commonFile(paths.data), paths.keyFile];
 }

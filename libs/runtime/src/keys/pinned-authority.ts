@@ -1,4 +1,7 @@
-/** Verifies a cluster's CA on first contact, using only the pin in a token. */
+/**
+ * Verifies a cluster's CA on first contact, using only the hash of the CA's public key (the "pin")
+ * that a token contains.
+ */
 import type { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { connect } from "node:tls";

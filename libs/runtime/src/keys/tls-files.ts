@@ -28,7 +28,10 @@ export interface TlsFilesOptions {
 
 const DAY_MS = 86_400_000;
 const VALIDITY_MS = 365 * DAY_MS;
-/** Fixed, like the CA's. A start time taken from a wrong clock could be in the future. */
+/**
+ * The start of a node certificate's validity. It is fixed, like the CA's, because a time taken from
+ * a wrong clock could be in the future.
+ */
 const VALID_FROM_MS = Date.UTC(2020, 0, 1);
 const LOCAL = ["localhost", "127.0.0.1", "::1"];
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
@@ -147,7 +150,7 @@ function hasKeyOf(text: string, certificate: X509Certificate): boolean {
 
 interface Found {
   readonly certificate: X509Certificate;
-  /** Hexadecimal. */
+  /** The hash of the certificate's public key, in hexadecimal. */
   readonly pin: string;
 }
 

@@ -22,7 +22,7 @@ export interface TokenContent {
 }
 
 export interface Token extends Required<TokenContent> {
-  /** First half of the SHA-256 of the authority's public key (SPKI). */
+  /** The first half of the SHA-256 of the cluster CA's public key (SPKI). */
   readonly pin: Buffer;
 }
 
@@ -71,7 +71,10 @@ export function readToken(text: string): Token {
   };
 }
 
-/** @throws QuorateError QUORATE_USAGE if the token is foreign, expired or for another purpose. */
+/**
+ * @throws QuorateError QUORATE_USAGE if the token is from another cluster, has expired, or is for
+ *   another purpose.
+ */
 export function checkToken(
   ring: KeyRing,
   text: string,
@@ -111,12 +114,12 @@ function timeText(time: Date): string {
     .replace(/\.\d+Z$/, " UTC");
 }
 
-/** Returns the token pin of the CA that belongs to this cluster key. */
+/** Returns the public key hash ("pin") that tokens carry for the CA of this cluster key. */
 function authorityPin(key: string): Buffer {
   return tokenPin(pinOf(createPublicKey(authorityKey(key))));
 }
 
-/** Truncates a CA's full pin to the length used in tokens. */
+/** Truncates the hash of a CA's public key to the length used in tokens. */
 export function tokenPin(pin: Buffer): Buffer {
   return pin.subarray(0, PIN_BYTES);
 }

@@ -17,7 +17,10 @@ export function readAgentEnvironment(file: string): Variables {
   }
 }
 
-/** The cluster's variables win, but its LC_ALL is dropped if the user configured a locale. */
+/**
+ * Merges the two sets of variables. Those that the cluster sets take precedence, but its LC_ALL is
+ * dropped if the user configured a locale.
+ */
 export function withAgentEnvironment(own: Variables, given: Variables): Record<string, string> {
   const { LC_ALL, ...rest } = own;
   const hasLanguage = Object.keys(given).some((name) => name === "LANG" || name.startsWith("LC_"));

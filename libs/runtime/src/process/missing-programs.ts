@@ -1,10 +1,13 @@
 /**
- * Tracks agents and other programs that are briefly missing during a package upgrade. A program
- * that has worked since boot is worth waiting for. For any other, "not installed" is the right
- * answer and should come quickly.
+ * Tracks agents and other programs that are briefly missing during a package upgrade. If a missing
+ * program has run successfully since boot, callers wait for it to return. Any other missing program
+ * is reported as "not installed" without delay.
  */
 
-/** npm takes seconds to replace a package, and half a minute on a busy machine. */
+/**
+ * How long to wait for a missing program. npm takes seconds to replace a package, and half a minute
+ * on a busy machine.
+ */
 const ABSENCE_MS_MAX = 60_000;
 
 export class ProgramAbsences {

@@ -8,7 +8,10 @@ import { createProcessStarter } from "./process-starter.ts";
 const env = { PATH: process.env["PATH"] ?? "/usr/bin:/bin" };
 const shell = (script: string) => ({ command: "sh", args: ["-c", script], env, timeoutMs: 30_000 });
 
-/** Returns the pid of the open starter's helper, once those of earlier tests have exited. */
+/**
+ * Returns the pid of the current test's helper process, once the helpers of earlier tests have
+ * exited.
+ */
 async function findHelper(): Promise<number> {
   await expect.poll(helpers).toHaveLength(1);
   return helpers()[0]!;

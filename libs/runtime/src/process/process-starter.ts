@@ -1,8 +1,8 @@
 /**
  * Spawns processes through a small helper process. Node.js forks its whole address space for each
- * child and blocks until the child has started. In a service that takes tens of milliseconds, or a
- * second on a busy machine; the helper takes about one millisecond. Children are supervised as with
- * `runProcess`.
+ * child and blocks until the child has started. For a service, this takes tens of milliseconds, or
+ * a second on a busy machine; the helper takes about one millisecond. Children are supervised as
+ * with `runProcess`.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";

@@ -163,7 +163,8 @@ describe.each([
   });
 
   test("the result of a killed group waits for a member that takes time to die", async () => {
-    // Freeing this much memory takes a while after SIGKILL, while the leader exits at once.
+    // After SIGKILL the group leader exits at once, but `tail` takes a while to free this much
+    // memory.
     const agent = shell("head -c 150000000 /dev/zero | tail -c 150000000 | sleep 60 & wait", {
       timeoutMs: 700,
     });

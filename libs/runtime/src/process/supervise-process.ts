@@ -43,7 +43,7 @@ export interface RunResult {
 }
 
 export interface RunningProcess {
-  /** Also the id of the process group; 0 when the command was not started (yet). */
+  /** The process id, which is also the process group id. 0 if the command has not started. */
   readonly pid: number;
   /** Resolves with `pid` once it is known. Never rejects. */
   readonly started: Promise<number>;

@@ -10,9 +10,9 @@ import { serviceAddress } from "../rpc/service-address.ts";
 const COMMAND = ["quorate.js", "../../../quorate/dist/quorate.js"];
 
 export interface ToolEnvironmentOptions {
-  /** See `findShippedFiles`. */
+  /** The directory that `findShippedFiles` returns. */
   readonly shipped: string;
-  /** `paths.run` */
+  /** The run directory (`paths.run`). */
   readonly run: string;
   /** The directory of the service's own program. */
   readonly programs: string;
@@ -31,7 +31,7 @@ export function toolEnvironment({
     PATH: `${join(shipped, "tools")}:${path}`,
     QUORATE_ATTRIBUTES: join(run, "attributes.sock"),
     QUORATE_SOCKET: serviceAddress(run, "policy-engine"),
-    // Without these the tools search for `quorate`.
+    // Without these variables, the tools have to search for the `quorate` command.
     ...(command === undefined ? {} : { QUORATE_NODE: process.execPath, QUORATE_CLI: command }),
   };
 }

@@ -14,7 +14,8 @@ import { type RpcProof, proofInterceptor } from "./rpc-identity-proof.ts";
 import { quorateErrorOf } from "./rpc-status.ts";
 
 /**
- * Messages can be large (a CIB with its history). Backoff is short: daemons restart in under 1 s.
+ * Channel options that allow large messages (a CIB with its history) and reconnect quickly, because
+ * daemons restart in under 1 s.
  */
 export const rpcChannelOptions: ChannelOptions = {
   "grpc.max_receive_message_length": 64 * 1_048_576,
@@ -112,7 +113,8 @@ export function unaryCall<C, M extends keyof C & string>(
   name: string = method,
 ): Promise<Unary<C[M]>["response"]> {
   const call = client[method] as UnaryMethod<typeof request, Unary<C[M]>["response"]>;
-  // The server enforces the deadline too, so it must allow for the longest extension
+  // The server enforces the deadline too, so include the most that machine pauses can add to the
+  // timeout
   const options = { deadline: Date.now() + timeoutMs + PAUSE_EXTENSION_MS_MAX };
   return new Promise((resolve, reject) => {
     const pending = call.call(client, request, new Metadata(), options, (error, response) => {

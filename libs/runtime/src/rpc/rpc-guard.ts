@@ -6,10 +6,10 @@ import { statusOf } from "./rpc-status.ts";
 export interface GuardedCall {
   /** The call object, which also identifies the call in its handler. */
   readonly key: object;
-  /** `/quorate.cib.v1.CibService/Query`. */
+  /** The method's path, for example `/quorate.cib.v1.CibService/Query`. */
   readonly path: string;
   readonly request: unknown;
-  /** The caller's `quorate-proof` metadata. */
+  /** The caller's proof of identity, from the `quorate-proof` metadata. */
   readonly proof: string | null;
   /** The caller's address and port, as in `TLSSocket`; "unknown" for unix sockets. */
   readonly peer: string;

@@ -38,7 +38,7 @@ export interface RpcServerOptions {
 export interface RpcServer {
   /** The bound addresses, with the actual ports. */
   readonly addresses: readonly string[];
-  /** Runs the guard again for all open streams. */
+  /** Authorizes all open streams again. */
   recheck(): Promise<void>;
   /** Stops accepting calls. Calls in progress are cancelled after the deadline. */
   close(deadlineMs: number): Promise<void>;

@@ -29,7 +29,7 @@ export class LivenessSignals {
     Atomics.add(this.counts, at, 1);
   }
 
-  /** How long the service had been blocked on its disk at its last signal, or 0. */
+  /** How long the service had been blocked on its disk when it last signalled, or 0. */
   diskWaitMs(service: SignalSource): number {
     return Atomics.load(this.counts, SERVICES.length + SERVICES.indexOf(service));
   }

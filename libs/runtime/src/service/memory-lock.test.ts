@@ -6,7 +6,10 @@ const CAP_IPC_LOCK = 14n;
 const capabilities = /^CapEff:\s+(\w+)/m.exec(readFileSync("/proc/self/status", "utf8"))?.[1];
 const mayLock = ((BigInt(`0x${capabilities}`) >> CAP_IPC_LOCK) & 1n) === 1n;
 
-/** Locks twice, lets V8 free a heap and a thread, and prints its mappings and warnings. */
+/**
+ * A test program that locks its memory twice, lets V8 free a heap and a thread, and prints its
+ * mappings and warnings.
+ */
 const program = `
   import { once } from "node:events";
   import { readFileSync } from "node:fs";

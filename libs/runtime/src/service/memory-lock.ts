@@ -19,7 +19,10 @@ const GRANT_PERMISSION =
   "Set LimitMEMLOCK=infinity in the unit, or start the container with --ulimit memlock=-1 or --cap-add IPC_LOCK";
 const INSTALL_KOFFI = "Install Quorate with its optional dependencies";
 
-/** The part of the package koffi that is used here. It is optional, and so are its types. */
+/**
+ * The part of the package koffi that is used here. It is declared here because koffi, and so its
+ * types, may not be installed.
+ */
 interface Koffi {
   load(library: null): { func(prototype: string): (...args: (bigint | number)[]) => number };
   errno(): number;

@@ -10,7 +10,10 @@ export interface ReadinessState {
 export interface Readiness {
   /** Updates one condition. `why` is shown to users if `ok` is false. */
   set(name: string, ok: boolean, why: string): void;
-  /** Stops delaying startup for the external conditions, because they will not be met soon. */
+  /**
+   * Stops delaying startup for the conditions that depend on other processes or nodes, because they
+   * will not be met soon.
+   */
   waitNoLonger(): void;
   ready(): ReadinessState;
   /** Marks the service as stopping. It never becomes ready again. */
@@ -31,7 +34,10 @@ export interface ReadinessOptions {
   readonly settleMs?: number;
 }
 
-/** Longer than it takes a sibling service to start, or an election to finish. */
+/**
+ * How long startup waits for other processes. Longer than it takes another service to start, or an
+ * election to finish.
+ */
 const TIMEOUT_MS = 10_000;
 const SETTLE_MS = 1_000;
 const NOT_YET = "not yet";
@@ -54,7 +60,10 @@ export function createReadiness(
   );
   let isAnnounced = false;
   let waitsForOthers = others.length > 0;
-  /** The last status sent. Initially null, since systemd may still show a previous process's. */
+  /**
+   * The last status sent to systemd. It starts as null so that the first status is always sent:
+   * systemd may still show that of a previous process.
+   */
   let notified: string | null = null;
   let notifyTimer: NodeJS.Timeout | null = null;
 

@@ -7,7 +7,10 @@ import { FileWatch } from "../file-watch.ts";
 import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { every } from "../timers.ts";
 
-/** Must be well below the dead time: until all nodes switch, they may use different links. */
+/**
+ * The interval for checking network.json. It must be well below the dead time, because nodes may
+ * use different links until all have applied a change.
+ */
 const POLL_MS = 250;
 
 export class Reloads {

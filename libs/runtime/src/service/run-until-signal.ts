@@ -86,7 +86,10 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
 
 const takeNothing: TakeSettings = async () => {};
 
-/** True if a retry with the same configuration would also fail. False for a second instance. */
+/**
+ * True if a retry with the same configuration would also fail. False if the start failed only
+ * because the service is already running.
+ */
 function isOfConfiguration(failure: QuorateError): boolean {
   const { code, details }: Pick<QuorateError, "code"> & Partial<QuorateError> = failure;
   const isAddress = details?.["address"] !== undefined;

@@ -23,7 +23,7 @@ interface LockOptions {
 }
 
 export interface ServiceLockOptions extends LockOptions {
-  /** As in `<service>.sock`. */
+  /** The service's name, as in `<service>.sock`. */
   readonly service: string;
 }
 
@@ -85,7 +85,8 @@ export async function lockServices({
       release();
       throw error;
     }
-    // The store will report an unwritable directory, and the socket still excludes other instances.
+    // It is safe to continue: the store reports an unwritable directory, and the socket still
+    // excludes other instances.
     const file = files.join(", ");
     log.warn({ file, why: String(error) }, "cannot take the service lock; continuing without it");
   }

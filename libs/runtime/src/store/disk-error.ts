@@ -14,7 +14,9 @@ export const FULL_DISK: DiskError = {
   reason: "the disk is full",
   advice: "Free some space there",
 };
-/** More than a service writes in one step. */
+/**
+ * Less free space than this counts as nearly full. It is more than a service writes in one step.
+ */
 const NEARLY_FULL_BYTES = 4 * 1_048_576;
 
 const PERMISSION = "Make the service's user the owner of the directory and its contents";

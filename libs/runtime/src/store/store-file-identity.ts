@@ -11,7 +11,8 @@ const MODE = 0o7777n;
 export function storeFileIdentity(directory: string): string | null {
   const file = join(directory, "data.mdb");
   const found = statSync(file, { bigint: true });
-  // Without creation times, birthtime equals ctime. Bump the ctime to detect that.
+  // If the file system has no creation times, birthtime equals ctime. Update the ctime to see
+  // whether birthtime follows it.
   if (found.birthtimeNs === found.ctimeNs) chmodSync(file, Number(found.mode & MODE));
   const { ino, birthtimeNs, ctimeNs } = statSync(file, { bigint: true });
   return birthtimeNs > 0n && birthtimeNs !== ctimeNs ? `${ino} ${birthtimeNs}` : null;

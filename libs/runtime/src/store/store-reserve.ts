@@ -8,7 +8,10 @@ import { join } from "node:path";
 import { runProcess } from "../process/spawn.ts";
 import { freeDiskBytes } from "./disk-error.ts";
 
-/** Reserve space only if the disk has this many times as much free, to leave room for others. */
+/**
+ * Space is reserved only if the free space is this many times the reserve, to leave room for other
+ * programs.
+ */
 const DISK_SHARE = 8;
 /** A disk with less free space counts as full, because other programs also write to it. */
 const FULL_BYTES = 4 * 1_048_576;

@@ -118,7 +118,7 @@ test("a record that was modified, moved or truncated on disk is rejected, naming
   await store.close();
 });
 
-// Goal: any sequence of batches leaves what a Map would hold.
+// After any sequence of batches, the store must hold the same records as a Map.
 test.each([1, 2, 3, 4])("random batches equal a map, seed %i", async (seed) => {
   const prng = new Prng(seed);
   const store = openStore(fresh());

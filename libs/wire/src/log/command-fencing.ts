@@ -19,7 +19,10 @@ const inStarted = fieldsOf("FenceStarted");
 const inEnded = fieldsOf("FenceEnded");
 const inConfirmed = fieldsOf("FenceConfirmed");
 
-/** Stricter than for a gateway's reply: an unknown outcome in the log is an error. */
+/**
+ * Decoding is stricter than for a gateway's reply: an unrecognized outcome value in the log is an
+ * error.
+ */
 const ended: EnumTable<FenceEnded["outcome"], FenceOutcomeProto> = enumTable({
   succeeded: FenceOutcomeProto.SUCCEEDED,
   failed: FenceOutcomeProto.FAILED,

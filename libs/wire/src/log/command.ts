@@ -56,7 +56,7 @@ import {
   present,
 } from "../wire-field.ts";
 
-/** The feature level required by each command kind that version 0.1.0 cannot apply. */
+/** The required feature level of each command kind that was added after version 0.1.0. */
 const NEWER_KINDS: ReadonlyMap<Command["kind"], number> = new Map([
   ["featureLevel", 2],
   ["members", 2],

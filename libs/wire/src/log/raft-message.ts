@@ -222,7 +222,10 @@ function snapshotPartFromProto(proto: SnapshotPartProto): Omit<Part, "from" | "t
   return { kind: "snapshot", ...part, ...(proto.anew ? { anew: true } : {}) };
 }
 
-/** Rejects gaps, which would be appended unchecked and corrupt the log beyond repair. */
+/**
+ * Rejects entries whose indexes have gaps. Raft would append them unchecked, and corrupt the log
+ * beyond repair.
+ */
 function consecutive(prevIndex: number, entries: readonly Entry[]): readonly Entry[] {
   entries.forEach((entry, place) => {
     if (entry.index !== prevIndex + 1 + place)

@@ -120,7 +120,7 @@ function levelOf({ featureLevel }: { featureLevel: number }): { readonly feature
   return featureLevel === 0 ? {} : { featureLevel };
 }
 
-/** Releases before 0.3.0 do not track promises, and send none. */
+/** Decodes the write counters that detect a stale store. Releases before 0.3.0 do not send them. */
 function promisesOf({
   promises,
   remembered,
@@ -131,7 +131,10 @@ function promisesOf({
   };
 }
 
-/** Absent if the member list has not changed since bootstrap. */
+/**
+ * Decodes the log index of the last member list change. It is absent if the list has not changed
+ * since bootstrap.
+ */
 function changeOf({ changedAt }: { changedAt: number }): { readonly changedAt?: number } {
   return changedAt === 0 ? {} : { changedAt };
 }

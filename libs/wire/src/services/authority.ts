@@ -9,7 +9,9 @@ export function authorityToProto(authority: Authority): AuthorityProto {
   return { term: count(authority.term, at("term")), view: count(authority.view, at("view")) };
 }
 
-/** For replies, where term 0 means that there is no authority yet. */
+/**
+ * Decodes the DC's authority (term and view) in a reply, where term 0 means that there is none yet.
+ */
 export function authorityFromProto(
   proto: AuthorityProto | null | undefined,
   field: Field,
@@ -18,7 +20,10 @@ export function authorityFromProto(
   return { term, view };
 }
 
-/** For commands, where a missing authority or term 0 is an error. */
+/**
+ * Decodes the DC's authority (term and view) in a command, where a missing value or term 0 is an
+ * error.
+ */
 export function commandAuthorityFromProto(
   proto: AuthorityProto | null | undefined,
   field: Field,

@@ -10,12 +10,12 @@ export interface KeptDecision {
   /** The wall time that the scheduler used, in milliseconds since the Unix epoch. */
   readonly atMs: number;
   readonly trigger: string;
-  /** Null if there was nothing to do. */
+  /** The transition's number, or null if there was nothing to do. */
   readonly transition: number | null;
   /** Number of actions in the graph, excluding pseudo actions. */
   readonly actions: number;
   readonly fencing: readonly string[];
-  /** SHA-256 of the outline, in hexadecimal. */
+  /** The SHA-256 of the decision's text summary (its "outline"), in hexadecimal. */
   readonly digest: string;
   /** Size on disk. */
   readonly bytes: number;

@@ -36,7 +36,10 @@ export function partToProto(part: Part): PartProto {
   return parts.toProto(part, { message: "ReportProgressRequest", field: "part" });
 }
 
-/** Returns null for a watcher that does not identify itself, as in version 0.1.0. */
+/**
+ * Returns the service that subscribes to membership reports, or null if it does not identify
+ * itself, as in version 0.1.0.
+ */
 export function watcherFromProto(part: PartProto): Part | null {
   return part === PartProto.UNSPECIFIED ? null : partFromProto(part);
 }

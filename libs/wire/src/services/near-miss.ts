@@ -1,4 +1,7 @@
-/** Scheduling delays in heartbeats, and near misses in membership reports. */
+/**
+ * Converts the scheduling delays in heartbeats, and the near misses (nodes that were almost
+ * declared lost) in membership reports.
+ */
 import type { Delay, DelayCause, NearMiss } from "@quorate/membership";
 import {
   DelayCauseProto,
@@ -26,7 +29,7 @@ export function delayToProto({ durationMs, cause }: Delay): DelayProto {
   };
 }
 
-/** A cause that a later version added must not make its heartbeats invalid. */
+/** Tolerates an unknown cause, so that heartbeats from a newer version remain valid. */
 export function delayFromProto({ durationMs, cause }: DelayProto): Delay {
   return { durationMs, cause: causes.fromProto(cause, inDelay("cause"), "unknown") };
 }

@@ -34,7 +34,7 @@ export interface EventFilter {
 }
 
 export interface SilenceStatus {
-  /** A recipient, or a sink with all of its recipients. */
+  /** The name of a recipient, or of a sink, which stands for all of its recipients. */
   readonly recipient: string;
   readonly untilMs: WallMs;
   readonly events: EventFilter;

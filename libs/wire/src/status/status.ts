@@ -24,7 +24,7 @@ export interface ClusterStatus {
   readonly cibVersion: CibVersion;
   readonly lastChange: LastChange | null;
   readonly options: StatusOptions;
-  /** Null before the first view. */
+  /** The current membership view, or null before the first one is committed. */
   readonly view: ViewStatus | null;
   /** Sorted by name. */
   readonly nodes: readonly NodeStatus[];
@@ -44,7 +44,7 @@ export interface ClusterStatus {
    * Problems that last until they are fixed, most severe first. Absent from nodes before 0.3.0.
    */
   readonly problems?: readonly Problem[];
-  /** Suggestions about things that do no harm at present. */
+  /** Suggestions for the operator about conditions that do no harm at present. */
   readonly notes?: readonly string[];
   /**
    * The highest feature level that the answering node's version supports. If it exceeds
@@ -67,7 +67,7 @@ export interface VoteStatus {
   /** Number of reachable voters, including the answering node. */
   readonly present: number;
   readonly expected: number;
-  /** More than half of `expected`. */
+  /** The number of votes needed for quorum: more than half of `expected`. */
   readonly needed: number;
 }
 
@@ -121,9 +121,15 @@ export interface NodeStatus {
    * 0.3.0. Release 0.3.0 reports itself as "0.1.0".
    */
   readonly version?: string;
-  /** Present while the node does not respond and is waited for: `leftMs` until it is lost. */
+  /**
+   * Present while the node is unresponsive but not yet declared lost. `leftMs` is the time until it
+   * will be.
+   */
   readonly suspect?: { readonly leftMs: number };
-  /** Present while a pause of the node is announced: the time until the announcement expires. */
+  /**
+   * The time until the node's announced pause (`quorate node expect-pause`) expires. Absent if none
+   * is announced.
+   */
   readonly expectedPauseLeftMs?: number;
 }
 
@@ -176,7 +182,7 @@ export interface FailedOperationStatus {
 export interface FailCountStatus {
   readonly node: NodeName;
   readonly resource: ResourceId;
-  /** 1000000 is INFINITY. */
+  /** The fail count. 1000000 means INFINITY. */
   readonly count: number;
   readonly migrationThreshold: number;
   readonly lastFailureMs: WallMs | null;
@@ -191,7 +197,7 @@ export interface FenceRecord {
   readonly action: FenceAction | "unknown";
   /** The node whose gateway performs the fencing. Null for a manual confirmation. */
   readonly gateway: NodeName | null;
-  /** Device that gave the outcome. */
+  /** The fence device that determined the outcome. */
   readonly device: string | null;
   readonly outcome: FenceState;
   /** Why the node was to be fenced. */

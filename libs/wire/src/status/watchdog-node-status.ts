@@ -15,7 +15,10 @@ export function standingToProto(standing: LeaseStatus): NodeStandingProto {
   return standings.toProto(standing, at("standing"));
 }
 
-/** @throws QuorateError QUORATE_WIRE_INVALID for an unknown value, which grants no lease. */
+/**
+ * Decodes the status that decides whether the watchdog's lease is renewed.
+ * @throws QuorateError QUORATE_WIRE_INVALID for an unknown value, so that no lease is granted.
+ */
 export function standingFromProto(standing: NodeStandingProto): LeaseStatus {
   return standings.fromProto(standing, at("standing"));
 }

@@ -21,7 +21,7 @@ export const commonKeys: FilterKeys & {
   ...filterKeys,
 };
 
-/** Relative to the sink's entry. */
+/** The path of a key, relative to the sink's entry. */
 type KeyPath = readonly (string | number)[];
 
 export interface SinkFile {

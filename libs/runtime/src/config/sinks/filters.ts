@@ -1,4 +1,4 @@
-/** The sink keys, besides `match`, that filter out or delay events. */
+/** The keys of a sink's configuration that filter out or delay events, apart from `match`. */
 import { EVENT_SEVERITIES, type EventSeverity } from "@quorate/core";
 import { z } from "zod";
 import { integer, leaf, list, word } from "../value-schemas.ts";
@@ -19,7 +19,7 @@ export interface SinkFilters {
 }
 
 export interface QuietConfig {
-  /** `22:00-07:00`, `sat,sun 00:00-24:00`: see QUIET_HOURS. */
+  /** Periods such as `22:00-07:00` or `sat,sun 00:00-24:00`. See QUIET_HOURS for the syntax. */
   readonly hours: readonly string[];
   readonly timeZone?: string | undefined;
   /** Events of at least this severity are sent even during quiet hours. */

@@ -8,11 +8,11 @@ export type ProgramStyle = (typeof PROGRAM_STYLES)[number];
 
 export interface ProgramSinkConfig extends CommonSinkConfig {
   readonly kind: "program";
-  /** The program's absolute path, followed by its leading arguments. */
+  /** The program's absolute path, followed by the arguments that it gets on every run. */
   readonly command: readonly string[];
   /** How the event is passed to the program. */
   readonly style: ProgramStyle;
-  /** For `pacemaker`: becomes CRM_alert_recipient. */
+  /** For the style `pacemaker` only: the value of CRM_alert_recipient. */
   readonly recipient?: string | undefined;
   /** Timeout per run. Defaults to `notifier.timeoutMs`. */
   readonly timeoutMs?: number | undefined;
