@@ -1,10 +1,12 @@
 /**
- * Decides which DC's commands the executor accepts. Source: decision D4.
+ * Decides which DC's commands the executor accepts. A DC first sends a `claim` request with its
+ * authority (its Raft term and membership view number), which opens a session of numbered commands.
+ * Source: decision D4.
  *
  * Invariants:
- * - The authority (term, view) never decreases, even across restarts.
+ * - The accepted authority never decreases, even across restarts.
  * - The commands of a session are accepted in order, each once.
- * - After a restart, no command is accepted until a DC has claimed the executor.
+ * - After a restart, no command is accepted until a DC has sent a `claim` request.
  */
 import {
   type Authority,
@@ -53,7 +55,10 @@ export class Gate {
     return this.#taken;
   }
 
-  /** The DC that receives results, or null if none has claimed the executor since it started. */
+  /**
+   * The DC that receives results, or null if no DC has sent a `claim` request since the executor
+   * started.
+   */
   get dc(): NodeName | null {
     return this.#claimed ? this.#record.dc : null;
   }
@@ -69,10 +74,12 @@ export class Gate {
   }
 
   /**
-   * Accepts a claim unless its authority is older than the current one. A repeated claim before any
-   * command changes nothing. A repeated claim after commands starts a new session: it may be a
-   * delayed duplicate or a DC that starts over, and sequence numbers alone cannot distinguish old
-   * commands from new ones.
+   * Handles a DC's request to take control of this executor. Refuses it if its authority (term and
+   * view) is older than the current one.
+   *
+   * If the same request is repeated before any command, nothing changes. If it is repeated after
+   * commands, a new session starts: the DC may be starting over, and sequence numbers alone could
+   * not distinguish its new commands from the old ones.
    */
   claim(authority: Authority, dc: NodeName): Refusal | null {
     const order = compareAuthority(authority, this.#record.authority);
@@ -98,7 +105,10 @@ export class Gate {
     return null;
   }
 
-  /** Returns a refusal unless the request carries the current authority and session. */
+  /**
+   * Returns a refusal unless the request carries the current DC's authority (term and view) and the
+   * current session id.
+   */
   check(request: { readonly authority: Authority; readonly session: SessionId }): Refusal | null {
     const order = compareAuthority(request.authority, this.#record.authority);
     if (order < 0)
@@ -114,8 +124,8 @@ export class Gate {
   }
 
   /**
-   * Returns "next" for the expected sequence number (see `take`), "taken" for a duplicate, and a
-   * refusal for a gap.
+   * Checks a command's sequence number. Returns "next" if it is the expected number, "taken" if it
+   * is a duplicate, and a refusal if earlier commands are missing.
    */
   order(sequence: number): "next" | "taken" | Refusal {
     if (sequence <= this.#taken) return "taken";

@@ -58,7 +58,10 @@ export type ExecutorInput =
       readonly outcome: RunOutcome;
       readonly lingering: boolean;
     }
-  /** All processes of a lingering run, or of a run from before an executor restart, have exited. */
+  /**
+   * The last remaining process of a run has exited. Sent for a run that ended as `lingering`, and
+   * for a run from before an executor restart.
+   */
   | { readonly kind: "gone"; readonly callId: number }
   | { readonly kind: "tick" };
 
@@ -71,10 +74,10 @@ export type ExecutorEffect =
   | { readonly kind: "reply"; readonly token: number; readonly reply: ExecutorReply }
   /**
    * Runs the agent if `mayBegin` still allows it, and kills its process group after
-   * `operation.timeoutMs`. Answered by `spawned` (if a process started) and `ended`.
+   * `operation.timeoutMs`. The caller then passes in `spawned` (if a process started) and `ended`.
    *
-   * - `session`: the current incarnation of the executor process.
-   * - `authority`: the current authority, for operations that call another service.
+   * - `session`: identifies this executor process.
+   * - `authority`: the current DC's term and view, for operations that call another service.
    * - `active`: true if the history shows a start and no later stop. Used by agents that keep no
    *   state.
    */
@@ -89,9 +92,9 @@ export type ExecutorEffect =
   /** Kills the process group of a run. An `ended` input follows as usual. */
   | { readonly kind: "kill"; readonly callId: number }
   /**
-   * Kills any processes left by a run of a previous executor incarnation (`session`), and answers
-   * `gone` when none remain. `pid` is null if the executor exited before storing it. The processes
-   * are then found by a marker in their environment.
+   * Kills any processes left by a run of a previous executor process (`session`). The caller passes
+   * in `gone` when none remain. `pid` is null if that executor exited before storing it; the
+   * processes are then found by a marker in their environment.
    */
   | {
       readonly kind: "reap";

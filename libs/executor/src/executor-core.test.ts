@@ -419,7 +419,8 @@ describe("recurring monitors", () => {
 describe("a recurring monitor with a start-delay", () => {
   const STARTED = `${READY} 1:start:a at(2000) 1=0 ack(1)`;
   const MONITOR = "monitor:a:1000:20000:5000";
-  // // ack(1) is answered at once, so it marks whether an effect came before or after that point.
+  // The core answers ack(1) at once, so the position of that answer in the output shows whether an
+  // effect came before or after that step of the script.
   test.each([
     {
       name: "first runs once the delay since the start has passed, then at each interval",

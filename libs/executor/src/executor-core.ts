@@ -47,7 +47,10 @@ export interface ExecutorCore {
   step(input: ExecutorInput, time: Time): ExecutorEffect[];
   /** Updates the quorum state immediately, even while effects are waiting for the disk. */
   noteQuorum(connected: boolean, nowMs: MonotonicMs): void;
-  /** Rechecks quorum just before a spawn, because persisting the run may have taken seconds. */
+  /**
+   * Rechecks quorum just before an agent is started, because writing the run to disk may have taken
+   * seconds.
+   */
   mayBegin(operation: Operation, nowMs: MonotonicMs): boolean;
 }
 
@@ -136,8 +139,9 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * After a reboot, discards everything except the authority, since nothing is running. After an
-   * executor restart, reaps interrupted runs and resumes the recurring monitors.
+   * After a reboot nothing is running, so this discards all stored state except the DC's authority
+   * (term and view). After a restart of only the executor, it kills interrupted runs and resumes
+   * the recurring monitors.
    */
   #restore(time: Time): void {
     if (this.#stored.bootId !== this.#bootId) {
@@ -166,7 +170,7 @@ class Core implements ExecutorCore {
     if (reply !== null) this.#effects.push({ kind: "reply", token, reply });
   }
 
-  /** Returns null if the reply is deferred. */
+  /** Returns the reply to a request, or null if the reply will be sent later. */
   #answer(
     request: ExecutorRequest,
     { token, from }: { token: number; from: "bus" | "local" },
@@ -331,7 +335,7 @@ class Core implements ExecutorCore {
       exitReason: problem,
       ...times,
     };
-    // // a recurring operation in the history would be resumed after a restart
+    // Do not store an invalid recurring operation: an executor restart would resume it.
     if (operation.intervalMs === 0) this.#persist(this.#history.put(result));
     this.#reports.add(result);
     this.#effects.push({ kind: "result", result });
@@ -433,7 +437,8 @@ class Core implements ExecutorCore {
     const status = run.cancelled ? "cancelled" : outcome.status;
     const rc = status === "done" || status === "error" ? outcome.rc : 1;
     const last = run.operation.intervalMs > 0 ? this.#history.last(run.operation) : null;
-    // // A resubmitted operation starts afresh, so its failure gets a new time and has not expired.
+    // If the DC resubmitted the operation, treat its result as changed. A repeated failure then
+    // gets a new timestamp, and does not count as already expired.
     const isOld = last?.operation.transitionKey === run.operation.transitionKey;
     const unchanged = isOld && last !== null && last.rc === rc && last.status === status;
     return {
@@ -464,7 +469,7 @@ class Core implements ExecutorCore {
    */
   #reportLost({ callId, operation, startedAtMs, queueMs }: FlightRecord): readonly StoredRecord[] {
     if (operation.intervalMs > 0 || this.#history.last(operation)?.callId === callId) return [];
-    // // A read-only operation can simply be repeated. Any other leaves the resource in an unknown
+    // A read-only operation can simply be repeated. Any other leaves the resource in an unknown
     // state.
     const status = changesState(operation.task) ? "lost" : "cancelled";
     const times = { startedAtMs, rcChangedAtMs: startedAtMs, execMs: 0, queueMs };
@@ -487,7 +492,7 @@ class Core implements ExecutorCore {
     );
     for (const job of late)
       this.#drop(job, "the operation timed out in the queue before it could start", time);
-    // // A process stuck on a dead disk may never exit. Report the run after its timeout so that
+    // A process stuck on a dead disk may never exit. Report the run after its timeout so that
     // the DC can continue and fence this node if needed. The resource stays blocked.
     for (const flight of this.#leftovers.values()) {
       if (time.nowMs - this.#restoredAtMs < flight.operation.timeoutMs) continue;
@@ -551,9 +556,10 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * Reports a queued command that never started, normally as cancelled. A state-changing command
-   * that was blocked by processes of an earlier run is reported as a timeout instead. Otherwise the
-   * DC would resend it forever and never fence a node with a dead disk.
+   * Reports a queued command that never started, normally as cancelled. If the command would change
+   * the resource's state and was blocked by processes of an earlier run, it is reported as a
+   * timeout instead. Otherwise the DC would resend it forever and never fence a node with a dead
+   * disk.
    */
   #drop({ operation, acceptedAtMs }: Job, why: string, time: Time): void {
     const queueMs = Math.max(0, Math.round(time.nowMs - acceptedAtMs));

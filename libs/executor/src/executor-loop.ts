@@ -49,16 +49,16 @@ export interface ExecutorPorts {
   readonly report: (to: string, report: ExecutorReport) => void;
   readonly result: (result: OperationResult) => void;
   /**
-   * Called after each step, which is at least once per tick. While the loop is blocked by a stalled
-   * disk it is called on each tick with the time waited so far; otherwise `diskWaitMs` is 0.
+   * Signals that the loop is alive. Called after each step, and so at least once per tick. While a
+   * stalled disk blocks the loop, `diskWaitMs` is the time waited so far; otherwise it is 0.
    */
   readonly progress: (diskWaitMs: number) => void;
   readonly onCrash: (error: unknown) => void;
 }
 
 /**
- * Maximum number of queued requests; callers must retry beyond it. Other inputs need no limit,
- * because the number of runs bounds them.
+ * Maximum number of queued requests. Further requests are refused, and their callers must retry.
+ * Other inputs need no limit, because the number of agent runs bounds them.
  */
 const REQUESTS_MAX = 500;
 /** Timer resolution for monitor intervals, time budgets and report retries. */
@@ -206,7 +206,7 @@ export class ExecutorLoop {
     this.#runs.set(callId, run);
   }
 
-  /** Omits the parameters, because they may contain secrets. */
+  /** Logs a result without the operation's parameters, which may contain secrets. */
   #logResult(result: OperationResult): void {
     const { operation, callId, status, rc, exitReason, execMs, queueMs } = result;
     const { resource, task, intervalMs } = operation;

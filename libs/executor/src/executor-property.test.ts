@@ -15,9 +15,9 @@ interface Process {
 }
 
 /**
- * Models a DC with increasing authorities, a bus that duplicates, reorders and delays messages, and
- * an executor that can crash at any point, even between a write and the effects that depend on it.
- * Agent processes survive an executor crash.
+ * Models a sequence of DCs with increasing term and view, a bus that duplicates, reorders and
+ * delays messages, and an executor that can crash at any point, even between a write and the
+ * effects that depend on it. Agent processes survive an executor crash.
  */
 class World {
   readonly prng: Prng;
@@ -33,7 +33,7 @@ class World {
   /** Accepted sequence numbers per session, in order. */
   readonly taken = new Map<string, number[]>();
   newestObeyed: Authority = { term: 0, view: 0 };
-  /** The authority of the last persisted claim. */
+  /** The DC's term and view from the last `claim` request that was written to disk. */
   durable: Authority = { term: 0, view: 0 };
   spawned = 0;
   readonly started = new Map<string, number>();
@@ -85,7 +85,7 @@ class World {
         callId: effect.callId,
         resource: effect.operation.resource,
         ended: true,
-      }); // // the run was persisted, but its process never started or has exited
+      }); // the run was persisted, but its process never started or has exited
     }
     if (effect.kind === "spawn") {
       expect(effect.authority, "runs for an authority that a crash would forget").toEqual(
@@ -109,7 +109,7 @@ class World {
     const { resource, transitionKey } = operation;
     const alive = this.processes.filter((process) => process.resource === resource);
     expect(alive, `run ${callId} of ${resource} begins while others live`).toEqual([]);
-    // // allow for processes left by earlier incarnations
+    // allow for processes left by earlier incarnations
     expect(this.processes.filter(({ ended }) => !ended).length).toBeLessThan(2 + this.incarnation);
     this.spawned += 1;
     if (operation.intervalMs === 0) {
@@ -140,7 +140,10 @@ class World {
     taken.push(request.sequence);
   }
 
-  /** Resends a command after a temporary refusal, and claims again if the session is unknown. */
+  /**
+   * Resends a command after a temporary refusal, and sends a new `claim` request if the executor
+   * does not know the session.
+   */
   refused(request: ExecutorRequest, { reason }: Extract<ExecutorReply, { kind: "refused" }>): void {
     if (reason === "out-of-order" || reason === "no-quorum" || reason === "overloaded")
       this.bus.push(request);
@@ -194,7 +197,10 @@ class World {
     this.step({ kind: "request", token: 0, from: "bus", request });
   }
 
-  /** Ends a random process: a running agent, a lingering one, or one left by a crash. */
+  /**
+   * Ends a random agent process: one that is running, one that outlived its run, or one left by an
+   * executor crash.
+   */
   finish(): void {
     if (this.processes.length === 0) return;
     const process = this.processes[this.prng.below(this.processes.length)]!;

@@ -47,9 +47,9 @@ export class History {
   }
 
   /**
-   * Returns the results that determine resource state, in call id order. Keeps only the latest
-   * successful one-off result of each resource, plus all failures, recurring operations and
-   * migrations (which come in pairs).
+   * Returns the results that determine resource state, in call id order. Of a resource's successful
+   * non-recurring results, only the latest is kept. All failures, recurring operations and
+   * migrations (which come in pairs) are kept.
    */
   relevant(): OperationResult[] {
     const passed = new Set<ResourceId>();

@@ -25,7 +25,10 @@ const BATCH_MAX = 32;
  * and one log entry. The first result is always included.
  */
 const BATCH_LENGTH_MAX = 192 * 1024;
-/** When more results than this are pending, the oldest superseded result is dropped. */
+/**
+ * When more results than this are unacknowledged, the oldest one that a newer result replaces is
+ * dropped.
+ */
 const PENDING_MAX = 512;
 
 export class ReportWindow {
@@ -55,11 +58,14 @@ export class ReportWindow {
   acknowledge(sequence: number): void {
     if (sequence > this.#sentSequence) return;
     this.#pending = this.#pending.filter((pending) => pending.sequence > sequence);
-    // // any remaining results are unsent, so send them now
+    // any remaining results are unsent, so send them now
     if (sequence >= this.#sentSequence) this.#sentAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Resends pending results at once after a claim. Set `renumber` when a new session starts. */
+  /**
+   * Makes the unacknowledged results due at once, after a DC has taken control of the executor.
+   * With `renumber`, they are numbered from 1 again for a new session.
+   */
   restart(renumber: boolean): void {
     this.#sentAtMs = Number.NEGATIVE_INFINITY;
     if (!renumber) return;

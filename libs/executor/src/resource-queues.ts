@@ -59,12 +59,17 @@ export class ResourceQueues {
     );
   }
 
-  /** True if no resource has a running, queued or lingering operation. */
+  /**
+   * True if no resource has a running or queued operation, or processes left from an earlier run.
+   */
   isEmpty(): boolean {
     return this.#queues.size === 0;
   }
 
-  /** True if the resource has no running, queued or lingering operation. */
+  /**
+   * True if the resource has no running or queued operation, and no processes left from an earlier
+   * run.
+   */
   isIdle(resource: ResourceId): boolean {
     return !this.#queues.has(resource);
   }
@@ -116,7 +121,10 @@ export class ResourceQueues {
     return this.runs().find((run) => run.callId === callId) ?? null;
   }
 
-  /** Ends a run. If `lingering` is true, the resource stays blocked until `release`. */
+  /**
+   * Ends a run. If its processes are still alive (`lingering`), the resource stays blocked until
+   * `release` is called.
+   */
   end(run: Run, lingering: boolean): void {
     const queue = this.#queueOf(run.operation.resource);
     queue.run = null;
@@ -133,7 +141,10 @@ export class ResourceQueues {
     this.#queueOf(resource).blockedBy = callId;
   }
 
-  /** Unblocks the resource blocked by this run and returns it. Returns null if there is none. */
+  /**
+   * Unblocks the resource that this run's leftover processes blocked. Returns its id, or null if
+   * the run blocked no resource.
+   */
   release(callId: number): ResourceId | null {
     for (const [resource, queue] of this.#queues) {
       if (queue.blockedBy !== callId) continue;

@@ -6,11 +6,17 @@ import type { Authority, BootId, NodeName, SessionId, WallMs } from "@quorate/co
 import type { StoredRecord } from "./effect.ts";
 import type { Operation, OperationResult } from "./types.ts";
 
-/** The newest authority that the executor has accepted. Survives reboots. */
+/**
+ * The newest DC that the executor has accepted, with its authority (term and view). Survives
+ * reboots.
+ */
 export interface GateRecord {
   readonly authority: Authority;
   readonly dc: NodeName | null;
-  /** True after a clean leave. No operation starts until a newer authority claims the executor. */
+  /**
+   * True after the node has left the cluster cleanly. No operation starts until a DC with a newer
+   * term or view takes control.
+   */
   readonly closed: boolean;
 }
 
@@ -68,7 +74,9 @@ export function gateRecord(gate: GateRecord): StoredRecord {
   return { key: GATE_KEY, value: JSON.stringify(gate) };
 }
 
-/** Returns the authority stored in a gate record, or null for any other record. */
+/**
+ * Returns the DC's authority (term and view) if this is the record that stores it, otherwise null.
+ */
 export function recordedAuthority({ key, value }: StoredRecord): Authority | null {
   return key === GATE_KEY && value !== null ? (JSON.parse(value) as GateRecord).authority : null;
 }

@@ -24,8 +24,7 @@ export interface Operation {
    */
   readonly task: string;
   /**
-   * Greater than 0 for a recurring monitor, 0 for a single run. A monitor with 0 is a probe or a
-   * recheck.
+   * Greater than 0 for a recurring monitor, and 0 for an operation that runs once, such as a probe.
    */
   readonly intervalMs: number;
   readonly timeoutMs: number;
@@ -57,15 +56,21 @@ export interface OperationResult {
 }
 
 export type ExecutorRequest =
-  /** Makes the executor persist this authority and refuse all older ones from now on. */
+  /**
+   * A DC takes control of the executor. The executor stores the DC's authority (term and view) and
+   * refuses all older ones from then on.
+   */
   | { readonly kind: "claim"; readonly authority: Authority; readonly dc: NodeName }
-  /** Runs an operation. Commands are numbered consecutively from 1 after each claim. */
+  /** Runs an operation. Commands are numbered consecutively from 1 after each `claim` request. */
   | {
       readonly kind: "execute";
       readonly authority: Authority;
       readonly session: SessionId;
       readonly sequence: number;
-      /** Time from receipt within which the command must start, or be `cancelled`. */
+      /**
+       * The operation must start within this time after the command arrives. Otherwise it ends as
+       * `cancelled`.
+       */
       readonly budgetMs: number;
       readonly operation: Operation;
     }
@@ -100,8 +105,8 @@ export type ExecutorRequest =
    */
   | { readonly kind: "executeLocal"; readonly operation: Operation }
   /**
-   * Prepares a clean leave: no further operation starts. Answered once this is persisted and the
-   * node is idle.
+   * Prepares the node to leave the cluster cleanly: no further operation starts. The executor
+   * replies once it has stored this state and is idle.
    */
   | { readonly kind: "close"; readonly authority: Authority; readonly session: SessionId };
 
@@ -130,7 +135,10 @@ export type ExecutorReply =
     }
   /** The command was accepted, now or earlier. `sequence` is the highest one accepted so far. */
   | { readonly kind: "accepted"; readonly sequence: number }
-  /** `authority` is the executor's current authority, and `expected` its next sequence number. */
+  /**
+   * A refusal. `authority` is the newest term and view that the executor has accepted, and
+   * `expected` is the sequence number that it expects next.
+   */
   | {
       readonly kind: "refused";
       readonly reason: RefusalReason;

@@ -19,7 +19,7 @@ export interface FenceRequest {
   readonly action: FenceAction;
   /** Null for list and monitor. */
   readonly target: NodeName | null;
-  /** The boot of the target to fence; null if its boot id was never known. */
+  /** The boot id of the target that is to be fenced; null if it was never known. */
   readonly targetBootId: BootId | null;
   /** The devices to try, in order. */
   readonly devices: readonly FenceDevice[];
@@ -31,9 +31,9 @@ export interface FenceRequest {
    */
   readonly deviceTimeoutMs?: number;
   /**
-   * Marks a power check that only serves to shorten a wait. It is aborted and `refused` if a power
-   * command needs the same device or target. An advisory request without devices aborts all such
-   * checks.
+   * Marks an optional power status check, which only serves to shorten a wait. It is aborted with
+   * the outcome `refused` if a power command needs the same device or target. An advisory request
+   * with an empty device list aborts all such checks.
    */
   readonly isAdvisory?: true;
 }
@@ -52,7 +52,7 @@ export interface FenceReply {
   readonly device: string | null;
   /** Human-readable account of the devices tried and their answers. */
   readonly detail: string;
-  /** For `status`: whether the target has power; for others null. */
+  /** For a `status` action, true if the target has power. Null for other actions. */
   readonly powered: boolean | null;
   /** For `list`: the targets that the device controls. */
   readonly targets: readonly string[];

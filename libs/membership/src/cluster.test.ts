@@ -233,8 +233,8 @@ describe("in a partition the sides suspect each other and only the majority has 
           );
       }
     }
-    // No pair is mutual across the cut, whether one-way or two-way, so only the majority has
-    // quorum.
+    // No two nodes on opposite sides can exchange heartbeats in both directions, even if the cut is
+    // one-way. So only the majority side has quorum.
     expect(cluster.quorums()).toEqual(
       cluster.names.map(
         (name) => (side.has(name) ? side.size : others.length) > cluster.names.length / 2,

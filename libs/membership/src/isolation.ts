@@ -12,8 +12,8 @@ export class Isolation {
   readonly #deadTimeMs: number;
   readonly #missingMs: number;
   /**
-   * The shortest gap that counts as isolation. A shorter one, plus a heartbeat interval on each
-   * side, stays below the dead time.
+   * The shortest period without heartbeats that counts as isolation. A shorter outage cannot make a
+   * peer look silent for the whole dead time.
    */
   readonly #gapMsMin: number;
   #heardAtMs: MonotonicMs | null = null;

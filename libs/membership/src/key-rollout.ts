@@ -46,8 +46,9 @@ export class KeyRollout {
   }
 
   /**
-   * `heard` holds the reachable members. Their unverifiable packets are just copies signed with
-   * their other key.
+   * `heard` holds the reachable members. They are not reported for packets that fail verification,
+   * because during a rotation a member sends each heartbeat once per key, and we may know only one
+   * of its keys.
    */
   report(
     members: readonly NodeName[],

@@ -1,14 +1,14 @@
 /**
  * Decides on which links each heartbeat round is sent. A heartbeat over NATS wakes every node and
- * every nats-server, so this backup link skips every second regular round while all peers are
- * reachable on another link. Pure.
+ * every nats-server. NATS is therefore only a backup link: while all peers are reachable on another
+ * link, it carries only every second regular round. Pure.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { MISSING_INTERVALS, type Peer } from "./peer.ts";
 import type { LinkName, MembershipConfig } from "./types.ts";
 
 export interface Round {
-  /** False for an extra round that a change triggered. */
+  /** True for a periodic round, false for an extra round triggered by a state change. */
   readonly isRegular: boolean;
   readonly peers: readonly Peer[];
   readonly nowMs: MonotonicMs;
@@ -46,7 +46,11 @@ export class LinkSchedule {
     return sent.count;
   }
 
-  /** Peers before 0.3.0 do not count per link, and would count skipped heartbeats as lost. */
+  /**
+   * True if this backup link may skip a round: every reachable peer's heartbeats must also arrive
+   * on a main link. No such peer may be older than 0.3.0, because it would count the skipped
+   * heartbeats as lost.
+   */
   #canLeaveOut(link: LinkName, peers: readonly Peer[], nowMs: MonotonicMs): boolean {
     if (!this.#spare.includes(link)) return false;
     const sinceMs = nowMs - this.#heardMs;

@@ -94,7 +94,8 @@ test("counts lost heartbeats per link", () => {
   hear(43, "san"); // late
   expect(Object.fromEntries(lost() ?? [])).toEqual({ lan: 0, san: 3 });
   use(["lan", "san", "new"]);
-  hear(50, "new"); // the link's start is unknown, so nothing counts as lost
+  // the link's first sequence number is unknown, so no earlier heartbeat counts as lost
+  hear(50, "new");
   hear(51, "new");
   hear(53, "new");
   expect(lost()?.at(-1)).toEqual(["new", 1]);
@@ -129,7 +130,7 @@ test("a backup link carries every second heartbeat while another is up and the p
   };
   run("lan", true);
   expect(run("lan", true)).toEqual([10, 5]);
-  // releases before 0.3.0 would count skipped ones as lost
+  // Skip nothing for a peer older than 0.3.0, which would count skipped heartbeats as lost.
   expect(run("lan", false)).toEqual([10, 10]);
   run("bus", true);
   expect(run("bus", true)).toEqual([10, 10]);

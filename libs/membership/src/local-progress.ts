@@ -10,8 +10,8 @@ interface LivenessSignal {
 }
 
 /**
- * A daemon that waits for its disk keeps reporting the wait. If it stops for this long, it counts
- * as hung.
+ * A daemon that is blocked on its disk keeps reporting that. If these reports stop for this long,
+ * the daemon counts as hung.
  */
 const DISK_WAIT_VALID_MS = 3_000;
 

@@ -45,8 +45,8 @@ export class MembershipLoop {
   readonly #core: Membership;
   readonly #ports: MembershipPorts;
   /**
-   * The member list; null while unknown. No report is sent until it is known, because a short
-   * silence is harmless but a false "no quorum" stops resources.
+   * The member list; null while unknown. No membership report is published until the list is known,
+   * because a late report is harmless but a false "no quorum" stops resources.
    */
   #roster: KnownRoster | null;
   #isReading = false;
@@ -127,8 +127,8 @@ export class MembershipLoop {
   }
 
   /**
-   * Applies a changed member list. A known list is never replaced by "no cluster", which a wiped
-   * store would report, because the other members still vote.
+   * Applies a changed member list. Once a list is known, a result of "no cluster" is ignored:
+   * this node's store may have been wiped, but the other members still vote.
    */
   #takeRoster(found: KnownRoster): void {
     const { names, learners = [] } = found;

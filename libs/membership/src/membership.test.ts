@@ -576,7 +576,8 @@ test("replayed sessions without an echo neither displace the live session nor tr
   expect((bench.sent().length - before) / 8).toBeLessThanOrEqual(8);
   bench.until(200);
   expect(bench.sent().at(-1)?.echoes).toEqual({ b: "B1" });
-  bench.until(325); // B1 has been silent: now an unknown session may be a restart
+  // Session B1 has gone silent, so a heartbeat from an unknown session may mean that b restarted.
+  bench.until(325);
   bench.receive(bench.beat("b", { session: "B2", echoes: {} }));
   expect(bench.sent().at(-1)?.echoes).toEqual({ b: "B2" });
 });
@@ -656,7 +657,7 @@ test("reports each link separately", () => {
   bench.receive(bench.beat("b", { link: LINKS.n }));
   bench.until(500);
   bench.receive(bench.beat("b"));
-  // arrives on a different link than it names
+  // The heartbeat arrives on NATS, but its `link` field names a UDP link.
   bench.receive(bench.beat("b", { link: "udp:lan" }), "nats");
   bench.until(800);
   expect(bench.report().peers[0]?.links).toMatchObject([

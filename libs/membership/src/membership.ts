@@ -54,13 +54,19 @@ export interface MembershipSelf {
 }
 
 const BURST_MAX = 8;
-/** Leaves a margin of more than one tick below the promised one-second interval. */
+/**
+ * Reports are promised at least once a second. This interval leaves a margin of more than one tick.
+ */
 const REPORT_INTERVAL_MS = 900;
 /**
- * Time allowed for links to open. Equal to how long peers accept proxy heartbeats for this node.
+ * Time allowed after startup for the links to open. Peers accept proxy heartbeats on behalf of this
+ * node for just as long.
  */
 const CONNECT_MS = DAEMON_DOWN_MS_MAX;
-/** Every report carries progress ages, but only a change of this size triggers an extra report. */
+/**
+ * Every report says how long ago each service last made progress. Only a change of at least this
+ * size triggers an extra report.
+ */
 const PROGRESS_STEP_MS = 1_000;
 
 export function createMembership(
@@ -102,7 +108,9 @@ class FailureDetector implements Membership {
   #nextReportMs: MonotonicMs;
   #reportDue = false;
   #settled = false;
-  /** Seeded members of the current view whose silence timers have not started yet. */
+  /**
+   * Members of the current view, from the `seed` input, whose silence timers have not started yet.
+   */
   #members: readonly NodeName[] = [];
 
   constructor(config: MembershipConfig, self: MembershipSelf, nowMs: MonotonicMs) {
@@ -335,8 +343,8 @@ class FailureDetector implements Membership {
   }
 
   /**
-   * True once the first report may be sent: when all peers are mutual, or after the dead time with
-   * quorum, or after `CONNECT_MS` without.
+   * True once the first report may be sent. That is when heartbeats work in both directions with
+   * all peers, or the dead time has passed and there is quorum, or `CONNECT_MS` has passed.
    */
   #isViewReliable(nowMs: MonotonicMs): boolean {
     const { node, deadTimeMs } = this.#config;

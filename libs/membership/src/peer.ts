@@ -2,10 +2,11 @@
  * This node's state for one peer: which heartbeats to accept, how long the peer has been silent,
  * and its latest heartbeat. Signatures are checked earlier. Source: decision D3.
  *
- * A heartbeat is accepted only if it proves that the peer is alive now and has received from this
- * very process. It must echo our session, must not belong to an earlier session of the peer, and
- * must have the highest sequence number on its link so far. Replayed packets fail these checks. A
- * heartbeat from an unknown session is not accepted, but tells us which session to echo.
+ * A heartbeat is accepted only if it proves that the peer is alive now and has received a heartbeat
+ * from this process. It must echo our session id (chosen at process start), must not belong to an
+ * earlier session of the peer, and must have the highest sequence number on its link so far.
+ * Replayed packets fail these checks. A heartbeat from an unknown session is not accepted, but
+ * gives us the session id to echo.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName, LinkReport } from "./types.ts";
@@ -26,7 +27,8 @@ export interface PeerConfig {
 }
 
 /**
- * How long the policy-engine's proxy heartbeats can substitute for those of the membership process.
+ * While a node's membership process is down, its policy-engine sends proxy heartbeats instead.
+ * Peers accept them for this long.
  */
 export const DAEMON_DOWN_MS_MAX = 5_000;
 /** How long to wait for a peer that announced a restart. */
@@ -37,11 +39,14 @@ export const RESTART_MS_MAX = 15_000;
  */
 const RETIRED_MAX = 1_024;
 /**
- * A session that was active within this many heartbeat intervals is not displaced by an unverified
- * one.
+ * If the peer's current session sent a heartbeat within this many intervals, an unverified session
+ * cannot replace it.
  */
 const TRUSTED_INTERVALS = 2;
-/** Heartbeat intervals, on top of the dead time, for other nodes to notice a peer's new boot. */
+/**
+ * When a peer reboots, other nodes get the dead time plus this many heartbeat intervals to see its
+ * new boot id.
+ */
 const NEW_BOOT_INTERVALS = 3;
 
 /** A heartbeat counts as missing, not just late, after this many intervals. */
@@ -119,7 +124,9 @@ export class Peer {
     return this.#newBootSinceMs !== null;
   }
 
-  /** The peer session that our heartbeats echo; null before the peer's first heartbeat. */
+  /**
+   * The peer's session id that we echo in our heartbeats; null before the peer's first heartbeat.
+   */
   get echo(): SessionId | null {
     return this.#echo;
   }
@@ -175,8 +182,8 @@ export class Peer {
   }
 
   /**
-   * True if the peer's real heartbeats are arriving, so its view of other nodes is current. Proxy
-   * heartbeats do not count.
+   * True if the peer's membership process is sending heartbeats, so its view of other nodes is
+   * current. Proxy heartbeats from its policy-engine do not count.
    */
   get hasCurrentView(): boolean {
     return this.heard && this.upLinks > 0;
@@ -231,8 +238,8 @@ export class Peer {
   }
 
   /**
-   * Marks links down and suspects the peer after `limitMs` of silence. Returns which of the two
-   * changed.
+   * Marks links down and suspects the peer after `limitMs` of silence. Returns whether the link
+   * states or the suspicion changed.
    */
   checkSilence(
     nowMs: MonotonicMs,
@@ -271,8 +278,8 @@ export class Peer {
   }
 
   /**
-   * Handles a heartbeat that does not echo our session. It could be a replay, so it never displaces
-   * a live session.
+   * Handles a heartbeat that does not echo our session id. It could be a replay, so it never
+   * replaces a session of the peer that is still sending.
    */
   #learn(session: SessionId, nowMs: MonotonicMs): Reception {
     if (session === this.#session) return "ignored"; // the peer has not received our heartbeats yet

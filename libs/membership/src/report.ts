@@ -44,8 +44,8 @@ export function reportPeers(
 type ObserversByPeer = ReadonlyMap<NodeName, readonly NodeName[]>;
 
 /**
- * For each peer, returns the sorted nodes that receive it, based on our own view and the others'
- * current heartbeats.
+ * For each peer, returns the sorted nodes that receive its heartbeats, based on our own view and
+ * the other nodes' current heartbeats.
  */
 function listenersOf(input: ReportInput): ObserversByPeer {
   return collectObservers(input, {
@@ -66,8 +66,9 @@ function accusersOf(input: ReportInput): ObserversByPeer {
     const counts =
       voting.has(peer.node) && peer.latestAtMs >= suspicionsValidFromMs && peer.hasCurrentView;
     if (!counts || peer.latest === null) return [];
-    // A heartbeat that suspects this node may have waited in a buffer while this machine was
-    // paused. If the machine's clock stopped too, nothing else shows that the heartbeat is stale.
+    // Ignore all suspicions in a heartbeat that suspects this node. It may be old, having waited in
+    // a buffer while this machine was paused. If the machine's clock stopped too, there is no other
+    // way to detect that.
     if (peer.latest.suspects.includes(node)) return [];
     return peer.latest.suspects.filter((name) => {
       const suspect = byName.get(name);

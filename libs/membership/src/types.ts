@@ -37,27 +37,32 @@ export interface Beat {
   /** Sequence number on this link. Absent before 0.3.0, when every round used every link. */
   readonly linkSequence?: number;
   /**
-   * The peers' sessions as last received by the sender. A receiver accepts a heartbeat only if it
-   * echoes the receiver's current session.
+   * The latest session id that the sender has received from each peer. A receiver accepts a
+   * heartbeat only if it finds its own current session id here.
    */
   readonly echoes: Readonly<Record<NodeName, SessionId>>;
   /** Peers whose heartbeats the sender currently receives, sorted. */
   readonly hears: readonly NodeName[];
   /**
-   * Peers that the sender suspects, sorted: they were reachable or seeded from the view, and are
-   * now silent. Other never-seen peers are in neither list.
+   * Peers that the sender suspects, sorted. They are silent now, and either were reachable before
+   * or are members of the current view. Other peers that were never seen are neither here nor in
+   * `hears`.
    */
   readonly suspects: readonly NodeName[];
   /**
-   * The boot id under which each of `suspects` is suspected. Suspects that the sender never
-   * received are omitted. Empty in heartbeats from 0.1.0.
+   * For each node in `suspects`, the boot id that the suspicion applies to. A suspect is omitted if
+   * the sender never received a heartbeat from it. Empty in heartbeats from 0.1.0.
    */
   readonly suspectedLives: Readonly<Record<NodeName, BootId>>;
   /**
-   * Announces a restart of the sending process. Its silence starts to count only after this time.
+   * Announces a restart of the sending process. Receivers wait this long before they start to count
+   * its silence.
    */
   readonly pauseMs?: number;
-  /** A scheduling delay that the sender has just had. Used only to explain near misses. */
+  /**
+   * A scheduling delay that the sender has just had. Receivers use it only to explain a gap in its
+   * heartbeats.
+   */
   readonly delay?: Delay;
   /** The sender's Quorate version. Older versions omit it. */
   readonly version?: string;
@@ -83,20 +88,20 @@ export interface PeerReport {
   readonly node: NodeName;
   /**
    * This node's own view of the peer. `pending` means that this process has not accepted a
-   * heartbeat from it yet; a seeded peer goes from there to `suspected` after the dead time.
-   * `leaving` means alive and announcing its departure.
+   * heartbeat from it yet. A pending member of the current view becomes `suspected` after the dead
+   * time. `leaving` means that the peer is alive and has announced its departure.
    */
   readonly state: "pending" | "alive" | "suspected" | "leaving";
   readonly bootId: BootId | null;
   readonly session: SessionId | null;
-  /** The voters, including this node, that suspect the peer in boot `bootId`; sorted. */
+  /** The voters that suspect the peer with this `bootId`, sorted. This node may be one of them. */
   readonly suspectedBy: readonly NodeName[];
   /**
    * The nodes, including this one, that receive the peer's heartbeats; sorted. Older versions omit
    * it.
    */
   readonly heardBy?: readonly NodeName[];
-  /** `suspectedBy.length > voters / 2`. */
+  /** True if more than half of all voters are in `suspectedBy`. */
   readonly majoritySuspects: boolean;
   /**
    * True if heartbeats work in both directions: we accept the peer's, and they list us in `hears`.
@@ -112,8 +117,8 @@ export interface PeerReport {
 
 /**
  * This node's view of the membership, sent to subscribers on each change and at least every second.
- * After startup, the first report waits until all peers are mutual, or the dead time has passed
- * with quorum, or the links have had 5 s to open.
+ * After startup, the first report is sent as soon as heartbeats work in both directions with all
+ * peers, or the dead time has passed and there is quorum, or 5 s have passed.
  */
 export interface MembershipReport {
   readonly node: NodeName;
@@ -134,9 +139,9 @@ export interface MembershipReport {
   readonly strangers?: readonly NodeName[];
   /** Like `Progress.diskWaitMs`, for this node. */
   readonly diskWaitMs?: number;
-  /** Older versions omit it. */
+  /** The state of the cluster key and its rotation. Older versions omit it. */
   readonly key?: KeyReport;
-  /** Absent if none are recorded. */
+  /** Recent heartbeat gaps and scheduling delays. Absent if none are recorded. */
   readonly nearMisses?: readonly NearMiss[];
   /** This node's Quorate version. Older versions omit it. */
   readonly version?: string;
@@ -146,14 +151,20 @@ export interface MembershipReport {
 export interface KeyReport extends KeyRolloutReport {
   /** Identifies the current key without revealing it. */
   readonly id: string;
-  /** For how long the previous key has also been valid; null if it is no longer valid. */
+  /**
+   * Time since the key was changed, while the previous key is still accepted. Null if no previous
+   * key is accepted.
+   */
   readonly formerMs: number | null;
 }
 
 export interface MembershipConfig {
   readonly node: NodeName;
   readonly voters: readonly NodeName[];
-  /** Non-voting members. They count neither towards quorum nor towards suspicion. Default: none. */
+  /**
+   * Non-voting members. They do not count towards quorum, or towards the majority that must suspect
+   * a peer. Default: none.
+   */
   readonly learners?: readonly NodeName[];
   /**
    * False before the cluster is bootstrapped: `voters` is then only the configured list, and there
@@ -203,8 +214,8 @@ export type MembershipInput =
       readonly part: "policyEngine" | "executor";
     }
   /**
-   * The members of the current view. Their silence counts even if this process has not received
-   * from them since it started.
+   * Names the members of the current view. They can become suspected even if this process has never
+   * received a heartbeat from them.
    */
   | { readonly kind: "seed"; readonly nowMs: MonotonicMs; readonly members: readonly NodeName[] }
   /** The member list was loaded or has changed. */

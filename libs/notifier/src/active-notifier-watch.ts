@@ -56,7 +56,7 @@ export class ActiveWatch {
         return this.#take(found);
       }
       log.debug({ reason: reasonOf(failure) }, "the policy-engine is not responding");
-      // // This node cannot be the DC if its policy-engine is not running.
+      // This node cannot be the DC if its policy-engine is not running.
       const isGone = isQuorateError(failure) && failure.code === "QUORATE_DISCONNECTED";
       const isSilent = timers.nowMs() - this.#lastReplyAtMs > SILENCE_MS;
       if (isGone || isSilent) return this.#set(false, "the policy-engine is not responding");

@@ -25,7 +25,7 @@ const TYPE_MAX = 100;
 export function failingAlarm(route: Route, failure: DeliveryFailure): Alarm {
   const message = `deliveries to ${route.name} are failing: ${failure.reason}`;
   const alarm = errorOf(route, failure, { type: "notifier.delivery-failing", message });
-  // // A delayed archive copy does not keep anyone from being notified.
+  // If only the event archive is affected, people are still notified, so a warning is enough.
   return route.isCopy === true ? { ...alarm, severity: "warning" } : alarm;
 }
 

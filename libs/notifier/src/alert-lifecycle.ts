@@ -23,8 +23,9 @@ export interface AlertUpdate {
 }
 
 /**
- * Events that open an alert of another name. Those that can come after the end of the alert, such
- * as `group.failover-completed` after `node.joined`, must not be here: they would reopen it.
+ * Maps an event type to the differently named alert that it opens or updates. Do not add events
+ * that can occur after the alert is resolved, because they would reopen it. For example,
+ * `group.failover-completed` can follow `node.joined`.
  */
 const UPDATES: ReadonlyMap<string, string> = new Map([["fencing.started", "node.lost"]]);
 
@@ -49,7 +50,10 @@ const RESOLVES: ReadonlyMap<string, readonly string[]> = new Map([
 /** The severities that a custom alert, raised by a script, can have. */
 const ALARM_SEVERITIES: readonly EventSeverity[] = ["warning", "error", "critical"];
 
-/** These events resolve an alert only if they belong to an incident. Most are routine. */
+/**
+ * These events are usually routine, so they resolve an alert only if they belong to an incident
+ * (the handling of a failure).
+ */
 const RESOLVES_ONLY_IN_INCIDENT: ReadonlySet<string> = new Set([
   "resource.started",
   "resource.promoted",
@@ -83,7 +87,7 @@ export function alertUpdatesOf(event: ClusterEvent, cluster: string): readonly A
   if (isNoAlert(event)) return [];
   const isOver = RESOLVES.has(type) || (usualSeverity(type) === null && severity === "info");
   return (RESOLVES.get(type) ?? [UPDATES.get(type) ?? type]).flatMap((name) => {
-    // // Info events open no alert, except for notifier events such as tests, which must be
+    // Info events open no alert, except for notifier events such as tests, which must be
     // visible.
     if (usualSeverity(name) === "info" && !type.startsWith("notifier.")) return [];
     const node = CLUSTER_WIDE.has(name) ? null : event.node;
@@ -94,7 +98,7 @@ export function alertUpdatesOf(event: ClusterEvent, cluster: string): readonly A
     const path = [cluster, name, node ?? "", resource ?? "", fact].join("/").replace(/\/+$/, "");
     const key = path.slice(0, KEY_LENGTH_MAX);
     const possible = severitiesOf(name);
-    // // A resolving event does not know the alert's severity, so it resolves every possible one.
+    // A resolving event does not know the alert's severity, so it resolves every possible one.
     const severities = !isOver && possible.includes(severity) ? [severity] : possible;
     return severities.map((one) => ({ key, name, severity: one, node, resource, isOver }));
   });
@@ -102,14 +106,14 @@ export function alertUpdatesOf(event: ClusterEvent, cluster: string): readonly A
 
 function isNoAlert({ type, incident, data }: ClusterEvent): boolean {
   if (RESOLVES_ONLY_IN_INCIDENT.has(type)) return incident === undefined;
-  // // Powering a node on neither opens nor resolves an alert.
+  // Powering a node on neither opens nor resolves an alert.
   if (type === "fencing.started" || type === "fencing.succeeded") return data["action"] === "on";
   return type === "group.failover-completed";
 }
 
 /**
- * Returns sample events of every type and severity that can open or update the alerts that `event`
- * resolves. A recipient that wants any of them also wants `event`.
+ * Returns a sample event for every type and severity that can open or update an alert that `event`
+ * resolves. A recipient whose filters match any of the samples must also get `event`.
  */
 export function endedBy(event: ClusterEvent): readonly ClusterEvent[] {
   const names = RESOLVES.get(event.type) ?? [];

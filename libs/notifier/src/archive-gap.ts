@@ -1,7 +1,7 @@
 /**
- * Detects events missing from an archive copy by looking at its last event. JetStream acknowledges
- * events before they reach disk, so a power cut on all nodes can lose events that the cursor has
- * already passed.
+ * Detects events that are missing from the event archive (a JetStream stream) by checking its last
+ * event. JetStream acknowledges events before they reach disk, so a power cut on all nodes can lose
+ * events that already count as delivered.
  */
 import type { ClusterEvent } from "@quorate/core";
 import { BEGINNING, type Position, comparePositions, positionOf } from "./position.ts";
@@ -10,7 +10,7 @@ import type { Delivery } from "./sink.ts";
 export interface ArchiveEnd {
   /** Sequence number of the last message ever stored, or 0 if there has been none. */
   readonly sequence: number;
-  /** Id of the last stored event, or null if the copy is empty. */
+  /** Id of the last stored event, or null if the archive is empty. */
   readonly eventId: string | null;
 }
 
@@ -32,14 +32,14 @@ export function findArchiveGap(
   if (position === null) return "nothingBefore";
   if (comparePositions(position, after) < 0) return position;
   const isThere = comparePositions(positionOf(event), position) <= 0;
-  // // An event at or before the cursor is a deliberate redelivery, and is stored again.
+  // An event at or before the cursor is a deliberate redelivery, and is stored again.
   const isInOrder = comparePositions(positionOf(event), after) > 0;
   return isThere && isInOrder ? "notThis" : "nothingBefore";
 }
 
 /**
- * Returns the position where the copy ends. Returns null if that is unknown because the copy was
- * purged, its events expired, or another program wrote to it.
+ * Returns the outbox position of the archive's last event. Returns null if that is unknown because
+ * the archive was purged, its events expired, or another program wrote to it.
  */
 function positionFor(
   { sequence, eventId }: ArchiveEnd,
@@ -48,7 +48,7 @@ function positionFor(
   if (eventId === null) return sequence === 0 ? BEGINNING : null;
   const [, index, ordinal, ofCluster] = EVENT_ID.exec(eventId) ?? [];
   if (index === undefined || ordinal === undefined) return null;
-  // // The last event belongs to an earlier cluster with the same name.
+  // The last event belongs to an earlier cluster with the same name.
   if (ofCluster !== founding) return BEGINNING;
   return { index: Number(index), ordinal: Number(ordinal) };
 }

@@ -2,7 +2,7 @@
 import type { MonotonicMs } from "@quorate/core";
 import { type Position, comparePositions } from "./position.ts";
 
-/** Answered by `committed` with the same position. */
+/** Commits a cursor to the log. The caller then passes in `committed` with the same position. */
 export interface CommitEffect {
   readonly kind: "commitCursor";
   readonly recipient: string;
@@ -10,7 +10,8 @@ export interface CommitEffect {
 }
 
 /**
- * Caps the backoff for failed commits. Commits cannot succeed without quorum, so retries slow down.
+ * The retry delay for failed commits doubles at most this many times. Commits keep failing while
+ * there is no quorum.
  */
 const DOUBLED_MAX = 6;
 
@@ -53,7 +54,10 @@ export class Cursor {
     this.#nextAtMs = this.#isHurried && ok ? 0 : nowMs + pauseMs;
   }
 
-  /** Commits without waiting for the interval from now on. Used at shutdown and handover. */
+  /**
+   * From now on, commits each new position at once instead of once per interval. Used at shutdown
+   * and handover.
+   */
   hurry(): void {
     this.#isHurried = true;
     this.#nextAtMs = 0;

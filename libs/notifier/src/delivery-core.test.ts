@@ -110,7 +110,7 @@ function setUpCore(limits = LIMITS): {
   };
 }
 
-/** Builds an event input. Follow id 0 is replaced with the latest one. */
+/** Builds an event input. If `followId` is 0, the id of the latest outbox subscription is used. */
 const eventInput = (one: ClusterEvent, followId = 0): DeliveryInput => ({
   kind: "event",
   recipient: "mail",
@@ -293,7 +293,7 @@ test("skips ahead of an event that keeps failing, and eventually dead-letters it
   expect(say({ kind: "tick" }, nowMs + 100)).toBe("deliver:1.0");
   expect(say("busy", nowMs + 100)).toBe("");
   for (const index of [3, 4]) {
-    // // A new event triggers an immediate retry.
+    // A new event triggers an immediate retry.
     expect(say(eventInput(event(index)), nowMs + 200)).toBe("deliver:1.0");
     expect(say("busy", nowMs + 200)).toBe(`deliver:${index}.0`);
     expect(say("ok", nowMs + 200)).toBe("");
@@ -565,7 +565,7 @@ test("starts no delivery after yielding, but commits results that still arrive",
   expect(say(eventInput(event(2)), 5)).toBe("deliver:2.0");
 });
 
-// // Under any failures and crashes, every wanted event must be delivered at least once or
+// Under any failures and crashes, every wanted event must be delivered at least once or
 // dead-lettered, and the committed cursor must not pass any other event. If recipients are only
 // temporarily unavailable, all events must arrive, with first deliveries in order.
 test.each(Array.from({ length: 300 }, (_, seed) => seed))(
@@ -587,8 +587,8 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
     const got = new Map<string, string[]>(sinks.map((sink) => [sink.name, []]));
     let published = prng.below(10);
     let nowMs = 0;
-    // // The queue needs room for other events to show whether the event or the recipient is at
-    // fault.
+    // The queue must hold several events, so that the core can try a later one to learn whether one
+    // event or the whole recipient is at fault.
     const limits = { ...LIMITS, queueMax: (arePicky ? 6 : 1) + prng.below(5) };
 
     for (let incarnation = 0; incarnation < 200; incarnation += 1) {
@@ -610,7 +610,7 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
           const { recipient, letterId, alarm } = effect;
           const isKept = prng.below(3) > 0;
           if (isKept) givenUp.add(`${recipient} ${alarm.data["event"]}`);
-          // // A successful write may still be reported as failed.
+          // A successful write may still be reported as failed.
           const ok = isKept && prng.below(4) > 0;
           due.push({
             atMs: nowMs + prng.below(100),
@@ -622,7 +622,7 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
           const isDisliked = arePicky && effect.event.index === 4;
           const arrives = !isDisliked && prng.below(3) > 0;
           if (arrives) got.get(recipient)?.push(eventId(effect.event));
-          // // A successful delivery may be reported as failed if the acknowledgement is lost.
+          // A successful delivery may be reported as failed if the acknowledgement is lost.
           const ok = arrives && prng.below(4) > 0;
           const answers = [ANSWERS["busy"]!, ANSWERS["never"]!, ANSWERS["refused"]!];
           const failure = isDisliked ? answers[(seed / 3) % 3]! : ANSWERS["no"]!;
@@ -657,7 +657,7 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
       for (let steps = 0; steps < lifetime; steps += 1) {
         published = Math.min(outbox.length, published + prng.below(3));
         for (const [recipient, reading] of readings) {
-          // // A broken stream reopens at the core's current position, which repeats some events.
+          // A broken stream reopens at the core's current position, which repeats some events.
           if (prng.below(20) === 0) reading.after = core.position(recipient);
           for (const next of outbox
             .slice(0, published)

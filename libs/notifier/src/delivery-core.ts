@@ -20,7 +20,10 @@ import type { DeliveryOutcome } from "./sink.ts";
 export type DeliveryInput =
   /** Starts delivery at these cursors. A recipient without one starts at the oldest event. */
   | { readonly kind: "activate"; readonly cursors: readonly KeptCursor[] }
-  /** These recipients were already reported as failing, so their recovery must be reported too. */
+  /**
+   * Names the recipients that were already reported as failing, so that their recovery is reported
+   * too.
+   */
   | { readonly kind: "troubled"; readonly recipients: readonly string[] }
   /**
    * Recipients were added, removed or changed. `cursors` applies only to new recipients. Existing
@@ -38,7 +41,10 @@ export type DeliveryInput =
   | { readonly kind: "yield" }
   /** Drops all delivery state. Late results are ignored. */
   | { readonly kind: "deactivate" }
-  /** The complete current list of silences. Must be sent before `activate`. */
+  /**
+   * The complete current list of silences (periods in which notifications are suppressed). Must be
+   * sent before `activate`.
+   */
   | { readonly kind: "silences"; readonly silences: readonly Silence[] }
   /**
    * This notifier is shutting down. No new delivery starts, but results are still committed.
@@ -65,7 +71,9 @@ export type DeliveryInput =
       readonly position: Position;
       readonly ok: boolean;
     }
-  /** A delivery outside the queue (a test) succeeded, so queued events can be retried now. */
+  /**
+   * A test notification, which bypasses the queue, was delivered. Queued events can be retried now.
+   */
   | { readonly kind: "worked"; readonly recipient: string }
   /** Reports whether the dead letter `letterId` was committed to the log. */
   | {
@@ -99,7 +107,7 @@ export const DELIVERY_DEFAULTS: DeliveryLimits = {
   failingAfterMs: 60_000,
   deadLetterAfter: null,
   queueMax: 256,
-  // // If the notifier is killed, events delivered since the last commit are delivered again.
+  // If the notifier is killed, events delivered since the last commit are delivered again.
   commitIntervalMs: 50,
 };
 

@@ -190,7 +190,10 @@ export class DeliveryLoop {
     });
   }
 
-  /** Commits a dead letter. The cursor does not pass the event until this succeeds. */
+  /**
+   * Commits a dead letter (the record of an undeliverable event) to the log. The cursor does not
+   * pass the event until this succeeds.
+   */
   #keepLetter({ recipient, letterId, alarm }: Of<"keepLetter">): void {
     this.#raise(alarm, (ok) => this.post({ kind: "recorded", recipient, letterId, ok }));
   }

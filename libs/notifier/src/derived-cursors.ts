@@ -1,7 +1,7 @@
 /**
- * Cursors that are derived from other recipients' positions. The cursor of a sink with several
- * addresses follows its slowest address. The cursors of removed recipients follow the fastest
- * remaining recipient.
+ * Cursors that are derived from the positions of other recipients. If a sink has several recipients
+ * (such as mail addresses), its cursor follows the slowest of them. The cursors of removed
+ * recipients follow the fastest remaining recipient.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { type CommitEffect, Cursor } from "./cursor.ts";
@@ -16,9 +16,9 @@ interface DerivedCursor {
 }
 
 /**
- * Delay before a removed recipient's cursor is advanced. A stuck cursor would pin old events in the
- * log, and the recipient would get them all if it were added again. The delay allows for
- * configuration changes, which roll out node by node.
+ * Delay before a removed recipient's cursor starts to advance. It must advance eventually, or old
+ * events would stay in the log, and the recipient would get them all if it were added again. The
+ * delay is needed because a configuration change reaches the nodes one by one.
  */
 const REMOVED_AFTER_MS = 600_000;
 
@@ -59,7 +59,10 @@ export class DerivedCursors {
     follower?.cursor.committed(position, ok, nowMs);
   }
 
-  /** Commits the sink cursors without delay from now on. Used at shutdown and handover. */
+  /**
+   * From now on, commits each new position of a sink's cursor at once. Used at shutdown and
+   * handover.
+   */
   hurry(): void {
     for (const { cursor } of this.#sinks.values()) cursor.hurry();
   }

@@ -1,4 +1,4 @@
-/** Formats a recipient's hold rules for display. */
+/** Formats a recipient's quiet hours and rate limits for display. */
 import type { HoldRules, Limit } from "./hold-rules.ts";
 import type { QuietHours } from "./quiet-hours.ts";
 

@@ -39,8 +39,8 @@ type Period = Pick<Held, "why" | "untilMs"> & { readonly name: string };
 /** Extra wait after a period ends, because its last events may be committed slightly later. */
 const GRACE_MS = 2_000;
 /**
- * Minimum wait after reading the first held event. After a takeover, an existing summary may follow
- * later in the log.
+ * Minimum time between reading the first held event and publishing its summary. After a takeover,
+ * the previous notifier's summary may still be further on in the log.
  */
 const READING_MS = 5_000;
 /** Retry interval for publishing a summary, which fails while there is no quorum. */
@@ -95,7 +95,10 @@ export class HeldEvents {
     });
   }
 
-  /** Returns all summaries, due or not, because the next notifier may have different rules. */
+  /**
+   * Returns the summaries of all held events, even if not yet due, because the next notifier may
+   * have different rules.
+   */
   flush(nowMs: WallMs): readonly Alarm[] {
     return [...this.#held].map(([name, held]) => this.#summary(name, held, nowMs));
   }
@@ -149,7 +152,7 @@ export class HeldEvents {
     const endMs = (Math.floor(atMs / periodMs) + 1) * periodMs;
     const key = `${endMs} ${subject}`;
     const count = (this.#counts.get(key) ?? 0) + 1;
-    this.#counts.delete(key); // // re-insert, to keep the map in least-recently-used order
+    this.#counts.delete(key); // re-insert, to keep the map in least-recently-used order
     this.#counts.set(key, count);
     const [oldest] = this.#counts.keys();
     if (this.#counts.size > COUNTS_MAX && oldest !== undefined) this.#counts.delete(oldest);

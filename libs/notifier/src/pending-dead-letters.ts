@@ -1,12 +1,13 @@
 /**
- * Dead letters that are not yet committed to the log. Delivery of other events continues, but the
- * cursor stays before these events, so that the next active notifier would retry them.
+ * Dead letters (records of undeliverable events) that are not yet committed to the log. Delivery of
+ * other events continues, but the cursor stays before these events, so that the next active
+ * notifier would retry them.
  */
 import type { MonotonicMs } from "@quorate/core";
 import type { Alarm } from "./alarm.ts";
 import { type Position, comparePositions } from "./position.ts";
 
-/** Answered by `recorded` with the same id. */
+/** Writes a dead letter to the log. The caller then passes in `recorded` with the same id. */
 export interface LetterEffect {
   readonly kind: "keepLetter";
   readonly recipient: string;
@@ -16,7 +17,10 @@ export interface LetterEffect {
 
 interface Letter {
   readonly effect: LetterEffect;
-  /** The recipient's settled position just before this event. */
+  /**
+   * The position that the recipient's cursor may reach while this dead letter is uncommitted: just
+   * before its event.
+   */
   readonly after: Position;
   /** Time of the next write attempt. Infinite while a write is in progress. */
   dueAtMs: MonotonicMs;
@@ -31,7 +35,7 @@ export class PendingDeadLetters {
   /** In outbox order. */
   #letters: readonly Letter[] = [];
 
-  /** `after` is the recipient's settled position just before the event. */
+  /** Adds a dead letter. Until it is committed, the recipient's cursor may not pass `after`. */
   add(effect: LetterEffect, after: Position): LetterEffect {
     this.#letters = [...this.#letters, { effect, after, dueAtMs: Number.POSITIVE_INFINITY }];
     return effect;

@@ -53,7 +53,7 @@ function endOf(hours: QuietHours, localTime: LocalClock, atMs: WallMs): WallMs |
   const begin = Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
   const left = (hours.to - minute + DAY_MINUTES) % DAY_MINUTES || DAY_MINUTES;
   const endMs = begin + left * MINUTE_MS;
-  // // Correct for a daylight saving change during the period.
+  // Correct for a daylight saving change during the period.
   const off = (hours.to - localTime(endMs).minute + DAY_MINUTES) % DAY_MINUTES;
   return endMs + (off > DAY_MINUTES / 2 ? off - DAY_MINUTES : off) * MINUTE_MS;
 }

@@ -61,7 +61,7 @@ function isTest({ type }: ClusterEvent): boolean {
   return type === "notifier.test-ended";
 }
 
-/** True if the recipient accepted the test or a later event. */
+/** True if the recipient accepted the test notification or a later event. */
 function hasPassed(route: Route, test: ClusterEvent, { cursors, outbox }: Known): boolean {
   if (test.data["outcome"] === "delivered") return true;
   const position = positionFor(route, cursors);
@@ -76,7 +76,7 @@ function hasPassed(route: Route, test: ClusterEvent, { cursors, outbox }: Known)
 
 function waitingFor(route: Route, { cursors, outbox }: Known): number {
   const position = positionFor(route, cursors);
-  if (position === null) return 0; // // no cursor yet: delivery has not started
+  if (position === null) return 0; // no cursor yet: delivery has not started
   const later = outbox.filter((event) => comparePositions(positionOf(event), position) > 0);
   return later.filter((event) => wants(route, event)).length;
 }

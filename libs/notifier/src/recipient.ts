@@ -52,13 +52,13 @@ export type RecipientEffect =
    */
   | { readonly kind: "follow"; readonly recipient: string; readonly followId: number }
   | { readonly kind: "unfollow"; readonly recipient: string }
-  /** Answered by `answered` with the same id. */
+  /** Delivers an event. The caller then passes in `answered` with the same id. */
   | {
       readonly kind: "deliver";
       readonly recipient: string;
       readonly deliveryId: number;
       readonly event: ClusterEvent;
-      /** The position up to which all events are settled. */
+      /** All events up to this position are delivered, dead-lettered or unwanted. */
       readonly after: Position;
       /** See `Delivery.next`. */
       readonly next?: readonly ClusterEvent[];
@@ -79,18 +79,21 @@ export interface RecipientStatus {
 }
 
 /**
- * Commit interval for an archive copy. It can be long because a copy detects duplicates itself, and
- * every commit costs work on all nodes.
+ * Cursor commit interval for the event archive. It can be long, because the archive detects
+ * duplicates itself, and every commit costs work on all nodes.
  */
 const COPY_COMMIT_MS = 1_000;
-/** Maximum batch size for an archive copy. */
+/** Maximum number of events in one delivery to the event archive. */
 const BATCH_MAX = 64;
 /**
- * After a delivery to an archive copy, info events are batched for this long, because every write
- * costs work on all its servers. More severe events are sent at once.
+ * After a delivery to the event archive, info events are collected for this long, because every
+ * write costs work on all its servers. More severe events are sent at once.
  */
 const COPY_PAUSE_MS = 250;
-/** Limits failure reasons, because alarms quote them and must be deliverable themselves. */
+/**
+ * Failure reasons are cut to this length, because alarm events quote them and must stay small
+ * enough to deliver.
+ */
 const REASON_LENGTH_MAX = 512;
 
 export class Recipient {
@@ -121,14 +124,14 @@ export class Recipient {
    * True while a later event is tried, to find out whether only the head of the queue is rejected.
    */
   #isOvertaking = false;
-  /** Queue index of the event to try ahead of the head. */
+  /** Queue index of the later event to try while the first event keeps failing. */
   #overtaker = 1;
   /** Delivery attempts for the event at the head of the queue. */
   #tries = 0;
   #overtaken = 0;
   /**
-   * Failed attempts, and refused events that were dead-lettered, since the last successful
-   * delivery.
+   * Since the last successful delivery: the number of failed attempts, and the number of events
+   * that were refused and dead-lettered.
    */
   #failures = 0;
   #refused = 0;
@@ -167,7 +170,10 @@ export class Recipient {
     return this.#read;
   }
 
-  /** Replaces the route with one of the same name. Events already read are not filtered again. */
+  /**
+   * Replaces the recipient's filters and settings; the name must stay the same. Events already read
+   * are not filtered again.
+   */
   useRoute(route: Route): void {
     this.#route = route;
     this.#heldEvents.useRoute(route);
@@ -184,8 +190,8 @@ export class Recipient {
 
   /**
    * Processes an event from the outbox. A subscription yields events in order without gaps, but may
-   * repeat them. Late events from a closed subscription are ignored, because accepting them could
-   * skip earlier events that were dropped.
+   * repeat them. A late event from a closed subscription is ignored, because accepting it could
+   * move the read position past earlier events that were never queued.
    */
   take(followId: number, event: ClusterEvent, wallMs: WallMs): void {
     if (followId !== this.#followId || comparePositions(positionOf(event), this.#read) <= 0) return;
@@ -307,7 +313,8 @@ export class Recipient {
   }
 
   /**
-   * Publishes all pending summaries at once, because the next notifier may have different rules.
+   * Publishes the summaries of all held events now, because the next notifier may have different
+   * rules.
    */
   flush(wallMs: WallMs): readonly RecipientEffect[] {
     return this.#heldEvents.flush(wallMs).map(raise);
@@ -339,7 +346,8 @@ export class Recipient {
     const isOne = this.#route.isCopy !== true || this.#isOvertaking || this.#lostUntil !== null;
     if (isOne) return [];
     const waiting = this.#queue.slice(1, BATCH_MAX);
-    // // A redelivered event has a different position, so it ends the batch.
+    // End the batch before a request to redeliver an old event, which has an earlier outbox
+    // position.
     const end = waiting.findIndex((event) => eventToDeliver(this.#route, event) !== event);
     return end < 0 ? waiting : waiting.slice(0, end);
   }
@@ -359,7 +367,8 @@ export class Recipient {
   }
 
   /**
-   * Raises the failing alarm during a slow delivery attempt, which may take minutes to time out.
+   * Raises `notifier.delivery-failing` while a delivery attempt is still hanging, because the
+   * attempt may take minutes to time out.
    */
   #alarmIfSlow(nowMs: MonotonicMs): readonly RecipientEffect[] {
     const [event] = this.#queue;
@@ -501,7 +510,8 @@ export class Recipient {
   }
 
   /**
-   * Removes the event that overtook the head, and retries the head soon to see if it still fails.
+   * Removes the later event that was delivered ahead of the failing first event, and schedules an
+   * early retry of the first event.
    */
   #passOvertaker(nowMs: MonotonicMs): void {
     this.#queue.splice(this.#overtaker, 1);

@@ -35,7 +35,7 @@ export type Verdict =
   | {
       readonly kind: "again";
       readonly waitMs: number;
-      /** The wait that applies instead if a new event arrives. */
+      /** The retry delay that replaces `waitMs` if a new event arrives. */
       readonly waitOnNewEventMs: number;
       /** True if the next queued event should be tried immediately. */
       readonly mayOvertake: boolean;
@@ -47,7 +47,10 @@ export type Verdict =
 /** After this many consecutive refusals, the recipient is assumed to refuse everything. */
 export const REFUSED_MAX = 2;
 
-/** Attempts before a later event may overtake, which takes about a minute. */
+/**
+ * After this many failed attempts (about a minute), a later event may be tried ahead of the failing
+ * one.
+ */
 const OVERTAKEN_AFTER = 8;
 const OVERTAKEN_MAX = 3;
 /**

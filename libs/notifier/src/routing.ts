@@ -7,10 +7,14 @@ export interface Route {
   /** The recipient's name, which is also the name of its cursor. */
   readonly name: string;
   /**
-   * The sink's name, if it has several recipients. A cursor of that name follows the slowest one.
+   * The name of the configured sink, if it has several recipients (such as mail addresses). A
+   * cursor with the sink's name follows the slowest recipient.
    */
   readonly sink?: string;
-  /** The name that this recipient would have if its sink had several recipients. */
+  /**
+   * For the only recipient of a sink: the name it would have if the sink had several. Its cursor
+   * may be stored under that name.
+   */
   readonly alias?: string;
   /**
    * Event type patterns, such as `node.*`, `*.failed` or `*`. A `*` matches any text, even empty.
@@ -25,7 +29,10 @@ export interface Route {
   readonly resources?: readonly string[];
   /** Rules for holding events back for a summary. */
   readonly hold?: HoldRules;
-  /** True for an archive copy, which gets all events, even those addressed to one recipient. */
+  /**
+   * True for the event archive, which gets all events, even those addressed to a single other
+   * recipient.
+   */
   readonly isCopy?: true;
   /** If true, the recipient also gets the events that resolve the alerts it subscribes to. */
   readonly wantsEnds?: boolean;
@@ -81,8 +88,8 @@ function isAsked(route: Route, { type, severity, node, resource, group }: Cluste
 }
 
 /**
- * Returns the event to deliver: the original for a redelivery to this recipient, else `event`
- * itself.
+ * Returns the event to deliver. If `event` is a request to redeliver an old event to this
+ * recipient, that is the old event. Otherwise it is `event` itself.
  */
 export function eventToDeliver(route: Route, event: ClusterEvent): ClusterEvent {
   return isMeant(route, event) ? (event.original ?? event) : event;

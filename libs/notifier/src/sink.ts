@@ -18,11 +18,14 @@ export interface Delivery {
   readonly event: ClusterEvent;
   /** The same on every attempt, so that the recipient can detect duplicates. */
   readonly id: string;
-  /** The position up to which this recipient's events are settled. Default: the beginning. */
+  /**
+   * All of this recipient's events up to this outbox position are dealt with. Default: the
+   * beginning of the outbox.
+   */
   readonly after?: Position;
   /**
-   * The events queued behind this one. Set only for an archive copy, which may accept a prefix of
-   * them in the same delivery.
+   * The events queued behind this one. Set only for the event archive, which may accept the first
+   * few of them in the same delivery.
    */
   readonly next?: readonly ClusterEvent[];
 }
@@ -33,7 +36,7 @@ export type DeliveryOutcome =
   | { readonly kind: "delivered"; readonly more?: number }
   /**
    * The recipient lost events that it had accepted, so delivery resumes after position `after`.
-   * `isExpected` means that a planned change emptied it, so no alarm is raised.
+   * `isExpected` means that a planned change caused the loss, so no alarm is raised.
    */
   | { readonly kind: "behind"; readonly after: Position; readonly isExpected?: true }
   /** The recipient is deliberately disabled. The event is skipped without an alarm. */

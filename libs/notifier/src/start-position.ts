@@ -9,9 +9,9 @@ export interface KeptCursor {
 
 /**
  * Returns where delivery to a recipient starts. A recipient without a cursor is new, and starts at
- * the most advanced cursor so that it is not sent thousands of old events. An address uses the
- * cursors of its sink, which had a single cursor before 0.3.0. In a new cluster, all recipients
- * start at the oldest event.
+ * the most advanced cursor so that it is not sent thousands of old events. For a mail address, the
+ * cursor of its sink counts too, because before 0.3.0 all addresses of a sink shared one cursor. In
+ * a new cluster, all recipients start at the oldest event.
  */
 export function startPosition(
   { name, alias, sink }: Pick<Route, "name" | "alias" | "sink">,

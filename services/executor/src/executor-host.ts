@@ -29,7 +29,7 @@ export interface ExecutorHost {
   readonly loop: ExecutorLoop;
   /**
    * Waits up to `withinMs` for running agents, so that their results are stored. Agents that take
-   * longer are reaped after the next start.
+   * longer are killed when the executor next starts.
    */
   settle(withinMs: number): Promise<void>;
   /** Stops the loop. The store may be closed afterwards. */

@@ -1,6 +1,6 @@
 /**
  * Entry point of the executor, which runs this node's resource agents. See service.ts, then
- * @quorate/executor.
+ * `@quorate/executor`.
  */
 import { runUntilSignal, startService, systemClock } from "@quorate/runtime";
 import { createExecutor } from "./service.ts";
@@ -17,7 +17,7 @@ await runUntilSignal({
   take: (plan) => executor.useNetwork(plan.config),
   stop: [
     ["stop intake", () => executor.stopIntake()], // no new commands, no more monitors
-    ["settle agents", () => executor.settle()], // // store the results of running agents
-    ["close", () => executor.close()], // // close the bus and the store; resources keep running
+    ["settle agents", () => executor.settle()], // store the results of running agents
+    ["close", () => executor.close()], // close the bus and the store; resources keep running
   ],
 });

@@ -17,8 +17,8 @@ import {
 
 export interface MembershipLink {
   /**
-   * Called after each loop step, and forwarded at most every 500 ms. This lets the cluster detect a
-   * hung executor.
+   * Reports that the executor's loop is alive, so that the cluster can detect a hung executor.
+   * Called after each loop step, and forwarded at most every 500 ms.
    */
   progress(diskWaitMs: number): void;
   close(): void;

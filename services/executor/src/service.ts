@@ -65,7 +65,7 @@ interface Started {
 }
 
 const CLOSE_DEADLINE_MS = 1_000;
-/** Disk space reserved so that claims, runs and results can be written when the disk is full. */
+/** Disk space reserved so that the executor can still write its records when the disk is full. */
 const RESERVE_BYTES = 4 * 1_048_576;
 
 export function createExecutor(options: ServiceOptions): Executor {
@@ -212,7 +212,8 @@ function listen(
   return bus.subscribe(subject, (payload, { reply }) => {
     const request = decodeExecutorRequest(payload);
     log.debug({ kind: request.kind }, "request");
-    // A claim shows that the bus works, and precedes the first start on a node that joins
+    // A DC's `claim` request shows that the bus works. On a joining node, it arrives before any
+    // resource is started.
     if (request.kind === "claim") onClaim();
     loop.request(request, "bus", (answer) => {
       try {

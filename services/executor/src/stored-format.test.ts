@@ -51,7 +51,7 @@ function start(bootId: string): {
   return { core, effects: core.step({ kind: "restored" }, TIME) };
 }
 
-/** Returns the executor's reply to a claim with this authority. */
+/** Returns the executor's reply when a DC with this term and view tries to take control. */
 function claim(
   core: ExecutorCore,
   authority: { readonly term: number; readonly view: number },
@@ -86,7 +86,7 @@ function nameOf({ operation: { resource, task, intervalMs }, rc }: OperationResu
   return `${resource} ${task} ${intervalMs}: ${rc}`;
 }
 
-/** In call order, without superseded results. */
+/** The expected operation history in call order, without results that newer ones replaced. */
 const HISTORY: readonly string[] = [
   "busy start 0: 0",
   "pdu start 0: 0",

@@ -1,5 +1,6 @@
 /**
- * An agent that cannot be run says nothing about its resource, and must not get its node fenced.
+ * Failing to run an agent says nothing about the state of its resource, and must not get the node
+ * fenced.
  */
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,6 @@
 /**
- * Stores the gateway's newest accepted authority and its ledger as JSON records. They contain no
- * secrets.
+ * Stores the gateway's ledger and the newest DC authority (term and view) that it has accepted, as
+ * JSON records. They contain no secrets.
  */
 import type { Authority } from "@quorate/core";
 import type { LedgerEntry, PersistEffect, StoredFencing } from "@quorate/fencing-gateway";

@@ -44,7 +44,7 @@ function filled(run: DeviceRun, secrets: ReadonlyMap<string, string>): DeviceRun
  * Masks the secrets in the result's detail, longest first, because one secret may contain another.
  */
 function withoutSecrets(result: DeviceResult, secrets: readonly string[]): DeviceResult {
-  // the detail is trimmed too, and may end with a secret
+  // Trim each secret, because the detail text was trimmed and may end with one.
   const said = secrets.map((one) => one.trim());
   const ordered = said.filter((one) => one !== "").toSorted((a, b) => b.length - a.length);
   const detail = ordered.reduce((text, one) => text.replaceAll(one, "***"), result.detail);

@@ -4,8 +4,8 @@ import type { LinkName } from "@quorate/membership";
 import type { Logger } from "@quorate/runtime";
 
 /**
- * For `size`, `signature` and `malformed`, see packet.ts. `cluster` and `link` mean validly signed,
- * but for another cluster or link.
+ * Why a packet was dropped. For `size`, `signature` and `malformed`, see packet.ts. `cluster` and
+ * `link` mean that it was validly signed, but meant for another cluster or link.
  */
 export type DropReason = "size" | "signature" | "malformed" | "cluster" | "link";
 

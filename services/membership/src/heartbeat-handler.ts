@@ -88,7 +88,8 @@ export class HeartbeatHandler {
       },
       progress: (part, diskWaitMs) => loop.progress(part, diskWaitMs),
       partEnded: (part) => {
-        options.signs?.hasSignalled(part); // consume its last signal, which would revive it
+        // Discard the service's last liveness signal, which would make it look alive again.
+        options.signs?.hasSignalled(part);
         loop.partEnded(part);
       },
       seed: (members) => loop.seed(members),
@@ -135,9 +136,9 @@ export class HeartbeatHandler {
   }
 
   /**
-   * Prepares for a restart. The policy-engine takes over with proxy heartbeats, and peers are asked
-   * to wait in case it restarts too. If the machine is shutting down, they are not asked, so that
-   * failover starts at once.
+   * Prepares for a restart of the membership service. The policy-engine sends proxy heartbeats
+   * meanwhile. Peers are also asked to tolerate a silence, in case the policy-engine restarts too.
+   * That request is skipped if the machine is shutting down, so that failover starts at once.
    */
   async pause(): Promise<void> {
     this.rpc.end();
@@ -182,7 +183,10 @@ export class HeartbeatHandler {
     this.rpc.publish(this.#complete(report));
   }
 
-  /** Adds the key status and near misses, which the failure detector does not track. */
+  /**
+   * Adds data that the failure detector does not track: the cluster key's status, and recent
+   * heartbeat gaps and delays.
+   */
   #complete(report: MembershipReport): MembershipReport {
     const { keys, nearMisses, clock } = this.#options;
     return { ...report, key: keys.report(report), nearMisses: nearMisses.list(clock.nowMs()) };

@@ -1,7 +1,7 @@
 /**
  * Holds the keys for signing and verifying heartbeats (@quorate/runtime's key ring), and tracks
- * which members have the current key. It drops the previous key once all have the current one. That
- * is decided here because this process receives from every member.
+ * which members have the current key. It drops the previous key once all members have the current
+ * one. That is decided here because this process receives heartbeats from every member.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { type KeyReport, KeyRollout, type MembershipReport } from "@quorate/membership";
@@ -22,8 +22,9 @@ export interface HeartbeatKeys {
   /** Records a packet from the node that verified with the current key. */
   noteCurrentKey(node: NodeName): void;
   /**
-   * Inspects a packet that failed verification. Returns true if it claims to be from a reachable
-   * member, and so is probably the copy signed with that member's other key.
+   * Inspects a packet that failed verification. Returns true if it names a reachable member as its
+   * sender. During a key rotation members send each heartbeat once per key, so it is probably the
+   * copy signed with a key that we lack.
    */
   isOtherKeyCopy(packet: Uint8Array): boolean;
   /** Call for every report. Also drops the previous key once it is no longer needed. */
@@ -100,7 +101,8 @@ export async function openHeartbeatKeys(options: {
       heard = new Set(alive.map(({ node }) => node));
       const found = rollout.report([...members], heard, nowMs);
       const { key, former } = ring.ring;
-      // If no common key is stored yet, one peer with this key is enough to show that it works.
+      // Store the key as the cluster's shared key when a rotation is complete. If no shared key is
+      // stored yet, it is enough that one peer uses this key.
       const isFirst = !isKept && found.lacking.length < members.size;
       const isOver = rollout.isComplete(found, nowMs) && former !== null;
       if (isFirst || isOver) keep(key);

@@ -1,6 +1,6 @@
 /**
- * The membership service's gRPC API. Local services use it to watch reports, report their progress,
- * and seed the expected members.
+ * The membership service's gRPC API. Local services use it to watch membership reports, signal that
+ * they are alive, and supply the members of the current view.
  */
 import type { NodeName } from "@quorate/core";
 import type { MembershipInput, MembershipReport } from "@quorate/membership";

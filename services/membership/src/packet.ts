@@ -9,8 +9,8 @@ import { SEAL_BYTES, type RingSeal } from "@quorate/runtime";
 import { type HeartbeatReader, decodeHeartbeat, encodeHeartbeat } from "@quorate/wire";
 
 /**
- * A heartbeat for 64 nodes with 63-character names is 17 KiB. Releases with an 8 KiB limit support
- * only about 50 nodes.
+ * The packet size limit. A heartbeat for 64 nodes with 63-character names takes 17 KiB. Older
+ * releases had an 8 KiB limit, which allows only about 50 such nodes.
  */
 export const PACKET_BYTES_MAX: number = 20 * 1_024;
 

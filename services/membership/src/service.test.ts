@@ -37,8 +37,8 @@ import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 /** Far above the default, so that a process that waits for a CPU is not suspected. */
 const DEAD_MS = 2_500;
 /**
- * Distinguishes a crash from an announced restart, for which peers wait 15 s. The exact time of a
- * suspicion is tested with a simulated clock in libs/membership.
+ * A crashed node must be suspected within this time, which is less than the 15 s that peers wait
+ * after an announced restart. The exact timing is tested with a simulated clock in libs/membership.
  */
 const SUSPECTED_MS_MAX = 12_000;
 const WITHIN_MS = 60_000;
@@ -494,7 +494,8 @@ test("on a worker thread, sends heartbeats while the main thread is busy, and cl
     process.stdin.destroy();
     await membership.close();
     console.log("closed");`;
-  const program = join(root, "hosted.mjs"); // a file, as a thread inherits --input-type and refuses it
+  // Use a script file, because a worker thread would inherit --input-type and reject it.
+  const program = join(root, "hosted.mjs");
   writeFileSync(program, script);
   const child = spawn(
     process.execPath,
@@ -524,7 +525,7 @@ test("on a worker thread, sends heartbeats while the main thread is busy, and cl
   const lost = others.map((node) =>
     node.first("n1", sinceMs, ({ majoritySuspects }) => majoritySuspects),
   );
-  child.stdin.write("close\n"); // only now, because it stops the heartbeats
+  child.stdin.write("close\n"); // close only now, because that stops the heartbeats
   expect(await exited).toBe(0);
   expect(output).toContain("closed");
   if (suspected.some((ms) => ms !== null))

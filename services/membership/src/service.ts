@@ -71,8 +71,8 @@ export function createMembershipService(options: MembershipServiceOptions): Memb
 }
 
 /**
- * Binds the socket first, so that a second process on this node fails before its heartbeats can
- * displace the first one's.
+ * Starts the service. Binds the gRPC socket first, so that a second membership process on this node
+ * fails before it can send competing heartbeats.
  */
 async function start(
   { config, log, clock, signs }: MembershipServiceOptions,

@@ -42,7 +42,7 @@ export interface MembershipWorkerOptions {
   readonly onExit?: (exit: WorkerExit) => void;
 }
 
-/** A small young generation is enough, because heartbeats are small. */
+/** Size of V8's young generation. It can be small, because heartbeats are small. */
 const YOUNG_MB = 3;
 const CLOSE_MS_MAX = 3_000;
 

@@ -235,7 +235,7 @@ describe.skipIf(prometheus === null || promtool === null || exporter === null)("
       const answers = await Promise.all(queries.map(({ query }) => ask(query)));
       return queries.filter((_, at) => answers[at]?.length === 0).map(({ title }) => title);
     };
-    // // A single node has no peers, fence devices or failovers.
+    // A single node has no peers, fence devices or failovers.
     const needPeers = ["Last failover of each group", "Last successful fence device check"];
     await expect
       .poll(empty, WAIT)

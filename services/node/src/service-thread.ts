@@ -30,7 +30,10 @@ export interface ServiceThread {
   useNetwork(config: QuorateConfig): Promise<void>;
 }
 
-/** A small young generation suffices for these services. V8 never releases its larger default. */
+/**
+ * Size of V8's young generation. These services need little, and V8 would never release the memory
+ * of its larger default.
+ */
 const YOUNG_MB = 6;
 
 /** An unexpected thread exit crashes the process, as a crash in the main thread would. */

@@ -64,7 +64,7 @@ const service: Hosted =
     ? (await import("@quorate/service-executor")).createExecutor(context)
     : (await import("@quorate/service-notifier")).createNotifier(context);
 
-// // The process may run at raised priority. Reset it here, because agents and their daemons
+// The process may run at raised priority. Reset it here, because agents and their daemons
 // inherit this thread's priority.
 if (getPriority() < 0) setPriority(0);
 

@@ -118,7 +118,7 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
       ["notifier intake", () => notifier.current.run("stopIntake")],
       ["policy-engine intake", () => policyEngine.stopIntake()], // no new decisions
       ["executor intake", () => executor.run("stopIntake")],
-      // // Record the outcome of any power-off in progress. Settle in parallel, because in sequence
+      // Record the outcome of any power-off in progress. Settle in parallel, because in sequence
       // the services could use up the whole shutdown deadline.
       [
         "settle",

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 const LIMIT_MS = 120_000;
 
-// // The configuration file does not exist, so the command would fail if it tried to start. The
+// The configuration file does not exist, so the command would fail if it tried to start. The
 // other services share this code (`startService`).
 test("quorate-node --version prints the version and exits", { timeout: LIMIT_MS }, () => {
   const args = ["--conditions=@quorate/source", join(import.meta.dirname, "main.ts"), "--version"];

@@ -23,9 +23,9 @@ await runUntilSignal({
   start: () => notifier.current.start(),
   take: (plan) => notifier.take(plan, "notifier"),
   stop: [
-    // // undelivered events stay in the outbox
+    // undelivered events stay in the outbox
     ["stop intake", () => notifier.current.stopIntake()],
-    // // finish deliveries in progress, to avoid duplicates
+    // finish deliveries in progress, to avoid duplicates
     ["settle deliveries", () => notifier.current.settle()],
     ["close", () => notifier.current.close()],
   ],

@@ -19,7 +19,7 @@ export interface NotificationTesterOptions {
   readonly log: Logger;
 }
 
-/** Shorter than the minute that the requester waits. */
+/** Time limit for a test notification. It is shorter than the minute that the requester waits. */
 const ANSWER_MS = 50_000;
 const REASON_LENGTH_MAX = 512;
 const OUTCOMES_MAX = 100;
@@ -57,8 +57,8 @@ export class NotificationTester {
   }
 
   /**
-   * Observes a normal delivery attempt. If an event ahead of a queued test fails, the test fails
-   * too.
+   * Called after each normal delivery attempt. If an event fails while a test notification is
+   * queued behind it, the test fails too.
    */
   tried(recipient: string, event: ClusterEvent, outcome: DeliveryOutcome): void {
     const isTest = event.type === "notifier.test" && event.data["recipient"] === recipient;
@@ -96,14 +96,14 @@ export class NotificationTester {
       return { kind: "failed", reason: reasonOf(error) };
     } finally {
       clearTimeout(timer);
-      // // the test has ended
+      // the test has ended
       this.#waiting = this.#waiting.filter(({ id }) => id !== eventId(test));
     }
   }
 
   /**
-   * Waits for the test to pass through the normal queue, because an archive copy must stay in
-   * order.
+   * Waits for the test notification to pass through the normal queue, because the event archive
+   * must receive events in order.
    */
   #inOrder(recipient: string, id: string): Promise<DeliveryOutcome> {
     const known = this.#outcomes.get(id);

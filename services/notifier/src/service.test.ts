@@ -286,7 +286,7 @@ test("recreates a stream that accepts events but cannot read them back", async (
   const blocks = globSync(join(storeDir(), "**", eventStreamName(config.cluster), "msgs/*.blk"));
   for (const block of blocks) {
     const bytes = readFileSync(block);
-    writeFileSync(block, bytes.fill(0, bytes.length / 2)); // // lost pages read back as zeros
+    writeFileSync(block, bytes.fill(0, bytes.length / 2)); // lost pages read back as zeros
   }
   nats = await startBus();
   peer.publish(event(5));
@@ -313,7 +313,7 @@ test("dead-letters events that can never be published to the bus", async () => {
   peer.publish(event(2, "x".repeat(700_000)));
   peer.publish(event(3));
   await until(() => peer.cursors.get("jetstream")?.index === 3, "the stream has the third");
-  // // An alarm is raised again if its reply comes too late, so there may be duplicates.
+  // An alarm is raised again if its reply comes too late, so there may be duplicates.
   await until(() => peer.alarms.length >= 2, "both dead letters are reported");
   expect(new Set(peer.alarms)).toEqual(new Set(["notifier.dead-letter jetstream"]));
   const stream = (await status()).sinks.find(({ name }) => name === "jetstream");
@@ -337,7 +337,7 @@ test("delivers only on the DC's node, starting at the committed cursor", async (
   peer.dc = "node1";
   await until(() => peer.cursors.get("ops")?.index === 2, "mail cursor at 2");
   expect(mailed()).toEqual(["2.0"]);
-  // // includes the watch for new recipients
+  // The list includes the subscription that watches for new recipients.
   expect(peer.followed.slice(-4).toSorted()).toEqual(["0.0", "0.0", "1.0", "1.0"]);
   expect(await status()).toMatchObject({
     active: true,

@@ -41,8 +41,9 @@ export function configuredDevices(root: XmlElement): readonly ConfiguredDevice[]
 }
 
 /**
- * Makes reboot a plain off for an unfencing device. The fenced machine may still be running, so the
- * same fencing must not restore its access.
+ * Turns a reboot into a plain off for a device with `provides=unfencing`, which cuts off storage or
+ * network access. The fenced machine may still be running, so the "on" half of a reboot must not
+ * restore its access.
  */
 function withoutPowerOn({ device, element }: ConfiguredDevice): ConfiguredDevice {
   const parameters = { ...device.parameters, pcmk_reboot_action: "off" };

@@ -66,9 +66,9 @@ export function readActionOptions(device: FenceDevice, action: FenceAction): Act
 }
 
 /**
- * Supports the agent parameter `action=off`, common in how-tos: a node that would be rebooted stays
- * off. Unlike Pacemaker we ignore all other values, because `action=status` would then count as
- * fencing.
+ * Supports the agent parameter `action=off`, common in how-tos, which turns every reboot into an
+ * off. Unlike Pacemaker we ignore all other values, because with `action=status` a mere status
+ * query would count as fencing.
  */
 function commonAction({ parameters }: FenceDevice, action: FenceAction): string {
   return action === "reboot" && parameters["action"] === "off" ? "off" : "";
@@ -94,7 +94,8 @@ export function fencingDelayMs(device: FenceDevice, target: NodeName, chance: nu
  */
 function hostCheckOf(agent: string, given: HostCheck | null, isListed: boolean): HostCheck {
   if (given === "none") return given;
-  // A BMC would answer for any node. device-warnings.ts warns if it has no configured hosts.
+  // A BMC's status would report success for any node name, so use only the configured hosts.
+  // device-warnings.ts warns if there are none.
   if (switchesOneMachine(agent)) return "static-list";
   return given ?? (isListed ? "static-list" : "dynamic-list");
 }

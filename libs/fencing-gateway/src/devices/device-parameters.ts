@@ -14,8 +14,8 @@ export interface DeviceParameter {
 const ACTIONS = ["off", "on", "reboot", "list", "monitor", "status"] as const;
 
 /**
- * Parameters that the cluster manager interprets. It also fills in the last four when it calls an
- * agent.
+ * Device parameters that Quorate itself interprets. The last four in the list are set by Quorate
+ * when it calls an agent.
  */
 const MANAGER_PARAMETERS: readonly string[] = [
   "pcmk_host_argument",

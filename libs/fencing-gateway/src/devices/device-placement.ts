@@ -66,7 +66,10 @@ interface DevicePlacement {
 
 type Scores = ReadonlyMap<NodeName, number>;
 
-/** Returns null if a constraint depends on more than node names. */
+/**
+ * Works out where the device may run. Returns null if a constraint depends on anything other than
+ * node names.
+ */
 function placementOf(
   root: XmlElement,
   device: XmlElement,

@@ -139,7 +139,10 @@ const UNCOVERED = (node: string): RegExp => new RegExp(`^no fence device can fen
 const NEVER = (id: string): RegExp =>
   new RegExp(`^fence device ${id} is never used: it controls a single machine, .* pcmk_host_list$`);
 
-/** A BMC's status would report "on" for any node, so it needs an explicit host. */
+/**
+ * A BMC's status would report "on" for any node name, so the configuration must name the node that
+ * it controls.
+ */
 test.each([
   {
     name: "it could be a second device for the other node",

@@ -17,8 +17,8 @@ import type { FenceDevice } from "../types.ts";
 import { devicesFor, hasDynamicHosts } from "./targets.ts";
 
 /**
- * One topology level. Each inner list is one request, in which any one device is enough. All
- * requests of the level must succeed.
+ * One level of the fencing topology, as a list of fence requests that must all succeed. Each
+ * request is a list of alternative devices, of which one must succeed.
  */
 export type FenceLevel = readonly (readonly FenceDevice[])[];
 
@@ -42,14 +42,15 @@ export function fencePlan({
   }
   return levels.flatMap((ids) => {
     const level = ids.map((id) => devices.filter((device) => device.id === id));
-    // Skip a level with a missing device: the target could keep running on that power supply.
+    // Skip a level if one of its devices is unusable: the target could keep running on the power
+    // supply that this device controls.
     return level.length > 0 && level.every((part) => part.length > 0) ? [level] : [];
   });
 }
 
 /**
- * Returns the devices configured for the target or, if there are none, the devices with a dynamic
- * host check.
+ * Returns the devices configured for the target. If there are none, returns the devices that must
+ * be queried to learn which nodes they can fence.
  */
 function candidateDevices(
   devices: readonly FenceDevice[],

@@ -1,7 +1,7 @@
 /**
- * Parses the file that maps nodes to outlets for the standalone power commands of the 2007
- * document, which do not use the CIB. Each line is one entry of space-separated words. `#` starts a
- * comment, and quotes allow spaces in a value. Example entries:
+ * Parses the file that maps nodes to outlets for the standalone power commands (from the 2007 PVFS2
+ * high-availability guide), which do not use the CIB. Each line is one entry of space-separated
+ * words. `#` starts a comment, and quotes allow spaces in a value. Example entries:
  * - `device pdu1 apc-pdu-hybrid ip=10.0.0.5 snmp_user=apc snmp_pass="a b" ssh_user=apc ssh_pass=x`
  * - `node node2 pdu1 2,3`
  */

@@ -1,6 +1,6 @@
 /**
- * Detects nodes that are configured on the same outlet. Fencing one of them would also, or only,
- * power off the other.
+ * Detects nodes that are configured on the same outlet. Fencing one of them would power off the
+ * other, either as well or instead.
  */
 import { type XmlElement, isTrue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -17,7 +17,7 @@ export interface DeviceProblem {
   readonly text: string;
 }
 
-/** One node at one outlet. */
+/** Records that a node is configured on an outlet of a device. */
 interface Feed {
   readonly configured: ConfiguredDevice;
   readonly node: NodeName;

@@ -33,8 +33,8 @@ function findTemplate(root: XmlElement, element: XmlElement): XmlElement | null 
 }
 
 /**
- * Returns null if the element does not set `provides`. If its attribute sets disagree, unfencing
- * wins, because keeping a node out is the safe error.
+ * Returns null if the element does not set `provides`. If its attribute sets disagree, returns
+ * true, because it is safer to keep a node cut off by mistake than to restore its access.
  */
 function providesUnfencing(root: XmlElement, element: XmlElement): boolean | null {
   const values = children(element, "meta_attributes").flatMap((set) => {

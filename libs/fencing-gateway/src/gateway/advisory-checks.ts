@@ -1,6 +1,6 @@
 /**
- * Decides when an advisory power check must yield to a fencing. Some devices allow only one login
- * at a time.
+ * Decides when an advisory check (an optional query of a node's power state) must be aborted to
+ * make way for a fencing. Some devices allow only one login at a time.
  */
 import type { FenceReply, FenceRequest } from "../types.ts";
 import { wantedPower } from "./power-command.ts";
@@ -8,7 +8,9 @@ import { wantedPower } from "./power-command.ts";
 /** How long an aborted run may keep its device before the fencing goes ahead regardless. */
 export const ABORT_WAIT_MS = 500;
 
-/** Whether `request` is an advisory check that would delay `other`, a power command. */
+/**
+ * True if `request` is an optional power status check that would delay the power command `other`.
+ */
 export function blocksPowerCommand(request: FenceRequest, other: FenceRequest): boolean {
   if (!isAdvisoryCheck(request) || wantedPower(other.action) === null) return false;
   const isShared = (id: string): boolean => other.devices.some((device) => device.id === id);
@@ -20,7 +22,8 @@ export function isAdvisoryCheck({ isAdvisory, action }: FenceRequest): boolean {
 }
 
 /**
- * True for a liveness probe of the gateway: it touches no device and aborts all advisory checks.
+ * True for a request that only tests whether the gateway is alive. It touches no device, and aborts
+ * all advisory (optional) power checks.
  */
 export function isProbe(request: FenceRequest): boolean {
   return isAdvisoryCheck(request) && request.devices.length === 0;

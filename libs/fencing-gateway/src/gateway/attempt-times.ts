@@ -9,11 +9,14 @@ export const RETRY_PAUSE_MS = 250;
  */
 export const QUERY_TIMEOUT_MS = 20_000;
 /**
- * If devices share one time budget, the fraction of a device's time for the command. The rest is
- * for verification.
+ * When a request's devices share one timeout, each device may use this fraction of its time for the
+ * command. The rest is for verifying the power state.
  */
 export const COMMAND_SHARE = 0.6;
-/** If devices share one time budget, the fraction of a device's time for the host check. */
+/**
+ * When a request's devices share one timeout, each device may use this fraction of its time to
+ * check whether it can fence the target.
+ */
 export const IDENTIFY_SHARE = 0.3;
 /**
  * Do not retry a command after this fraction of its timeout has passed: the agent would be killed

@@ -365,10 +365,10 @@ function finishVerify(
 }
 
 /**
- * True if an "off" status may be stale, so the command should be repeated. Some devices and cloud
- * services report a status that is several seconds old. After a lost command, "off" may date from
- * an earlier fencing while the machine is running again. Returns false if no tries or time are
- * left.
+ * True if the command should be repeated although the status says "off". Some devices and cloud
+ * services report a status that is several seconds old. If the device did not accept our command,
+ * "off" may date from an earlier fencing, and the machine may be running again. Returns false if no
+ * tries or time are left.
  */
 function mayBeStale(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): boolean {
   const isDue = nowMs + RETRY_PAUSE_MS < Math.min(progress.endMs, attempt.deadlineMs);

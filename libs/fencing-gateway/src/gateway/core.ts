@@ -1,11 +1,11 @@
 /**
- * The fencing-gateway's core. It checks the authority of requests (the gate of decision D4),
- * deduplicates them with the ledger, and schedules concurrent attempts. The caller passes in one
- * input at a time and performs the effects in order; a `persist` must be durable before the next
- * effect.
+ * The fencing-gateway's core. It refuses power commands from an outdated DC (decision D4),
+ * deduplicates requests using its ledger of past commands, and schedules concurrent attempts. The
+ * caller passes in one input at a time and performs the effects in order; a `persist` must be
+ * durable before the next effect.
  *
  * Invariants:
- * - No power is switched for an authority older than the stored one.
+ * - No power is switched for a DC whose authority (term and view) is older than the stored one.
  * - Each target has one attempt at a time, in arrival order.
  * - A power command reaches a device only after its ledger entry is durable.
  * - Every request is answered once per token.
@@ -51,7 +51,10 @@ export type FencingInput =
   /** Time has passed; see `nextWakeMs`. */
   | { readonly kind: "tick" };
 
-/** Changes to write in one transaction. A null `authority` leaves the stored one unchanged. */
+/**
+ * Changes to write in one transaction. If `authority` (the DC's term and view) is null, the stored
+ * one stays unchanged.
+ */
 export interface PersistEffect {
   readonly kind: "persist";
   readonly authority: Authority | null;
@@ -62,7 +65,9 @@ export interface PersistEffect {
 
 export type FencingEffect =
   | PersistEffect
-  /** Answered by a `deviceResult` input with the same `runId`. */
+  /**
+   * Runs one action on a device. The caller then passes in a `deviceResult` with the same `runId`.
+   */
   | { readonly kind: "runDevice"; readonly runId: number; readonly run: DeviceRun }
   /** Ends a run early; its `deviceResult` follows as usual. */
   | { readonly kind: "abortDevice"; readonly runId: number }
@@ -80,7 +85,10 @@ export interface FencingCore {
 
 /** Maximum number of queued and running requests. Further requests are refused. */
 const JOBS_MAX = 64;
-/** Maximum number of requesters waiting for one reply. Beyond that, the oldest gets no reply. */
+/**
+ * Maximum number of requesters waiting for one reply. If another arrives, the oldest is dropped and
+ * gets no reply.
+ */
 const TOKENS_MAX = 16;
 /**
  * Maximum number of requests from later DCs merged into one job. A further request runs separately.
@@ -220,8 +228,8 @@ class Core {
   }
 
   /**
-   * If the request repeats one that was merged into a running job, adds its token there and returns
-   * true.
+   * If this is a retry of a request that was merged into an existing job, adds the requester's
+   * token to that job and returns true.
    */
   #joinMerged({ fenceId }: FenceRequest, token: ReplyToken): boolean {
     const job = this.#jobs.find(({ merged }) => merged.some((other) => other.fenceId === fenceId));
@@ -235,9 +243,9 @@ class Core {
   }
 
   /**
-   * Deduplicates a request that a new DC repeats for the previous DC, because a second off could
-   * hit the node after it has rebooted. Returns true if the request was merged into a running job
-   * or answered from the ledger.
+   * Handles a new DC that repeats a fencing ordered by the previous DC. It must not run twice,
+   * because a second off could hit the node after it has rebooted. Returns true if the request was
+   * merged into a running job or answered from the ledger.
    */
   #deduplicate(request: FenceRequest, token: ReplyToken): boolean {
     const { fenceId } = request;
@@ -276,8 +284,8 @@ class Core {
   }
 
   /**
-   * True for a power command from an outdated authority. Queries are never stale: a recurring
-   * monitor must not fail just because the DC has changed.
+   * True for a power command from a DC with an outdated term or view. Queries are never stale: a
+   * recurring monitor must not fail just because the DC has changed.
    */
   #isStale(request: FenceRequest): boolean {
     return (
@@ -312,8 +320,8 @@ class Core {
   }
 
   /**
-   * Aborts advisory checks that block a power command. A check of another node that has not started
-   * yet just waits; see `#startRun`.
+   * Aborts the optional power status checks that block a power command. A check is spared if it has
+   * not started yet and is about another node; it waits in `#startRun` instead.
    */
   #makeWayForPower(nowMs: MonotonicMs): void {
     const running = new Set(this.#jobs.flatMap((job) => (job.runId === null ? [] : job.request)));
@@ -351,8 +359,8 @@ class Core {
       if (target !== null) busy.add(target);
       const over = job.attempt === null && nowMs >= job.receivedMs + job.request.timeoutMs;
       if (job.attempt === null && (!taken || over)) {
-        // The power-on of a reboot skips the authority check, so a view change cannot leave a node
-        // off.
+        // Complete the power-on half of a reboot even if its DC is outdated by now. Otherwise a
+        // membership change could leave the node powered off.
         if (!over && job.rebootId === null && this.#isStale(job.request)) return job;
         this.#begin(job, nowMs);
       }
@@ -378,7 +386,8 @@ class Core {
 
   #end(job: Job, nowMs: MonotonicMs): void {
     this.#jobs = this.#jobs.filter((one) => one !== job);
-    // A newer authority arrived while the job was queued.
+    // The job never started, because a request with a newer term or view arrived while it was
+    // queued.
     if (job.attempt === null)
       return this.#reply(
         job.tokens,
@@ -518,9 +527,9 @@ function isRepeatByLaterDc(one: FenceRequest, other: FenceRequest): boolean {
 }
 
 /**
- * True if the ledger entry shows that this boot of the target was already rebooted, so the node may
- * be starting up. An off never qualifies: it may have covered only one of two power supplies, which
- * may be on again.
+ * True if the ledger entry shows that the target was already rebooted out of this boot id, so it
+ * may be starting up now. An earlier off never counts: it may have cut only one of two power
+ * supplies, and that supply may be on again.
  */
 function isRebooted(
   entry: LedgerEntry,

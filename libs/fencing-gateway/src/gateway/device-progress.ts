@@ -9,7 +9,10 @@ export interface DeviceProgress {
   readonly device: FenceDevice;
   readonly plug: Plug | null;
   readonly command: DeviceCommand;
-  /** The device's timeouts. Null if it gets a share of the request's time budget instead. */
+  /**
+   * The device's own timeouts. Null if the device gets a share of the request's total timeout
+   * instead.
+   */
   readonly times: DeviceTimes | null;
   /** Deadline for the host check. */
   readonly identifyEndMs: MonotonicMs;
@@ -17,7 +20,10 @@ export interface DeviceProgress {
   readonly endMs: MonotonicMs;
   /** The time window for the command and its retries; null before the first try. */
   readonly commandTime: { readonly startMs: MonotonicMs; readonly lengthMs: number } | null;
-  /** Number of host check queries so far; null if the device's hosts are static. */
+  /**
+   * Number of queries so far to check whether the device can fence the target. Null if its hosts
+   * are configured statically.
+   */
   readonly asks: number | null;
   /** True if `list` failed, so the host check uses `status` instead. */
   readonly hasNoList: boolean;

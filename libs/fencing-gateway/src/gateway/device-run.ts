@@ -14,8 +14,9 @@ export interface DeviceRun {
   /** Null for list and monitor. */
   readonly plug: Plug | null;
   /**
-   * Set if this `status` call is a host check. The adapter must then confirm that the device knows
-   * the plug, and not just report its only machine.
+   * Set if this `status` call checks whether the device can fence the target. The adapter must then
+   * confirm that the device knows the plug. A device that controls a single machine would report
+   * that machine for any plug.
    */
   readonly identifies?: true;
   /** For `list`: the name to look for. */

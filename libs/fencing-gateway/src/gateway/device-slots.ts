@@ -3,8 +3,8 @@ import { readDeviceOptions } from "../devices/device-options.ts";
 import type { FenceDevice } from "../types.ts";
 
 /**
- * `power` covers power commands and the status queries that verify them. `question` covers
- * read-only requests.
+ * The priority of a device run: `power` for power commands and the status queries that verify them,
+ * `question` for read-only requests.
  */
 export type Urgency = "power" | "question";
 
@@ -12,9 +12,9 @@ export class DeviceSlots {
   readonly #runs = new Map<number, { readonly device: string; readonly urgency: Urgency }>();
 
   /**
-   * Reserves a slot for a run, or returns false if the device has none free. Power runs compete
-   * only with other power runs, so a hanging monitor or list never delays a fencing. Queries
-   * compete with all runs.
+   * Reserves a slot for a run, or returns false if the device has none free. For a power command,
+   * only other power commands count against the limit, so a hanging monitor or list never delays a
+   * fencing. For a query, all runs count.
    */
   take({
     runId,

@@ -8,7 +8,7 @@ import type { FenceAction, FenceReply } from "../types.ts";
 
 export interface LedgerEntry {
   readonly fenceId: string;
-  /** Position in the order in which this gateway started its attempts, from 1. */
+  /** Numbers this gateway's attempts in the order in which they started, from 1. */
   readonly sequence: number;
   readonly authority: Authority;
   readonly action: FenceAction;
@@ -24,7 +24,9 @@ export interface LedgerEntry {
 
 /** The gateway's persistent state. */
 export interface StoredFencing {
-  /** The newest authority accepted so far; null before the first power command. */
+  /**
+   * The newest DC authority (term and view) accepted so far; null before the first power command.
+   */
   readonly authority: Authority | null;
   readonly ledger: readonly LedgerEntry[];
 }

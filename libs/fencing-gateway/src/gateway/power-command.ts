@@ -10,7 +10,10 @@ export interface DeviceCommand extends ActionOptions {
   readonly verified: boolean;
 }
 
-/** For this plug-in the gateway reads the power state from the BMC directly. */
+/**
+ * The only cluster-glue plug-in whose power state the gateway can read, by querying the BMC
+ * directly.
+ */
 const IPMI_PLUGIN = "external/ipmi";
 
 /**

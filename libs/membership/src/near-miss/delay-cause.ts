@@ -1,6 +1,9 @@
 /** Finds the likely cause of a scheduling delay from the kernel's counters. Pure. */
 
-/** `network` applies only to silences of peers; the others to a node that did not run. */
+/**
+ * `network` can only explain missing heartbeats from a peer. The other causes explain why a node's
+ * membership service did not run.
+ */
 export const DELAY_CAUSES = ["paused", "cpu", "paging", "disk", "network", "unknown"] as const;
 export type DelayCause = (typeof DELAY_CAUSES)[number];
 
@@ -28,8 +31,9 @@ export interface SchedulingCounters {
 const EXPLAINING_SHARE = 0.5;
 
 /**
- * Checks per-thread counters before machine-wide ones, which other processes also affect. A delay
- * that no counter explains is a pause: the kernel did not see the thread wait for anything.
+ * Returns the likely cause of a delay. Checks per-thread counters before machine-wide ones, which
+ * other processes also affect. If no counter explains the delay, the cause is `paused`: the kernel
+ * did not see the thread wait for anything.
  */
 export function delayCause(
   durationMs: number,

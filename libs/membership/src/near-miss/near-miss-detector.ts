@@ -1,10 +1,11 @@
 /**
- * Records near misses: scheduling delays of the membership service and silences of peers, each with
- * its likely cause. It takes no part in failure detection. Pure: the kernel's counters come through
- * a port.
+ * Records near misses: delays that could have got a healthy node suspected. These are scheduling
+ * delays of the membership service and gaps in a peer's heartbeats, each with its likely cause.
+ * This takes no part in failure detection. Pure: the caller supplies the kernel's counters.
  *
- * A silence is recorded only if it ends with a heartbeat from the same peer process, so reboots and
- * restarts are not near misses. Time in which this process did not run is not counted as silence.
+ * A gap is recorded only if it ends with a heartbeat from the same peer process, so reboots and
+ * restarts are not near misses. Time in which this process did not run is not counted against a
+ * peer.
  */
 import type { MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { Beat } from "../types.ts";
@@ -14,7 +15,7 @@ import { type NearMiss, NearMissRecord } from "./near-miss-record.ts";
 export interface NearMissConfig {
   readonly node: NodeName;
   readonly session: SessionId;
-  /** Also the longest regular interval between two ticks. */
+  /** The heartbeat interval, which is also the longest regular interval between two ticks. */
   readonly beatIntervalMs: number;
 }
 
@@ -24,13 +25,13 @@ export interface NearMissPorts {
   readonly onRecorded: (node: NodeName, delay: Delay) => void;
 }
 
-/** A silence that has ended but whose cause is not decided yet. */
+/** A gap in a peer's heartbeats that has ended, but whose cause is not decided yet. */
 interface Silence {
   readonly durationMs: number;
   readonly endedAtMs: MonotonicMs;
   /** Sequence number of the last heartbeat before the silence. */
   readonly sequence: number;
-  /** The longest delay that the peer has reported since. */
+  /** The longest scheduling delay that the peer has reported since the gap. */
   reported: Delay | null;
 }
 
@@ -43,9 +44,12 @@ interface Sender {
 
 /** Gaps shorter than this many heartbeat intervals are ordinary jitter. */
 const GAP_INTERVALS_MIN = 3;
-/** How long buffered heartbeats and the peer's own report may take to arrive after a silence. */
+/**
+ * Heartbeat intervals to wait after a gap before deciding its cause, so that buffered heartbeats
+ * and the peer's own delay report can arrive.
+ */
 const SETTLE_INTERVALS = 5;
-/** For how many intervals our heartbeats announce a local delay. */
+/** Number of heartbeat intervals for which our heartbeats report a local scheduling delay. */
 const ANNOUNCE_INTERVALS = 10;
 const SAMPLE_INTERVAL_MS = 1_000;
 /** Larger than any cluster. */
@@ -144,9 +148,9 @@ export class NearMissDetector {
 }
 
 /**
- * Uses the cause that the peer reported, if any. Otherwise its sequence numbers show whether it
- * kept sending: if so, the network lost or delayed the heartbeats; if not, the peer was paused
- * together with its clock.
+ * Returns the cause of a gap in a peer's heartbeats. Uses the cause that the peer reported, if any.
+ * Otherwise the sequence numbers show whether the peer kept sending. If it did, the network lost or
+ * delayed the heartbeats. If not, the peer was paused together with its clock.
  */
 function silenceCause(silence: Silence, sender: Sender, beatIntervalMs: number): DelayCause {
   const { durationMs, endedAtMs, reported } = silence;

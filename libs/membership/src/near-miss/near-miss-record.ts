@@ -1,11 +1,11 @@
 /**
- * A bounded record of a node's near misses, which keeps the longest and the latest of the last 24
- * hours. Pure.
+ * A bounded record of near misses (heartbeat gaps and scheduling delays). It keeps the longest and
+ * the latest ones of the last 24 hours. Pure.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Delay } from "./delay-cause.ts";
 
-/** A peer's silence or, if `node` is the recording node, a local scheduling delay. */
+/** A gap in the heartbeats of the peer `node`. If `node` is this node, a local scheduling delay. */
 export interface NearMiss extends Delay {
   readonly node: NodeName;
   /** Time since the silence or delay ended. */

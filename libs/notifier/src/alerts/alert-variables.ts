@@ -26,7 +26,10 @@ type Values = Readonly<Record<string, string>>;
  * The prefix used since Pacemaker 1.1.15, and the one that ocf:pacemaker:ClusterMon agents expect.
  */
 const PREFIXES = ["CRM_alert_", "CRM_notify_"];
-/** Multiplier that combines an event's log index and ordinal into one sequence number. */
+/**
+ * An event's sequence number is its log index times this number, plus its position within the log
+ * entry.
+ */
 const EVENTS_OF_ENTRY_MAX = 10_000;
 /** Pacemaker reports this task for every fencing action. */
 const FENCING_TASK = "st_notify_fence";
@@ -34,7 +37,10 @@ const FENCING_TASK = "st_notify_fence";
 const FENCING_FAILED = "-201";
 const FENCING_TIMED_OUT = "-62";
 
-/** Null: an agent is not told of such an event. */
+/**
+ * Returns the agent's environment variables for an event, or null if alert agents are not called
+ * for such events.
+ */
 export function alertVariables(
   event: ClusterEvent,
   recipient: AlertRecipient,
@@ -70,7 +76,8 @@ function valuesOf(event: ClusterEvent, context: AlertContext): Values | null {
   switch (type) {
     case "node.up":
       return nodeValues(event, "member", context);
-    case "notifier.test": // // a truthful alert that makes the agent do something visible
+    // Send a test as a "node is a member" alert, which is true and makes the agent act visibly.
+    case "notifier.test":
       return nodeValues({ ...event, node: context.node }, "member", context);
     case "node.left":
     case "node.lost":

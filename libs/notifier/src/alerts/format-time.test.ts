@@ -12,7 +12,7 @@ const FORMATS = [
   "100 % sure",
 ];
 
-// // Compares with date(1) at week and year boundaries, in time zones east and west of UTC.
+// Compares with date(1) at week and year boundaries, in time zones east and west of UTC.
 test.each([
   ["2026-12-31T23:59:59.007Z", 0],
   ["2027-01-01T00:00:00.000Z", 0],
@@ -22,7 +22,7 @@ test.each([
   ["2020-12-28T09:05:03.050Z", 60],
 ])("%s, %i minutes ahead of UTC", (text, offsetMinutes) => {
   const atMs = Date.parse(text);
-  // // In a POSIX TZ value, positive offsets are west of UTC.
+  // In a POSIX TZ value, positive offsets are west of UTC.
   const sign = offsetMinutes < 0 ? "+" : "-";
   const [hours, minutes] = [Math.trunc(Math.abs(offsetMinutes) / 60), Math.abs(offsetMinutes) % 60];
   const env = { LC_ALL: "C", TZ: `XXX${sign}${hours}:${String(minutes).padStart(2, "0")}` };

@@ -1,6 +1,6 @@
 /**
- * Implements the executor loop's `AgentPort`: runs agents, logs their stderr and kills their
- * leftover processes.
+ * Runs agents for the executor loop, logs their stderr, and kills their leftover processes.
+ * Implements the `AgentPort` interface.
  */
 import {
   type AgentPort,
@@ -33,8 +33,8 @@ const REPORTS_ERROR = /\b(ERROR|CRIT): /;
 
 export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): AgentPort {
   /**
-   * Cached process scan. After a restart there is one reap per monitor, and one scan serves them
-   * all.
+   * Cached scan of /proc. After an executor restart, every recurring monitor is checked for
+   * leftover processes, and one scan serves all these checks.
    */
   let marked: MarkedProcesses | null = null;
   const whenGone = (gone: Promise<void>, callback: () => void): void => {
@@ -65,7 +65,10 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
   };
 }
 
-/** Skips recurring monitors: they are always reaped, but have usually exited already. */
+/**
+ * Logs a run left by the previous executor. Skips recurring monitors, which are always checked but
+ * have usually exited already.
+ */
 function logLeftover(log: Logger, { operation, callId, pid }: ReapRequest): void {
   const { resource, task, intervalMs } = operation;
   if (intervalMs > 0) return;

@@ -62,7 +62,10 @@ export function notInstalled(what: string, request: Asked): AgentRun {
   return settled(stopWithoutAgent(request, outcome.exitReason), request.active ? "agent" : null);
 }
 
-/** Never reports a failed stop, because that would get the node fenced. */
+/**
+ * Returns the outcome of a stop whose agent is missing. It is never an ordinary stop failure,
+ * because that would get the node fenced.
+ */
 function stopWithoutAgent({ operation, active }: Asked, why: string): RunOutcome {
   return active ? neverRun(operation, why) : { status: "done", rc: OCF_EXIT.ok, exitReason: "" };
 }
@@ -126,7 +129,8 @@ export function outcomeOf(
       exitReason: `the agent was killed by ${result.signal ?? "a signal"}${last}`,
     };
   const rc = code(result.code);
-  // // Only for a failure is the last line of stderr used when the agent gives no exit reason.
+  // If the agent gives no exit reason, fall back to the last line of stderr, but only for a
+  // failure.
   const failed = !isDefinite(rc) || isFailure({ operation, status: "done", rc });
   return { status: "done", rc, exitReason: failed ? said : exitReason(stderr) };
 }

@@ -52,7 +52,8 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
         const { outcome, askAgain } = await askOnce(request, fenceId, timeoutMs);
         const failedInPause = outcome !== UP && limit.extensionMs() > extensionMs;
         if (!(askAgain || failedInPause) || !wanted() || limit.leftMs() <= RETRY_MS) return outcome;
-        // The gateway must not take the new request for a duplicate of the one that failed
+        // Use a new id, so that the gateway does not treat the retry as a duplicate of the failed
+        // request.
         if (failedInPause) fenceId = `${firstId}.${attempt}`;
         await sleep(RETRY_MS);
         timeoutMs = Math.max(1, Math.round(limit.leftMs()));
@@ -101,7 +102,7 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
     if (task !== "start" && task !== "monitor")
       return settled({ status: "done", rc: OCF_EXIT.unimplemented, exitReason: "" });
     let wanted = true;
-    // // The check is read-only, so a cancelled run need not wait for the reply.
+    // The check is read-only, so a cancelled run need not wait for the reply.
     const { promise: unwanted, resolve: giveUp } = deferred<RunOutcome>();
     const kill = (): void => {
       wanted = false;
@@ -109,7 +110,7 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
     };
     const outcome = Promise.race([ask(request, () => wanted), unwanted]);
     const ended = outcome.then((known) => ({ outcome: known, lingeringGroup: null }));
-    // // Shutdown need not wait for a monitor, which would block until its timeout if the gateway
+    // Shutdown need not wait for a monitor, which would block until its timeout if the gateway
     // is stopping too.
     return { pid: Promise.resolve(null), ended, mayBeLeft: () => task === "monitor", kill };
   };

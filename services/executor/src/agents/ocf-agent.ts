@@ -99,7 +99,7 @@ function withResolvedDirectory(file: string): string {
   try {
     return join(realpathSync(dirname(file)), basename(file));
   } catch {
-    return file; // // the directory was just removed
+    return file; // the directory was just removed
   }
 }
 

@@ -49,7 +49,8 @@ export async function reap(
 ): Promise<void> {
   const startTime = effect.pid === null ? null : processStartTime(effect.pid);
   if (startTime !== null && effect.startTime !== null && startTime !== effect.startTime) return;
-  // // An agent that was retried for a missing dependency has a different pid from the stored one.
+  // If no pid was stored or that process is gone, search by marker. An agent that was retried
+  // because of a missing dependency has a different pid from the stored one.
   const pid = startTime === null ? findRun(effect, marked()) : effect.pid;
   if (pid !== null) await killUntilGone(pid, signal);
 }
@@ -81,7 +82,7 @@ function findRun(
   const { agent, task } = effect.operation;
   for (const name of marked.get(marker) ?? []) {
     const words = readProc(name, "cmdline").split("\0");
-    // // the init script name for monitor
+    // Init scripts call the monitor action "status".
     const action = words.includes(task) || (task === "monitor" && words.includes("status"));
     const isAgent = action && words.some((word) => word.split("/").at(-1) === agent.type);
     if (isAgent && groupAlive(Number(name))) return Number(name);
@@ -93,6 +94,6 @@ function readProc(pid: string, file: string): string {
   try {
     return readFileSync(`/proc/${pid}/${file}`, "latin1");
   } catch {
-    return ""; // // the process has exited or belongs to another user
+    return ""; // the process has exited or belongs to another user
   }
 }

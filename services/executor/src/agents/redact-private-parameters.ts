@@ -51,10 +51,10 @@ export function createPrivateValueHider(): HidePrivateValues {
   ): Promise<ReadonlySet<string>> {
     const agent = knownAgent(command);
     if (agent.names !== null) return agent.names;
-    // // Avoid delaying a failover: most agents have no private parameters.
+    // Avoid delaying a failover: most agents have no private parameters.
     if (succeeded && !agent.mentionsPrivate) return NONE;
     const { stdout, code, timedOut } = await askMetaData();
-    // // An agent counts as having no metadata only if the meta-data action ran to completion.
+    // An agent counts as having no metadata only if the meta-data action ran to completion.
     const isUnknown = timedOut || code === null || agent.mentionsPrivate;
     agent.names = privateParameterNames(stdout) ?? (isUnknown ? null : NONE);
     return agent.names ?? new Set(Object.keys(parameters));

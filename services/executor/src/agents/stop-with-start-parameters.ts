@@ -20,7 +20,10 @@ const BEGAN_NOTHING: ReadonlySet<number> = new Set([
   OCF_EXIT.neverRun,
 ]);
 
-/** `store` is the executor's store, which holds the last result of each operation. */
+/**
+ * Wraps `run` so that a stop uses the parameters of the last start. `store` holds the last result
+ * of each operation.
+ */
 export function stopAsStarted(run: AgentRunner, store: Pick<Store, "range">): AgentRunner {
   return (request) => {
     const { operation } = request;

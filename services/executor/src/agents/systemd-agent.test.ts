@@ -88,7 +88,7 @@ async function run(dir: string, task: string, more: Partial<Operation> = {}): Pr
 const done = (rc: number): object => ({ status: "done", rc });
 
 describe.concurrent("recurring monitors and probes", () => {
-  // // is-active exits with 0, 3 or 4, or 1 on error (systemctl(1)). Only the printed state is
+  // is-active exits with 0, 3 or 4, or 1 on error (systemctl(1)). Only the printed state is
   // used.
   test.each([
     { states: "active", rc: 0 },

@@ -29,7 +29,8 @@ const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\+-]*$/;
 /** Poll interval while a unit is activating or deactivating. */
 const SETTLE_MS = 250;
 /**
- * How long a missing state is tolerated. systemd is briefly unresponsive during `daemon-reexec`.
+ * How long systemd may fail to report a unit's state. It is briefly unresponsive during
+ * `daemon-reexec`.
  */
 const SILENCE_MS_MAX = 2_000;
 const REASON_LENGTH_MAX = 200;
@@ -154,7 +155,7 @@ class UnitRun {
   async #change(first: RunningProcess, change: "start" | "stop" | "reload"): Promise<RunOutcome> {
     const result = await first.result;
     this.#timedOut = result.timedOut;
-    // // Stopping a unit that does not exist fails, although it may well be stopped. Check its
+    // Stopping a unit that does not exist fails, although it may well be stopped. Check its
     // state.
     if (change !== "stop" || result.code !== OCF_EXIT.notInstalled) {
       const outcome = this.#outcomeOf(result, (code) => ocfCodeOfLsb(change, code));
@@ -181,7 +182,7 @@ class UnitRun {
       state = result.stdout.trim();
       const activity = ACTIVITY.get(state);
       if (activity === "running" || activity === "stopped") return { activity, state };
-      const nowMs = performance.now() - this.#limit.extensionMs(); // // excludes machine pauses
+      const nowMs = performance.now() - this.#limit.extensionMs(); // excludes machine pauses
       silentSinceMs = activity === undefined ? (silentSinceMs ?? nowMs) : null;
       this.#missing = activity === undefined ? whatIsMissing(result) : null;
       const over = this.#killed || this.#limit.leftMs() <= SETTLE_MS;

@@ -141,7 +141,7 @@ test("removes stale drop-ins at executor startup and when a probe finds the unit
   expect(loaded()).toEqual(["web.service.d"]);
   expect(await run("monitor")).toBe(7);
   await expect.poll(loaded).toEqual([]);
-  await overrides.release("web.service"); // // waits for the reload in progress
+  await overrides.release("web.service"); // waits for the reload in progress
 });
 
 test("orders a socket's service like the socket, but sets no Restart for either", async () => {

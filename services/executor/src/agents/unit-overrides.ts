@@ -2,11 +2,13 @@
  * Installs a systemd drop-in for each unit that the cluster runs, as Pacemaker does. At shutdown
  * the unit then stops only after the node has left the cluster, and systemd never restarts it.
  *
- * The drop-in is added after the start and removed before the stop. Otherwise systemd would make
- * those jobs wait for a stopping `quorate-leave.service`, which in turn waits for them.
+ * The drop-in is added after the unit starts and removed before it stops. Otherwise, during
+ * shutdown, systemd would make the start or stop wait for `quorate-leave.service`, which in turn
+ * waits for that start or stop.
  *
- * The loaded state is queried rather than cached, because the executor may have exited between
- * changing the file and the reload. Source: systemd.unit(5); org.freedesktop.systemd1(5).
+ * We query systemd for whether a drop-in is loaded, because an earlier executor may have exited
+ * between changing the file and reloading systemd. Source: systemd.unit(5);
+ * org.freedesktop.systemd1(5).
  */
 import {
   existsSync,

@@ -22,29 +22,35 @@ import { clientsOf } from "./tcp-table.ts";
 
 const POLL_MS = 1_000;
 /**
- * Pauses this many times the duration of a poll, so that a large table takes at most 5 % of the
- * time.
+ * The pause after a poll is this many times as long as the poll, so that reading a large TCP table
+ * takes at most 5 % of the time.
  */
 const PAUSE_PER_POLL = 20;
 /**
- * Lists are republished in case a message was lost, and for older releases, which send no request.
+ * Interval for republishing the client lists, in case a message was lost. Older releases also
+ * depend on it, because they never request the lists.
  */
 const REPEAT_MS = 10_000;
 /**
- * A request is repeated at this many polls, because the bus may not have routes to all nodes yet.
+ * The request for other nodes' client lists is repeated this many times, once per poll, because the
+ * bus may not have routes to all nodes yet.
  */
 const REQUEST_REPEATS = 2;
-/** Asks for all lists. Older releases read it as an empty list for 0.0.0.0, which does no harm. */
+/**
+ * The message that requests all client lists. Older releases read it as an empty list for 0.0.0.0,
+ * which does no harm.
+ */
 const REQUEST: AddressClients = { address: "00000000", clients: [] };
 const CLIENTS_MAX = 2_000;
 const HERE = /^here-([0-9a-f]{8}|[0-9a-f]{32})$/;
 
 export interface SharedClients {
   /**
-   * Records that this node was disconnected and may have missed lists. This is the initial state.
+   * Records that this node was disconnected and may have missed client lists. This is the initial
+   * state.
    */
   markStale(): void;
-  /** Asks the other nodes for their lists, if this node may have missed any. */
+  /** Requests the other nodes' client lists, if this node may have missed any. */
   requestLists(): void;
   close(): void;
 }
@@ -67,7 +73,10 @@ export function shareClients(options: {
   const published = new Map<string, Published>();
   let isStale = true;
   let requestsLeft = 0;
-  /** Requests since the last poll. The first is answered at once, and the rest at the next poll. */
+  /**
+   * Number of requests for client lists since the last poll. The first is answered at once, and the
+   * rest at the next poll.
+   */
   let requestsReceived = 0;
   mkdirSync(folder, { recursive: true });
 

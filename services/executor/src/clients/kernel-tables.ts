@@ -9,7 +9,8 @@ import { join } from "node:path";
 import { connectionCounts } from "./tcp-table.ts";
 
 /**
- * Limits cache reuse, because the counters can miss one connection opening while another closes.
+ * The cached tables are reused at most this many times, because the counters can miss one
+ * connection opening while another closes.
  */
 const REUSES_MAX = 30;
 

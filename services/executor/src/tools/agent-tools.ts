@@ -14,7 +14,7 @@ const SYSTEM_PROGRAMS = "/usr/sbin";
 export interface AgentToolsOptions {
   /** See `findShippedFiles`. */
   readonly shipped: string;
-  /** `paths.run` */
+  /** The run directory (`paths.run` in the configuration). */
   readonly run: string;
   readonly log: Logger;
   /** The directory that contains this service's code. */

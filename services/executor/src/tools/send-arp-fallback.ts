@@ -1,12 +1,12 @@
 /**
- * Ensures that agents can announce a moved address. They call the distribution's `$HA_BIN/send_arp`
- * or `send_ua`, and carry on if it is missing or broken, which leaves clients talking to the dead
- * node.
+ * Ensures that agents can announce an IP address that has moved to this node. They call the
+ * distribution's `$HA_BIN/send_arp` or `send_ua`. If that program is missing or broken they carry
+ * on, and clients keep sending to the dead node.
  *
  * For agents that call these programs, HA_BIN points to a directory of symlinks to the
- * distribution's programs. The two announcers link to `working-helper`, which runs the
- * distribution's program if it works and Quorate's otherwise. Other agents keep the usual HA_BIN,
- * because some identify their daemon by that path.
+ * distribution's programs. In it, `send_arp` and `send_ua` link to the `working-helper` script,
+ * which runs the distribution's program if it works and Quorate's otherwise. Other agents keep the
+ * usual HA_BIN, because some identify their daemon by that path.
  */
 import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -29,7 +29,7 @@ export interface AgentHelpersOptions {
 }
 
 const ANNOUNCERS = ["send_arp", "send_ua"];
-/** Matches the announcer programs, and also IPaddr and IPaddr2, which other agents wrap. */
+/** Matches `send_arp` and `send_ua`, and also IPaddr and IPaddr2, which other agents wrap. */
 const CALLS_ANNOUNCER = /\b(send_(arp|ua)|IPaddr2?)\b/;
 const STARTER = join("lib", "working-helper");
 const DISTRIBUTION_DEFAULT = "/usr/libexec/heartbeat";
@@ -42,7 +42,7 @@ export function createAgentHelpers(options: AgentHelpersOptions): AgentHelpers {
   const { directory, ocfRoot, shipped, log } = options;
   return {
     environment(file) {
-      // // Quorate's agents announce addresses themselves
+      // Quorate's agents announce addresses themselves
       if (file.startsWith(`${shipped}/`)) return {};
       try {
         if (!CALLS_ANNOUNCER.test(readStart(file))) return {};

@@ -21,9 +21,12 @@ import {
 const THREAD = ["tool-thread.js", "../../../pacemaker-tools/dist/tool-thread.js"];
 /** Only root may connect, because the tools run with the executor's privileges. */
 const MODE = 0o600;
-/** Timeout for one call. A change may wait this long for a majority. */
+/**
+ * Timeout for one tool call. A change may have to wait this long for a majority of nodes to commit
+ * it.
+ */
 const ANSWER_MS = 25_000;
-/** Longer than most monitor intervals. */
+/** The thread exits after this long without a call, which is longer than most monitor intervals. */
 const IDLE_MS = 600_000;
 
 interface Request {
@@ -38,7 +41,7 @@ interface Reply {
 }
 
 export interface ToolCallOptions {
-  /** `paths.run` */
+  /** The run directory (`paths.run` in the configuration). */
   readonly run: string;
   readonly log: Logger;
   /** The directory in which to look for the thread's module. */

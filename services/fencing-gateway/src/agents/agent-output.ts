@@ -9,7 +9,10 @@ const DETAIL_MAX = 200;
 
 /** Boilerplate that every fence_* agent prints after its error message. */
 const ADVICE = /Please use '-h' for usage$/;
-/** This error quotes the whole command line, which may contain a password from a script. */
+/**
+ * Matches an error that quotes the whole command line, which may contain a password obtained from a
+ * password script.
+ */
 const COMMAND = /(Cannot run command \S+).*/;
 
 /**
@@ -18,7 +21,7 @@ const COMMAND = /(Cannot run command \S+).*/;
  */
 export function lastOutputLine(run: DeviceRun, { stdout, stderr }: RunResult): string {
   const secrets = parameterSecrets(run.device.parameters)
-    .map((value) => value.trim()) // the line is trimmed too, and may end with a secret
+    .map((value) => value.trim()) // the output line is trimmed, and may end with a secret
     .filter((value) => value !== "");
   // Truncated output may start in the middle of a secret, so drop its beginning.
   const [output, errors] = [stdout, stderr].map((text) =>

@@ -9,8 +9,9 @@ const PLUGS: readonly string[] = ["plug", "port"];
 const ADDRESS_AS_PLUG = "port_as_ip";
 
 /**
- * Also returns false if the meta-data is unreadable, so that an unidentified machine is never
- * powered off. `hostArgument` is the value of `pcmk_host_argument`, or "".
+ * True if the agent takes a plug parameter. Returns false if the meta-data is unreadable, so that
+ * an unidentified machine is never powered off. `hostArgument` is the value of
+ * `pcmk_host_argument`, or "".
  */
 export function takesPlug(metaData: string, hostArgument: string): boolean {
   const read = parseMetaData(metaData);

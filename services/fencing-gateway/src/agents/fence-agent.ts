@@ -132,9 +132,9 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
 }
 
 /**
- * Exit code 0 means on, 2 means off, and anything else is no answer. An interpreter also exits with
- * 2 if it cannot read the script or its arguments, so an agent that prints anything must print
- * "off" to be trusted.
+ * Interprets a `status` run: exit code 0 means on, 2 means off, and any other code gives no power
+ * state. An interpreter also exits with 2 if it cannot read the script or its arguments. So if the
+ * agent printed anything, code 2 is trusted only if the output says "off".
  */
 function readStatus(
   run: DeviceRun,

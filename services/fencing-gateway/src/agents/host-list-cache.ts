@@ -1,14 +1,14 @@
 /**
- * Caches the host list of the 2007 plug-in. Plug-ins are asked for their hosts before each fencing,
- * which is slow on a busy machine. Caching is safe for this plug-in, because it looks the host up
- * in its file again when it switches. It is unsafe for others: a virtual machine may have moved,
- * and its old host would report it as off.
+ * Caches the host list of the PVFS2 STONITH plug-in from the 2007 guide. Plug-ins are queried for
+ * their hosts before each fencing, which is slow on a busy machine. Caching is safe for this
+ * plug-in, because it looks the host up in its file again when it switches the power. It is unsafe
+ * for others: a virtual machine may have moved, and its old host would report it as off.
  */
 import { type DeviceResult, type DeviceRun, sameName } from "@quorate/fencing-gateway";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 
 const LISTS_MAX = 64;
-/** A parameter that identifies the 2007 plug-in. */
+/** A parameter that only the PVFS2 STONITH plug-in has, and that therefore identifies it. */
 const OWN_PARAMETER = "fs_name";
 
 export function withHostListCache(plugins: DeviceAdapter): DeviceAdapter {
@@ -21,7 +21,8 @@ export function withHostListCache(plugins: DeviceAdapter): DeviceAdapter {
     const known = lists.get(key);
     if (asked.action === "list" && known !== undefined && names(known, asked.sought)) return known;
     const result = await plugins.run(asked, signal);
-    // An abort says nothing about the device, and the fencing that follows needs the list
+    // Keep the cached list after an abort: the device has not failed, and the fencing that follows
+    // needs the list.
     if (isAborted(signal)) return ABORTED;
     if (result.kind !== "done") lists.delete(key);
     else if (asked.action === "list" && lists.size < LISTS_MAX) lists.set(key, result);

@@ -20,8 +20,8 @@ const VIRTUAL = new Set(["fence_virt", "fence_xvm"]);
 /** A numeric plug: `2`, `1:2`, `1.1.2` or `fc1/2`. The agents validate named plugs themselves. */
 const NUMBER = /^(?:(?:\d+[:.])*\d+|fc\d+\/\d+)$/i;
 /**
- * The SNMP error that appears as an outlet name if the device lacks the outlet table that the agent
- * reads.
+ * If the device lacks the outlet table that the agent reads, the agent's `list` prints this SNMP
+ * error in place of an outlet name.
  */
 const NO_OUTLETS = /^no (?:such|more)/i;
 
@@ -52,7 +52,8 @@ export function verifyPlugExists(
   const hasOutlets = !Object.keys(list.plugs ?? {}).some((name) => NO_OUTLETS.test(name));
   const wanted = plug.toLowerCase();
   const isListed = list.targets.some((one) => one === wanted || one.endsWith(`:${wanted}`));
-  // An empty list means SNMP v1, where a missing outlet is already an error.
+  // An empty list means that the agent uses SNMP v1. There, the status query for a missing outlet
+  // would already have failed.
   if (hasOutlets && (list.targets.length === 0 || isListed)) return off;
   return { kind: "failed", detail: `no outlet ${plug}` };
 }

@@ -121,8 +121,8 @@ function done(detail: string): DeviceResult {
 }
 
 /**
- * Returns the model's first table that contains the first numbered outlet of the plug, or outlet 1
- * if there is none.
+ * Finds the outlet table that the device uses, by querying one outlet in each table for its model.
+ * It queries the plug's first numbered outlet, or outlet 1 if the plug has none.
  */
 async function findTable({ session, outlets }: Call): Promise<OutletTable> {
   const model = String(await session.get(SYS_OBJECT_ID));

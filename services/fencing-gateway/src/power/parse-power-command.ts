@@ -1,7 +1,7 @@
 /**
- * Parses the command lines of the power commands of the 2007 document. Device commands take the
- * device's address as an argument; the `fs-power` commands look the node up in a file
- * (power-file.ts).
+ * Parses the command lines of the standalone power commands from the 2007 PVFS2 high-availability
+ * guide. Device commands take the device's address as an argument; the `fs-power` commands look the
+ * node up in a file (power-file.ts).
  */
 import { type Result, err, ok } from "@quorate/core";
 import { type FenceDevice, withPlug } from "@quorate/fencing-gateway";
@@ -108,7 +108,10 @@ const HYBRID_OPTIONS = ["host", "ssh-user", "ssh-pass", "snmp-user", "snmp-pass"
 
 const POWER_COMMANDS: readonly string[] = Object.keys(COMMANDS);
 
-/** The error is human-readable and never quotes an argument that may be a secret. */
+/**
+ * Parses a command line. On failure, the error is human-readable and never quotes an argument that
+ * may be a secret.
+ */
 export function parsePowerCommand(
   name: string,
   args: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * Runs the installed power commands of the 2007 document against an SNMP PDU emulator, directly and
- * through the plug-in.
+ * Runs the installed power commands (from the 2007 PVFS2 high-availability guide) against an SNMP
+ * PDU emulator, directly and through the STONITH plug-in.
  */
 import { execFile } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

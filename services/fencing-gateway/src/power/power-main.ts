@@ -1,7 +1,7 @@
 /**
- * Entry point of the power commands of the 2007 document: `quorate-power NAME ARGUMENTS…`. Exit
- * code 0 means success. Plug-ins list the hosts before each fencing, so the device drivers are
- * loaded lazily to keep that fast.
+ * Entry point of the standalone power commands from the 2007 PVFS2 high-availability guide:
+ * `quorate-power NAME ARGUMENTS…`. Exit code 0 means success. The device drivers are loaded lazily,
+ * because the STONITH plug-in lists the hosts before each fencing and that must be fast.
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
 /**
- * Device access for the standalone power commands of the 2007 document. It uses the same core as
+ * Device access for the standalone power commands (see power-main.ts). It uses the same core as
  * fencing, so an outlet counts as off only when its status confirms it. Any other outcome throws an
  * error with the device's answer.
  */

@@ -63,8 +63,8 @@ afterAll(async () => {
 });
 
 /**
- * A device that powers node2. `parameters` has its address and login; the others come from the
- * example in the docs.
+ * A device that powers node2. `parameters` has its address and login; all other parameters come
+ * from the example in the docs.
  */
 interface Device {
   readonly parameters: Readonly<Record<string, string>>;
@@ -163,7 +163,8 @@ const CASES: readonly Case[] = [
     name: "a BMC",
     needs: [glue, ipmitool, ipmiSim],
     async start(place) {
-      // The plug-in has no parameter for the port
+      // The plug-in has no parameter for the BMC's UDP port, so wrap ipmitool in a script that adds
+      // it.
       const tool = join(root, "ipmitool");
       writeFileSync(tool, `#!/bin/sh\nexec ${ipmitool} -p ${place.port} "$@"\n`, { mode: 0o755 });
       const login = { ipaddr: "127.0.0.1", userid: LOGIN.user, passwd: LOGIN.password };

@@ -67,7 +67,7 @@ export async function openTerminal(
   const { default: ssh2 } = await import("ssh2"); // most clusters never need it
   if (signal?.aborted === true) throw new Disconnected("aborted");
   const client = new ssh2.Client();
-  // Our own socket, because ssh2 cannot destroy one that it has half closed
+  // Create the socket ourselves, because ssh2 cannot destroy a socket that it has half closed.
   const socket = connect({ host, port });
   socket.on("error", () => {}); // ssh2 reports it
   const disconnect = (): void => {

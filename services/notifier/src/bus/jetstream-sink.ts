@@ -1,6 +1,7 @@
 /**
- * Archives every event in JetStream for subscribers. The sink has a cursor like any recipient, but
- * whenever it reopens the stream it trusts the stream's last event over the cursor.
+ * Archives every event in JetStream for subscribers. This sink has a cursor like any recipient.
+ * Whenever it reopens the stream, it resumes after the stream's last event, even if the cursor says
+ * otherwise.
  */
 import {
   type ClusterEvent,
@@ -42,8 +43,8 @@ interface OpenStream {
   /** True once a written message has been read back successfully. */
   isVerified: boolean;
   /**
-   * Sequence of the last message. A mismatch means that another client wrote or the stream was
-   * lost.
+   * Sequence number of the stream's last message. If the server reports another one, a different
+   * client wrote to the stream or the stream was lost.
    */
   sequence: number;
 }
@@ -57,7 +58,10 @@ const OFF_AFTER = 5;
 export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOptions): EventSink {
   let opened: OpenStream | null = null;
   let timesOff = 0;
-  /** A single nats-server runs unclustered, and drops its streams when a second one joins it. */
+  /**
+   * True if the cluster ever had only one nats-server. Such a server drops its streams when a
+   * second one joins it.
+   */
   let wasUnclustered = false;
 
   async function open(): Promise<OpenStream> {
@@ -82,7 +86,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
 
   async function publish(to: OpenStream, delivery: Delivery): Promise<void> {
     const sequence = await send(to, delivery, to.sequence);
-    // // a duplicate returns the sequence of the older message
+    // a duplicate returns the sequence of the older message
     to.sequence = Math.max(to.sequence, sequence);
     if (to.isVerified) return;
     if (!(await to.stream.hasMessage(sequence))) {
@@ -96,8 +100,9 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
   }
 
   /**
-   * Publishes consecutive events without waiting for each acknowledgement. Each is accepted only
-   * directly after its predecessor, so there can be no gap. Returns how many were stored.
+   * Publishes consecutive events without waiting for each acknowledgement. The server accepts each
+   * event only directly after its predecessor, so there can be no gap. Returns how many were
+   * stored.
    */
   async function publishNext(to: OpenStream, events: readonly ClusterEvent[]): Promise<number> {
     const { sequence } = to;
@@ -108,7 +113,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     const failed = answers.findIndex((answer, at) => !isNext(answer, at));
     const taken = failed < 0 ? events.length : failed;
     to.sequence = sequence + taken;
-    if (failed >= 0) opened = null; // // reopen the stream and compare its end again
+    if (failed >= 0) opened = null; // reopen the stream and compare its end again
     return taken;
   }
 
@@ -122,7 +127,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     const reason = reasonOf(error);
     const code = isQuorateError(error) ? error.code : null;
     if (code === "QUORATE_WIRE_INVALID") return { kind: "refused", reason };
-    opened = null; // // reopen the stream and compare its end again
+    opened = null; // reopen the stream and compare its end again
     timesOff = code === "QUORATE_NOT_FOUND" ? timesOff + 1 : 0;
     return timesOff > OFF_AFTER ? { kind: "off", reason } : { kind: "failed", reason };
   }

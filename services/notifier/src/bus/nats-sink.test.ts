@@ -133,7 +133,7 @@ test("resumes delivery after the server restarts", async () => {
   const own = createSink();
   await deliverTo(own);
   await server.kill();
-  // A message that is sent before the connections have closed waits for the whole timeout
+  // Wait for the connections to close. A message sent before that would wait for the whole timeout.
   await expect.poll(() => reader.connected()).toBe(false);
   expect(await deliverTo(own)).toMatchObject({ kind: "failed" });
   await start();

@@ -28,7 +28,7 @@ export function createNatsSink({ config, cluster, timeoutMs }: NatsOptions): Eve
       } catch (error) {
         const outcome = outcomeOf(error);
         if (outcome.kind !== "refused") {
-          await nats?.close(); // // reconnect next time, in case the credentials changed
+          await nats?.close(); // reconnect next time, in case the credentials changed
           nats = null;
         }
         return outcome;

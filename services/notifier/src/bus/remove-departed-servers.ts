@@ -26,8 +26,8 @@ export function watchDepartedServers({ cluster, isActive, log }: DepartedServers
 
   async function check(): Promise<void> {
     const { secure, nats, nodes, paths } = cluster();
-    const isSingleNode = nodes.length < 2; // // a single nats-server is not clustered
-    // // A user-managed nats-server has its own system account, which Quorate cannot use.
+    const isSingleNode = nodes.length < 2; // a single nats-server is not clustered
+    // A user-managed nats-server has its own system account, which Quorate cannot use.
     if (!isActive() || isSingleNode || !secure || nats.user !== "") {
       settled = null;
       return;
@@ -47,8 +47,8 @@ export function watchDepartedServers({ cluster, isActive, log }: DepartedServers
     }
   }
 
-  // // Skip overlapping checks. Each server is replaced before the next is removed, which can take
-  // longer than the interval.
+  // Skip this check if the previous one is still running. A check waits for each server to be
+  // replaced before it removes the next, which can take longer than the interval.
   let isChecking = false;
   const timer = setInterval(() => {
     if (isChecking) return;

@@ -63,7 +63,7 @@ export async function startPositions({
       try {
         return void (await outbox.commit(recipient, position));
       } catch {
-        // // without quorum, delivery continues but commits fail
+        // without quorum, delivery continues but commits fail
         await pause(RETRY_MS, undefined, { signal: end }).catch(() => {});
       }
     }

@@ -62,8 +62,8 @@ export class ActiveRole {
   }
 
   /**
-   * Stops watching the outbox for tests, silences and alert changes. Deliveries are not
-   * interrupted.
+   * Stops watching the outbox for test notifications and for changes to silences and CIB alerts.
+   * Deliveries are not interrupted.
    */
   pause(): void {
     this.#over.abort();

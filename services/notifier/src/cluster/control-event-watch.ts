@@ -1,5 +1,6 @@
 /**
- * Watches the outbox for events that the active notifier itself acts on: tests and silence changes.
+ * Watches the outbox for events that the active notifier itself acts on: requests for test
+ * notifications, and changes to the list of silences.
  */
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import {
@@ -22,7 +23,10 @@ export interface ControlEventWatchOptions {
 
 /** Time allowed for reading the backlog after `start`. */
 const PAST_READ_MS = 5_000;
-/** Older tests in the backlog are skipped, because their requester has stopped waiting. */
+/**
+ * Test notification requests older than this are skipped in the backlog, because their requester
+ * has stopped waiting.
+ */
 const TEST_AGE_MS_MAX = 60_000;
 
 export class ControlEventWatch {

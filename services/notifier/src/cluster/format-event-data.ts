@@ -7,7 +7,10 @@ import { type ClusterEvent, EVENT_CATALOGUE } from "@quorate/core";
 export type Fact = readonly [name: string, value: string];
 
 const MILLISECONDS = /Ms$/;
-/** Shorter values are always listed, because they may appear in the message by chance. */
+/**
+ * A field value shorter than this is listed even if the message contains it, because the match may
+ * be a coincidence.
+ */
 const REPEATED_LENGTH_MIN = 12;
 
 /** Returns the fields in catalogue order, omitting values that the message already contains. */

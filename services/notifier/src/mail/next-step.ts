@@ -5,7 +5,10 @@
  */
 import type { ClusterEvent, EventType } from "@quorate/core";
 
-/** Command arguments taken from an event. Each is a placeholder if the event has no usable name. */
+/**
+ * Node and resource names for the suggested command. A placeholder is used if the event has no
+ * usable name.
+ */
 interface Names {
   readonly node: string;
   readonly resource: string;

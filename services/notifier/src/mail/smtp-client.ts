@@ -78,8 +78,8 @@ async function converse(
 ): Promise<Sent> {
   const { host, port, secure, user, caFile } = smtp;
   const requireTLS = mustEncrypt(smtp, password);
-  // // If plain text is allowed anyway, accept an unverifiable certificate, which many servers
-  // have.
+  // If an unencrypted connection is allowed anyway, accept an unverifiable certificate, which many
+  // servers have.
   const tls = {
     rejectUnauthorized: secure || requireTLS,
     ...(caFile === undefined ? {} : { ca: await readFile(caFile) }),
@@ -97,11 +97,11 @@ async function converse(
     ...(password === null ? {} : { auth: { user, pass: password } }),
     requireTLS,
     ignoreTLS: smtp.tls === "none",
-    // // Fall back to plain text if a server advertises STARTTLS but fails it.
+    // Fall back to plain text if a server advertises STARTTLS but fails it.
     opportunisticTLS: !requireTLS,
     tls,
     getSocket: (_, done) => callbackify(connecting)(done),
-    // // These are only backstops. The shorter timeouts of `watch` expire first.
+    // These are only backstops. The shorter timeouts of `watch` expire first.
     connectionTimeout: 4 * limits.answerMs + SPARE_MS,
     greetingTimeout: 2 * limits.answerMs + SPARE_MS,
     socketTimeout: 2 * limits.acceptMs + SPARE_MS,
@@ -153,7 +153,7 @@ function outcomeOf(error: unknown, { smtp, password }: Login): DeliveryOutcome {
   const { host, port, secure, user } = smtp;
   const { code, command, responseCode } = error as NodemailerError;
   const secrets = password === null ? [] : formsOfLogin(user, password);
-  // // Redact the user name only in login errors. Elsewhere it may be a relevant mail address.
+  // Redact the user name only in login errors. Elsewhere it may be a relevant mail address.
   const response = hideSecrets(reasonOf(error), code === "EAUTH" ? [...secrets, user] : secrets);
   if (code !== "ETLS" || secure || !mustEncrypt(smtp, password)) {
     return smtpOutcome({ code, command, responseCode }, response);

@@ -21,7 +21,7 @@ const TOO_MUCH = 552;
 
 export function smtpOutcome(error: SmtpError, reason: string): DeliveryOutcome {
   const { code, command, responseCode = 0 } = error;
-  // // EMESSAGE without a reply means that the mail exceeds the server's advertised size limit.
+  // EMESSAGE without a reply means that the mail exceeds the server's advertised size limit.
   const isTooLarge = command === "MAIL FROM" && (code === "EMESSAGE" || responseCode === TOO_MUCH);
   if (isTooLarge) return { kind: "refused", reason };
   if (command === "DATA" && responseCode >= 400) {

@@ -26,8 +26,8 @@ export interface ProgramCall {
 }
 
 /**
- * Each recipient runs one program at a time. The limit leaves room for others if some programs
- * hang.
+ * Maximum number of concurrent programs. Each recipient runs only one at a time, so a few hung
+ * programs do not block other recipients.
  */
 const AT_ONCE_MAX = 16;
 const OUTPUT_LENGTH_MAX = 2_000;
@@ -59,7 +59,7 @@ export class ProgramRunner {
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#running -= 1;
-      else next(); // // hand the slot to the next caller
+      else next(); // hand the slot to the next caller
     }
   }
 

@@ -1,4 +1,6 @@
-/** Delivers events to a user's program, in the configured calling style. */
+/**
+ * Delivers events to a user's program. The `style` setting selects how the event is passed to it.
+ */
 import type { ClusterEvent } from "@quorate/core";
 import {
   type AlertRecipient,
@@ -46,7 +48,7 @@ export function createProgramSink({
         return { kind: "off", reason: "alert agents do not receive this type of event" };
       const { args = [], env = {}, ...more } = input;
       const call = { command, args: [...first, ...args], timeoutMs, user: null, secrets: [] };
-      // // QUORATE_EVENT lets a program that raises alarms detect that it would cause a loop.
+      // QUORATE_EVENT lets a program that raises alarms detect that it would cause a loop.
       const whole = { ...environment(), QUORATE_EVENT: delivery.id, ...env };
       return runs.run({ ...call, ...more, env: whole });
     },
@@ -74,8 +76,8 @@ function inputFor(
 }
 
 /**
- * Returns the arguments for the alarm command from the 2007 PVFS2 document. An alarm raised by such
- * a command is passed on with its original values.
+ * Returns the arguments for the alarm command from the 2007 PVFS2 high-availability guide. If such
+ * a command raised the event, its original values are passed on.
  */
 function alarmArguments(event: ClusterEvent, cluster: string): readonly string[] {
   const { data, node, resource, group, type, message } = event;

@@ -138,7 +138,7 @@ test("delivers each event once to the recipients that were configured when it ha
   outbox.publish("node.lost", "two");
   await until(() => expect(outputOf("bob")).toBe("two lost"));
   outbox.publish("cib.changed", alert("ada"));
-  // // Wait until the change is processed, so that the next event clearly comes after it.
+  // Wait until the change is processed, so that the next event clearly comes after it.
   await until(() => expect(outbox.cursors_.get("alerts/x/ada")?.index).toBe(5));
   outbox.publish("node.lost", "three");
   await until(() => expect(outputOf("ada")).toBe("one lost\ntwo lost\nthree lost"));

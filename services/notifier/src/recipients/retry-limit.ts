@@ -4,7 +4,7 @@
  */
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
 
-/** About 15 seconds with the default backoff. */
+/** Maximum number of attempts per event, which take about 15 seconds with the default backoff. */
 const TRIES_MAX = 5;
 
 export function withRetryLimit(sink: EventSink): EventSink {

@@ -1,4 +1,7 @@
-/** Builds a recipient's route from the filter and hold settings that all sink kinds share. */
+/**
+ * Builds a recipient's route (which events it gets, and when) from the settings that all sink kinds
+ * share.
+ */
 import {
   type HoldRules,
   type Limit,

@@ -143,7 +143,7 @@ test("mail: redacts credentials that the server echoes", async () => {
 test("mail: refuses to send a password without TLS, but sends mail that needs no login", async () => {
   await mail.close();
   mail = await startMailSink({ password: "letmein" });
-  const host = "::ffff:127.0.0.1"; // // a loopback address that the sink treats as remote
+  const host = "::ffff:127.0.0.1"; // a loopback address that the sink treats as remote
   const refused = await deliverTo(email({ host, passwordFile: join(directory, "password") }));
   expect(refused).toMatchObject({
     kind: "misconfigured",
@@ -172,7 +172,7 @@ test("mail: accepts a self-signed certificate only if no password is sent", asyn
   const certificate = { key: await readFile(key, "utf8"), cert: await readFile(cert, "utf8") };
   await mail.close();
   mail = await startMailSink({ certificate });
-  const host = "::ffff:127.0.0.1"; // // a loopback address that the sink treats as remote
+  const host = "::ffff:127.0.0.1"; // a loopback address that the sink treats as remote
   expect(await deliverTo(email({ host }))).toEqual(DELIVERED);
   await mail.close();
   mail = await startMailSink({ certificate, password: "letmein" });

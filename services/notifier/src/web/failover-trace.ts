@@ -84,7 +84,7 @@ function testSpan({ atMs, message }: ClusterEvent): Span {
 }
 
 function traceOf(cluster: string, event: ClusterEvent, spans: readonly Span[]): Content {
-  // // Ids are deterministic, so that a collector can deduplicate repeated deliveries.
+  // Ids are deterministic, so that a collector can deduplicate repeated deliveries.
   const trace = `${cluster}\n${incidentId(event) ?? eventId(event)}`;
   const traceId = idOf(trace, 32);
   const spanId = (path: readonly string[]): string => idOf([trace, ...path].join("\n"), 16);

@@ -17,9 +17,9 @@ export interface FormContext {
   readonly cluster: string;
   /** The value of `{{token}}`, for services that expect it in the body. */
   readonly token: string | null;
-  /** The alert to describe, for forms that track open alerts. */
+  /** The alert to describe, if the receiving service tracks open alerts. */
   readonly trouble?: AlertUpdate;
-  /** The recipient's current time, if known. Alert timestamps are capped at it. */
+  /** The current time on the recipient's clock, if known. No alert timestamp is later than this. */
   readonly recipientMs?: number;
 }
 

@@ -34,7 +34,7 @@ function post(): Promise<unknown> {
 
 test("retries transparently if a reused connection is closed", async () => {
   mayAnswer = (ofConnection) => ofConnection === 1;
-  await Promise.all([post(), post()]); // // opens two keep-alive connections
+  await Promise.all([post(), post()]); // opens two keep-alive connections
   for (let count = 0; count < 5; count += 1) expect(await post()).toMatchObject({ status: 204 });
   expect([...requests.values()].filter((count) => count > 1).length).toBeGreaterThan(1);
 });

@@ -80,7 +80,7 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
       const retryAfter = answered["retry-after"] ?? null;
       const answer = { status: statusCode, retryAfter, date: answered.date };
       if (statusCode >= 300) return { ...answer, bodyExcerpt: await readExcerpt(response) };
-      response.on("error", () => undefined); // // the body of a successful response is ignored
+      response.on("error", () => undefined); // the body of a successful response is ignored
       response.resume();
       return answer;
     },

@@ -19,7 +19,7 @@ beforeEach(async () => {
     proxied.push(request.url ?? "");
     response.writeHead(204).end();
   });
-  // // For an HTTPS tunnel, only the CONNECT request is checked.
+  // For an HTTPS tunnel, only the CONNECT request is checked.
   proxy.on("connect", (request, socket) => {
     proxied.push(request.url ?? "");
     socket.end("HTTP/1.1 502 Bad Gateway\r\n\r\n");

@@ -11,8 +11,9 @@ export interface Content {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
   /**
-   * The body is a list of alerts that are resolved by their end time. Alertmanager fires an alert
-   * whose end lies in its own future, so the sender must know the recipient's clock first.
+   * True if the body is a list of alerts that are resolved by setting their end time. Alertmanager
+   * keeps an alert firing if that time is in the future by its own clock, so the sender must first
+   * learn the recipient's time.
    */
   readonly needsClock?: boolean;
 }
@@ -25,20 +26,22 @@ export interface ContentContext {
 }
 
 /**
- * True if the form's service tracks open alerts and needs to be notified when they are resolved.
+ * True if the service behind this form (body template) tracks open alerts, and must be notified
+ * when they are resolved.
  */
 export function tracksAlerts(form: string): boolean {
   if (form.startsWith("cloudevents") || form === "otlp") return false;
   try {
     return readForm(form).isOfTroubles;
   } catch {
-    return false; // // each delivery reports the error in the form
+    return false; // each delivery reports the error in the form
   }
 }
 
 /**
- * Returns the requests for an event, in order. A form that tracks alerts may need none or several.
- * @throws Error if the form is invalid
+ * Returns the HTTP requests for an event, in order. For a service that tracks open alerts, there
+ * may be none or several.
+ * @throws Error if the form (body template) is invalid
  */
 export function contentsOf(
   event: ClusterEvent,
@@ -56,7 +59,8 @@ export function contentsOf(
     ? alertUpdatesOf(event, context.cluster).map((trouble) => ({ ...context, trouble }))
     : [context];
   const contents = contexts.map((one) => formContent(read, event, one));
-  // A form without the severity, such as PagerDuty's, resolves all severities with one request
+  // Drop duplicate requests. If the template omits the severity, as PagerDuty's does, one request
+  // resolves the alert at all severities.
   const distinct = new Map(contents.map((content) => [content.body, content]));
   return [...distinct.values()].filter(({ body }) => body !== "null");
 }
@@ -68,13 +72,19 @@ function formContent(form: WebhookForm, event: ClusterEvent, context: FormContex
   return { headers, body, needsClock: hasEndTime && context.trouble?.isOver === true };
 }
 
-/** Source: CloudEvents HTTP binding 1.0.2, 3.2. */
+/**
+ * Encodes an event in structured mode, with everything in the body. Source: CloudEvents HTTP
+ * binding 1.0.2, 3.2.
+ */
 function structured(event: CloudEvent): Content {
   const headers = { "content-type": "application/cloudevents+json; charset=utf-8" };
   return { headers, body: JSON.stringify(event) };
 }
 
-/** Source: CloudEvents HTTP binding 1.0.2, 3.1. */
+/**
+ * Encodes an event in binary mode, with its attributes in headers. Source: CloudEvents HTTP binding
+ * 1.0.2, 3.1.
+ */
 function binary({ data, datacontenttype, ...attributes }: CloudEvent): Content {
   const named = Object.entries(attributes).map(([name, value]) => [`ce-${name}`, inHeader(value)]);
   const headers = { ...Object.fromEntries(named), "content-type": datacontenttype };
@@ -90,7 +100,10 @@ function inHeader(value: string): string {
   );
 }
 
-/** Reads the form on every delivery, so that edits take effect at once. */
+/**
+ * Reads the form (body template). This happens on every delivery, so that edits take effect at
+ * once.
+ */
 function readForm(form: string): WebhookForm {
   const file = fileOf(form);
   const text = readFileSync(file, "utf8");
@@ -102,7 +115,8 @@ function readForm(form: string): WebhookForm {
 }
 
 /**
- * Returns the path of a form. Built-in forms are searched for in this module's parent directories.
+ * Returns the path of a form (body template). Built-in forms are searched for in this module's
+ * parent directories.
  */
 function fileOf(form: string): string {
   if (form.startsWith("/")) return form;

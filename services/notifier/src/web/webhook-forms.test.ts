@@ -1,4 +1,4 @@
-/** Tests built-in and custom webhook forms against a local server. */
+/** Tests built-in and custom webhook forms (body templates) against a local server. */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

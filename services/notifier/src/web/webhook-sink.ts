@@ -1,6 +1,6 @@
 /**
- * The webhook sink. Sends one POST per event, or per affected alert, in the service's form. Any 2xx
- * status counts as delivered.
+ * The webhook sink. Sends one POST per event, or per affected alert, in the format that the service
+ * expects. Any 2xx status counts as delivered.
  */
 import { reasonOf } from "@quorate/core";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
@@ -72,7 +72,7 @@ export function createWebhookSink(options: WebhookOptions): EventSink {
           });
         const timed = contents.find(({ needsClock }) => needsClock === true);
         if (timed !== undefined) {
-          // // Post an empty list, which changes no alert, to read the recipient's time from the
+          // Post an empty list, which changes no alert, to read the recipient's time from the
           // response.
           const { date = "" } = await post({ ...timed, body: "[]" }, `${id}_clock`);
           const recipientMs = Date.parse(date);
@@ -81,7 +81,7 @@ export function createWebhookSink(options: WebhookOptions): EventSink {
           }
         }
         for (const [index, content] of contents.entries()) {
-          // // Each request needs its own id, because receivers drop duplicates.
+          // Each request needs its own id, because receivers drop duplicates.
           const answer = await post(content, index === 0 ? id : `${id}_${index}`);
           if (!isAccepted(answer)) return withoutSecrets(httpOutcome(answer, wallMs()), secrets);
         }

@@ -90,7 +90,7 @@ test("keeps the nats-server from before `init --adopt` running until all nodes a
   await writeNetwork(paths, network);
   await configSync.poll();
   expect([changes, existsSync(old)]).toEqual([[], true]);
-  nowMs += 3_000; // by now the other nodes know that all are ready
+  nowMs += 3_000; // by now every node knows that all nodes are ready to switch
   isDeaf = true;
   await configSync.poll();
   expect(await readPreviousBus(paths)).not.toBeNull();

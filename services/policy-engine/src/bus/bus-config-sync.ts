@@ -28,7 +28,10 @@ import { ReloadCheck, type ReloadCheckOptions } from "./reload-check.ts";
 export interface BusKeyStatus {
   /** True if a probe has confirmed that the server accepts the current key. */
   readonly isLoaded: boolean;
-  /** True if the server accepts a previous key, or no probe has confirmed that it refuses it. */
+  /**
+   * True if the server may still accept a previous key: either it is configured to, or no probe has
+   * confirmed yet that it refuses the key.
+   */
   readonly acceptsFormer: boolean;
   /** A fault that needs an administrator, or null if waiting may be enough. */
   readonly fault: string | null;
@@ -62,7 +65,10 @@ const POLL_MS = 500;
 /** Certificates are renewed at half their lifetime, so an hourly check is enough. */
 const RENEW_MS = 3_600_000;
 const RETRY_MS = 10_000;
-/** A larger step of the wall clock may have expired the certificate. */
+/**
+ * If the wall clock jumps by more than this, the certificate is checked again, because it may no
+ * longer be valid.
+ */
 const CLOCK_STEP_MS = 60_000;
 /**
  * How long the previous key stays valid after a rotation. Other nodes learn within seconds that the
@@ -88,7 +94,7 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
     log,
   });
   const check = probe === null ? null : new ReloadCheck({ server, probe, clock, log });
-  /** The cluster key in the files. */
+  /** The cluster key from which the current files were generated. */
   let writtenKey: string | null = null;
   let hasWrittenFormer = false;
   /** The wall clock minus the monotonic one, when the certificate was last examined. */

@@ -27,7 +27,10 @@ export interface BusTakeover {
 
 export interface BusTakeoverOptions {
   readonly paths: Pick<QuorateConfig["paths"], "data">;
-  /** The administrator's nats-server.conf, which the unit prefers. */
+  /**
+   * Path of the administrator's nats-server.conf, which the systemd unit prefers to the generated
+   * one.
+   */
   readonly configFile: string;
   /**
    * Returns true if another node has already switched. A node that was down during the switch would

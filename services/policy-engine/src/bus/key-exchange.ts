@@ -60,7 +60,7 @@ const NAME = "cluster.key";
 const KEY_BYTES = 32;
 const ASK_TIMEOUT_MS = 3_000;
 
-/** A node's rotation status with an explanation. Also stands for a node that did not answer. */
+/** A node's key rotation status with an explanation. Also used for a node that did not answer. */
 type Silence = Pick<KeyHolder, "standing" | "detail">;
 type Answer = KeyAnswerProto | Silence;
 

@@ -1,4 +1,7 @@
-/** Implements the policy loop's port to other nodes on top of the bus. */
+/**
+ * Lets the policy loop send messages to other nodes over the bus. Implements
+ * `PolicyPorts["nodes"]`.
+ */
 import { type OutgoingRequest, type PolicyPorts, unanswered } from "@quorate/policy-engine";
 import { type BusSubjects, type NodeName, reasonOf } from "@quorate/core";
 import type { ExecutorReply } from "@quorate/executor";

@@ -17,7 +17,10 @@ export interface ReloadCheckOptions {
 const PROBE_MS = 1_000;
 /** The probe interval after the fault has been reported. */
 const SLOW_PROBE_MS = 10_000;
-/** A restart is asynchronous, so an earlier probe might still reach the old process. */
+/**
+ * Delay between requesting a restart and the next probe. An earlier probe might still reach the old
+ * process.
+ */
 const RESTART_MS = 5_000;
 const REVOKED_MAX = 4;
 

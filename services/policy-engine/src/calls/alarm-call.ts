@@ -19,7 +19,10 @@ export interface AlarmCallParts {
 
 type AlarmCommand = Extract<RequestCommand, { kind: "alarm" }>;
 
-/** The limit for an event as JSON. The bus allows four times this, but mail servers often less. */
+/**
+ * Maximum size of an event as JSON. The bus allows four times this size, but mail servers often
+ * allow less.
+ */
 const EVENT_BYTES_MAX = 256 * 1_024;
 
 export function alarmCall(
@@ -38,7 +41,8 @@ export function alarmCall(
     };
     const flaw = findError(event, cluster);
     if (flaw !== null) throw new QuorateError("QUORATE_USAGE", `no alarm was raised: ${flaw}`);
-    // Releases before 0.3.0 would deliver this event, and raise another if that fails too
+    // Drop the event while any node is older than 0.3.0. Such a node would try to deliver it, and
+    // would raise another dead-letter event if that failed too.
     if (isNotifierDeadLetter(event) && engine.replica.featureLevel < DOCUMENTS_LEVEL) return {};
     await requests.submit((requestId) => ({ kind: "alarm", requestId, ...event }));
     return {};

@@ -8,7 +8,10 @@ import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import type { Requests } from "./requests.ts";
 
-/** A replace is retried if the status section changes before it is committed. */
+/**
+ * Maximum number of tries for a CIB replace, which is retried if the status section changes before
+ * it is committed.
+ */
 const TRIES_MAX = 4;
 
 export interface CibChangerParts {
@@ -40,7 +43,8 @@ export function createCibChanger(parts: CibChangerParts): ChangeCib {
   async function admit(asked: CibOperation, caller: Caller): Promise<CibOperation | null> {
     const askAgents = isRestricted(replica.cib, caller) ? agentSecrets : UNKNOWN_AGENTS;
     const privateParameters = await askAgents(replica.cib.root);
-    // Rights and masked values must be taken from the latest CIB, and this replica may lag
+    // Catch up with the leader first. Access rights and the real values of masked secrets must come
+    // from the latest CIB.
     if (caller.kind === "user" || mayHaveMask(asked))
       await requests.ask((requestId) => ({ kind: "read", requestId }));
     const { cib } = replica;

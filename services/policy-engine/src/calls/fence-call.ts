@@ -91,7 +91,8 @@ function endedAfter(
   index: LogIndex,
 ): () => FenceRecord | undefined {
   const known = engine.replica.nodes.get(node);
-  // A fence order applies to one boot. If the order is gone, that boot has already ended.
+  // A fence order applies to one boot id of the node, so wait for a fencing of that boot. If the
+  // order is gone, that boot has already ended and any fencing counts.
   const life = known?.order === undefined ? null : known.bootId;
   return () =>
     engine.replica.fences.find(

@@ -60,7 +60,10 @@ export function fenceTestCall(
   };
 }
 
-/** Never rejects: a node without quorum cannot record results, but its user still needs them. */
+/**
+ * Records the check results in the log. Never rejects: a node without quorum cannot record them,
+ * but the user must still see them.
+ */
 async function record(
   { engine, requests, clock, log }: RecordingParts,
   proofs: readonly DeviceCheckResult[],

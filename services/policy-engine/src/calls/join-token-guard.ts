@@ -14,7 +14,8 @@ import type { Requests } from "./requests.ts";
 
 export interface JoinTokenGuard {
   /**
-   * `admitting` is the node that requests membership, for the admit call only.
+   * Checks a join token. `admitting` is the node that requests membership; only the `admit` call
+   * passes it.
    * @throws QuorateError QUORATE_USAGE if the token is refused; QUORATE_NO_QUORUM.
    */
   check(token: string, admitting?: NodeName): Promise<void>;

@@ -94,7 +94,10 @@ export function createNotifyService(parts: NotifyServiceParts): {
     return {};
   }
 
-  /** Throws if a recipient no longer exists, as redelivery goes only to the original one. */
+  /**
+   * Throws if the recipient of a dead letter no longer exists, because an event can be redelivered
+   * only to its original recipient.
+   */
   function requireRecipients(letters: readonly DeadLetter[]): void {
     const all = recipients();
     const isGone = ({ recipient }: DeadLetter): boolean =>

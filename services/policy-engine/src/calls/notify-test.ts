@@ -16,7 +16,10 @@ export interface NotifyTestParts {
 
 const WAIT_MS = 60_000;
 
-/** The caller must have checked the feature level, and that the recipient exists. */
+/**
+ * Creates the handler for test notifications. The caller must first check that the recipient exists
+ * and that the cluster's feature level allows the call.
+ */
 export function notifyTest(
   parts: NotifyTestParts,
 ): (request: TestRecipientRequestProto) => Promise<TestRecipientResponseProto> {

@@ -50,7 +50,10 @@ export function createOperateService(parts: OperateServiceParts): {
   const { replica } = engine;
   const changeCib = createCibChanger(parts);
 
-  /** Waits until the replica has all acknowledged writes, as each change is derived from it. */
+  /**
+   * Returns the CIB after this replica has applied all acknowledged writes, because each change is
+   * computed from the current CIB.
+   */
   async function latest(): Promise<typeof replica.cib> {
     await requests.ask((requestId) => ({ kind: "read", requestId }));
     return replica.cib;

@@ -4,7 +4,10 @@ import { resign } from "./resign.ts";
 
 type Role = Engine["raftStatus"]["role"];
 
-/** Calls `resign`, and returns the posted inputs and the duration. `after` is the new role. */
+/**
+ * Calls `resign`, and returns the inputs that it posted and how long it took. `after` is the Raft
+ * role that the node then assumes.
+ */
 async function attempt(role: Role, after: Role): Promise<{ asked: string[]; ms: number }> {
   const asked: string[] = [];
   const status = { role } as {

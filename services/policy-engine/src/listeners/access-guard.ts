@@ -1,4 +1,6 @@
-/** Authorizes, using @quorate/access, each call to control.sock or the control port. */
+/**
+ * Checks each call to control.sock or the control port against the access rules of @quorate/access.
+ */
 import { type CallSubject, type Caller, refusalOf } from "@quorate/access";
 import type { Engine } from "@quorate/policy-engine";
 import { QuorateError } from "@quorate/core";

@@ -40,7 +40,10 @@ export interface ControlListenersOptions {
   readonly control: string | null;
   /** Creates the services for authorized callers. Called once per listener. */
   readonly services: (callerOf: CallerOf) => readonly RpcService[];
-  /** Services open to unauthenticated clients of the port. They check a token themselves. */
+  /**
+   * Services that unauthenticated clients of the control port may call. These services check a
+   * token themselves.
+   */
   readonly publicServices: readonly RpcService[];
   readonly login: LoginParts;
   readonly clock: Clock;

@@ -27,7 +27,7 @@ export interface OwnerProofOptions {
 const ASKED_MAX = 1_000;
 const ASKED_MS = 30_000;
 const PROVEN_MAX = 2_000;
-/** The limit per user, so that one user cannot evict the sessions of others. */
+/** Maximum number of sessions per user, so that one user cannot evict the sessions of others. */
 const PROVEN_MAX_EACH = 50;
 const PROVEN_MS = 12 * 3_600_000;
 const FOLDER_MODE = 0o700;
@@ -92,7 +92,8 @@ export function createOwnerProof({ place, clock }: OwnerProofOptions): OwnerProo
       if (question === undefined)
         throw refusal("the authentication challenge is unknown or has expired");
       const uid = await ownerOf(place, question);
-      await rmdir(question.folder).catch(() => undefined); // else the client removes it
+      // if this fails, the client removes the directory
+      await rmdir(question.folder).catch(() => undefined);
       const user = await userWith(uid);
       keep(proof, { uid, user, atMs: clock.nowMs() });
       return user;

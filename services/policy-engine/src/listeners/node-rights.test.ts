@@ -1,4 +1,7 @@
-/** A certificate of the cluster's authority gives node rights only to a member of the cluster. */
+/**
+ * A certificate from the cluster's CA gives a node's access rights only to a current member of the
+ * cluster.
+ */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect } from "node:http2";

@@ -25,7 +25,10 @@ export interface Measured {
   readonly save: Save;
 }
 
-/** The most batches to track. Further ones, as without quorum, are not measured. */
+/**
+ * Maximum number of uncommitted batches to track. Further batches, which pile up while there is no
+ * quorum, are not measured.
+ */
 const WAITING_MAX = 1_000;
 
 export function withCommitTimes({ engine, clock, save, observe }: CommitTimesOptions): Measured {

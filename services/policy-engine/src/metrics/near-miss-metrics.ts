@@ -1,4 +1,4 @@
-/** Metrics from this node's record of near misses. Pure. */
+/** Metrics from this node's record of near misses (heartbeat gaps and scheduling delays). Pure. */
 import { DELAY_CAUSES, type MembershipReport } from "@quorate/membership";
 import { type MetricFamily, gauge } from "./family.ts";
 

@@ -168,7 +168,10 @@ function agentText(agent: ResourceStatus["agent"]): string {
   return [agent.class, agent.provider, agent.type].filter((part) => part !== null).join(":");
 }
 
-/** Constraints with rules have no single score. */
+/**
+ * Returns a row for each location constraint with a score. Constraints with rules are skipped,
+ * because they have no single score.
+ */
 function locationRows({ root }: Cib) {
   const configuration = child(root, "configuration") ?? root;
   const constraints = child(configuration, "constraints");

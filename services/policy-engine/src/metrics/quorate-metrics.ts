@@ -69,7 +69,10 @@ function linkMetrics({ peers }: QuorateSource): readonly MetricFamily[] {
   ];
 }
 
-/** Every resource has a series from 0, because `increase()` misses the first sample of a series. */
+/**
+ * Emits a series for every resource, even while its count is 0, because Prometheus's `increase()`
+ * ignores the first sample of a series.
+ */
 function resourceMetrics({ status, resourceCounts }: QuorateSource): readonly MetricFamily[] {
   const { starts, failures } = resourceCounts;
   const ids = [...new Set(status.resources.flatMap(primitivesOf))];

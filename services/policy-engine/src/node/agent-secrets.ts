@@ -4,7 +4,10 @@ import { builtInDeviceParameters } from "@quorate/fencing-gateway";
 import { type Run, createPrivateParameterReader } from "@quorate/machine";
 import type { QuorateConfig } from "@quorate/runtime";
 
-/** Never rejects. Agents that `root` does not use are unknown to the result. */
+/**
+ * Looks up the private parameters of the agents that the CIB `root` uses. The result answers
+ * "unknown" for other agents. Never rejects.
+ */
 export type AgentSecrets = (root: XmlElement) => Promise<PrivateParameters>;
 
 /** The fallback that queries no agent, and so treats every parameter as possibly private. */

@@ -2,7 +2,10 @@
 import type { ListedNodes } from "@quorate/policy-engine";
 import { type QuorateConfig, findNetwork, witnessesOf } from "@quorate/runtime";
 
-/** Returns the configured nodes. `isOfCluster` is true if they match the cluster's network. */
+/**
+ * Returns the nodes in the local configuration. `isOfCluster` is true if they match the node list
+ * that the cluster shares.
+ */
 export function listedNodes(config: QuorateConfig): ListedNodes {
   const voters = config.nodes.map(({ name }) => name);
   const network = findNetwork(config.paths).network ?? config.initialNetwork;

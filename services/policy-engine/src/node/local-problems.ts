@@ -83,10 +83,16 @@ export function ownFindings({
   ];
 }
 
-/** Nodes change to a new key one after the other: only a node that takes longer is reported. */
+/**
+ * Nodes switch to a new cluster key one after another, so a node is reported only if it still lacks
+ * the key after this long.
+ */
 const NEW_KEY_MS = 60_000;
 
-/** If most peers have a different key, this node is reported. Otherwise those peers are. */
+/**
+ * Reports cluster key mismatches. If most peers have a different key, the finding blames this node.
+ * Otherwise it blames those peers.
+ */
 function keyFindings(self: NodeName, report: OwnSource["engine"]["report"]): readonly Finding[] {
   if (report?.key === undefined) return [];
   const { foreign, lacking, formerMs } = report.key;

@@ -60,7 +60,9 @@ export interface PreflightParts {
 }
 
 const CLOCK_TIMEOUT_MS = 2_000;
-/** The number of clock samples. The one with the shortest round trip is used. */
+/**
+ * The number of times a node's clock is sampled. The sample with the shortest round trip is used.
+ */
 const CLOCK_QUESTIONS = 3;
 /** Checks still running at the `GATHER_MS` deadline may take a few more seconds. */
 const FACTS_TIMEOUT_MS = GATHER_MS + 15_000;

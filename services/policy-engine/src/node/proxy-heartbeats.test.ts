@@ -175,7 +175,7 @@ beforeAll(async () => {
     log: silentLogger,
     signs: null,
   });
-  // Proxy heartbeats repeat the last report, so the test waits for a complete one
+  // Proxy heartbeats are built from the last membership report, so wait for a complete report.
   let heard: MembershipReport | undefined;
   const post = (input: EngineInput): void => {
     if (input.kind === "membership") heard = input.report;

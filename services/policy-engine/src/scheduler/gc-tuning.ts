@@ -7,8 +7,8 @@ import { runInNewContext } from "node:vm";
  * 1 to 2 ms between decisions, and many times that during one.
  */
 export function tuneGarbageCollector(): () => void {
-  // Otherwise V8 allocates these objects in the old space, and needs a full collection every few
-  // decisions
+  // Without this flag, V8 allocates the scheduler's objects in the old space, and needs a full
+  // collection every few decisions.
   setFlagsFromString("--no-allocation-site-pretenuring");
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as (options: { readonly type: "minor" }) => void;

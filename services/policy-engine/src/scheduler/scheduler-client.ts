@@ -11,8 +11,8 @@ import type { DecisionRecord } from "../store/decision-record.ts";
 import type { CibMessage, ScheduleReply, ScheduleRequest } from "./scheduler-thread.ts";
 
 /**
- * The size of V8's young generation. It fits one decision about some 4000 resources, because
- * objects promoted to the old space stay there for a long time.
+ * The size of V8's young generation. It must hold all objects of one decision for about 4000
+ * resources, because objects promoted to the old space stay there for a long time.
  */
 const YOUNG_MB = 384;
 
@@ -21,8 +21,9 @@ const WARM_UPS_MAX = 60;
 
 export interface SchedulerClient {
   /**
-   * Posts `scheduled` or `scheduleFailed` with the same token within the time limit. `about` is
-   * stored with the decision in the history; if it is null, the decision is not stored.
+   * Requests a scheduler decision. Within the time limit, `scheduled` or `scheduleFailed` is posted
+   * with the same token. `about` is stored with the decision in the history; if it is null, the
+   * decision is not stored.
    */
   ask(token: number, cib: Cib, wallMs: number, about?: DecisionAbout | null): void;
   /** Requests a warm-up run (see warm-up.ts). There is no reply. */

@@ -93,7 +93,10 @@ function decide(cib: Cib, wallMs: number): Decision | { readonly problem: string
   }
 }
 
-/** Drops the assignments of resources without actions: they are large, and the DC needs none. */
+/**
+ * Trims a decision for the DC. Drops the node assignments of resources that have no actions, which
+ * are large and which the DC does not need.
+ */
 function forController({ graph, assignments, actions, warnings }: Decision): DecisionInBrief {
   const acted = new Set(actions.map(({ resource }) => resource));
   return {

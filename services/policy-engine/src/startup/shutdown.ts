@@ -1,6 +1,6 @@
 /** The order in which the parts of a policy engine stop. A part that never started is skipped. */
 
-/** First the engine stops taking work. What is in progress is finished. */
+/** The first shutdown phase: the engine stops accepting work, and finishes the work in progress. */
 const STOP_STEPS = [
   "leadership", // first, as the handover needs the loop
   "metrics listener",
@@ -13,7 +13,9 @@ const STOP_STEPS = [
   "policy loop",
 ] as const;
 
-/** Then the engine releases its resources, each before its dependencies. */
+/**
+ * The second shutdown phase: the engine closes its parts, each before the parts that it depends on.
+ */
 const CLOSE_STEPS = [
   "disk monitor",
   "network file",

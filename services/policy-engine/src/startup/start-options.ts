@@ -5,7 +5,10 @@ import { LiveConfig } from "../node/live-config.ts";
 import type { Shutdown } from "./shutdown.ts";
 
 export interface PolicyEngineOptions extends ServiceOptions {
-  /** Reboots this node if it cannot stop its resources without quorum. If absent, only logs. */
+  /**
+   * Reboots this node if it has no quorum and cannot stop its resources. If absent, the request is
+   * only logged.
+   */
   readonly reboot?: () => Promise<void>;
   /** Notifies the service manager; see `createReadiness`. */
   readonly notify?: Notify;

@@ -23,7 +23,10 @@ import { serveApi } from "./serve-api.ts";
 import { startTasks } from "./start-tasks.ts";
 import { listen } from "./subscriptions.ts";
 
-/** The warm-up interval. A run is skipped if the log has grown, to leave the CPU to real work. */
+/**
+ * The interval between JIT warm-up runs of the scheduler. A run is skipped if the log has grown, to
+ * leave the CPU to real work.
+ */
 const WARM_UP_MS = 250;
 
 /** How often the readiness status for systemd is updated. */

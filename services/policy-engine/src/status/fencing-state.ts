@@ -40,7 +40,10 @@ export function fencingState(facts: FencingFacts): string[] {
     );
 }
 
-/** Without any way to fence, the scheduler leaves all resources as they are. */
+/**
+ * Returns the headline for a cluster that cannot fence. The scheduler then leaves all resources as
+ * they are.
+ */
 function consequence({ cib, isActive }: FencingFacts): string {
   if (clusterValue(cib, "have-watchdog")) return "NO NODE CAN BE FENCED";
   return isActive ? "RESOURCES ARE NOT MANAGED" : "NOTHING IS STARTED";

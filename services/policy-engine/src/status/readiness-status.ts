@@ -16,7 +16,7 @@ export type ParticipationSource = Pick<
 export interface Participation {
   /** What the node is waiting for, or "" if it is participating. */
   readonly awaited: string;
-  /** True if the wait can last as long as other machines are down. */
+  /** True if the wait has no time limit, because it depends on other machines starting. */
   readonly isLong: boolean;
 }
 

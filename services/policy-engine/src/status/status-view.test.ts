@@ -73,7 +73,7 @@ interface Given {
   readonly listed?: readonly string[];
   readonly problems?: readonly Problem[];
   readonly version?: string;
-  /** `pause-tolerance`. */
+  /** The value of the `pause-tolerance` cluster option. */
   readonly tolerance?: string;
   /** Applied after all nodes have joined. */
   readonly more?: readonly Command[];

@@ -39,7 +39,10 @@ import { type BusState, problemLines, statusWarnings } from "./status-warnings.t
 import { waitingNotes, waitingWarnings, withWaiting } from "./waiting-status.ts";
 
 const FENCING_SHOWN_MAX = 10;
-/** A leader that is blocked for longer has missed an election timeout, so another may lead. */
+/**
+ * A leader that is blocked for longer than this has missed an election timeout, so another node may
+ * be the leader by now.
+ */
 const DC_STALL_MS_MAX = 2_000;
 
 export interface StatusSource {
@@ -114,7 +117,8 @@ export function clusterStatus(
   const { problems, closedAddress, configTrouble, proofIntervalMs, notes } = source;
   const { replica, report } = engine;
   const { outlook } = engine;
-  // A node enters the CIB with the next view, and a new witness does not cause one
+  // Nodes are added to the CIB when the membership view changes. A new witness does not change the
+  // view, so add the witnesses here.
   const admitted = witnesses().filter((name) => replica.nodes.has(name));
   const state = readState(withConfiguredNodes(outlook.cib, admitted), time.wallMs);
   const brief = briefStatus(source, time.wallMs);
@@ -210,8 +214,8 @@ export function fenceRecord(record: LedgerRecord): FenceRecord {
 }
 
 /**
- * The nodes that can vote now. A reachable node cannot if its store is stale, or is not the one
- * that the cluster knows.
+ * Returns the nodes that can vote now. A reachable node cannot vote if its store is stale, or is
+ * not the store that the cluster has on record for it.
  */
 function presentVoters(engine: Engine, self: NodeName): readonly NodeName[] {
   const { report, electorate, storeless, clusterUuid, peersWithStaleStore, staleStoreWhy } = engine;
@@ -349,7 +353,10 @@ function resourceStatus(tree: ResourceTree, known: Known): ResourceStatus {
   };
 }
 
-/** After a failed start the role is Unknown, although the resource must still be stopped. */
+/**
+ * Returns a primitive's status. After a failed start, the role is shown as Unknown, although the
+ * resource still has to be stopped.
+ */
 function primitiveStatus(own: ResourceState, { outlook }: Known): ResourceStatus {
   const ids = [own.id, own.configId];
   const isUnstarted = (node: NodeName): boolean => hasFailedStart(outlook.cib, ids, node);

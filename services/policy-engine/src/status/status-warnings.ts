@@ -62,7 +62,10 @@ export function statusWarnings(source: WarningSource): string[] {
   ];
 }
 
-/** Problem kinds that already have a more detailed warning, on all nodes or on the affected one. */
+/**
+ * Problem kinds that already have a more detailed warning. For the first set, all nodes show that
+ * warning; for the second, only the affected node does.
+ */
 const SHOWN_ON_ALL_NODES: ReadonlySet<string> = new Set(["fencing", "old-store"]);
 const SHOWN_ON_OWN_NODE: ReadonlySet<string> = new Set(["disk", "bus", "config", "two-clusters"]);
 

@@ -1,4 +1,7 @@
-/** The parts of the status about suspects, announced pauses and nodes that returned too late. */
+/**
+ * The parts of the status about suspected nodes, announced pauses, and nodes that came back after
+ * they were declared lost.
+ */
 import { clusterValue, noticeOf } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
@@ -8,7 +11,10 @@ import type { NodeStatus } from "@quorate/wire";
 
 export type WaitingSource = Pick<Engine, "allowances" | "replica" | "report">;
 
-/** Adds this node's unreplicated knowledge about a node to that node's status. */
+/**
+ * Adds details to a node's status that only the local node knows, such as the time left until the
+ * node is declared lost.
+ */
 export function withWaiting(status: NodeStatus, engine: WaitingSource, nowMs: number): NodeStatus {
   const { allowances } = engine;
   const announcedMs = Math.round(allowances.expectedPauses.leftMs(status.name, nowMs));
@@ -40,7 +46,10 @@ export function waitingWarnings(engine: WaitingSource): string[] {
   return [...(leftMs > 0 ? [quorum] : []), ...watchdogWarnings(engine)];
 }
 
-/** A fixed `stonith-watchdog-timeout` caps the lease, and with it the outage that a node survives. */
+/**
+ * Warns if a fixed `stonith-watchdog-timeout` shortens the watchdog lease. A shorter lease means
+ * that a shorter outage resets the node.
+ */
 function watchdogWarnings({ replica }: WaitingSource): string[] {
   const { root } = replica.cib;
   const { leastLeaseMs, resetsWithinMsMax } = leaseBounds(root);
@@ -64,7 +73,8 @@ function isBackTooLate(node: NodeName, { replica, report }: WaitingSource): bool
   const record = replica.nodes.get(node);
   if (record?.condition !== "lost" && record?.condition !== "fencing") return false;
   if (report === null || !isFencingEnabled(replica.cib.root)) return false;
-  // Other reasons, such as a hung executor, still hold for a node that is reachable
+  // A node that was declared lost for another reason, such as a hung executor, may still have that
+  // fault although it is reachable.
   if (!/silent on|not heard by/.test(record.reason)) return false;
   if (node === report.node) return report.connectedQuorum && report.bootId === record.bootId;
   const peer = report.peers.find((one) => one.node === node);

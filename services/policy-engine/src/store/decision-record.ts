@@ -18,7 +18,7 @@ export interface DecisionHead {
   /** The number of actions in the graph, excluding pseudo actions. */
   readonly actions: number;
   readonly fencing: readonly string[];
-  /** SHA-256 of the outline. */
+  /** SHA-256 of the decision's `outline` (see `DecisionDocument`). */
   readonly digest: string;
 }
 

@@ -10,7 +10,9 @@ export interface DiskWatch {
    */
   finding(): Pick<Finding, "severity" | "text"> | null;
   /**
-   * @throws QuorateError QUORATE_STORE_FAILED if the disk is full. The reserve is kept for Raft.
+   * Checks that the disk has room for a change. The reserved space does not count, because it is
+   * kept for Raft.
+   * @throws QuorateError QUORATE_STORE_FAILED if the disk is full.
    */
   demandRoom(): void;
   close(): void;
@@ -26,7 +28,10 @@ export interface DiskWatchOptions {
 
 const MIB = 1_048_576;
 const LOW_BYTES = 128 * MIB;
-/** Below this much free space, services depend on the reserves of their stores. */
+/**
+ * With less free space than this, the disk counts as full, and services can write only into the
+ * space that their stores have reserved.
+ */
 const FULL_BYTES = 16 * MIB;
 const POLL_MS = 5_000;
 

@@ -25,7 +25,10 @@ const codec = {
   decodeText: (record: Uint8Array) => new TextDecoder().decode(record),
 };
 
-/** `place` returns a fingerprint that distinguishes the store's file from a copy. */
+/**
+ * Opens the log store. `place` returns a fingerprint of the store's file, used to detect that the
+ * file was replaced by a copy.
+ */
 export function createLogStore(
   store: Store,
   place: () => string | null = () => null,
