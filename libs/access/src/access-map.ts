@@ -11,8 +11,8 @@ export interface Permission {
   readonly kind: PermissionKind;
   readonly xpath: string;
   /**
-   * Limits the content that may be written; only built-in roles use it. An existing element with
-   * other content may still be removed or corrected.
+   * If set, the permission allows writing only content that passes this test. Only built-in roles
+   * use it. An existing element that fails the test may still be removed or corrected.
    */
   readonly accepts?: (element: XmlElement) => boolean;
 }
@@ -29,7 +29,10 @@ export interface AccessMap {
 
 const ORDER: readonly PermissionKind[] = ["read", "write", "deny"];
 
-/** `document` is "proposed" if `root` is the result of the user's change. */
+/**
+ * Computes the user's access to the elements of `root`. Pass "proposed" as `document` if `root` is
+ * the CIB as it would be after the user's change.
+ */
 export function accessMap(
   root: XmlElement,
   permissions: readonly Permission[],
@@ -38,7 +41,8 @@ export function accessMap(
   const kinds = new Map<XmlElement, PermissionKind>();
   for (const { kind, xpath, accepts } of permissions) {
     const found = matches(root, xpath);
-    // Fail closed: it is unknown what an unparsable deny rule was meant to protect
+    // A deny rule with an invalid XPath denies everything, because we cannot know which elements it
+    // was meant to protect
     if (found === null && kind === "deny") return { own: () => "deny" };
     for (const element of found ?? []) {
       if (document === "proposed" && accepts?.(element) === false) continue;

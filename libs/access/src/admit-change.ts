@@ -1,8 +1,10 @@
 /**
- * Decides whether a CIB operation from a client may enter the log, and in which form. Pure.
+ * Decides whether a client's CIB operation may be submitted to the replicated log, and rewrites it
+ * if needed. Pure.
  *
- * A change by a non-administrator is first applied to the masked CIB, so that neither an error
- * message nor the difference between "rejected" and "unchanged" reveals a secret.
+ * A change by a non-administrator is first tried on a copy of the CIB whose secrets are masked.
+ * Otherwise an error message, or the difference between "rejected" and "unchanged", could reveal a
+ * secret.
  */
 import {
   type Cib,
@@ -64,7 +66,7 @@ function admitRestricted(request: ChangeRequest): Result<CibOperation | null, Re
   if (!asShown.ok) return asShown;
   const preview = applyOperation(masked, asShown.value);
   if (!preview.ok) {
-    // Omit the warnings, which may be caused by the masks
+    // Report only the errors. Warnings may be caused by the masked secrets in the preview
     const issues = preview.error.issues.filter(({ severity }) => severity === "error");
     return err(rejectionOf({ ...preview.error, issues }));
   }
@@ -84,13 +86,13 @@ function admitRestricted(request: ChangeRequest): Result<CibOperation | null, Re
     refusalOfChange(cib, changed.value, caller) ??
     refusalOfEffects({ before: cib, after: changed.value }, caller, privateParameters);
   if (refused !== null) return err({ code: "QUORATE_FORBIDDEN", message: refused });
-  // With `force`, the document could also undo changes made after this check
+  // Turn `force` off: a forced replace could undo changes that other users make after this check
   return ok(real.value.kind === "replace" ? { ...real.value, force: false } : real.value);
 }
 
 /**
- * Only the cluster increments the version counters, so a newer document is reset to the current
- * version.
+ * If a replacement CIB claims a newer version than the current CIB, resets its `epoch` and
+ * `num_updates` to the current values. Only the cluster may increment these counters.
  */
 function withCurrentCounters({ cib, operation }: ChangeRequest): CibOperation {
   if (operation.kind !== "replace" || operation.section !== "all") return operation;
@@ -102,7 +104,10 @@ function withCurrentCounters({ cib, operation }: ChangeRequest): CibOperation {
   );
 }
 
-/** Replaces each masked value by the one in `current`, so that the mask is never stored. */
+/**
+ * Replaces each masked secret in the operation with its real value from `current`, so that the mask
+ * itself is never stored.
+ */
 function withRealValues(
   operation: CibOperation,
   current: XmlElement,
@@ -118,16 +123,18 @@ function withRealValues(
 }
 
 /**
- * A cheap test that avoids parsing most operations. XML may encode `*` as a character reference.
+ * True if the operation may contain a masked secret. This cheap test avoids parsing most
+ * operations. The mask consists of `*`, which XML may also encode as a character reference.
  */
 export function mayHaveMask({ xml }: CibOperation): boolean {
   return xml.includes("*") || xml.includes("&#");
 }
 
 /**
- * Keeps clients from setting `LIVE_ATTRIBUTES`. A whole document may contain them, because it was
- * read with them. A `modify` may repeat their current values, which are stripped because they can
- * change before it is applied.
+ * Keeps clients from setting the <cib> attributes that the cluster maintains (`LIVE_ATTRIBUTES`). A
+ * whole document may contain them, because the client received them when it read the CIB. A
+ * `modify` may repeat their current values; these are stripped, because they can change before the
+ * operation is applied.
  */
 function withoutLiveAttributes(
   operation: CibOperation,

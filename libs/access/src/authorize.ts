@@ -53,8 +53,8 @@ const UNKNOWN_CALLER =
   "this cluster does not recognize your credentials; they may have been revoked";
 
 /**
- * Returns why the caller may not make the call, or null if it is allowed. `path` is as in
- * `rightOf`. CIB changes are also checked by `admitChange`.
+ * Returns why the caller may not make the call, or null if it is allowed. `path` is the gRPC method
+ * path. CIB changes are also checked by `admitChange`.
  */
 export function refusalOf(
   call: { readonly path: string; readonly subject: CallSubject },
@@ -128,7 +128,10 @@ function accessMapOf(cib: Cib, caller: Caller): AccessMap {
   return accessMap(cib.root, caller.kind === "user" ? permissionsOf(cib, caller.user) : []);
 }
 
-/** Returns why the caller may not write the elements in which the documents differ, or null. */
+/**
+ * Returns why the caller may not change the CIB from `before` to `after`, or null if the caller may
+ * write every element that differs.
+ */
 export function refusalOfChange(before: Cib, after: Cib, caller: Caller): string | null {
   if (!isRestricted(before, caller)) return null;
   if (caller.kind !== "user") return UNKNOWN_CALLER;
@@ -203,7 +206,8 @@ interface StatusChange {
   /** Null means all nodes. */
   readonly node: string | null;
   /**
-   * The chain of elements to be written under `node_state`. Access to its deepest element decides.
+   * The nested elements to be written under `node_state`. The user needs write access to the
+   * innermost one.
    */
   readonly branch: XmlElement;
   /**

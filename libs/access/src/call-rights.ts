@@ -16,8 +16,8 @@ export type CallRight =
   /** Needs write access to the node's transient attribute. */
   | "setAttribute"
   /**
-   * Needs write access to `maintenance-mode`, which identifies operators. Used for calls that
-   * affect notifications.
+   * Needs the operator role, which is recognized by write access to `maintenance-mode`. Used for
+   * calls that affect notifications.
    */
   | "operate"
   /** Needs write access to everything. */

@@ -1,6 +1,6 @@
 /**
- * Checks what a change by a non-administrator does beyond the elements that it touches: through
- * references, to secrets, and to fence devices. Pure.
+ * Checks the indirect effects of a non-administrator's change: effects on other elements through
+ * references, revealed secrets, and disabled fence devices. Pure.
  */
 import {
   type PrivateParameters,
@@ -47,8 +47,8 @@ function expanded(root: XmlElement): XmlElement {
 }
 
 /**
- * A new reference exposes its target at another position, so the user must be allowed to read the
- * target.
+ * Checks the references that the change adds. A reference shows its target's content in a second
+ * place, so the user must be allowed to read the target.
  */
 function refusedReference({
   before,
@@ -64,7 +64,8 @@ function refusedReference({
   const resolveMasked = referenceResolver(maskSecrets(after, { privateParameters, hidden }));
   const isReadable = (reference: XmlElement): boolean => {
     const target = resolve(reference);
-    // A target that is created later could be anything
+    // Reject a reference to a missing or hidden target. A missing target could be created later
+    // with any content
     if (target === null || [...descendants(target)].some((one) => hidden.has(one))) return false;
     return equalElements(
       expandReferences(reference, resolve),
@@ -90,7 +91,10 @@ function referencesIn(element: XmlElement, above = ""): readonly Reference[] {
   return [{ element, key: `${path} ${target} ${attribute(element, "name") ?? ""}` }, ...inner];
 }
 
-/** A change of a shared element takes effect wherever it is referenced. */
+/**
+ * Checks changes to elements that are referenced elsewhere, because such a change takes effect at
+ * every reference.
+ */
 function refusedSharedChange(
   before: XmlElement,
   after: XmlElement,
@@ -100,7 +104,10 @@ function refusedSharedChange(
   return path === null ? null : `change ${path}, which shares the changed element through id-ref`;
 }
 
-/** Renaming a password, or changing the agent that marks it private, would show it to everyone. */
+/**
+ * Checks whether the change would unmask a secret, for example by renaming a password parameter or
+ * by replacing the agent that marks it as private.
+ */
 function revealedSecret({ before, after, privateParameters }: Change): string | null {
   const [was, is] = [indexElements(before), indexElements(after)];
   const wasShown = indexElements(maskSecrets(before, { privateParameters }));
@@ -128,7 +135,10 @@ function revealedSecret({ before, after, privateParameters }: Change): string | 
   return null;
 }
 
-/** A disabled fence device does not fence, which can block every failover. */
+/**
+ * Checks whether the change disables a fence device. A disabled device does not fence, which can
+ * block every failover.
+ */
 function disabledDevice(before: XmlElement, after: XmlElement): string | null {
   const old = deviceRoles(before);
   for (const [id, roles] of deviceRoles(after)) {
@@ -142,7 +152,10 @@ function disabledDevice(before: XmlElement, after: XmlElement): string | null {
 
 interface RoleSetting {
   readonly value: string;
-  /** The score and the rule of its set, which decide whether the setting applies. */
+  /**
+   * The score and rule of the attribute set that holds the setting. They decide whether the setting
+   * applies.
+   */
   readonly condition: readonly unknown[];
 }
 

@@ -1,7 +1,8 @@
 /**
- * Recognizes the location constraints that a move or ban creates, in Quorate or Pacemaker. Any
- * other feature disqualifies a constraint: `resource-discovery` disables probes, and a rule could
- * compare against a resource's password. Pure.
+ * Recognizes the location constraints that a move or ban creates, in Quorate or Pacemaker. A
+ * constraint that uses any other feature is not accepted, because it could be abused:
+ * `resource-discovery` disables probes, and a rule could be used to guess a resource's password.
+ * Pure.
  */
 import { BAN_PREFIX, PREFER_PREFIX, type XmlElement, attribute } from "@quorate/cib";
 
@@ -19,7 +20,7 @@ export function isMoveConstraint(constraint: XmlElement): boolean {
   );
 }
 
-/** True for a rule that names one node and has at most date conditions besides. */
+/** True if the rule names one node and its other conditions, if any, are all date conditions. */
 function isLifetimeRule(rule: XmlElement): boolean {
   const [node, ...ends] = rule.children;
   return (

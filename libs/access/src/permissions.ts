@@ -63,7 +63,10 @@ function permissionsIn(holder: XmlElement): readonly Permission[] {
   });
 }
 
-/** Returns the permission's XPath. `reference` and `object-type` are shorthands for one. */
+/**
+ * Returns the XPath that the permission applies to. The `reference` and `object-type` attributes
+ * are converted to an XPath.
+ */
 function xpathOf(permission: XmlElement): string | null {
   const [xpath, reference, type, named] = ["xpath", "reference", "object-type", "attribute"].map(
     (name) => attribute(permission, name),

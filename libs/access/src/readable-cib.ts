@@ -25,7 +25,8 @@ export function readablePart(
   privateParameters: PrivateParameters,
 ): ReadableCib {
   let isPartial = false;
-  // Masking keeps the shape of the tree, and the map knows only the original elements
+  // Walk the original and the masked tree together. They have the same shape, but access can be
+  // looked up only for original elements
   const visit = (original: XmlElement, masked: XmlElement, above: Access): XmlElement | null => {
     const access = accessBelow(map, original, above);
     const kept = original.children.flatMap(

@@ -14,7 +14,10 @@ export interface UserKey {
 }
 
 export interface KnownUser {
-  /** Changes if the user is removed and added again, which invalidates the earlier tokens. */
+  /**
+   * A random id that changes if the user is removed and added again, which invalidates the user's
+   * earlier login tokens.
+   */
   readonly id: string;
   readonly certificates: readonly UserKey[];
 }

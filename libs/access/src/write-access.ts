@@ -1,7 +1,7 @@
 /**
- * Decides whether a change of the CIB stays within what a user may write. A removed or changed
- * element must be writable in the document before, and a new or changed one in the document after.
- * Pure.
+ * Decides whether a CIB change stays within what a user may write. A removed or changed element
+ * must be writable in the old document, and a new or changed element must be writable in the new
+ * document. Pure.
  */
 import { type XmlElement, attribute, equalElements, withAttributes } from "@quorate/cib";
 import {
@@ -95,8 +95,9 @@ function refusedSubtree(
 }
 
 /**
- * A new element that has only an id needs no permission if it has children, such as the set around
- * a new `nvpair`. The children are checked in turn, so every branch ends in a writable element.
+ * True if a new element is only a container: it has children and no attribute other than an id,
+ * like the set around a new `nvpair`. Creating it needs no permission, because its children are
+ * checked instead.
  */
 function isScaffolding(element: XmlElement, path: string): boolean {
   return (

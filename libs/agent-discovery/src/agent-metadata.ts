@@ -86,7 +86,7 @@ async function factsAbout(
     case "lsb":
     case "service": {
       const similar = isAsking ? await similarService(standard, type) : null;
-      // System services take no parameters.
+      // Systemd units and init scripts take no parameters.
       return similar === null
         ? { kind: "known", parameters: [] }
         : absent(`${standard}:${similar}`);
@@ -112,8 +112,8 @@ function parametersOf(metaData: AgentMetaData | null): Known | null {
 }
 
 /**
- * Merges a fence agent's parameters with those that Quorate handles. Parameters that Quorate
- * supplies itself, such as a node's plug, become optional.
+ * Merges a fence agent's parameters with those that Quorate handles for every fence device.
+ * Parameters that Quorate passes to the agent itself, such as a node's plug, become optional.
  */
 function ofDevice({ parameters }: Known): Known {
   const ofManager = managerParameters();

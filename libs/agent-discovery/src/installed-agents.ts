@@ -125,7 +125,7 @@ async function foundService(standard: string, type: string): Promise<FoundAgent>
   return { kind: "absent", similar: similar === null ? null : `${standard}:${similar}` };
 }
 
-/** Returns the names that end in `parts`, which is `[type]` or `[provider, type]`. */
+/** Returns the full agent names that end in `parts`, which is `[type]` or `[provider, type]`. */
 function fitting(
   names: readonly string[],
   parts: readonly string[],

@@ -112,8 +112,9 @@ function nameOf(definition: XmlElement): CandidateName {
 }
 
 /**
- * Suggests a similar installed agent. Returns null if no similar provider is installed, because the
- * CIB may be meant for other machines that have it.
+ * Suggests an installed agent with a similar name. Returns null if neither the provider nor one
+ * with a similar name is installed, because the CIB may be meant for other machines that have this
+ * provider.
  */
 async function similarAgent(
   { provider, type }: CandidateName,

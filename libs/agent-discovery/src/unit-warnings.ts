@@ -1,10 +1,13 @@
-/** Warns about resources whose daemon systemd also starts at boot on this machine. */
+/**
+ * Warns if a resource's daemon is also enabled in systemd on this machine, so that it starts at
+ * boot outside the cluster's control.
+ */
 import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { enabledUnits } from "@quorate/machine/agents";
 import type { CliEnvironment } from "@quorate/cli";
 
-/** Checks `resources`, the primitives and templates of the CIB `root`. */
+/** Returns the warnings for `resources`, which are primitives and templates of the CIB `root`. */
 export async function enabledUnitWarnings(
   { agentDirectories, etcDirectory }: CliEnvironment,
   root: XmlElement,

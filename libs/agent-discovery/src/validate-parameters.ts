@@ -39,7 +39,8 @@ export async function validate(
   const [definition = resource] = definitionsOf(root, [resource]);
   const agent = agentName(definition);
   const { metaData = null } = (await askOcfAgents(environment, [definition])).get(agent) ?? {};
-  // Require the agent to declare the action: a script could do anything on an unknown action.
+  // Run `validate-all` only if the agent's metadata lists it. A script could do anything when given
+  // an action that it does not know.
   if (metaData?.actions.some(({ name }) => name === "validate-all") !== true) return null;
   const owners = definition === resource ? [resource] : [definition, resource];
   const all = Object.entries(plainParameters(root, owners));

@@ -24,7 +24,10 @@ export interface Cli {
   /** Like `printText`, but escapes newlines too. */
   printLine(line: string): void;
   printJson(value: unknown): void;
-  /** Adds fields to the JSON output of a change, so that scripts need not parse the text. */
+  /**
+   * Adds fields to the command's JSON output (`--output-as json`), so that scripts need not parse
+   * the text.
+   */
   note(facts: Facts): void;
   /** Wraps a function that returns an exit code as a commander action. */
   action<Args extends readonly unknown[]>(

@@ -53,8 +53,8 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
     if (error !== null) throw new QuorateError(error.code as QuorateErrorCode, error.message);
   };
   /**
-   * Runs the scheduler and simulates its transition. As in a real cluster, consecutive changes
-   * share one transition.
+   * Runs the scheduler and simulates its transition. As in a real cluster, several changes in a row
+   * cause only one transition.
    */
   const settle = (): void => {
     if (index === 0) return;
@@ -107,8 +107,9 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
 }
 
 /**
- * Builds a replica with the node states in `cib`. Resets `num_updates`, so that status updates
- * since the user read the CIB do not make their copy stale.
+ * Builds the replicated state of a cluster whose nodes are in the states recorded in `cib`. Resets
+ * `num_updates`, so that a CIB that the user read earlier is not rejected as stale because of later
+ * status updates.
  */
 function replicaOf(cib: Cib, nowMs: number): Replica {
   const { nodes } = readState(cib, nowMs);
@@ -136,7 +137,10 @@ function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation
   if (problems.length > 0) throw new QuorateError("QUORATE_CIB_INVALID", problems.join("\n"));
 }
 
-/** Simulates the probes that follow a cleanup: each node finds the resources that it ran before. */
+/**
+ * Simulates the probes that follow a resource cleanup: each node finds that its resources are still
+ * running.
+ */
 function afterReprobe(cib: Cib, known: readonly ResourceState[], nowMs: number): Cib {
   const now = new Map(readState(cib, nowMs).resources.map((one) => [one.id, one.runningOn]));
   const forgotten = known.flatMap(({ id, role, runningOn }) =>

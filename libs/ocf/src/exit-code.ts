@@ -51,7 +51,10 @@ export function meansActive(rc: number): boolean {
   );
 }
 
-/** 150 and 151 are Pacemaker's, from the range that LSB reserves for applications. */
+/**
+ * Maps the exit codes of an init script's `status` action to OCF codes. 150 and 151 are defined by
+ * Pacemaker, in the range that LSB reserves for applications.
+ */
 const LSB_STATUS: Readonly<Record<number, number>> = {
   0: OCF_EXIT.ok,
   1: OCF_EXIT.notRunning,

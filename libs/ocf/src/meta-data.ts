@@ -20,8 +20,9 @@ export interface AgentParameter {
   readonly name: string;
   readonly required: boolean;
   /**
-   * Two resources must not have equal values for all parameters of a group. `unique="1"` forms a
-   * group of one. Null if the value need not be unique.
+   * The name of the parameter's unique group: no two resources may have the same values for all
+   * parameters in that group. A parameter with `unique="1"` is in a group by itself. Null if the
+   * value need not be unique.
    */
   readonly uniqueGroup: string | null;
   /** The declared type: string, integer, boolean, select, time, ... */
@@ -30,7 +31,7 @@ export interface AgentParameter {
   readonly options: readonly string[];
   readonly default: string | null;
   readonly deprecated: boolean;
-  /** The deprecated name that this parameter replaces. Fence agents accept both. */
+  /** The deprecated name of this parameter, or null. Fence agents accept both names. */
   readonly obsoletes: string | null;
   /** True if the value can change without a restart (`reload-agent`). */
   readonly reloadable: boolean;

@@ -5,7 +5,10 @@
  */
 import { md5Hex } from "./md5.ts";
 
-/** 60 bits: small enough for shell arithmetic, and large enough to avoid collisions. */
+/**
+ * The number of hexadecimal digits to use. 60 bits are few enough for shell arithmetic, and enough
+ * to avoid collisions.
+ */
 const DIGITS = 15;
 
 /** Returns a stable number for the node id. An id that is already numeric is unchanged. */

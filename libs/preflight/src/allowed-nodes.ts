@@ -1,7 +1,8 @@
 /**
- * Determines the nodes on which a resource may run, from location constraints that name nodes.
- * Rules on anything else, such as time or attributes, are assumed to allow the node, since an extra
- * check is harmless. Source: Pacemaker Explained, "Deciding Which Nodes a Resource Can Run On".
+ * Determines the nodes on which a resource may run, from the location constraints that name nodes.
+ * Rules that test anything else, such as the time or node attributes, are assumed to allow the
+ * node, because checking an extra node is harmless. Source: Pacemaker Explained, "Deciding Which
+ * Nodes a Resource Can Run On".
  */
 import {
   type Cib,

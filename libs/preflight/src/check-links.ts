@@ -47,8 +47,8 @@ function receivesFrom({ peers }: NodeFacts, sender: string, name: string): boole
 }
 
 /**
- * Builds the findings for one link. A node that no peer receives is reported once, instead of once
- * per peer.
+ * Builds the findings for one link. If no peer receives a node's heartbeats, that node is reported
+ * once instead of once per peer.
  */
 function rowsOf(
   link: string,

@@ -3,9 +3,15 @@ import { type PreflightInput, listed, reportedFacts } from "./preflight-input.ts
 import { PREFLIGHT_CHECKS, type PreflightRow } from "./report-row.ts";
 
 const GIB = 1_073_741_824;
-/** Warning threshold. The log, the history and an upgrade need a few hundred MiB. */
+/**
+ * Warn if less disk space than this is free. The log, the history and an upgrade need a few hundred
+ * MiB.
+ */
 const LOW_BYTES = GIB / 2;
-/** Error threshold. Below it, services start using their reserved space. */
+/**
+ * Report an error if less disk space than this is free. The services then start to use the space
+ * that they reserved.
+ */
 const FULL_BYTES = GIB / 8;
 
 export function checkResponses(input: PreflightInput): readonly PreflightRow[] {
@@ -56,8 +62,8 @@ export function checkVersions(input: PreflightInput): readonly PreflightRow[] {
 }
 
 /**
- * Includes the feature level, because builds between two releases can differ in it while sharing a
- * version number.
+ * Formats a node's version with its feature level. Two development builds can have the same version
+ * number but different feature levels.
  */
 function versionText(facts: { readonly version: string; readonly featureLevel: number }): string {
   return `${facts.version || "of unknown version"} (feature level ${facts.featureLevel})`;

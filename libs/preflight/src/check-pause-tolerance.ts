@@ -37,8 +37,8 @@ export function pauseAdvice(node: string, platform: Platform): PauseAdvice | nul
 }
 
 /**
- * Returns one finding, for the node that needs the longest tolerance. Its level is `ok`, so the
- * exit code stays 0.
+ * Recommends a `pause-tolerance`, based on the node whose platform needs the longest one. The
+ * finding's level is `ok`, so the exit code stays 0.
  */
 export function checkPauses(input: PreflightInput): readonly PreflightRow[] {
   if (input.hasPauseTolerance !== false) return [];

@@ -38,7 +38,10 @@ function agentRows(input: PreflightInput): readonly PreflightRow[] {
   );
 }
 
-/** Checks every node except witnesses, because resources are probed even where they may not run. */
+/**
+ * Reports systemd units that start a resource's daemon at boot. Checks every node except witnesses,
+ * because resources are probed even on nodes where they may not run.
+ */
 function enabledUnitRows(input: PreflightInput): readonly PreflightRow[] {
   return workers(input).flatMap(({ node, facts }) =>
     (facts.enabledUnits ?? []).flatMap(({ agent, unit }) => {
@@ -56,7 +59,10 @@ function packageOf(standard: string, provider: string | null, type: string): str
   return `copy the agent from a node that has it`;
 }
 
-/** Checks all nodes, because any node, even a witness, may have to fence another. */
+/**
+ * Checks the fence agents on all nodes, because any node, even a witness (vote-only node), may have
+ * to fence another.
+ */
 function fenceAgentRows(input: PreflightInput): readonly PreflightRow[] {
   return reportedFacts(input).flatMap(({ node, facts }) =>
     facts.fenceAgents.flatMap((one) => fenceAgentRow(node, one)),
@@ -84,7 +90,7 @@ function fenceAgentRow(
   });
 }
 
-/** Checks all nodes, because alert agents run on whichever node is the DC. */
+/** Checks the alert agents on all nodes, because any node can become the DC, which runs them. */
 function alertAgentRows(input: PreflightInput): readonly PreflightRow[] {
   return reportedFacts(input).flatMap(({ node, facts }) =>
     facts.alertAgents

@@ -156,7 +156,7 @@ export function readFacts(text: string): NodeFacts | null {
 
 type Read<T> = (value: unknown) => T;
 
-/** Sanity limits on the size of lists and strings. */
+/** Upper limits on the length of lists and strings in a node's facts. */
 const LIST_MAX = 4_096;
 const TEXT_MAX = 65_536;
 
@@ -197,7 +197,9 @@ function object<T extends object>(fields: { readonly [K in keyof T]: Read<T[K]> 
 
 const definition = object<DefinitionFacts>({ name: string, id: orNull(string) });
 
-/** Reads an unknown platform kind, as from a newer version, as null. */
+/**
+ * Reads the platform. Returns null for an unknown platform kind, which a newer version may send.
+ */
 const platform: Read<Platform | null> = (value) => {
   const read = orNull(object({ kind: string, name: string }))(value);
   const kind = PLATFORM_KINDS.find((known) => known === read?.kind);

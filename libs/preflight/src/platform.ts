@@ -54,7 +54,10 @@ const CLOUDS: readonly Signature[] = [
   ["CloudSigma", "product_name", /^CloudSigma$/],
 ];
 
-/** Used only without an answer from `systemd-detect-virt`. The names are the ones it prints. */
+/**
+ * Identifies hypervisors by DMI data, if `systemd-detect-virt` gave no answer. The names are those
+ * that `systemd-detect-virt` would print.
+ */
 const HYPERVISORS: readonly Signature[] = [
   ["vmware", "sys_vendor", /^VMware/],
   ["microsoft", "product_name", /^Virtual Machine$/],
@@ -69,7 +72,10 @@ const HYPERVISORS: readonly Signature[] = [
 const CONTAINERS =
   /^(?:docker|podman|lxc|lxc-libvirt|systemd-nspawn|openvz|rkt|wsl|proot|pouch|container-other)$/;
 
-/** A cloud takes precedence: a container on a cloud instance is paused with that instance. */
+/**
+ * Classifies the platform. A container on a cloud instance counts as "cloud", because it is paused
+ * whenever the instance is.
+ */
 export function classifyPlatform(evidence: PlatformEvidence): Platform {
   const { virtualization, dmi } = evidence;
   const cloud = firstMatch(CLOUDS, dmi);

@@ -14,7 +14,7 @@ export interface NodeReport {
 /** A node's clock offset relative to the querying node. */
 export interface ClockReading {
   readonly aheadMs: number;
-  /** Half of the round-trip time of the query. */
+  /** The maximum error of the offset: half of the query's round-trip time. */
   readonly uncertaintyMs: number;
 }
 
@@ -43,7 +43,10 @@ export interface PreflightInput {
   readonly links?: readonly LinkNeed[];
   /** Absent if the fence devices were not queried. */
   readonly fencing?: readonly FenceCheckResult[];
-  /** Whether the CIB sets `pause-tolerance`, even to 0. If absent, none is recommended. */
+  /**
+   * True if the CIB sets `pause-tolerance`, even to 0. A value is recommended only if this field is
+   * false.
+   */
   readonly hasPauseTolerance?: boolean;
 }
 

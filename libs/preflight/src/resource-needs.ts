@@ -165,8 +165,8 @@ function agentOf(cib: Cib, { element, ids, isCloned }: Primitive): readonly Agen
 }
 
 /**
- * Returns a requirement for each OCF resource whose type matches `types`. Its name is the value of
- * the first parameter in `names` that is set.
+ * Returns one requirement for each OCF resource whose agent type matches `types`. The requirement's
+ * name is the value of the first parameter in `names` that the resource sets.
  */
 function named(
   agents: readonly AgentNeed[],

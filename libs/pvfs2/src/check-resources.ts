@@ -84,7 +84,10 @@ function checkDaemon(daemon: ClusterPart, config: Pvfs2Config): readonly Finding
 interface ServerFacts {
   readonly parts: ClusterParts;
   readonly addressesOf: AddressesOf;
-  /** True if several servers keep their data in this path, which is reported separately. */
+  /**
+   * Returns true if several servers keep their data in `path`. A separate check reports that
+   * problem.
+   */
   readonly isShared: (path: string) => boolean;
 }
 
@@ -143,7 +146,7 @@ class ServerCheck {
     const known = this.#addressesOf(host);
     const isVirtual = this.#parts.addresses.some((one) => known.includes(ipOf(one)));
     if (known.length === 0) {
-      // A resource without an alias might still be this server's
+      // Report nothing if a server resource has no `alias`, because it might belong to this server
       if (this.#parts.daemons.some(({ parameters }) => !parameters.has("alias"))) return;
     } else if (!isVirtual) {
       const message =

@@ -64,7 +64,8 @@ export function checkRetries(config: Pvfs2Config, budget: FailoverTime | null): 
 }
 
 /**
- * Without a failover budget, suggestions preserve the current retry duration only up to this limit.
+ * If the failover time is unknown, suggested settings keep clients retrying as long as they do now,
+ * but no longer than this.
  */
 const UNKNOWN_MS_MAX = 600_000;
 

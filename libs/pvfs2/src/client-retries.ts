@@ -24,8 +24,8 @@ export const DEFAULT_RETRIES: ClientRetries = {
 };
 
 /**
- * The retry delay adds to every outage that a client sees, so it must be short compared with a
- * failover.
+ * The suggested delay between client retries. It lengthens every outage that a client sees, so it
+ * must be much shorter than a failover.
  */
 const DELAY_MS = 250;
 const DELAY_MS_MAX = 1_000;
@@ -35,7 +35,8 @@ const DELAY_MS_MAX = 1_000;
  */
 const WAIT_MS = 5_000;
 /**
- * Adds one tenth for delays outside the budget, such as a switch learning the address's new port.
+ * Retries must last one tenth longer than the computed failover time. This covers delays that the
+ * computation omits, such as an Ethernet switch learning that the address has moved.
  */
 const MARGIN = 10;
 
@@ -82,8 +83,8 @@ export function isLongWait(ms: number): boolean {
 }
 
 /**
- * Suggests settings that outlast `neededMs` and reconnect quickly. A suitable delay is kept, and
- * the limit is never lowered.
+ * Suggests settings with which clients retry for longer than `neededMs` and reconnect quickly.
+ * Keeps the current delay if it is suitable, and never lowers the retry limit.
  */
 export function betterRetries(now: ClientRetries, neededMs: number): ClientRetries {
   const isGoodDelay = now.delayMs >= DELAY_MS && !isLongDelay(now);

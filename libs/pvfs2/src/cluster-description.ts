@@ -22,7 +22,10 @@ export interface DeviceDescription {
   readonly name: string;
   readonly agent: string;
   readonly parameters: ReadonlyMap<string, string>;
-  /** Maps each node to its plug. Null if the device is the BMC of a single node. */
+  /**
+   * Maps each node to its power outlet on this device. Null if the device is the BMC of a single
+   * node.
+   */
   readonly outlets: ReadonlyMap<string, string> | null;
   readonly nodes: readonly string[];
 }

@@ -1,6 +1,7 @@
 /**
- * Generates the CIB for a PVFS2 file system: a group of address, file system and daemon for each
- * server, plus the fence devices. The layout follows deploy/examples/pvfs2-ha.xml.
+ * Generates the CIB for a PVFS2 file system: the fence devices, and one resource group per server
+ * that holds its IP address, file system and daemon. The layout follows
+ * deploy/examples/pvfs2-ha.xml.
  */
 import { type XmlElement, makeElement, serializeXml } from "@quorate/cib";
 import {
@@ -69,7 +70,10 @@ const HEAD = `<!--
 -->
 `;
 
-/** Lower than the stickiness, so that a server is not interrupted again just to fail back. */
+/**
+ * The score of a server's preference for its usual node. It is lower than the stickiness, so that a
+ * server is not interrupted a second time just to move back.
+ */
 const HOME_SCORE = "100";
 const STICKINESS = "200";
 
@@ -81,7 +85,7 @@ function clusterOptions(pauseTolerance: string): XmlElement {
     "stonith-action": "reboot",
     "stonith-timeout": "60s",
     "pause-tolerance": pauseTolerance,
-    // Sends a lost node's group to a node that runs no group
+    // After a failover, this places the lost node's group on a node that runs no group yet
     "placement-strategy": "balanced",
   });
 }
@@ -102,7 +106,7 @@ const ADDRESS_OPERATIONS: Operations = {
   stop: { timeout: "20s" },
   monitor: { timeout: "20s", interval: "10s" },
 };
-/** Allows time for a journal replay. */
+/** The operations of a file system resource. The start timeout allows for a journal replay. */
 const MOUNT_OPERATIONS: Operations = {
   start: { timeout: "60s" },
   stop: { timeout: "60s" },
@@ -191,8 +195,9 @@ function escapePlug(plug: string): string {
 }
 
 /**
- * A node with one device needs no levels. Otherwise its BMC comes first, because it is quicker. All
- * PDUs share one level, because each feeds one of the node's power supplies.
+ * Builds a node's fencing levels; a node with one device needs none. The BMC is tried first,
+ * because it is quicker. All PDUs share one level, because each feeds one of the node's power
+ * supplies and all must be switched off.
  */
 function fencingLevels(node: string, devices: readonly DeviceDescription[]): readonly XmlElement[] {
   const own = devices.filter(({ nodes }) => nodes.includes(node));

@@ -4,9 +4,12 @@
  * escape spaces, and a trailing backslash continues the line. Unknown options are kept.
  */
 
-/** Real configurations are far smaller, because the whole file is sent to every client. */
+/**
+ * The maximum file length. Real configurations are far smaller, because the whole file is sent to
+ * every client.
+ */
 export const CONF_LENGTH_MAX = 1_048_576;
-/** Real configurations nest three levels deep. */
+/** The maximum nesting of sections. Real configurations use three levels. */
 const DEPTH_MAX = 16;
 /** Parsing stops after this many problems. */
 const PROBLEMS_MAX = 20;
@@ -94,8 +97,8 @@ function unclosed(inner: ConfSection, outer: ConfSection): ConfProblem[] {
 const BYTE_ORDER_MARK = "\uFEFF";
 
 /**
- * Some Windows editors write a byte order mark, which pvfs2-server treats as part of the first
- * word.
+ * Reports a byte order mark, which some Windows editors write. pvfs2-server would treat it as part
+ * of the first word.
  */
 function markProblems(text: string): readonly ConfProblem[] {
   if (!text.startsWith(BYTE_ORDER_MARK) || !/^[^\s#]/.test(text.slice(1, 2))) return [];

@@ -104,7 +104,10 @@ const NOTHING = {
   includes: [],
 } as const;
 
-/** Bounds the work, because every server is matched against every option. */
+/**
+ * The maximum number of servers. It limits the run time, because every server is matched against
+ * every option.
+ */
 const SERVERS_MAX = 1024;
 
 const MAIN_SECTIONS: ReadonlySet<string> = new Set(["aliases", "filesystem"]);
@@ -114,7 +117,8 @@ function isMain({ text }: ReadFile): boolean {
 }
 
 /**
- * Explains why no file is a file system configuration. Other problems in such files are irrelevant.
+ * Builds the finding for the case that none of the files is a file system configuration. Other
+ * problems in the files are then not reported.
  */
 function noMainFileFinding([first]: readonly ReadFile[]): Finding {
   const file = first?.name ?? "";

@@ -22,7 +22,7 @@ export function pathsOf({ settings }: Pick<Pvfs2Server, "settings">): readonly S
 
 export interface SharedPath {
   readonly owners: readonly string[];
-  /** The setting of the first owner. */
+  /** The setting that gives this path for the first server in `owners`. */
   readonly setting: Setting;
 }
 

@@ -151,8 +151,9 @@ function readNetworks(
 }
 
 /**
- * The token timeout grows with the cluster. When it expires, Corosync still waits for `consensus`
- * before it forms a membership without the silent node, so a node survives the sum of both.
+ * Computes how long a node may be silent before Corosync declares it lost: the token timeout, which
+ * grows with the number of nodes, plus the `consensus` time that Corosync waits before it forms a
+ * new membership.
  */
 function readDeadTimes(
   totem: readonly Section[],

@@ -10,7 +10,8 @@ import { yamlScalar } from "./yaml-scalar.ts";
 
 /** Returns the same file as `quorate init` writes, plus the nodes' initial addresses. */
 export function secureYaml(setup: NodeSetup): string {
-  // Sort as the cluster does, so that storing the network does not look like a change
+  // Sort the nodes as the cluster does. Otherwise the network that the cluster stores would seem to
+  // differ from this file
   const nodes = setup.nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const links = setup.links
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))

@@ -2,9 +2,16 @@
 
 export type ReloadRemedy = "wait" | "reload" | "restart" | "report";
 
-/** Probes are a second or more apart. Counting them keeps a paused machine from escalating. */
+/**
+ * The number of probes that must find the old configuration before a reload is requested. Probes
+ * are at least a second apart. Counting probes instead of time means that a pause of the machine
+ * triggers no reload or restart.
+ */
 const RELOAD_AFTER_PROBES = 5;
-/** Well within the 40 s for which the other nodes accept the previous cluster key. */
+/**
+ * The number of such probes before nats-server is restarted. That is well within the 40 s for which
+ * the other nodes still accept the previous cluster key.
+ */
 const RESTART_AFTER_PROBES = 12;
 const REPORT_AFTER_PROBES = 20;
 const DOWN_AFTER_PROBES = 15;
@@ -19,7 +26,7 @@ export function reloadRemedy(staleProbes: number): ReloadRemedy {
   return staleProbes === RELOAD_AFTER_PROBES ? "reload" : "wait";
 }
 
-/** True if more consecutive probes went unanswered than a restart would explain. */
+/** True if nats-server has missed more probes in a row than it would during a normal restart. */
 export function isNatsDown(unansweredProbes: number): boolean {
   return unansweredProbes >= DOWN_AFTER_PROBES;
 }

@@ -31,9 +31,9 @@ export interface NatsUser {
    */
   readonly role: NatsRole;
   /**
-   * The user receives replies under `_INBOX.<inbox>`. If set, a service gets a permanent permission
-   * to reply to the policy-engines. Otherwise it gets a temporary permission for each request,
-   * which the server drops when it reloads its configuration.
+   * The user receives replies under `_INBOX.<inbox>`. If this is set for a service, the service is
+   * always permitted to reply to the policy-engines. If not, nats-server permits one reply per
+   * request, and forgets those permissions when it reloads its configuration.
    */
   readonly inbox?: string;
 }
@@ -136,8 +136,8 @@ export function natsServerConfig(options: NatsServerOptions): string {
   const lines = [
     `server_name: ${quote(options.name)}`,
     `listen: ${quote(options.listen)}`,
-    // Detects a dead idle route within seconds. Servers before 2.9.16 delay the ping while they are
-    // sending on the route.
+    // Frequent pings detect a dead route within seconds, even if it is idle. Servers before 2.9.16
+    // delay the ping while they are sending on the route.
     `ping_interval: "1s"`,
     `ping_max: 2`,
     `write_deadline: "2s"`,

@@ -56,7 +56,7 @@ const INITIAL_DEAD_MS_MAX = 3_600_000;
 const CLUSTER_LENGTH_MAX = 32;
 const NETWORK_LENGTH_MAX = 40;
 
-/** Requires every node to have an address on the first network. */
+/** Plans the node's configuration. Every node must have an address on the first network. */
 export function planNode(
   old: OldCluster,
   addresses: NodeAddresses,

@@ -49,7 +49,10 @@ export interface OldTimes {
   readonly deadTimeDefaultMs: number;
   /** The name of the dead time setting in the file: `deadtime` or `token`. */
   readonly deadTimeName: string;
-  /** The silence after which the old cluster declared a node lost, and the settings behind it. */
+  /**
+   * How long a node could be silent before the old cluster declared it lost. `origin` names the
+   * settings that this time comes from.
+   */
   readonly effectiveDeadTime: { readonly ms: number; readonly origin: string };
   readonly initialDeadTimeMs: number | null;
 }

@@ -8,7 +8,10 @@ import type { NodeSetup } from "./node-setup.ts";
 import { NATS_PORT, NATS_ROUTE_PORT, NATS_USER } from "./defaults.ts";
 import { plainYaml, secureYaml } from "./imported-yaml.ts";
 
-/** The secrets that all nodes share. These strings are inputs to the key derivation. */
+/**
+ * The names of the secrets that all nodes share. Each name is an input to the key derivation, so
+ * changing it changes the secret.
+ */
 const SECRET_PURPOSES = [
   "cluster key",
   "nats password",
@@ -40,8 +43,9 @@ export function secureFiles(
 }
 
 /**
- * Placeholders for nats-server.conf and nats.password. Scripts written for 0.2.0 copy both files by
- * name and append to the first. The include path must match the systemd unit.
+ * Placeholder contents for nats-server.conf and nats.password. The files must exist, because
+ * scripts written for 0.2.0 copy both and append to nats-server.conf. The include path must match
+ * the systemd unit.
  */
 const NATS_INCLUDE_STUB = `# Quorate writes the configuration of this node's nats-server itself. Settings of your own belong in
 # nats-server-more.conf, beside this file.

@@ -1,4 +1,7 @@
-/** Shows when each node's fence devices last passed a device check. Pure. */
+/**
+ * Shows when each node's fence devices last passed a device check, which reads the node's power
+ * status through them. Pure.
+ */
 import {
   type DeviceCheckRecord,
   DEVICE_CHECK_ATTRIBUTE,

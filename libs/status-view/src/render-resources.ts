@@ -96,7 +96,10 @@ function primitiveLines(resource: ResourceView, name: string, options: ResourceO
   return bullet(options.depth, `${name}${agent}\t ${stateText(resource, options)}`);
 }
 
-/** The only pending task that does not change the role, so the role is still shown. */
+/**
+ * A monitor is the only pending operation that does not change the resource's role, so the role is
+ * shown along with it.
+ */
 const MONITORING = "Monitoring";
 
 function stateText(resource: ResourceView, options: ResourceOptions): string {

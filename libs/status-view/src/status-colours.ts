@@ -12,7 +12,7 @@ export function painted(colour: Colour, text: string): string {
   return text === "" ? text : `\u001B[${CODES[colour]}m${text}\u001B[0m`;
 }
 
-/** Source: no-color.org. */
+/** True if the output should be coloured. Follows the convention at no-color.org. */
 export function hasColours(
   env: Readonly<Record<string, string | undefined>>,
   isTerminal: boolean,
@@ -32,7 +32,7 @@ export function paintStatus(text: string, columns: number): string {
 }
 
 interface Rule {
-  /** The second capture group is coloured. */
+  /** Matches a status line. The text of its second capture group is coloured. */
   readonly pattern: RegExp;
   readonly colour: Colour | ((text: string) => Colour);
 }

@@ -115,7 +115,10 @@ async function drawAgain(
   }
 }
 
-/** A timer that an event can optionally cut short, and that an interrupt always ends. */
+/**
+ * A timer for the pause between redraws. An interrupt (Ctrl-C) always ends the wait, and a cluster
+ * event ends it if `wakes` is set.
+ */
 interface WakeTimer {
   ring(this: void): void;
   stop(this: void): void;

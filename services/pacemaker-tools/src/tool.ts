@@ -61,8 +61,8 @@ export interface ToolContext {
   /** The node on which the tool runs. */
   localNode(): Promise<string>;
   /**
-   * Sets the equivalent `quorate` command, which selects the advice printed after an error.
-   * Default: `status`.
+   * Names the `quorate` command that this call is equivalent to. It determines the advice printed
+   * after an error. Default: `status`.
    */
   actsAs(command: string): void;
 }

@@ -26,10 +26,11 @@ process.on("uncaughtException", (error) => {
 
 const version = programVersion();
 
-// The V8 flags in the shebang keep Node.js's built-in code cache valid. These flags do not, so they
-// are set after most built-in modules have loaded
+// These V8 flags would invalidate Node.js's built-in code cache if they were in the shebang line,
+// so they are set here, after most built-in modules have loaded
 const OPTIONS = [
-  // A command exits before TurboFan pays off, and Maglev pays off only for the hottest functions
+  // A command exits too soon to gain from V8's TurboFan compiler. The Maglev compiler is worthwhile
+  // only for the most frequently called functions
   "--no-turbofan",
   "--invocation-count-for-maglev=3000",
   // Reusing memory is cheaper than growing the heap: this saves a fifth of the CPU time and a third

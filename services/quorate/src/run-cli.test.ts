@@ -85,7 +85,8 @@ const kept: KeptDecision = {
 };
 
 /**
- * Builds a stored decision. With `keptChanged`, it has one action that a replay does not produce.
+ * Builds a stored scheduler decision. If `keptChanged` is set, the decision has an extra action, so
+ * that rerunning the scheduler gives a different result.
  */
 function keptDocument(): Uint8Array {
   const outline = outlineOf(schedule(cib, kept.atMs));
@@ -650,7 +651,10 @@ describe("nodes", () => {
     const nodes = (...two: readonly object[]): void => {
       statusNow = { ...statusNow, nodes: two.map((more, index) => node(`node${index + 1}`, more)) };
     };
-    /** Changes the nodes once the command has read the status and has polled it once. */
+    /**
+     * Changes the fake cluster's nodes after the command's second status call: its initial read and
+     * its first poll.
+     */
     const meanwhile = async (work: Promise<number>, ...two: readonly object[]): Promise<number> => {
       afterStatus = [() => {}, () => nodes(...two)];
       return work;

@@ -49,7 +49,8 @@ export async function runCli(
         "(default: QUORATE_SOCKET, then the current context, then this node)",
     )
     .addHelpText("after", EXIT_HELP)
-    // The default of 40 leaves descriptions unwrapped next to long command names
+    // With commander's default of 40 columns, descriptions next to long command names would not be
+    // wrapped
     .configureHelp({ minWidthToWrap: 30 })
     .showHelpAfterError("(see --help)")
     .exitOverride()

@@ -11,7 +11,7 @@ import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 export interface FetchedDecision {
   readonly decision: KeptDecision;
   readonly cib: Cib;
-  /** Summary of the decision as it was originally made. */
+  /** A summary of the scheduler's result at the time when the decision was made. */
   readonly outline: DecisionOutline;
 }
 

@@ -20,8 +20,8 @@ export interface Checked {
 }
 
 /**
- * Validates a CIB given as text or as a parsed tree. If `live` is set, also reports features that a
- * running cluster rejects or ignores. The last argument lists the actions that each fence agent
+ * Validates a CIB given as text or as a parsed tree. If `live` is true, also reports features that
+ * a running cluster rejects or ignores. `agentActions` lists the actions that each fence agent
  * supports.
  */
 export function checkText(

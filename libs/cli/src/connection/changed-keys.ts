@@ -12,8 +12,9 @@ const ANSWER_MS = 3_000;
 const CLOCK_ERRORS: ReadonlySet<string> = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"]);
 
 /**
- * Returns an error message if the cluster at `address` no longer matches the saved CA, otherwise
- * null. `address` is the same as for `connectTo`.
+ * Returns an error message if the certificate of the cluster at `address` is no longer signed by
+ * the CA that was saved at login. Otherwise returns null. `address` has the same form as for
+ * `connectTo`.
  */
 export async function newKeysText(
   address: string,

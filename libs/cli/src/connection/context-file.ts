@@ -9,7 +9,10 @@ import type { EnvironmentVariables } from "../environment/variables.ts";
 export interface ClusterContext {
   readonly cluster: string;
   readonly user: string;
-  /** Control port addresses as `host:port`. The address used for the login comes first. */
+  /**
+   * The `host:port` addresses at which the nodes accept remote clients. The address used for the
+   * login comes first.
+   */
   readonly addresses: readonly string[];
   /** The cluster's CA certificate. Like the user's `certificate` and `key`, it is in PEM format. */
   readonly ca: string;

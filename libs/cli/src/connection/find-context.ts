@@ -31,7 +31,10 @@ export function hostAndPort(address: string): { readonly host: string; readonly 
 /** Matches gRPC target names such as `dns:///node1:7421`, which are passed on unchanged. */
 const SCHEME = /^(?:dns|ipv4|ipv6|unix|unix-abstract):/;
 
-/** True for a host without a scheme or port. Such an address only works after a login. */
+/**
+ * True if the address is only a host name, without a scheme or port. Such an address works only
+ * after `quorate login`.
+ */
 export function isBareHost(place: string): boolean {
   return !place.includes("/") && !SCHEME.test(place) && withPort(place) !== place;
 }

@@ -41,8 +41,9 @@ async function findAddress(name: string, { context, connect }: NodeSearch): Prom
     const known = `the cluster ${cluster} has no node of that name (it has ${nodes.join(", ")})`;
     throw new CommandFailure(EXIT.usage, `you have not logged in to ${name}, and ${known}`);
   }
-  // Try both lists. The network document includes nodes that joined or moved after the login, but a
-  // user behind NAT needs the saved addresses.
+  // Try the addresses in the cluster's network document and those saved at login. The document
+  // includes nodes that joined or moved since the login, but a user behind NAT can reach only the
+  // saved addresses.
   const candidates = new Set([...listedAddresses(name, network?.text ?? null), ...addresses]);
   const answers = [...candidates].map(async (address) => {
     const { node } = await (await connect(address)).status();

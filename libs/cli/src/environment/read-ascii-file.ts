@@ -6,8 +6,8 @@ import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 
 /**
- * Chunk size. Strings of this length are still allocated on the JavaScript heap, where access is
- * fastest.
+ * The chunk size in bytes. It is small enough for V8 to keep each chunk's string on the JavaScript
+ * heap, where access is fastest.
  */
 const PIECE = 2 ** 19;
 const LESS = 0x3c;

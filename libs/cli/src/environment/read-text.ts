@@ -114,8 +114,8 @@ function inPieces(bytes: Buffer): string {
 }
 
 /**
- * Returns the offset of the first invalid byte: the first U+FFFD in `text` that is not literally in
- * `bytes`.
+ * Returns the offset of the first byte that is not valid UTF-8. It is found as the first
+ * replacement character (U+FFFD) that decoding inserted into `text`.
  */
 function firstInvalid(bytes: Buffer, text: string): number {
   const replacement = Buffer.from("\u{FFFD}");

@@ -8,7 +8,10 @@ export interface Attempt {
   readonly address: string;
 }
 
-/** Read-only commands. If their reply is lost, there is no outcome for the user to check. */
+/**
+ * The read-only commands. If the reply to one is lost, the user need not check whether it took
+ * effect.
+ */
 const READING: ReadonlySet<string> = new Set([
   "status",
   "backup",
@@ -83,7 +86,10 @@ export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
   }
 }
 
-/** Returns `hint`, which suggests `quorate status`, unless that is the command that failed. */
+/**
+ * Returns `hint`, a text that suggests running `quorate status`. Returns "" if the command that
+ * failed was `quorate status` itself.
+ */
 function lookup({ command }: Attempt, hint: string): string {
   return command === "status" ? "" : hint;
 }

@@ -70,7 +70,10 @@ export function codeOfExit(exit: number): CommandErrorCode {
 export class CommandFailure extends Error {
   override readonly name = "CommandFailure";
   readonly exit: number;
-  /** Not named `code`, because that property identifies a service error (`isQuorateError`). */
+  /**
+   * This property is not named `code`, because `isQuorateError` recognizes service errors by that
+   * name.
+   */
   readonly errorCode: CommandErrorCode;
 
   constructor(exit: number, message: string, errorCode?: CommandErrorCode) {

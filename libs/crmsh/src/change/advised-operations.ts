@@ -33,8 +33,9 @@ const INTERVAL_MS = 60_000;
 const ROLES = ["Promoted", "Unpromoted", "Master", "Slave", "Started", "Stopped"] as const;
 
 /**
- * Returns `after` with the advised operations added to its new resources. A redefined resource
- * keeps only the advice that it already had, so applying the same text twice changes nothing.
+ * Returns `after` with the operations that the agents advise added to its new resources. A
+ * redefined resource gets only the advised operations that it already had, so applying the same
+ * text twice changes nothing.
  */
 export function withAdvisedOperations(
   before: XmlElement,

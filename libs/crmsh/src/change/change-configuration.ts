@@ -26,8 +26,8 @@ export function changeConfiguration(
     child(root, "configuration") ?? makeElement("configuration"),
     mode,
   );
-  // Applied last, because fencing levels may cover all nodes and a monitor statement may precede
-  // its resource
+  // These statements are applied last. Fencing levels may apply to all nodes, and a `monitor`
+  // statement may come before its resource is defined
   const isLate = (statement: Statement): boolean =>
     statement.kind === "monitor" ||
     (statement.kind === "define" && statement.element.name === "fencing-topology");
@@ -49,7 +49,10 @@ export function changeConfiguration(
 /** Elements whose `id` refers to another element. */
 const NAMING: ReadonlySet<string> = new Set(["resource_ref", "obj_ref", "role"]);
 
-/** Resolves each `$id-ref` that names a resource or constraint to the id of that element's set. */
+/**
+ * An `$id-ref` may name a resource or constraint instead of one of its sets. Replaces each such
+ * reference with the id of the set.
+ */
 function withReferences(configuration: XmlElement, issues: Issue[]): XmlElement {
   const references = [...descendants(configuration)].filter(
     (element) => attribute(element, "id-ref") !== null && element.name !== "nvpair",

@@ -205,7 +205,8 @@ export class ConfigurationDraft {
   }
 
   /**
-   * Returns the old entry if the new one is equivalent, and otherwise the new one with the old ids.
+   * Returns the entry to store: the old entry with the same id if the two are equivalent, or else
+   * the new entry with the ids of the old one's parts.
    */
   #settled(section: string, entry: XmlElement): XmlElement {
     const id = attribute(entry, "id");
@@ -283,7 +284,10 @@ export class ConfigurationDraft {
     return [...members, ...inner.flatMap((one) => membersOf(one))];
   }
 
-  /** Maps ids to list positions. A list derived from another list reuses its index. */
+  /**
+   * Returns a map from entry id to position in `entries`. The map is cached, and is reused for
+   * lists derived from this one.
+   */
   #indexOf(entries: readonly XmlElement[]): Map<string, number> {
     const known = this.#indexes.get(entries);
     if (known !== undefined) return known;

@@ -8,8 +8,8 @@ type Sections = ReadonlyMap<string, readonly XmlElement[]>;
 interface Remains {
   readonly sections: Sections;
   /**
-   * Deleted devices that a fencing level still uses. Dropping them silently would weaken that
-   * level.
+   * The deleted fence devices that a fencing level still uses. They are reported, because silently
+   * removing them would weaken that level.
    */
   readonly devices: readonly { readonly device: string; readonly target: string }[];
 }

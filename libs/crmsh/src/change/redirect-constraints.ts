@@ -7,8 +7,8 @@ import { type XmlElement, attribute, withAttribute, withChildren } from "@quorat
 const SUBJECTS: readonly string[] = ["rsc", "with-rsc", "first", "then"];
 
 /**
- * Replaces the ids in `members` with `holder`. Drops the constraint if it would then relate
- * `holder` only to itself.
+ * Replaces the resource ids in `members` with `holder`, the id of their group or clone. Drops the
+ * constraint if it would then relate `holder` only to itself.
  */
 export function redirectConstraint(
   constraint: XmlElement,

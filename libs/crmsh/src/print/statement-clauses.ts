@@ -85,8 +85,8 @@ function dateWords(expression: XmlElement, operation: string): string[] {
 }
 
 /**
- * Prints resource sets such as `a ( b c )`. `kind` is the attribute that follows the colon in
- * `a:start`.
+ * Prints resource sets such as `a ( b c )`. `kind` names the set attribute (role or action) whose
+ * value is printed after the colon, as in `a:start`.
  */
 export function resourceSetWords(
   sets: readonly XmlElement[],

@@ -6,12 +6,18 @@ import type { Issue } from "@quorate/core";
 
 /** Matches `[root@n1 ~]# `, `root@n1:~# ` and `$ `. A bare # starts a comment. */
 const PROMPT = "(?:(?:\\[[^\\]\\n]{1,80}\\]|[\\w.-]{1,80}@[\\w.:~/ -]{1,80})[#$]|\\$)";
-/** Does not match on a continuation line, where `pcs` is a resource name. */
+/**
+ * Matches a line that starts with the command `pcs`. Does not match a continuation line, where
+ * `pcs` would be a resource name.
+ */
 const PCS_LINE = new RegExp(
   `(?<!\\\\\\r?\\n)^[ \\t]*(?:${PROMPT}[ \\t]+)?(?:sudo[ \\t]+)?pcs(?=[ \\t]|$)`,
   "m",
 );
-/** If every line starts with #, the # is probably root's prompt. */
+/**
+ * Matches a text in which every line starts with #. That # is then probably root's shell prompt,
+ * not a comment.
+ */
 const ALL_COMMENTS = /^(?:\s*(?:#.*)?\n)*\s*(?:#.*)?$/;
 const PCS_COMMENT = /^[ \t]*#[ \t]+pcs(?=[ \t]+[a-z])/m;
 

@@ -5,7 +5,7 @@ import type { Place } from "@quorate/core";
 /** One token of a statement, without its quotes. */
 export interface Word {
   readonly text: string;
-  /** Null if the token came from a command argument instead of a text. */
+  /** The position in the source text, or null if the token came from a command-line argument. */
   readonly place: Place | null;
   readonly startsLine: boolean;
 }

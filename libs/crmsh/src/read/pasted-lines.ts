@@ -5,7 +5,10 @@
 import { STATEMENT_WORDS } from "./keywords.ts";
 
 export type PastedLine =
-  /** Any prefix is replaced by spaces, so that column numbers match the original text. */
+  /**
+   * A crmsh statement. A prompt or `crm configure` before it is replaced by spaces, so that column
+   * numbers match the original text.
+   */
   | { readonly kind: "statement"; readonly text: string }
   /** A command other than `configure`. */
   | { readonly kind: "command"; readonly text: string; readonly column: number }
@@ -20,7 +23,7 @@ const SHELL_PROMPT =
   /^\s{0,80}(?:\[[^\]]{1,80}\]|[\w.-]{1,80}@[\w.:~/ -]{1,80}|[\w.-]{0,80}:[\w.~/-]{1,80}|~[\w./-]{0,80}|root)?\s{0,8}[#$]\s+/;
 const SHELL_CALL =
   /^\s*(?:sudo\s+)?(?:crm|quorate)(?=[\s<]|$)(?:\s+(?:-[FRDdw]+|--(?:force|wait))(?=\s|$))*\s*/;
-/** crmsh accepts abbreviated commands. */
+/** Matches `configure` and the abbreviations of it that crmsh accepts. */
 const CONFIGURE = /^conf(?:i(?:g(?:u(?:re?)?)?)?)?(?=[\s<]|$)\s*/;
 const HERE_DOCUMENT = /^<<-?\s*(["']?)(\w+)\1/;
 /** Matches `crm(live)configure#` or `crm(live/n1)node#`, and captures the crmsh level. */
@@ -35,8 +38,8 @@ const OTHER_LEVEL =
 export class PastedLines {
   readonly #lines: readonly string[];
   /**
-   * True if `# crm configure ...` is a root prompt. If the text also has bare statements, it is a
-   * comment.
+   * True if the `#` in `# crm configure ...` is root's shell prompt. It starts a comment instead if
+   * the text also has statements without a prompt.
    */
   readonly #isHashPrompt: boolean;
   #hereEnd: string | null = null;
@@ -46,7 +49,9 @@ export class PastedLines {
     this.#isHashPrompt = lines.some(isHashCall) && !hasBareStatement(lines);
   }
 
-  /** `at` must be the index of a line that is not a `\` continuation. */
+  /**
+   * Classifies the line with index `at`, which must not continue a previous line that ends in `\`.
+   */
   read(at: number): PastedLine {
     const line = this.#lines[at] ?? "";
     if (this.#hereEnd !== null) {

@@ -160,7 +160,10 @@ function takeOption(words: WordReader, pattern: RegExp): { rest: Word[]; option:
 interface Relation {
   readonly words: WordReader;
   readonly kind: Qualifier;
-  /** The attributes that name the resources if the constraint has no resource sets. */
+  /**
+   * The XML attributes that hold the resource ids if the constraint has no resource sets, such as
+   * `first` and `then`.
+   */
   readonly names: readonly string[];
 }
 

@@ -52,7 +52,7 @@ export function readOptionSet(words: WordReader, name: string): XmlElement {
   return elementAt(name, { attributes: { id }, children, place });
 }
 
-/** Parses `$id=ID`, or `ID:` as newer versions of crmsh print it. */
+/** Parses a set's id, written as `$id=ID` or, by newer versions of crmsh, as `ID:`. */
 function readSetId(words: WordReader): string | null {
   return (words.takeMatch(/^\$id=(.+)$/i) ?? words.takeMatch(/^([^:=\s]+):$/))?.[0] ?? null;
 }

@@ -22,7 +22,10 @@ export type Statement =
   /** Adds an operation to a primitive. */
   | { readonly kind: "monitor"; readonly resource: Word; readonly operation: XmlElement }
   | { readonly kind: "regroup"; readonly change: GroupChange }
-  /** Has no crmsh syntax. CLI commands construct this statement directly. */
+  /**
+   * Sets individual name/value pairs. This statement has no crmsh syntax: CLI commands construct it
+   * directly.
+   */
   | { readonly kind: "set"; readonly change: PairChange };
 
 /** Changes individual parameters or meta-attributes of an existing resource, or cluster options. */
@@ -52,7 +55,7 @@ export interface ReadStatements {
   readonly issues: readonly Issue[];
 }
 
-/** A live cluster would not accept a larger change anyway. */
+/** The maximum length of the input text. A running cluster would not accept a larger change. */
 const LENGTH_MAX = 1_048_576;
 
 export function readStatements(text: string): ReadStatements {

@@ -59,13 +59,17 @@ export interface CibChange {
   /** The output format of a dry run. Default: text. */
   readonly outputAs?: OutputAs;
   /**
-   * Set for direct commands such as `resource create`. These reject mistakes unless `force` is set.
-   * The other entry points only warn, because scripts rely on that.
+   * Set for commands with pcs-style arguments, such as `resource create`, which reject likely
+   * mistakes unless `force` is set. Other commands only warn about them, because existing scripts
+   * rely on that.
    */
   readonly typed?: { readonly force: boolean };
 }
 
-/** How often to try a change if other clients modify the CIB between the read and the write. */
+/**
+ * The maximum number of attempts at a change, if other clients keep modifying the CIB between the
+ * read and the write.
+ */
 export const ATTEMPTS_MAX = 10;
 
 export async function changeCib(cli: Cli, target: Target, change: CibChange): Promise<number> {
@@ -215,8 +219,8 @@ interface Changed extends Upgraded {
   /** The issues that this change introduces. Existing issues are omitted. */
   readonly issues: readonly Issue[];
   /**
-   * The messages of warnings about mistakes in the input, as opposed to its consequences for the
-   * cluster.
+   * The messages of the warnings that point to a mistake in the input. Other warnings describe the
+   * change's consequences for the cluster.
    */
   readonly mistakes: ReadonlySet<string>;
 }
@@ -231,7 +235,8 @@ async function changedRoot(
     const { code, issues } = changed.error;
     const [only] = issues;
     if (issues.length === 1 && only?.place === null) {
-      // Drop the advice after the colon, which applies only to `configure`
+      // For commands such as `resource create`, drop the advice after the message's colon, which
+      // applies only to `configure`
       const isKnown = change.typed !== undefined && code === "QUORATE_EXISTS";
       throw new QuorateError(code, isKnown ? only.message.replace(/:.*/s, "") : only.message);
     }
@@ -333,8 +338,8 @@ function keyOf({ severity, path, message }: Issue): string {
 }
 
 /**
- * Upgrades Pacemaker 1 options, which how-tos still use, by treating the CIB as an old one. Skipped
- * if that would also alter the existing configuration.
+ * Converts options from Pacemaker 1, which how-tos still use, by running the schema upgrade on the
+ * changed CIB. Does nothing if the upgrade would also alter the existing configuration.
  */
 function upgraded(before: XmlElement, after: XmlElement): Upgraded {
   const asOld = (root: XmlElement): Upgraded =>
@@ -391,7 +396,7 @@ function writeIssues(
   for (const issue of issues) {
     const isOfText = issue.place !== null || issue.path === "";
     const place = isOfText ? name : (file ?? "live CIB");
-    // A direct command needs no source position
+    // Commands such as `resource create` have no input file, so print no line number
     const line =
       typed === undefined
         ? issueLine(place, issue)

@@ -15,7 +15,8 @@ import {
 import { showSection } from "./show-section.ts";
 
 /**
- * `prefix` is the agent class that pcs implies. Flags only affect pcs's verbosity and are ignored.
+ * Translates `describe` or `list`. `prefix` is the agent class that pcs implies, such as
+ * `stonith:`. Flags are ignored, because they only affect how much pcs prints.
  */
 function agents(verb: "describe" | "list", prefix = ""): PcsSubcommand {
   return (args) => {

@@ -1,7 +1,7 @@
 /**
- * Caches the full CIB for agents that query it repeatedly. Each query fetches only a small section
- * to compare versions. Entries expire after a minute, because a recovered store can reuse old
- * version numbers.
+ * Caches the full CIB for agents that query it repeatedly. To check that the cached copy is
+ * current, each query fetches one small section and compares the CIB version. The copy expires
+ * after a minute, because version numbers can repeat after `quorate recover`.
  */
 import type { QuorateClient } from "@quorate/client";
 

@@ -1,7 +1,7 @@
 /**
- * Serves `quorate status -1` for bin/quorate from the executor, like the tools in tool-calls.ts.
- * Only successful output is returned. After a failure the caller runs the full CLI, which prints
- * the proper error.
+ * Answers `quorate status -1` inside the executor process on behalf of bin/quorate, as
+ * tool-calls.ts does for Pacemaker's tools. Only successful output is returned. After a failure,
+ * bin/quorate starts the full CLI, which prints the proper error.
  */
 import { parseArgs } from "node:util";
 import { type CliEnvironment, EXIT, createCli } from "@quorate/cli";

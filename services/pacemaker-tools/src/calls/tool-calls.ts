@@ -33,7 +33,10 @@ const TOOLS: ReadonlySet<string> = new Set([
   "crmadmin",
   "pacemakerd",
 ]);
-/** Matches the spelling of flags that access a file or take long. */
+/**
+ * Matches the help spelling (such as `--xml-file=FILE`) of flags that access a file or take long. A
+ * call with such a flag needs a separate process.
+ */
 const OWN_PROCESS = /=(?:FILE|DEST)$|--xml-pipe|--interval=TIMESPEC|--wait/;
 
 export async function answerToolCall(line: string, parts: ToolCallParts): Promise<string> {

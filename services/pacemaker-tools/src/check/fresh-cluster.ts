@@ -17,7 +17,8 @@ export function asFreshCluster(
   nodes: readonly string[] = fullNodes(cib),
 ): Cib {
   const fresh = makeCib(withSection(cib.root, makeElement("status")));
-  // The nodes announce their watchdogs in the status section, which is dropped here
+  // Set `have-watchdog`, because the nodes normally report their watchdogs in the status section,
+  // which was just removed
   const setOption = hasSelfFencing(cib.root) ? [{ name: "have-watchdog", value: "true" }] : [];
   const injected = inject(
     fresh,

@@ -147,8 +147,8 @@ function sectionOf(root: XmlElement, section: CibSection): XmlElement | null {
 }
 
 /**
- * Serialises the CIB. Keeps an existing pacemaker-3.x schema name, since those schemas differ only
- * in name and an older Pacemaker can then still read the file.
+ * Serialises the CIB. If the file named a pacemaker-3.x schema, that name is kept, so that an older
+ * Pacemaker can still read the file. Quorate treats all those schemas alike.
  */
 function contentOf({ root }: Cib, before: string): string {
   const parsed = parseXml(before);

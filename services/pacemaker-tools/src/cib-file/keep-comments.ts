@@ -47,8 +47,8 @@ export function keepComments(before: string, after: string): string {
 }
 
 /**
- * Returns the comment's innermost surviving ancestor, or null if the element that follows the
- * comment still exists.
+ * Returns the path of the comment's innermost ancestor that still exists. Returns null if the
+ * element that followed the comment still exists, because the comment then stays before it.
  */
 function homeOf({ before, inside }: Comment, places: ReadonlySet<string>): string | null {
   if (before !== null && places.has(before.join("/"))) return null;

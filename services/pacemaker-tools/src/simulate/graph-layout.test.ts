@@ -1,6 +1,6 @@
 /**
- * Properties of the picture, on random graphs: arrows point down, boxes keep apart, nothing that
- * says something is left out.
+ * Checks the layout of random graphs: arrows point down, boxes do not overlap, and no dependency is
+ * lost.
  */
 import { Prng } from "@quorate/core";
 import type { Action, ActionId, Graph } from "@quorate/transition";
@@ -76,7 +76,7 @@ test.each(Array.from({ length: 60 }, (_, seed) => seed))("seed %i", (seed) => {
   );
 });
 
-/** `from to` for every pair with a way from one to the other. */
+/** Returns the string `from to` for every pair of actions that a path of edges connects. */
 function reachable(count: number, edges: readonly (readonly [number, number])[]): string[] {
   const ways = new Set<string>();
   const walk = (from: number, at: number): void =>

@@ -1,6 +1,7 @@
 /**
- * Positions the actions of a transition graph so that every arrow points down. dagre lays out each
- * connected component; this file removes implied arrows first, and packs the components into rows.
+ * Positions the actions of a transition graph so that every arrow points down. This file first
+ * removes the arrows that other arrows already imply. The dagre library then lays out each
+ * connected component, and this file packs the components into rows.
  */
 import dagre from "@dagrejs/dagre";
 import type { ActionId, Graph } from "@quorate/transition";
@@ -15,7 +16,10 @@ export interface Layout {
   readonly width: number;
   readonly height: number;
   readonly places: ReadonlyMap<ActionId, Place>;
-  /** Implied arrows are left out. The points run from the earlier action to the later. */
+  /**
+   * The arrows to draw, without those that other arrows already imply. An arrow's points run from
+   * the earlier action to the later one.
+   */
   readonly arrows: readonly {
     readonly from: ActionId;
     readonly to: ActionId;
@@ -44,7 +48,10 @@ export function layoutGraph(graph: Graph, sizes: BoxSizes): Layout {
   );
 }
 
-/** Largest first. Most probes have no arrows, and are a component each. */
+/**
+ * Splits the graph into connected components, largest first. Most probes have no dependencies, so
+ * each is a component by itself.
+ */
 function componentsOf(inputs: Inputs): readonly (readonly ActionId[])[] {
   const neighbours = inputs.map((list) => [...list]);
   inputs.forEach((list, id) => list.forEach((input) => neighbours[input]!.push(id)));
@@ -59,7 +66,7 @@ function componentsOf(inputs: Inputs): readonly (readonly ActionId[])[] {
   return components.sort((a, b) => b.length - a.length);
 }
 
-/** The result has no margin. */
+/** Lays out one connected component, with no margin around it. */
 function layoutComponent(ids: readonly ActionId[], inputs: Inputs, sizes: BoxSizes): Layout {
   const graph = new dagre.graphlib.Graph();
   graph.setGraph({ nodesep: sizes.columnGap, ranksep: sizes.layerGap, ranker: "tight-tree" });
@@ -70,7 +77,8 @@ function layoutComponent(ids: readonly ActionId[], inputs: Inputs, sizes: BoxSiz
   const centre = (id: ActionId): Place => graph.node(`${id}`) as Place;
   const arrows = edges.map(({ from, to }) => {
     const { points } = graph.edge(`${from}`, `${to}`) as { points: readonly Place[] };
-    // dagre also adds a point between each two layers; only those in a layer are needed
+    // dagre returns a point in each row of boxes and another between the rows; keep only the points
+    // in a row
     const bends = points.slice(1, -1).filter((_, index) => index % 2 === 1);
     return { from, to, points: [centre(from), ...bends, centre(to)] };
   });
@@ -96,16 +104,19 @@ function pack(components: readonly Layout[], { margin, columnGap, layerGap }: Bo
   return { width: right + margin, height: bottom + margin, places, arrows };
 }
 
-/** A larger graph is unreadable anyway, so its implied arrows are kept. */
+/**
+ * In a graph with more actions than this, redundant arrows are not removed. Such a graph is
+ * unreadable anyway.
+ */
 const REDUCE_MAX = 3_000;
 
 interface Order {
   readonly inputs: readonly (readonly ActionId[])[];
-  /** Every action after its inputs. */
+  /** All actions, ordered so that each comes after the actions that it depends on. */
   readonly sequence: readonly ActionId[];
 }
 
-/** Sorts the actions topologically. An input that would close a cycle is dropped. */
+/** Sorts the actions topologically. A dependency that would form a cycle is dropped. */
 function orderOf({ actions }: Graph): Order {
   const inputs = actions.map(({ after }) => [...after]);
   const placed = new Set<ActionId>();
@@ -120,7 +131,10 @@ function orderOf({ actions }: Graph): Order {
   return { inputs, sequence: [...placed] };
 }
 
-/** The transitive reduction: drops each input that another input already depends on. */
+/**
+ * Computes the transitive reduction: drops an action's dependency on A if another of its
+ * dependencies already depends on A.
+ */
 function withoutImplied({ inputs, sequence }: Order): readonly (readonly ActionId[])[] {
   if (inputs.length > REDUCE_MAX) return inputs;
   const ancestors = new Map<ActionId, ReadonlySet<ActionId>>();

@@ -25,8 +25,8 @@ const TAGS = {
 } as const;
 
 /**
- * Returns the XML with a trailing newline. A synapse's id is the graph's action id; the XML action
- * id is that plus 1.
+ * Returns the XML with a trailing newline. Each `synapse` gets the id of its action in `graph`, and
+ * the action element inside it gets that id plus 1.
  */
 export function graphXml(graph: Graph, { options, featureSet }: GraphXmlOptions): string {
   const feature = featureSet ?? FEATURE_SET;

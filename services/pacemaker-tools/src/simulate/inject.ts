@@ -110,10 +110,9 @@ const DOWN = { in_ccm: "false", crmd: "offline", join: "down", expected: "down" 
 const FAILED = { ...UP, in_ccm: "false" };
 
 /**
- * Applies the injection, timestamped `nowMs`. Returns an error if it names an unknown node or
- * resource.
- * If any node is brought up, all missing nodes are added, as crm_simulate does. Otherwise nothing
- * could run on them, so an unknown name is probably a typo.
+ * Applies the injection, timestamped `nowMs`. Returns an error if it names an unknown resource or
+ * node. As in crm_simulate, unknown nodes are added to the CIB instead if the injection brings any
+ * node up. Without that, an unknown name is probably a typo.
  */
 export function inject(cib: Cib, injection: Injection, nowMs: number): Result<Injected, string> {
   const modifications: Modification[] = [];

@@ -258,7 +258,10 @@ interface SimulateCibOptions {
   readonly failures?: readonly OperationSpec[];
   /** Compute the transition without simulating it. */
   readonly run?: boolean;
-  /** Whether to rank candidate nodes for all resources, or only for resources with actions. */
+  /**
+   * Whether the scheduler ranks the candidate nodes for all resources ("all"), or only for
+   * resources that have actions ("acted").
+   */
   readonly ranked?: "all" | "acted";
 }
 

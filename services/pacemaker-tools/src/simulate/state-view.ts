@@ -40,7 +40,8 @@ export function resourceViews(state: ClusterState): ResourceView[] {
 function resourceView(tree: ResourceTree, byId: ReadonlyMap<string, ResourceState>): ResourceView {
   const own = byId.get(tree.id);
   if (tree.kind === "primitive" && own !== undefined) return primitiveView(own);
-  // Skip members without a state: they are inactive and no longer wanted.
+  // Skip members that have no entry in the scheduler's state: they are inactive and will not be
+  // started.
   const inner = tree.children
     .filter((one) => one.kind !== "primitive" || byId.has(one.id))
     .map((one) => resourceView(one, byId));

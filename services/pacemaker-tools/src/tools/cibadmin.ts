@@ -350,8 +350,8 @@ async function patch(given: Given, context: ToolContext): Promise<number> {
 }
 
 /**
- * Builds a full replace that carries the version read earlier, so that it is rejected after a
- * concurrent configuration change.
+ * Builds an operation that replaces the whole CIB. It carries the version that was read earlier, so
+ * the cluster rejects it if the configuration has changed since.
  */
 function wholeOperation(
   root: XmlElement,

@@ -68,7 +68,7 @@ async function loginLine(name: string, role: string): Promise<string[]> {
   return line.split(" ");
 }
 
-/** Puts an unreachable node first in the context's address list. */
+/** Puts an unreachable node first in the address list that `quorate login` saved. */
 async function meetDeadNodeFirst(): Promise<void> {
   const { present, contexts } = await readContexts({ HOME: home });
   const { shop } = contexts;

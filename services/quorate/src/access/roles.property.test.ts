@@ -85,8 +85,8 @@ function isOperators({ name, attributes, children }, owner) {
 }
 
 /**
- * Returns the elements that an operator must not change. Sets that contain only operator-writable
- * pairs are omitted too.
+ * Returns the part of `element` that an operator must not change. Omits the elements that an
+ * operator may write, and sets that contain nothing else.
  */
 function protectedPart(element, above = []) {
   if (isOperators(element, above)) return [];

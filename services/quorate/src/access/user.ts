@@ -196,7 +196,8 @@ async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
 async function remove(cli: Cli, name: string): Promise<number> {
   const own = findContext(await readContexts(cli.environment.env), await cli.address());
   if (own?.user === name) {
-    // Removing the keys would close this connection before the role is removed
+    // Refuse, because removing the user's keys would close this connection before the role could be
+    // removed
     const message =
       `you are logged in as ${name} and cannot remove yourself: ` +
       "run this on a node, or ask another administrator";
@@ -231,7 +232,10 @@ async function remove(cli: Cli, name: string): Promise<number> {
   return EXIT.ok;
 }
 
-/** Lists each machine once, although every login from it adds a key. */
+/**
+ * Lists the machines from which the user has logged in. A machine has one key per login, but is
+ * listed only once.
+ */
 function machinesOf(keys: readonly { readonly from: string }[]): string {
   return [...new Set(keys.map(({ from }) => from))].join(", ");
 }

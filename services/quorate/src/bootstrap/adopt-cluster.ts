@@ -1,7 +1,7 @@
 /**
- * `quorate init --adopt`: converts a cluster configured in files into one that manages its own
- * addresses and keys. It runs on each node in turn without downtime: all nodes keep using the old
- * NATS configuration until the last node is ready.
+ * `quorate init --adopt`: converts a cluster whose addresses and keys are set in files on each node
+ * into a cluster that stores and manages them itself. The command is run on each node in turn,
+ * without downtime: all nodes keep using the old NATS configuration until the last node is ready.
  */
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
@@ -41,7 +41,7 @@ const BUS_FILE = `${CONFIG_DIRECTORY}/nats-server.conf`;
 const BUS_UNIT = "quorate-nats-server";
 const READY_SECONDS = 60;
 
-/** Safe to repeat: resumes where it was interrupted. */
+/** Converts this node. If the command is interrupted, running it again resumes the work. */
 export async function adoptCluster(cli: Cli, machine: BootstrapMachine): Promise<Adopted> {
   const printProgress = (text: string): void => cli.environment.writeError(`${text} ...\n`);
   const { loadConfig, readPreviousBus } = await import("@quorate/runtime");
@@ -109,7 +109,11 @@ async function requireAdoptable({ client, config, machine }: Adoption): Promise<
   if (obstacles.length > 0) refuse(EXIT.unavailable, obstacles.join("\n"));
 }
 
-/** The first node stores its file's network in the cluster. Later nodes' files must match it. */
+/**
+ * Returns the cluster's network (addresses and links). The first node to be converted stores the
+ * network from its quorate.yaml in the cluster. On later nodes, quorate.yaml must match the stored
+ * network.
+ */
 async function commonNetwork({ client, config }: Adoption): Promise<ClusterNetwork> {
   const { networkOfConfig } = await import("@quorate/runtime");
   const own = networkOfConfig(config, await portsOf(config));

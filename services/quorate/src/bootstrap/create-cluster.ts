@@ -33,7 +33,7 @@ export interface CreatedCluster {
   readonly network: ClusterNetwork;
 }
 
-/** Safe to repeat: resumes where it was interrupted. */
+/** Creates the cluster. If the command is interrupted, running it again resumes the work. */
 export async function createCluster(
   cli: Cli,
   options: InitOptions,

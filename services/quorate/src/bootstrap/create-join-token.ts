@@ -52,7 +52,8 @@ export async function joinCommand(
   const expiresAt = new Date(cli.environment.wallMs() + hours * HOUR_MS);
   const id = randomBytes(ID_BYTES).toString("hex");
   const createdBy = cli.environment.user;
-  // The token is signed with this node's key, so register it locally, whatever the current context
+  // The token is signed with this node's key, so register it through this node, even if the user is
+  // logged in to another cluster
   const client = await cli.environment.connect(serviceAddress(paths.run, "policy-engine"));
   try {
     await register(cli, client, {

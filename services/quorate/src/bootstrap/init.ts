@@ -110,7 +110,7 @@ async function adoption(
     return EXIT.ok;
   }
   cli.printText(`The cluster ${cluster} now manages its own addresses and keys, and is encrypted.`);
-  // The bus has just restarted, so the cluster may still be electing a leader
+  // nats-server has just restarted, so the cluster may still be electing a leader
   const invitation = await pollUntil(() => joinCommand(cli), { seconds: ELECTION_SECONDS });
   if (invitation === null) {
     cli.printText("To add a machine, run `quorate token` for a join command.");
@@ -149,7 +149,10 @@ async function join(
   }
 }
 
-/** Drops the error code's standard advice, which assumes that this machine is already a node. */
+/**
+ * Converts the error to a failure without the usual advice for its code, because that advice
+ * assumes that this machine is already a node.
+ */
 function refusal({ code, message }: QuorateError, address: string): CommandFailure {
   const isNoControlPort = code === "QUORATE_DISCONNECTED" && /SSL|TLS/.test(message);
   const text = isNoControlPort

@@ -1,7 +1,7 @@
 /**
- * Sets `pause-tolerance` in the cluster that `quorate init` creates. The command can be repeated,
- * even on a long-running cluster whose timing must not change. A marker file therefore records that
- * the property still has to be written. It holds the value of `--pause-tolerance`, if any.
+ * Sets `pause-tolerance` in the cluster that `quorate init` creates. Running `init` again must not
+ * change the timing of an existing cluster, so the property is written only while a marker file
+ * exists. The marker file holds the value of `--pause-tolerance`, if one was given.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";

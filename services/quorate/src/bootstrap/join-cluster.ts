@@ -23,7 +23,10 @@ export interface JoinOptions {
 export interface Joined {
   readonly cluster: string;
   readonly node: string;
-  /** Nodes of the cluster that are online or vote as a witness, including this one. */
+  /**
+   * The names of the nodes that are online, and of the witnesses (vote-only nodes) that are voting.
+   * Includes this node.
+   */
   readonly online: readonly string[];
 }
 
@@ -41,7 +44,7 @@ export interface Joining {
   readonly version: string;
 }
 
-/** Safe to repeat: resumes where it was interrupted. */
+/** Joins the cluster. If the command is interrupted, running it again resumes the work. */
 export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   const { calls, host, options, machine } = joining;
   const { token, witness = false, replace = false } = options;

@@ -7,7 +7,10 @@ import type { Command } from "commander";
 import { clearTokenList } from "./token-document.ts";
 
 const POLL_MS = 1_000;
-/** The previous key expires 10 s after the last node has the new one (40 s with `secure: true`). */
+/**
+ * How long to wait for the rotation to finish. The previous key expires 10 s after the last node
+ * has the new one (40 s with `secure: true`).
+ */
 const TIMEOUT_MS = 120_000;
 const STALE_TOKENS =
   "Earlier join tokens are invalid now, but still listed. To " +
@@ -49,7 +52,10 @@ async function rotate(cli: Cli): Promise<number> {
   }
 }
 
-/** Remote users must log in again, because they trust only the CA derived from the previous key. */
+/**
+ * Reports that remote users must log in again, because they trust only the CA derived from the
+ * previous key.
+ */
 async function reportRemoteUsers(cli: Cli, client: QuorateClient): Promise<void> {
   const document = await client.getDocument(USERS_DOCUMENT).catch(() => null);
   const parsed = parseUsers(document?.text ?? null);

@@ -71,7 +71,10 @@ export async function restartServices(printProgress: (text: string) => void): Pr
   }
 }
 
-/** systemctl prints nothing while it waits for a job, and its jobs continue after it is killed. */
+/**
+ * Describes why systemctl failed. After a timeout there is no error text, because systemctl prints
+ * nothing while it waits, and the jobs that it started keep running.
+ */
 function startFailure({ timedOut, spawnError, stderr, code, signal }: RunResult): string {
   if (spawnError !== null) return `systemctl cannot be run: ${spawnError}`;
   if (timedOut) {

@@ -20,7 +20,7 @@ export async function readTokens(
   return { version: document?.version ?? 0, list: parsed.value };
 }
 
-/** Returns the list as it was before the change. */
+/** Changes the list of join tokens, and returns the list as it was before the change. */
 export function changeTokens(
   client: QuorateClient,
   by: string,
@@ -34,7 +34,10 @@ export function changeTokens(
   });
 }
 
-/** Also replaces a damaged document. Returns the tokens that were listed. */
+/**
+ * Revokes all join tokens, even if the stored list is corrupt. Returns the tokens that were in the
+ * list.
+ */
 export function revokeAllTokens(client: QuorateClient, by: string): Promise<readonly JoinToken[]> {
   return retryStale(async () => {
     const document = await client.getDocument(JOIN_TOKENS_DOCUMENT);

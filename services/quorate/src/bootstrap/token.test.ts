@@ -54,7 +54,10 @@ interface Outcome {
 
 const run = (...args: string[]): Promise<Outcome> => runWith(null, args);
 
-/** `client` replaces the connection, for states that a single node cannot reach. */
+/**
+ * Runs a command. A non-null `client` replaces the real connection, to simulate states that a
+ * single-node cluster cannot reach.
+ */
 async function runWith(client: QuorateClient | null, args: readonly string[]): Promise<Outcome> {
   let [out, errors] = ["", ""];
   const environment = {
@@ -144,7 +147,8 @@ test("a single-use token yields the key once, even to concurrent requests", asyn
   await expect(enter(token, winners[0]!)).rejects.toThrow(used);
   await expect(calls.describeCluster({ token })).rejects.toThrow(used);
   await expect(calls.admitNode({ token, node: "n2" })).rejects.toThrow(used);
-  // The winner passes the token check, and fails only because its services are not running
+  // The machine that used the token first passes the token check, and fails only because its
+  // services are not running
   await expect(calls.admitNode({ token, node: winner })).rejects.toMatchObject({
     code: "QUORATE_UNSAFE",
   });

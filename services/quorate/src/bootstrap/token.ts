@@ -143,7 +143,10 @@ async function revokeOne(
   throw new CommandFailure(EXIT.notFound, `there is no join token ${id}. ${SEE_LIST}`);
 }
 
-/** Error messages must not echo the argument, because it may be a secret token. */
+/**
+ * Returns the id of a token that is given by its id or in full. Error messages must not repeat the
+ * argument, because a full token is secret.
+ */
 async function idOf(given: string): Promise<string> {
   if (TOKEN_ID.test(given)) return given;
   const { readToken } = await import("@quorate/runtime");

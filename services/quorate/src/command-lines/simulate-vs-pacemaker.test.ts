@@ -208,7 +208,8 @@ describe.runIf(crmSimulate !== null)("matches crm_simulate", () => {
     );
   });
 
-  // crm_simulate counts a failed start as one failure, which a cluster does only with this option
+  // crm_simulate adds 1 to the fail count for a failed start. A real cluster does that only with
+  // `start-failure-is-fatal=false`, so the test sets it
   test("an operation that fails leaves the same state behind", async () => {
     const option =
       '<nvpair id="o-s" name="start-failure-is-fatal" value="false"/></cluster_property_set>';

@@ -61,7 +61,10 @@ async function answers(
   });
 }
 
-/** Offers `name=value` only after `name=` is typed, and `class:type` only after some input. */
+/**
+ * True if the candidate `value` should be offered after `current` was typed. `name=value` is
+ * offered only once `name=` is typed, and `class:type` only once something is typed.
+ */
 function isNext(value: string, current: string): boolean {
   return current === "" ? !/=.|:/.test(value) : current.includes("=") || !/=./.test(value);
 }

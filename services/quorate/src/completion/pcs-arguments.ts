@@ -36,7 +36,10 @@ const ACTIONS = texts(
 );
 const OP_OPTIONS = texts("interval=", "timeout=", "role=", "on-fail=", "start-delay=", "enabled=");
 
-/** `path` is the command, and `given` holds its arguments so far. */
+/**
+ * Returns the kinds of argument that may come next. `path` holds the command's words, and `given`
+ * holds its arguments so far.
+ */
 export function wordsWanted(path: readonly string[], given: readonly string[]): readonly Wanted[] {
   const [first, second] = given;
   const last = given.at(-1) ?? "";

@@ -27,7 +27,8 @@ export async function machineProblems(
 }
 
 /**
- * Warns about addresses that this machine lacks, as when a copied file still names another node.
+ * Warns about configured addresses that this machine does not have. That happens if quorate.yaml
+ * was copied from another node and still names that node.
  */
 function foreignAddresses({ node, nodes, membership }: QuorateConfig): Found[] {
   const own = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(addressOf)));
@@ -72,7 +73,8 @@ async function missingDirectories({ paths }: QuorateConfig): Promise<Found[]> {
 }
 
 /**
- * Finds missing programs needed by the running cluster's resources, or else by the initial CIB's.
+ * Finds the programs that the resources need and this machine lacks. Uses the running cluster's CIB
+ * if it is available, and otherwise the initial CIB.
  */
 async function missingPrograms(
   { paths, policyEngine }: QuorateConfig,

@@ -71,7 +71,8 @@ export function budgetOf(cib: Cib, settings: NoticeSettings, nowMs: number): Fai
 }
 
 /**
- * A CIB that was never used may list no nodes. Then use the names in fence devices or constraints.
+ * Returns the cluster's node names. A CIB that was never used may list no nodes; the names are then
+ * taken from fence devices or constraints.
  */
 function nodesOf(cib: Cib): readonly string[] {
   const listed = fullNodes(cib);
@@ -99,7 +100,10 @@ const DEFAULT_SETTINGS: NoticeSettings = {
   electionMs: 2_000,
 };
 
-/** Returns the timers of the queried node, which may be remote or in another cluster. */
+/**
+ * Returns the failure detection timers of the node that the command is connected to. This machine's
+ * own settings may differ, because that node may be remote or in another cluster.
+ */
 export async function runningSettings(cli: Cli): Promise<NoticeSettings> {
   const { timers, node } = await (await cli.client()).status();
   if (timers !== undefined) return timers;
@@ -113,7 +117,10 @@ export async function runningSettings(cli: Cli): Promise<NoticeSettings> {
   return DEFAULT_SETTINGS;
 }
 
-/** Returns the timers to use for a CIB file: this node's, or the defaults if it is not a node. */
+/**
+ * Returns the failure detection timers to assume for a CIB file: those configured on this machine,
+ * or the defaults if this machine is not a node.
+ */
 export async function noticeSettings(cli: Cli): Promise<NoticeSettings> {
   return (await configuredSettings(cli)) ?? DEFAULT_SETTINGS;
 }

@@ -10,8 +10,8 @@ import type { Machine } from "./local-machine.ts";
 export interface NodeFileSet {
   readonly files: readonly SetupFile[];
   /**
-   * The node whose unencrypted setup these files match, or null if the files are for a secure
-   * cluster.
+   * The name of an existing node that runs unencrypted, if these files use the unencrypted format
+   * to match it. Null if the files are for a secure cluster.
    */
   readonly unencryptedPeer: string | null;
 }
@@ -33,7 +33,8 @@ export async function chooseNodeFiles(setup: NodeSetup, sources: Sources): Promi
   const config = await textIn(folder, CONFIG);
   if (config === textOf(secure, CONFIG)) return { files: secure, unencryptedPeer: null };
   if (config === textOf(plain, CONFIG)) {
-    // Keep an existing nats-server.conf: versions wrote different ones, but all are compatible
+    // Keep an existing nats-server.conf. Different Quorate versions generate different contents,
+    // but all are compatible
     const bus = (await textIn(folder, BUS)) ?? textOf(plain, BUS);
     const files = plain.map((file) => (file.path === BUS ? { ...file, text: bus } : file));
     return { files, unencryptedPeer: setup.node };
@@ -48,7 +49,8 @@ export async function chooseNodeFiles(setup: NodeSetup, sources: Sources): Promi
 }
 
 /**
- * Leftover data would make the node resume its earlier cluster and start resources a second time.
+ * Refuses to continue if this machine has data from an earlier cluster. The node would resume that
+ * cluster and start its resources a second time.
  */
 async function refuseOldData(folder: string, machine: Sources["machine"]): Promise<void> {
   const data = await machine.existingDataDirectory(folder);

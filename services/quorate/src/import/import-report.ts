@@ -5,7 +5,10 @@ import { unitsOf } from "../bootstrap/systemd-units.ts";
 
 export interface ImportReport {
   readonly setup: NodeSetup;
-  /** The node whose unencrypted setup this node had to match, or null if the cluster is secure. */
+  /**
+   * The name of an existing node that runs unencrypted, if this node was set up unencrypted to
+   * match it. Null if the cluster is secure.
+   */
   readonly unencryptedPeer: string | null;
   readonly folder: string;
   /** True if the files were written to /etc/quorate, where the services read them. */
@@ -68,7 +71,7 @@ export function reportJson(report: ImportReport): Readonly<Record<string, unknow
 /** The maximum number of line numbers listed per note. */
 const LINES_MAX = 5;
 
-/** Settings with the same note text share one line. */
+/** Formats the import notes of one kind. Settings with the same note text share one line. */
 function chapterLines({ kind, title }: Chapter, notes: readonly ImportNote[]): readonly string[] {
   const own = notes.filter((note) => note.kind === kind);
   if (own.length === 0) return [];

@@ -23,7 +23,10 @@ export interface ImportedTolerance {
 
 const NAME = "pause-tolerance";
 
-/** `directory` is the output directory, which may hold the result of an earlier import. */
+/**
+ * Chooses the `pause-tolerance` for the imported cluster. `directory` is the output directory,
+ * which may hold the files of an earlier import.
+ */
 export async function importTolerance(
   { times }: OldCluster,
   cib: Cib | null,
@@ -58,7 +61,10 @@ function withTolerance(cib: Cib, value: string): Cib {
   throw new QuorateError("QUORATE_CIB_INVALID", `${NAME} cannot be added to the CIB: ${reasons}`);
 }
 
-/** Releases before 0.4.0 did not write the property; repeating their import must still work. */
+/**
+ * True if an earlier import already wrote this file with the same content. Releases before 0.4.0
+ * wrote the CIB without `pause-tolerance`, and repeating such an import must still work.
+ */
 async function isAlreadyWritten(directory: string, { path, text }: SetupFile): Promise<boolean> {
   const { readText } = await import("@quorate/runtime");
   return (await readText(join(directory, path)).catch(() => null)) === text;

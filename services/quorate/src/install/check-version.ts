@@ -3,7 +3,10 @@ import { join } from "node:path";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { runProcess } from "@quorate/runtime";
 
-/** Each service loads all its modules, then exits because it finds no configuration. */
+/**
+ * The services to test. Each is started without a configuration, so it loads all its modules and
+ * then exits.
+ */
 const PROGRAMS = ["policy-engine", "membership", "executor", "fencing-gateway", "notifier"];
 const NO_CONFIGURATION = "/dev/null/none";
 const TIMEOUT_MS = 120_000;

@@ -18,8 +18,8 @@ import { join } from "node:path";
 
 const READ_BYTES = 1 << 20;
 /**
- * Sync after this many bytes. A larger flush could block the services' writes for seconds and get
- * the node declared lost.
+ * While copying, call fsync after this many bytes. A larger flush could block the services' writes
+ * for seconds, so that the node would be declared lost.
  */
 const UNWRITTEN_BYTES_MAX = 4 << 20;
 const EXECUTABLE = 0o111;

@@ -37,7 +37,10 @@ export interface Installed {
   readonly before: string | null;
   readonly units: InstalledUnits;
   readonly removed: readonly string[];
-  /** Foreign files that occupy the path of a command, manual page or completion script. */
+  /**
+   * Existing files that Quorate did not install, at paths where it wants to put a command, manual
+   * page or completion script.
+   */
   readonly foreignFiles: readonly string[];
 }
 
@@ -139,7 +142,10 @@ function linkTo(directory: string, link: string): string {
   return relative(dirname(link), directory);
 }
 
-/** Symlinks the commands and manual pages system-wide. Returns the paths taken by foreign files. */
+/**
+ * Symlinks the commands and manual pages system-wide. Returns the paths that are occupied by files
+ * that Quorate did not install.
+ */
 function linkCommands(directory: string, { commands, tools, manuals }: InstallPaths): string[] {
   const toolNames = [commands, ...tools].flatMap((binDirectory) =>
     listOf(binDirectory).flatMap((name) => {

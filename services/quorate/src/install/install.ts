@@ -60,8 +60,8 @@ function reload(): Promise<boolean> {
 }
 
 /**
- * Services started by an earlier version lack the guard unit that makes the node leave the cluster
- * before they stop.
+ * Starts the guard unit of each running service. A guard unit makes the node leave the cluster
+ * before the service stops. Services that an earlier version started do not have one yet.
  */
 async function startGuards(): Promise<void> {
   for (const name of GUARDED_SERVICES) {

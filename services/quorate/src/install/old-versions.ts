@@ -16,8 +16,9 @@ export function removeOldVersions(versions: string, kept: ReadonlySet<string>): 
 }
 
 /**
- * Removes compile cache files that are older than every kept version. The cache is keyed by source
- * path, so those files cannot belong to a kept version.
+ * Removes compile cache files that are older than every installed version in `kept`. Each version
+ * has its own path and the cache is keyed by path, so such files can only belong to removed
+ * versions.
  */
 export function removeOldCache(cache: string, kept: ReadonlySet<string>): void {
   const oldestMs = Math.min(...[...kept].map((directory) => statSync(directory).ctimeMs));

@@ -8,8 +8,8 @@ interface Change {
 }
 
 /**
- * Returns the reachable nodes whose working links would all change. `status` comes from one node,
- * so it covers only that node's links to the others.
+ * Returns the nodes that are reachable now, but only over links that the change would alter.
+ * `status` comes from one node, so only that node's links to the others are considered.
  */
 export function cutOffNodes(
   { node: self, nodes }: Pick<ClusterStatus, "node" | "nodes">,
@@ -25,7 +25,10 @@ export function cutOffNodes(
     });
 }
 
-/** The `nats` link has no entry in `links`: it uses the node's main address. */
+/**
+ * True if the change alters the node's address on this link. The `nats` link is not listed in
+ * `links`, because it uses the node's main address.
+ */
 function isChanged(node: string, link: string, { before, after }: Change): boolean {
   const addressIn = ({ nodes, links }: ClusterNetwork): string | undefined =>
     link === "nats"

@@ -3,7 +3,10 @@ import { WATCHDOG_ATTRIBUTE, isWatchdogArmed } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 
-/** Disarming takes four polls of one second each; the rest covers an election. */
+/**
+ * How long to wait for the watchdog to be disarmed. Disarming takes about four seconds (four
+ * polls); the remaining time allows for a leader election.
+ */
 const DISARM_SECONDS_MAX = 30;
 
 /**
@@ -37,7 +40,10 @@ export function armedWarning(node: NodeStatus): string {
   );
 }
 
-/** A node that is unreachable may be off already, and will never report that it has disarmed. */
+/**
+ * True if the node has left the cluster, its watchdog is still armed, and it is reachable. An
+ * unreachable node may be off already, and would never report that it has disarmed.
+ */
 function isDisarming({ nodes, node: self }: ClusterStatus, name: string): boolean {
   const node = nodes.find((one) => one.name === name);
   if (node === undefined || node.online || node.pending) return false;

@@ -64,8 +64,9 @@ interface ConfirmOptions {
 }
 
 /**
- * Passes `fence`'s options on to its subcommand, or rejects them. The parser gives options such as
- * `--dry-run` and `--off` to `fence`, so `fence confirm NODE --dry-run` would really confirm.
+ * Passes the options of `fence` on to its subcommand, or rejects those that the subcommand lacks.
+ * The parser assigns options such as `--dry-run` to `fence` itself, so without this step `fence
+ * confirm NODE --dry-run` would ignore the option and really confirm.
  */
 function passOptions(fence: Command, command: Command): void {
   const given = fence.opts<Readonly<Record<string, unknown>>>();

@@ -15,8 +15,8 @@ import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
 const REQUEST = "shutdown";
 const WAIT_SECONDS = 600;
 /**
- * The consecutive polls for which an offline node must stay offline: about as long as the DC takes
- * to admit a joining node.
+ * For how many polls in a row a node must be offline before it counts as stopped. That takes about
+ * as long as the DC needs to admit a joining node.
  */
 const OFFLINE_POLLS = 4;
 
@@ -57,8 +57,8 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   let wasOut = !online && !pending;
   if (wasOut) {
     if (unclean) throw new CommandFailure(EXIT.error, lostText(name));
-    // The connected node may be joining right now, and only a committed shutdown request keeps it
-    // out
+    // Return early, unless the target is the node that we are connected to and it has quorum. That
+    // node may be about to join, so it still needs a shutdown request
     if (name !== before.node || !before.haveQuorum) {
       if (before.haveQuorum) await awaitDisarmed(cli, before, { name, seconds: wait });
       cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
@@ -83,7 +83,8 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       offlinePolls += 1;
       return offlinePolls < OFFLINE_POLLS ? null : outText(name);
     }
-    // Fencing clears all transient attributes, so an offline node without the request was fenced
+    // An offline node without its `shutdown` attribute was fenced, because fencing clears all
+    // transient attributes
     if (node.unclean || (isOut && !node.shutdown)) {
       throw new CommandFailure(EXIT.error, lostText(name));
     }
@@ -117,7 +118,8 @@ async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): P
   const target = nodeOf(before, wanted);
   if (isWitness(target)) return reportWitness(cli, target);
   const { name, shutdown, online } = target;
-  // A node that has just started may not know yet that it was stopped
+  // Always clear the request on the connected node: just after it starts, its status may not show
+  // the request yet
   if (shutdown || name === before.node) {
     await client.setAttribute({ node: name, name: REQUEST, value: null });
   }

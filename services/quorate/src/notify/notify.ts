@@ -84,8 +84,8 @@ async function test(cli: Cli, names: readonly string[], outputAs: OutputAs): Pro
 }
 
 /**
- * Expands recipient and sink names into recipient names. With no names, returns all recipients
- * except the JetStream copy.
+ * Expands the names of recipients and notification sinks into recipient names. With no names,
+ * returns all recipients except the one that copies events to JetStream.
  */
 function namesOf(all: readonly RecipientStatus[], names: readonly string[]): readonly string[] {
   const unknown = names.filter((name) => !all.some((one) => [one.name, one.sink].includes(name)));
@@ -225,7 +225,8 @@ async function silence(
     const message = `--for ${span}: expected a duration such as 30min, 2h, 1d or PT8H`;
     throw new CommandFailure(EXIT.usage, message);
   }
-  // --all excludes the JetStream copy, which is read by programs
+  // --all leaves out the recipient that copies events to JetStream, because programs read that
+  // stream, not people
   const people = async (): Promise<readonly string[]> => {
     const all = await client.listRecipients();
     return [...new Set(all.filter(({ kind }) => kind !== "jetstream").map(({ sink }) => sink))];

@@ -26,7 +26,8 @@ export async function createCibMasker(config: QuorateConfig | null): Promise<Cib
     mask: async (root) => maskSecrets(root, { privateParameters: await privateOf(root) }),
     async secrets(root) {
       const namesOf = await privateOf(root);
-      // Hiding every parameter of an unknown agent would remove addresses and paths from the log
+      // Do not treat the parameters of an unknown agent as secrets here. Their values, such as
+      // addresses and paths, would then be removed from the logs too
       const privateParameters: PrivateParameters = (definition) => {
         const names = namesOf(definition);
         return names === "unknown" ? NONE : names;

@@ -9,7 +9,7 @@ import { eventLine } from "../status/events.ts";
 import type { CibMasker } from "./cib-masker.ts";
 import type { ReportPart } from "./collect.ts";
 
-/** Limited, because each decision includes the whole CIB. */
+/** The maximum number of scheduler decisions in a report. Each one includes the whole CIB. */
 const DECISIONS_MAX = 20;
 
 export function clusterParts(

@@ -34,7 +34,7 @@ function withoutNamedValues(text: string): string {
   let clean = "";
   let copied = 0;
   for (const match of text.matchAll(NAME)) {
-    // Log messages use "key:" as an ordinary word
+    // Do not mask the text after "key: ", because log messages use "key" as an ordinary word
     const isWord = match[0].startsWith("key: ");
     if (match.index < copied || isWord || !isSecretName(match[1]!)) continue;
     const start = match.index + match[0].length;

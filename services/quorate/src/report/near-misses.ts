@@ -1,6 +1,7 @@
 /**
- * The part of a report with this node's near misses. They are read from the membership service, so
- * they are available while the policy-engine does not answer.
+ * The part of a report that lists this node's near misses: times when a peer was silent, or this
+ * node's membership service did not run, for several heartbeat intervals. They are read from the
+ * membership service, so they are available even if the policy-engine does not answer.
  */
 import { once } from "node:events";
 import {
@@ -24,7 +25,8 @@ async function readNearMisses(address: string, wallMs: () => number): Promise<st
   const { createRpcClient } = await import("@quorate/runtime");
   const client = createRpcClient(MembershipServiceClient, address);
   const stream = client.watch({ signIntervalMs: 0, part: 0 });
-  stream.on("error", () => {}); // cancel() emits an error; `once` rejects on earlier ones
+  // Ignore the error that cancel() emits. Earlier errors are still reported through `once`
+  stream.on("error", () => {});
   try {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
     const [{ report }] = (await once(stream, "data", { signal })) as [WatchResponseProto];

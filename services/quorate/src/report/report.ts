@@ -15,7 +15,10 @@ import { machineParts } from "./machine-parts.ts";
 import { nearMissPart } from "./near-misses.ts";
 
 const DAY_MS = 86_400_000;
-/** The size limit per part. Such text compresses to about a tenth. */
+/**
+ * The size limit for each part of the report. In the archive, the text is compressed to about a
+ * tenth of that.
+ */
 const LENGTH_MAX = 16 * 1_048_576;
 const PART_MS = 60_000;
 
@@ -86,7 +89,10 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
   return EXIT.ok;
 }
 
-/** Ignores errors, because a report is needed most when the cluster does not answer. */
+/**
+ * Returns the secrets in the cluster's CIB, so that they can be masked. Ignores errors, because a
+ * report is needed most when the cluster does not answer.
+ */
 async function clusterSecrets(
   client: () => Promise<QuorateClient>,
   masker: CibMasker,
@@ -109,7 +115,8 @@ async function nodeFacts(env: Readonly<Record<string, string | undefined>>): Pro
     const config = loadConfig({ file: configFile, env });
     return { configFile, config, secrets: secretsOfNode(config) };
   } catch {
-    // The archive has the file's text, which shows why it cannot be loaded
+    // Continue without the configuration. The archive includes the text of quorate.yaml, which
+    // shows why it cannot be loaded
     return { configFile, config: null, secrets: [] };
   }
 }

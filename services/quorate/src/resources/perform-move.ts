@@ -47,8 +47,9 @@ export async function moveAndKeep(move: Move, cib: Cib): Promise<number> {
 }
 
 /**
- * The constraint is created with an expiry, so an interrupted command leaves nothing permanent. It
- * is removed early if the resource arrives and would stay without it, or cannot arrive.
+ * Sets the move constraint and waits for the resource to move. The constraint has an expiry time,
+ * so an interrupted command leaves nothing permanent. It is removed early in two cases: the
+ * resource has moved and would stay there without it, or the resource cannot move.
  */
 export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promise<number> {
   const { cli, client, request } = move;
@@ -59,7 +60,8 @@ export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promis
   if (kind === "refused") {
     const why = whyNot(withConstraint, move);
     if (request.kind === "ban") throw new CommandFailure(EXIT.error, `${why}\nNothing was changed`);
-    // Set the constraint anyway: scripts often move first, then take the node out of standby
+    // Set the constraint although the resource cannot move yet. Scripts often request the move
+    // first, and then take the node out of standby
     await send(move, operations);
     cli.printText(`Cannot move yet: ${why}\n${remainingConstraintText(move)}`);
     if (seconds === 0) return EXIT.ok;
@@ -189,7 +191,10 @@ async function remove(move: Move, removal: CibOperation): Promise<void> {
   });
 }
 
-/** False if another move has since replaced the constraint, which has the same id. */
+/**
+ * True if `constraint` is still the one that this command set. Another move of the same resource
+ * may have replaced it, using the same id.
+ */
 function isOurs(constraint: XmlElement | null, { node, endMs }: MoveSpec): boolean {
   return constraint !== null && nodeOfMove(constraint) === node && endOfMove(constraint) === endMs;
 }
@@ -223,7 +228,10 @@ function remainingConstraintText(move: Move): string {
   );
 }
 
-/** After an error, it is unknown whether the constraint was written or removed. */
+/**
+ * Returns the message for an error after which it is unknown whether the constraint was written or
+ * removed.
+ */
 function unknownOutcomeText(move: Move): string {
   const { resource } = move.request;
   const end = endText(move);

@@ -78,7 +78,10 @@ async function setMeta(cli: Cli, resource: string, name: string, value: string):
   return EXIT.ok;
 }
 
-/** Disabling a fence device, or its group, may leave a node without one. */
+/**
+ * Warns if the change leaves a node without a fence device, which can happen when a device or its
+ * group is disabled.
+ */
 function warnAboutFencing(cli: Cli, before: XmlElement, after: XmlElement): void {
   const known = new Set(fencingWarnings(before).map(({ message }) => message));
   for (const { message } of fencingWarnings(after)) {

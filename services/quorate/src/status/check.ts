@@ -6,7 +6,7 @@ import { NAGIOS, nagiosText } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
 import { checkStatus } from "./check-status.ts";
 
-/** Nagios itself gives up after 60 s, and NRPE after 10. */
+/** The default timeout. It is below those of Nagios (60 s) and NRPE (10 s). */
 const TIMEOUT_SECONDS = 9;
 const SECONDS_MAX = 3_600;
 

@@ -135,7 +135,8 @@ export function eventLine(event: ClusterEvent): string {
 }
 
 /**
- * Accepts `INDEX.ORDINAL`, a full event id, or a bare INDEX, which means that entry's last event.
+ * Parses an event position: `INDEX.ORDINAL`, a full event id, or a bare INDEX, which means the last
+ * event of the log entry with that index.
  */
 function parsePosition(text: string): EventPosition {
   const found = /^(\d{1,15})(?:\.(\d{1,9})(?:-[0-9a-z]{1,16})?)?$/.exec(text);

@@ -129,7 +129,10 @@ function printOutline(cli: Cli, outline: DecisionOutline): void {
   }
 }
 
-/** Reruns the scheduler with the same input and time, so only the version can change the result. */
+/**
+ * Reruns the scheduler with the stored input and time, and returns the differences from the stored
+ * result. Only a different Quorate version can cause any.
+ */
 function replayDecision({ cib, decision, outline }: FetchedDecision): OutlineDifference[] {
   return compareOutlines(outline, outlineOf(schedule(cib, decision.atMs)));
 }

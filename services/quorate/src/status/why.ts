@@ -134,8 +134,8 @@ async function readHistory(
 }
 
 /**
- * Drops the past candidate scores. Current ones are printed above, and `--transition` shows past
- * ones.
+ * Removes the "Candidates" block (node scores) from the lines about a past decision. The command
+ * already prints the current scores, and `--transition` shows past ones.
  */
 function withoutCandidates(lines: readonly string[]): string[] {
   const from = lines.findIndex((line) => line.startsWith("  Candidates"));

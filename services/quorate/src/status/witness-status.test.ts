@@ -1,4 +1,6 @@
-/** A witness never comes online, so the commands judge it by its vote. */
+/**
+ * A witness (vote-only node) is never online, so the commands check whether it is voting instead.
+ */
 import type { ClusterStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { checkStatus } from "./check-status.ts";
