@@ -75,6 +75,15 @@ test.runIf(NODES > 0)(
       STEP_TIMEOUT_MS,
     );
     measured("... and until the group runs", performance.now() - startedMs);
+    // A fencing that is still in progress would switch the old DC off again
+    await cluster.until(
+      `${dc} to be fenced`,
+      async () =>
+        (await cluster.status(last)).fencingHistory.some(
+          ({ target, outcome }) => target === dc && outcome === "succeeded",
+        ),
+      STEP_TIMEOUT_MS,
+    );
     await cluster.powerOn(...lost);
     await cluster.until(
       `${NODES} votes`,
