@@ -8,7 +8,7 @@ export const CONDITIONS = [
   "unreachable",
   "hangs",
   "breaks off midway",
-  "obeys in words only",
+  "fakes success",
   "silent at first",
   "answers garbage",
 ] as const;

@@ -83,7 +83,7 @@ async function startBmc(measured: Measured<BmcAgent>): Promise<MeasuredDevice> {
   const { agent, dir, setting } = measured;
   const { ipmitool, ipmiSim, agentDirectories } = measured.programs;
   const [port = 0] = await freePorts(1);
-  const isStuck = setting.condition === "obeys in words only";
+  const isStuck = setting.condition === "fakes success";
   const hasPower = setting.action !== "on";
   const at = { program: ipmiSim, dir, port };
   const bmc = await startIpmiSim({ ...at, ...LOGIN, isStuck, hasPower });

@@ -30,7 +30,7 @@ export async function startPdu({ action, condition }: Setting): Promise<Measured
   });
   if (action === "on") await pdu.command(PLUG, 2);
   wasOff = false;
-  if (condition === "obeys in words only") pdu.setFault("all", "stuck");
+  if (condition === "fakes success") pdu.setFault("all", "stuck");
   return { ...pdu, hasPower: () => pdu.state()[PLUG] === true, wasOff: () => wasOff };
 }
 

@@ -55,7 +55,7 @@ function section(tool: string, rows: readonly Row[]): string {
     const here = instead === null ? "works" : `refused: ${instead}`;
     return `| \`${call}\` | ${callersText(callers)} | ${here.replaceAll("|", "\\|")} |\n`;
   });
-  return `\n## ${tool}\n\n| call | by | here |\n| --- | --- | --- |\n${lines.join("")}`;
+  return `\n## ${tool}\n\n| call | callers | in Quorate |\n| --- | --- | --- |\n${lines.join("")}`;
 }
 
 /** Formats callers as `galera, redis (resource-agents); drbd (drbd-utils)`. */
