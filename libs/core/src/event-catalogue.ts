@@ -278,12 +278,13 @@ export const EVENT_CATALOGUE = {
     },
     example: {
       node: "node2",
-      message: "Fencing of node2 (reboot) through node1: node2 is lost: silent for 648 ms",
+      message:
+        "Fencing of node2 (reboot) through node1: node2 is lost: silent on udp:lan for 648 ms; suspected by node1, node3",
       data: {
         fenceId: "19.1.node2.1797893426000",
         action: "reboot",
         gateway: "node1",
-        reason: "node2 is lost: silent for 648 ms",
+        reason: "node2 is lost: silent on udp:lan for 648 ms; suspected by node1, node3",
         devices: "pdu",
       },
     },
@@ -307,7 +308,7 @@ export const EVENT_CATALOGUE = {
         fenceId: "19.1.node2.1797893426000",
         action: "reboot",
         gateway: "node1",
-        reason: "node2 is lost: silent for 648 ms",
+        reason: "node2 is lost: silent on udp:lan for 648 ms; suspected by node1, node3",
         device: "pdu",
         detail: "plug 2: off",
         elapsedMs: "115",
@@ -336,7 +337,7 @@ export const EVENT_CATALOGUE = {
         fenceId: "19.1.node2.1797893426000",
         action: "reboot",
         gateway: "node1",
-        reason: "node2 is lost: silent for 648 ms",
+        reason: "node2 is lost: silent on udp:lan for 648 ms; suspected by node1, node3",
         device: "pdu",
         detail: "pdu plug 2: off: no answer",
         elapsedMs: "20000",
@@ -366,9 +367,9 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "node2 is still running: it still sends heartbeats. Its resources may be running twice. No longer trusted to fence it: pdu. Nothing more starts until it is fenced or rebooted. Power it off, then run `quorate fence confirm node2`.",
+        "node2 is still running: it still sends heartbeats although it was confirmed off. Its resources may be running twice. No longer trusted to fence it: pdu. Nothing more starts until it is fenced or rebooted. Power it off, then run `quorate fence confirm node2`.",
       data: {
-        reason: "it still sends heartbeats",
+        reason: "it still sends heartbeats although it was confirmed off",
         devices: "pdu",
         bootId: "7f7a2e9c-1c53-4a5e-9d0b-4f0f8f7f2f11",
       },
@@ -553,7 +554,7 @@ export const EVENT_CATALOGUE = {
     meaning: "A transition was aborted because the cluster changed. The scheduler runs again.",
     facts: { transition: "its number" },
     example: {
-      message: "Transition 24 aborted: a client changed the CIB",
+      message: "Transition 24 aborted: root changed the CIB",
       data: { transition: "24" },
     },
   },
@@ -617,7 +618,8 @@ export const EVENT_CATALOGUE = {
     facts: { problem: "its kind, as in `quorate status --output-as json`" },
     example: {
       node: "node2",
-      message: "node2: its nats-server (nats://10.77.0.2:4222) does not answer",
+      message:
+        "node2: its nats-server (nats://10.77.0.2:4222) does not answer. Run `systemctl restart quorate-nats-server` there",
       data: { problem: "bus" },
     },
   },
@@ -628,7 +630,7 @@ export const EVENT_CATALOGUE = {
     example: {
       node: "node2",
       message:
-        "Resolved after 40 s. The problem was: node2: its nats-server (nats://10.77.0.2:4222) does not answer",
+        "Resolved after 40 s. The problem was: node2: its nats-server (nats://10.77.0.2:4222) does not answer. Run `systemctl restart quorate-nats-server` there",
       data: { problem: "bus", lastedMs: "40012" },
     },
   },
@@ -800,7 +802,7 @@ export const EVENT_CATALOGUE = {
         from: "2027-01-04T02:12:09.114Z",
         to: "2027-01-04T04:40:51.730Z",
         events:
-          "3 x resource.failed (node1 web): monitor of web failed on node1: not running\n1 x cluster.problem (node2): the disk of node2 is nearly full",
+          "3 x resource.failed (node1 web): monitor of web on node1 failed (rc 7)\n1 x cluster.problem (node2): node2: the disk with /var/lib/quorate has less than 128 MiB left: free some space before it is full",
         period: "quiet hours until 2027-01-04T06:00:00.000Z",
         last: "2811.0",
       },

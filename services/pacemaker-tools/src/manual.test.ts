@@ -24,7 +24,7 @@ The Heartbeat 2 commands of the [2007 document](glossary.md) work unchanged: \`c
 \`crm_standby\`, \`crm_resource -r server0 -p target_role -v stopped\`, \`crm_verify\`.
 
 **A file instead of a cluster.** With \`CIB_file=FILE\` in the environment the tools, and the commands of
-\`quorate\`, read that CIB and change it, and need no cluster. The file is replaced as a whole, and keeps its mode and its comments.
+\`quorate\`, read and change that CIB without a cluster. The file is replaced as a whole, and keeps its mode and its comments.
 \`CIB_shadow=NAME\` selects a copy created by [crm_shadow](#crm_shadow). \`CIB_server\` and \`CIB_port\` are
 refused.
 
@@ -32,7 +32,7 @@ refused.
 Errors of a running cluster are explained in [errors.md](errors.md).
 
 Compared with Pacemaker 2.1, each flag works, differs as described, or is refused with an
-alternative. None is ignored. [tool-calls.md](tool-calls.md) has every call that Debian's agents, DRBD, monitoring and
+alternative. None is ignored. [tool-calls.md](tool-calls.md) lists every call that Debian's agents, DRBD, monitoring and
 shells make.
 `;
 
