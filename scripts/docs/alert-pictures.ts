@@ -10,7 +10,7 @@ import { join, resolve } from "node:path";
 import { type ClusterEvent, EVENT_CATALOGUE } from "@quorate/core";
 import { parseWebhookForm } from "@quorate/runtime";
 import { composeEmail } from "../../services/notifier/src/mail/email-message.ts";
-import { fillForm } from "../../services/notifier/src/web/fill-webhook-form.ts";
+import { fillForm } from "../../services/notifier/src/web/render-webhook-template.ts";
 import { PROJECT } from "./project-files.ts";
 
 const CLUSTER = "pvfs2-ha";

@@ -23,7 +23,7 @@ import {
   mayRead,
 } from "./access-map.ts";
 import { rightOf } from "./call-rights.ts";
-import { refusedEffect } from "./indirect-effects.ts";
+import { refusedEffect } from "./indirect-cib-changes.ts";
 import { type User, isAclEnabled, permissionsOf } from "./permissions.ts";
 import { type ReadableCib, readablePart, unreadableElements } from "./readable-cib.ts";
 import { refusedChange } from "./write-access.ts";

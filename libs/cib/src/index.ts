@@ -27,8 +27,8 @@ export {
   removeConstraints,
 } from "./changes/move-constraint.ts";
 export type { MoveSpec } from "./changes/move-constraint.ts";
-export { movesInForce } from "./changes/moves-in-force.ts";
-export type { MoveInForce } from "./changes/moves-in-force.ts";
+export { movesInForce } from "./changes/list-move-constraints.ts";
+export type { MoveInForce } from "./changes/list-move-constraints.ts";
 export {
   clearOperation,
   enableOperation,
@@ -67,7 +67,11 @@ export {
   withoutPlaces,
 } from "./xml/element.ts";
 export { withCanonicalCase } from "./schema/letter-case.ts";
-export { unfinishedUpgradeErrors, liveErrors, runtimeWarnings } from "./check/live-limits.ts";
+export {
+  unfinishedUpgradeErrors,
+  liveErrors,
+  runtimeWarnings,
+} from "./check/unsupported-features.ts";
 export { liveWarnings } from "./check/live-warnings.ts";
 export { clusterOption, readNvpairs, setsByPrecedence } from "./nvpair.ts";
 export {

@@ -19,7 +19,7 @@ export { connectTo } from "./connection/connect.ts";
 export { readContexts, writeContexts } from "./connection/context-file.ts";
 export type { ContextList } from "./connection/context-file.ts";
 export { findContext, withPort } from "./connection/find-context.ts";
-export { newKeysText } from "./connection/changed-keys.ts";
+export { newKeysText } from "./connection/detect-changed-ca.ts";
 export { parseDuration } from "./duration.ts";
 export { columnsOf, processEnvironment } from "./environment/environment.ts";
 export type { CliEnvironment } from "./environment/environment.ts";

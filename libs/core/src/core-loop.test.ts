@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { CoreLoop } from "./core-loop.ts";
-import type { Written } from "./ports.ts";
+import type { Written } from "./io-interfaces.ts";
 
 type Effect = { readonly kind: "persist" | "send"; readonly what: string };
 

@@ -3,7 +3,7 @@
  * resulting effects in order. A persist effect reaches the disk before any later effect runs;
  * inputs that arrive meanwhile are queued. Both the services and the simulator run this code.
  */
-import type { Written } from "./ports.ts";
+import type { Written } from "./io-interfaces.ts";
 
 interface AnyEffect {
   readonly kind: string;

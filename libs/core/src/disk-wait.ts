@@ -1,6 +1,6 @@
 /** Measures how long a daemon's loop has been blocked by a write to its store. */
 import type { MonotonicMs } from "./ids.ts";
-import type { Timers, Written } from "./ports.ts";
+import type { Timers, Written } from "./io-interfaces.ts";
 
 /** A write that takes at least this long is reported to the cluster as a disk stall. */
 export const DISK_STALL_MS = 1_000;

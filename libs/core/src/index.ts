@@ -39,7 +39,7 @@ export type { NetworkFlaw } from "./network-rules.ts";
 export { CoreLoop } from "./core-loop.ts";
 export type { CoreLoopParts } from "./core-loop.ts";
 export { WakeTimer } from "./wake-timer.ts";
-export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./ports.ts";
+export type { KnownRoster, Log, LogFields, Time, Timers, Written } from "./io-interfaces.ts";
 export { editDistance } from "./edit-distance.ts";
 export {
   CLEANED_HISTORY_LEVEL,

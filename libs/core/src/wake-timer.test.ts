@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Timers } from "./ports.ts";
+import type { Timers } from "./io-interfaces.ts";
 import { WakeTimer } from "./wake-timer.ts";
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,5 +1,5 @@
 import type { MonotonicMs } from "./ids.ts";
-import type { Timers } from "./ports.ts";
+import type { Timers } from "./io-interfaces.ts";
 
 /** Extra delay, because a timer that fires slightly early would have to be set again. */
 const SLACK_MS = 1;

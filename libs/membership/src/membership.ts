@@ -8,7 +8,7 @@
  *   between two regular ones, which prevents feedback loops; later changes go with the next regular
  *   round.
  * - A peer that is silent on all links for `deadTimeMs` is suspected at the next tick, or later if
- *   this process itself ran late (self-health.ts).
+ *   this process itself ran late (local-pause-detector.ts).
  * - A report is sent on each change and every `REPORT_INTERVAL_MS`, but not until the view is
  *   reliable: a restart of this process must not look like the loss of all peers (invariant 8).
  *   While no peer is reachable, our own links may not be open yet, so for `CONNECT_MS` we neither
@@ -26,7 +26,7 @@ import { LocalProgress } from "./local-progress.ts";
 import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
 import { LinkSchedule } from "./link-schedule.ts";
-import { SelfHealth } from "./self-health.ts";
+import { SelfHealth } from "./local-pause-detector.ts";
 import { UnknownPeers } from "./unknown-peers.ts";
 import type {
   Beat,

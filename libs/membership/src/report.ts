@@ -12,7 +12,7 @@ export interface ReportInput {
   /** Sorted by name. */
   readonly peers: readonly Peer[];
   readonly nowMs: MonotonicMs;
-  /** Suspicions received before this time may be outdated; see self-health.ts. */
+  /** Suspicions received before this time may be outdated; see local-pause-detector.ts. */
   readonly suspicionsValidFromMs: MonotonicMs;
 }
 

@@ -42,7 +42,7 @@ import type { Electorate } from "./consensus/voters.ts";
 import { Witness } from "./consensus/witness.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
 import { LeaseQuorum } from "./consensus/lease-quorum.ts";
-import { Intake } from "./requests/intake.ts";
+import { Intake } from "./requests/client-requests.ts";
 import { LocalObservations } from "./io/local-observations.ts";
 import {
   FIRST_LEVEL_REQUEST,
@@ -54,7 +54,7 @@ import {
   resetNodes,
   restoreReplica,
 } from "@quorate/replica";
-import { type Outlook, outlookOf } from "./explain/cluster-outlook.ts";
+import { type Outlook, outlookOf } from "./explain/local-status-view.ts";
 import { ReplicaMaintenance } from "./consensus/replica-maintenance.ts";
 import { StepOutput } from "./io/step-output.ts";
 import { NoQuorumController } from "./local/no-quorum-controller.ts";

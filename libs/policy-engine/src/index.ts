@@ -29,7 +29,7 @@ export type {
 export { Engine } from "./engine.ts";
 export type { ListedNodes } from "./engine.ts";
 export { Outbox } from "./event-subscriptions.ts";
-export type { Outlook } from "./explain/cluster-outlook.ts";
+export type { Outlook } from "./explain/local-status-view.ts";
 export { failoverBudget } from "./explain/failover-budget.ts";
 export type {
   BudgetSource,
@@ -91,7 +91,7 @@ export {
 export { ProblemDebounce, isMomentary } from "./problems/problem-debounce.ts";
 export type { DebounceTimes } from "./problems/problem-debounce.ts";
 export { problemEvents } from "./problems/problem-events.ts";
-export { INITIAL_CIB_BYTES_MAX } from "./requests/intake.ts";
+export { INITIAL_CIB_BYTES_MAX } from "./requests/client-requests.ts";
 export { nodesOff, planJoin } from "./requests/join-plan.ts";
 export type { JoinRequest } from "./requests/join-plan.ts";
 export {
@@ -106,7 +106,7 @@ export {
   withoutToken,
 } from "./requests/join-tokens.ts";
 export type { JoinToken, JoinTokens } from "./requests/join-tokens.ts";
-export { RosterPublisher } from "./roster-publisher.ts";
+export { RosterPublisher } from "./member-list-publisher.ts";
 export {
   EXPECTED_PAUSE_ATTRIBUTE,
   EXPECTED_PAUSE_MS_MAX,
@@ -134,4 +134,4 @@ export { ProblemReporter } from "./background/problem-reporter.ts";
 export { judgeStatusReply, statusRequest } from "./device-checks/status-request.ts";
 export { ProxyHeartbeats } from "./local/proxy-heartbeats.ts";
 export { admitCibOperation } from "./requests/cib-admission.ts";
-export { asReadNow, configurationText } from "./requests/whole-document.ts";
+export { asReadNow, configurationText } from "./requests/full-cib-replacement.ts";

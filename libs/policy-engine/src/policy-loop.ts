@@ -27,7 +27,7 @@ import type { OutgoingRequest } from "./io/effects.ts";
 import { Outbox } from "./event-subscriptions.ts";
 import { maskedEvent } from "./masked-event.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
-import type { RosterPublisher } from "./roster-publisher.ts";
+import type { RosterPublisher } from "./member-list-publisher.ts";
 import type { RequestCommand } from "./io/request-command.ts";
 
 type Of<K extends EngineEffect["kind"]> = Extract<EngineEffect, { readonly kind: K }>;

@@ -3,7 +3,7 @@
  * High-Availability Clustering using Heartbeat 2.0" (2007), section 3. Pure.
  */
 import type { Cib } from "@quorate/cib";
-import { checkBinding } from "./check-binding.ts";
+import { checkBinding } from "./check-bind-address.ts";
 import { type AddressesOf, checkResources } from "./check-resources.ts";
 import { type FailoverTime, checkRetries } from "./check-retries.ts";
 import { checkSharedPaths, checkSync } from "./check-storage.ts";

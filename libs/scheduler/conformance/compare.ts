@@ -2,7 +2,7 @@
  * Compares two scheduler decisions part by part. Each part, such as the fencing or the order of
  * actions, is called a level. The README of the conformance kit defines when two levels are equal.
  */
-import type { KitDecision, KitStatus } from "./kit-format.ts";
+import type { KitDecision, KitStatus } from "./conformance-format.ts";
 
 export const LEVELS = ["before", "fencing", "plan", "after", "acts", "order"] as const;
 export type Level = (typeof LEVELS)[number];

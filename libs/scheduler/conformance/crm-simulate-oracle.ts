@@ -10,8 +10,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { XmlElement } from "@quorate/cib";
 import { child, children, descendants, parseXml } from "@quorate/cib";
-import type { KitDecision, KitStatus } from "./kit-format.ts";
-import { reduceOrder, sortActions } from "./kit-format.ts";
+import type { KitDecision, KitStatus } from "./conformance-format.ts";
+import { reduceOrder, sortActions } from "./conformance-format.ts";
 
 export interface OracleAnswer {
   readonly decision: KitDecision;

@@ -3,8 +3,8 @@ import type { XmlElement } from "@quorate/cib";
 import { child, children, descendants, isTrue, makeCib, parseXml, upgradeCib } from "@quorate/cib";
 import { readState, schedule, simulateGraph } from "@quorate/scheduler";
 import { parseDate } from "../src/read/dates.ts";
-import type { KitDecision } from "./kit-format.ts";
-import { toKitDecision } from "./kit-format.ts";
+import type { KitDecision } from "./conformance-format.ts";
+import { toKitDecision } from "./conformance-format.ts";
 
 export function decideCase(xml: string, { now }: { readonly now: string }): KitDecision {
   const parsed = parseXml(xml);

@@ -26,7 +26,7 @@ import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
 import { readCluster } from "./read/history/read-cluster.ts";
 import { reportAssignments } from "./report/assignments.ts";
-import { reportFindings } from "./report/findings.ts";
+import { reportFindings } from "./report/remaining-problems.ts";
 import { buildGraph } from "./report/graph.ts";
 import { summarizeActions, summarizeFencing } from "./report/summary.ts";
 import { watchUtilization } from "./report/utilization.ts";

@@ -16,7 +16,7 @@ import type { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import type { Tolerance } from "./checks/tolerance.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import type { EventQueue } from "./world/event-queue.ts";
-import type { NaiveGateway } from "./world/naive-gateway.ts";
+import type { NaiveGateway } from "./world/gateway-mutations.ts";
 import type { Network } from "./world/network.ts";
 import type { FenceDevices } from "./world/power.ts";
 

@@ -9,7 +9,7 @@ import { disturb } from "./faults/disturbances.ts";
 import { editOneList } from "./faults/edited-node-list.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import { drawTolerance } from "./faults/operator.ts";
-import { applyPatch } from "./faults/patches.ts";
+import { applyPatch } from "./faults/method-mutations.ts";
 import { PROFILES, type Profile } from "./faults/profile.ts";
 import { injectFaults } from "./faults/inject-faults.ts";
 import { World } from "./world.ts";

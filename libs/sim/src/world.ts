@@ -29,7 +29,7 @@ import type { Mutation } from "./faults/mutation.ts";
 import { simulatedCib } from "./world/cluster-cib.ts";
 import { type DevicePlan, devicePlan } from "./world/device-plan.ts";
 import { EventQueue } from "./world/event-queue.ts";
-import { NaiveGateway } from "./world/naive-gateway.ts";
+import { NaiveGateway } from "./world/gateway-mutations.ts";
 import { Network } from "./world/network.ts";
 import { FenceDevices } from "./world/power.ts";
 

@@ -14,7 +14,7 @@ import {
   settle,
   systemTimers,
 } from "@quorate/runtime";
-import { createAgentPort } from "./agents/agent-port.ts";
+import { createAgentPort } from "./agents/agent-dispatcher.ts";
 import type { AgentRunner } from "./agents/agent-run.ts";
 
 export interface HostParts extends Pick<ExecutorPorts, "report" | "result" | "progress"> {

@@ -11,7 +11,7 @@ import {
   putConstraint,
   removeConstraints,
 } from "./move-constraint.ts";
-import { movesInForce } from "./moves-in-force.ts";
+import { movesInForce } from "./list-move-constraints.ts";
 import { metaAttributeXml, movesOf } from "./edit-helpers.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseCib } from "../cib.ts";
-import { liveErrors } from "./live-limits.ts";
+import { liveErrors } from "./unsupported-features.ts";
 import { liveWarnings } from "./live-warnings.ts";
 
 const device = (type: string): string =>

@@ -1,7 +1,7 @@
 /**
  * Warns about valid CIB features that a live cluster accepts but does not implement in this
  * release. Users migrating from Pacemaker would otherwise rely on them. Rejected features are in
- * live-limits.ts.
+ * unsupported-features.ts.
  */
 import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";

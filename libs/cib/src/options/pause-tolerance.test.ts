@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { liveErrors } from "../check/live-limits.ts";
+import { liveErrors } from "../check/unsupported-features.ts";
 import { parseCib } from "../cib.ts";
 import { pauseToleranceErrors, pauseToleranceProblem } from "./pause-tolerance.ts";
 

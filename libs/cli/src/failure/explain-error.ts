@@ -3,7 +3,7 @@ import { isQuorateError } from "@quorate/core";
 import { CommanderError } from "commander";
 import { adviceFor } from "./advice.ts";
 import type { Cli } from "../cli.ts";
-import { newKeysText } from "../connection/changed-keys.ts";
+import { newKeysText } from "../connection/detect-changed-ca.ts";
 import { defectLine } from "./defect-report.ts";
 import { CommandFailure, EXIT, exitOfCode } from "./exit-code.ts";
 

@@ -11,7 +11,7 @@ import type { MonotonicMs, NodeName, ResourceId, SessionId, Time } from "@quorat
 import { type OperationResult, isFailure } from "@quorate/executor";
 import { type Action, Walk, type WalkEffect, restrictToNode } from "@quorate/transition";
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
-import { withResults } from "../explain/known-results.ts";
+import { withResults } from "../explain/uncommitted-results.ts";
 import { NO_QUORUM_SESSION_PREFIX } from "@quorate/replica";
 import { actionIdOf, operationOf } from "../io/action-to-operation.ts";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";

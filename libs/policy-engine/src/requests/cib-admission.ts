@@ -15,7 +15,7 @@ import {
 import { type Result, UNFENCING_LEVEL } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
-import { asReadNow, configurationText } from "./whole-document.ts";
+import { asReadNow, configurationText } from "./full-cib-replacement.ts";
 
 type State = Pick<Replica, "cib" | "featureLevel">;
 

@@ -3,7 +3,7 @@ import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Hello } from "../io/store-identity.ts";
 import type { Command } from "@quorate/replica";
 import { type MemberChangeContext, planMembers } from "./member-change-plan.ts";
-import { refusalOf } from "./refusal.ts";
+import { refusalOf } from "./rejection-entry.ts";
 
 type ChangeMembers = Extract<Command, { kind: "members" }>;
 

@@ -4,7 +4,7 @@ import type { MembershipReport, PeerReport } from "@quorate/membership";
 import { readState } from "@quorate/scheduler";
 import { expect, test } from "vitest";
 import { type Command, type LostNode, applyCommand, createReplica } from "@quorate/replica";
-import { outlookOf } from "../explain/cluster-outlook.ts";
+import { outlookOf } from "../explain/local-status-view.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`;
 const boot = (node: string) => ({ node, bootId: `${node}1` });

@@ -19,7 +19,7 @@ import { applyFenceRequest } from "../state/fence-request.ts";
 import { dropRecurring, isStateless, recordResult } from "../state/operation-history.ts";
 import type { Applied, Displaced, Replica } from "../state/replica.ts";
 import { configuredId, resourceIndex } from "../state/resource-index.ts";
-import { isOrderedWithoutQuorum } from "../state/local-operations.ts";
+import { isOrderedWithoutQuorum } from "../state/no-quorum-operations.ts";
 import { forgetFailures, noteResult } from "../state/failure-streaks.ts";
 import {
   changeNodeState,

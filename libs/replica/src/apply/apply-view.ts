@@ -16,7 +16,7 @@ import type { Command, LostNode } from "../state/command.ts";
 import { type EventDraft, draft } from "../state/event-draft.ts";
 import { withoutFenceRequest } from "../state/fence-request.ts";
 import { recordResult } from "../state/operation-history.ts";
-import { absentFrom } from "../state/absent-resources.ts";
+import { absentFrom } from "../state/inactive-on-lost-node.ts";
 import {
   type Applied,
   type NodeCondition,

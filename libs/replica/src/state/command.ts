@@ -122,7 +122,7 @@ export type Command =
       readonly by: string;
       /**
        * The reason why the leader rejected a request. Rejections of other kinds of request are
-       * encoded this way too: see refusal.ts.
+       * encoded this way too: see rejection-entry.ts.
        */
       readonly refused?: string;
     }

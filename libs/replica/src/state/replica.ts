@@ -50,7 +50,7 @@ export interface NodeRecord {
   readonly sinceMs: WallMs;
   /** A manual fence request that has not been carried out yet. */
   readonly order?: FenceOrder;
-  /** For a lost node, the primitives that were certainly not active there (absent-resources.ts). */
+  /** For a lost node, the primitives that were certainly not active there (inactive-on-lost-node.ts). */
   readonly absent?: readonly ResourceId[];
   /** Set by a recovery: the node stays lost until it is confirmed off (recovered-state.ts). */
   readonly isCutOff?: true;

@@ -7,7 +7,7 @@ import type { ConfigPath } from "./config-path.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import type { SinkFile } from "./sinks/common.ts";
 import { sinkFiles } from "./sinks/kinds.ts";
-import { parseWebhookForm } from "./sinks/webhook-form.ts";
+import { parseWebhookForm } from "./sinks/webhook-template.ts";
 
 export type ServiceName =
   | "membership"

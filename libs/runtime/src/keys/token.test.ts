@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createServer } from "node:tls";
 import { afterAll, expect, test } from "vitest";
 import type { KeyRing } from "./key-ring.ts";
-import { pinnedAuthority } from "./pinned-authority.ts";
+import { pinnedAuthority } from "./verify-pinned-ca.ts";
 import { tlsFilesOf, writeTlsFiles } from "./tls-files.ts";
 import { type TokenContent, checkToken, makeToken, readToken } from "./token.ts";
 

@@ -8,11 +8,11 @@ import type { FailedOperation, Role, ScoreTerm } from "../types.ts";
 import type { ActionTable } from "./action-table.ts";
 import type { StoredOrdering } from "./action.ts";
 import type { Definitions } from "./definition.ts";
-import type { KnownStates } from "./known-states.ts";
+import type { KnownStates } from "./per-node-resource-states.ts";
 import { compareNodeNames } from "./node.ts";
 import type { Node, Resource } from "./working-types.ts";
 import type { Discovery } from "./score-table.ts";
-import type { PreferenceBudget } from "./preference-budget.ts";
+import type { PreferenceBudget } from "./colocation-traversal-limit.ts";
 
 export interface LocationConstraint {
   readonly id: string;

@@ -2,7 +2,12 @@
 import { attribute, makeElement, parseScore, serializeXml } from "@quorate/cib";
 import { scoreText } from "../model/score.ts";
 import type { NodeState } from "../types.ts";
-import { type Change, type ChangeContext, MOVE_IDS, modifyCommand } from "./change.ts";
+import {
+  type Change,
+  type ChangeContext,
+  MOVE_IDS,
+  modifyCommand,
+} from "./suggested-change-types.ts";
 import { isDrbdFenceConstraint, protectsData } from "./data-safety-constraints.ts";
 import { withConstraint, withMeta, withScore, withoutConstraint } from "./cib-edits.ts";
 import { needsOf } from "./dependencies.ts";

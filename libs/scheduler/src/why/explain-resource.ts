@@ -16,7 +16,7 @@ import type {
   ResourceTree,
   SummaryAction,
 } from "../types.ts";
-import type { ChangeContext } from "./change.ts";
+import type { ChangeContext } from "./suggested-change-types.ts";
 import { didYouMean } from "./did-you-mean.ts";
 import { notesOf, obstaclesOf } from "./obstacles.ts";
 import { type Relations, isPartOf, plainId, relationsOf } from "./relations.ts";

@@ -3,7 +3,7 @@
  */
 import type { Cib } from "@quorate/cib";
 import type { Decision } from "../types.ts";
-import type { Change, ChangeContext } from "./change.ts";
+import type { Change, ChangeContext } from "./suggested-change-types.ts";
 import { type Edit, withMeta, withPromotionScore } from "./cib-edits.ts";
 import { needsOf } from "./dependencies.ts";
 import type { Relations } from "./relations.ts";

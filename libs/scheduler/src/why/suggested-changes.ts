@@ -14,7 +14,12 @@ import {
   readMeta,
 } from "@quorate/cib";
 import type { NodeState } from "../types.ts";
-import { type Change, type ChangeContext, MOVE_IDS, modifyCommand } from "./change.ts";
+import {
+  type Change,
+  type ChangeContext,
+  MOVE_IDS,
+  modifyCommand,
+} from "./suggested-change-types.ts";
 import {
   droppedConstraints,
   neededPromotions,

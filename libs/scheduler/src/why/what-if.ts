@@ -7,7 +7,7 @@ import type { Cib } from "@quorate/cib";
 import { readState, schedule } from "../schedule.ts";
 import { simulateGraph } from "../simulate.ts";
 import type { ClusterState, Decision, ResourceTree } from "../types.ts";
-import type { Change, ChangeContext } from "./change.ts";
+import type { Change, ChangeContext } from "./suggested-change-types.ts";
 import { absences, capacities, possibleChanges, repairs } from "./suggested-changes.ts";
 import { droppedConstraints, preferences, stickiness } from "./constraint-changes.ts";
 import { isPartOf, plainId } from "./relations.ts";

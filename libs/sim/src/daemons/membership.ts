@@ -6,7 +6,7 @@ import {
   type MembershipReport,
   createMembership,
 } from "@quorate/membership";
-import { IsolatedAccuser } from "../checks/isolated-accusers.ts";
+import { IsolatedAccuser } from "../checks/isolated-node-suspicions.ts";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";

@@ -1,7 +1,7 @@
 /**
  * Parses the command lines of the standalone power commands from the 2007 PVFS2 high-availability
  * guide. Device commands take the device's address as an argument; the `fs-power` commands look the
- * node up in a file (power-file.ts).
+ * node up in a file (power-switch-config.ts).
  */
 import { type Result, err, ok } from "@quorate/core";
 import { type FenceDevice, withPlug } from "@quorate/fencing-gateway";

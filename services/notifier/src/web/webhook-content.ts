@@ -5,7 +5,7 @@ import type { ClusterEvent } from "@quorate/core";
 import { alertUpdatesOf } from "@quorate/notifier";
 import { type WebhookForm, namesIn, parseWebhookForm } from "@quorate/runtime";
 import { type CloudEvent, eventToCloudEvent } from "@quorate/wire";
-import { type FormContext, fillForm } from "./fill-webhook-form.ts";
+import { type FormContext, fillForm } from "./render-webhook-template.ts";
 
 export interface Content {
   readonly headers: Readonly<Record<string, string>>;

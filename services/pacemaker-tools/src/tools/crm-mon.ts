@@ -7,7 +7,7 @@ import type { ClusterStatus } from "@quorate/wire";
 import { generalFlags } from "../common-flags.ts";
 import { htmlPage } from "../mon/html.ts";
 import { SECTION_NAMES, type SectionChange, chooseSections } from "../mon/sections.ts";
-import { selected } from "../mon/select.ts";
+import { selected } from "../mon/filter-view.ts";
 import { NAGIOS, simpleStatus } from "../mon/simple-status.ts";
 import { type MonOptions, monText } from "../mon/text.ts";
 import { readMonView } from "../mon/read-view.ts";

@@ -20,7 +20,7 @@ import {
   writeBusFiles,
 } from "@quorate/runtime";
 import type { BusServer } from "./bus-server.ts";
-import { createBusTakeover } from "./bus-takeover.ts";
+import { createBusTakeover } from "./adopt-nats-server.ts";
 import { createExtraSettings } from "./extra-nats-settings.ts";
 import { ReloadCheck, type ReloadCheckOptions } from "./reload-check.ts";
 

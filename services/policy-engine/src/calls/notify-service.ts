@@ -40,7 +40,7 @@ import {
   recipientStatusToProto,
 } from "@quorate/wire";
 import { publishedEvent } from "./published-event.ts";
-import { notifyTest } from "./notify-test.ts";
+import { notifyTest } from "./test-notification-call.ts";
 import type { Requests } from "./requests.ts";
 
 export interface NotifyServiceParts {

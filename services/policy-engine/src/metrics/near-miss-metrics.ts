@@ -1,6 +1,6 @@
 /** Metrics from this node's record of near misses (heartbeat gaps and scheduling delays). Pure. */
 import { DELAY_CAUSES, type MembershipReport } from "@quorate/membership";
-import { type MetricFamily, gauge } from "./family.ts";
+import { type MetricFamily, gauge } from "./metric-family.ts";
 
 /** Every node and cause has a series, so that a first near miss shows as a change from 0. */
 export function nearMissMetrics(

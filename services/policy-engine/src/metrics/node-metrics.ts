@@ -6,7 +6,7 @@ import type { ClusterStatus } from "@quorate/wire";
 import { Histogram, Registry } from "prom-client";
 import { recipientReports } from "../calls/notify-service.ts";
 import { type CommitTimesOptions, type Measured, withCommitTimes } from "./commit-times.ts";
-import type { MetricFamily } from "./family.ts";
+import type { MetricFamily } from "./metric-family.ts";
 import { type MetricsListener, openMetricsListener } from "./metrics-listener.ts";
 import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { pacemakerMetrics } from "./pacemaker-metrics.ts";

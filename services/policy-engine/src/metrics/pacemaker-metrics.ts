@@ -15,7 +15,7 @@ import {
 } from "@quorate/cib";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
 import { maskedStatus } from "../status/masked-status.ts";
-import { type MetricFamily, gauge, untyped } from "./family.ts";
+import { type MetricFamily, gauge, untyped } from "./metric-family.ts";
 
 export function pacemakerMetrics(status: ClusterStatus, cib: Cib): readonly MetricFamily[] {
   // Mask secrets, because the metrics endpoint has no authentication

@@ -5,7 +5,7 @@ import type { DeviceCheckRecord } from "@quorate/fencing-gateway";
 import type { PeerReport } from "@quorate/membership";
 import { configuredId } from "@quorate/replica";
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
-import { type MetricFamily, counter, gauge } from "./family.ts";
+import { type MetricFamily, counter, gauge } from "./metric-family.ts";
 import type { ResourceCounts } from "./resource-counts.ts";
 
 export interface QuorateSource {

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type QuorateConfig, socketAnswers, witnessesOf } from "@quorate/runtime";
-import { type MetricFamily, counter, gauge } from "./family.ts";
+import { type MetricFamily, counter, gauge } from "./metric-family.ts";
 
 /** The only services that run on a witness. */
 const VOTING = ["membership", "policy-engine"];

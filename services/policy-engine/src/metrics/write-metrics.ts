@@ -1,6 +1,6 @@
 /** Renders metrics in the Prometheus text format. */
 import { Counter, Gauge, Registry } from "prom-client";
-import type { MetricFamily } from "./family.ts";
+import type { MetricFamily } from "./metric-family.ts";
 
 /** Families without samples are omitted. */
 export async function writeMetrics(families: readonly MetricFamily[]): Promise<string> {

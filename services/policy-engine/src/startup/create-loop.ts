@@ -4,7 +4,7 @@ import type { Written } from "@quorate/core";
 import { systemTimers } from "@quorate/runtime";
 import type { NodeMetrics, NodeMetricsOptions } from "../metrics/node-metrics.ts";
 import { createLocalServices } from "../node/local-services.ts";
-import { createNodePort } from "../bus/node-port.ts";
+import { createNodePort } from "../bus/peer-requests.ts";
 import { rebootMachine } from "../node/reboot-machine.ts";
 import { createSchedulerClient } from "../scheduler/scheduler-client.ts";
 import { startProxyHeartbeats } from "../node/proxy-heartbeats.ts";

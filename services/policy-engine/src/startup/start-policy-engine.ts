@@ -8,7 +8,7 @@ import { openDecisionStore } from "../store/decision-store.ts";
 import { createFallbackRoutes } from "../bus/fallback-routes.ts";
 import { createKeyExchange } from "../bus/key-exchange.ts";
 import { listedNodes } from "../node/live-config.ts";
-import { askGateway } from "../bus/node-port.ts";
+import { askGateway } from "../bus/peer-requests.ts";
 import { type Preflight, createPreflight } from "../node/preflight.ts";
 import { type FenceTestParts, checkAllDevices } from "../calls/fence-test-call.ts";
 import { resign } from "../leader/resign.ts";

@@ -5,7 +5,7 @@ import { readConfigProblems, systemTimers, witnessesOf, runProcess } from "@quor
 import { detectPlatform } from "@quorate/machine";
 import { createDiskWatch } from "../store/disk-watch.ts";
 import { configNotes } from "../node/config-notes.ts";
-import { createPauseNotes } from "../node/pause-notes.ts";
+import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
 import { ownFindings } from "../node/local-problems.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { createStatusReader } from "../status/status-reader.ts";

@@ -8,10 +8,10 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import { readSince } from "../status/event-filter.ts";
 import { writeArchive } from "./archive.ts";
 import { type CibMasker, createCibMasker } from "./cib-masker.ts";
-import { clusterParts } from "./cluster-parts.ts";
+import { clusterParts } from "./collect-cluster-data.ts";
 import { type Collected, collect } from "./collect.ts";
 import { secretHider } from "./hide-secrets.ts";
-import { machineParts } from "./machine-parts.ts";
+import { machineParts } from "./collect-machine-data.ts";
 import { nearMissPart } from "./near-misses.ts";
 
 const DAY_MS = 86_400_000;

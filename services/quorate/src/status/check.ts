@@ -4,7 +4,7 @@ import type { Cli } from "@quorate/cli";
 import { isQuorateError, reasonOf } from "@quorate/core";
 import { NAGIOS, nagiosText } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
-import { checkStatus } from "./check-status.ts";
+import { checkStatus } from "./nagios-result.ts";
 
 /** The default timeout. It is below those of Nagios (60 s) and NRPE (10 s). */
 const TIMEOUT_SECONDS = 9;

@@ -3,7 +3,7 @@
  */
 import type { ClusterStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
-import { checkStatus } from "./check-status.ts";
+import { checkStatus } from "./nagios-result.ts";
 import { unmetCondition } from "./wait-goal.ts";
 
 function statusWith(state: string): ClusterStatus {

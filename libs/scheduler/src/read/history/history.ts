@@ -22,7 +22,12 @@ import { linkOrphanToContainer } from "../remote-nodes.ts";
 import { concludeRemotes, updateRemoteState, readRemoteEntry } from "../remote-state.ts";
 import type { Replay } from "./replay-state.ts";
 import { addNodeScore, ban } from "../resources.ts";
-import { AbsenceFastPath, absencesIn, isPlain, resourceListOf } from "../absence-cache.ts";
+import {
+  AbsenceFastPath,
+  absencesIn,
+  isPlain,
+  resourceListOf,
+} from "../not-running-probe-cache.ts";
 import { readShutdownLock } from "../shutdown-locks.ts";
 
 /** One node's recorded histories, with the resources that they belong to. */

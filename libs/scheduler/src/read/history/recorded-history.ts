@@ -30,7 +30,7 @@ export interface RecordedHistory {
 /** All histories of one node, in document order. */
 export interface NodeRecord {
   readonly histories: readonly RecordedHistory[];
-  /** Cache for `absencesIn` (absence-cache.ts); null until first used. */
+  /** Cache for `absencesIn` (not-running-probe-cache.ts); null until first used. */
   absences: { readonly resourceList: ResourceList; readonly resources: Int32Array } | null;
 }
 

@@ -1,6 +1,6 @@
 import type { CibOperation } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { asReadNow } from "./whole-document.ts";
+import { asReadNow } from "./full-cib-replacement.ts";
 
 const PRESENT = { version: { adminEpoch: 1, epoch: 4, numUpdates: 9 } };
 

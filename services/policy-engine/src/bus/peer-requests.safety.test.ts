@@ -1,7 +1,7 @@
 import { QuorateError, busSubjects } from "@quorate/core";
 import { silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
-import { type NodePortOptions, askGateway, createNodePort } from "./node-port.ts";
+import { type NodePortOptions, askGateway, createNodePort } from "./peer-requests.ts";
 
 const REQUEST = {
   authority: { term: 1, view: 1 },

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseCib } from "../cib.ts";
-import { unfinishedUpgradeErrors, liveErrors, runtimeWarnings } from "./live-limits.ts";
+import { unfinishedUpgradeErrors, liveErrors, runtimeWarnings } from "./unsupported-features.ts";
 
 const primitive = (id: string, inner = ""): string =>
   `<primitive id="${id}" class="ocf" provider="test" type="Dummy">${inner}</primitive>`;

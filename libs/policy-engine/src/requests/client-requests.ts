@@ -32,7 +32,7 @@ import type { StepOutput } from "../io/step-output.ts";
 import type { PauseAllowances } from "../liveness/pause-allowances.ts";
 import { type RecentContacts, refusedConfirmation } from "../liveness/fence-confirmation-guard.ts";
 import { PendingReads } from "./pending-reads.ts";
-import { refusalOf } from "./refusal.ts";
+import { refusalOf } from "./rejection-entry.ts";
 import type { RequestCommand } from "../io/request-command.ts";
 import { PendingRequests } from "./pending-requests.ts";
 

@@ -1,6 +1,6 @@
 import { addPauseToleranceOperation, applyOperation, emptyCib, loadCib } from "@quorate/cib";
 import { expect, test } from "vitest";
-import { createPauseNotes } from "./pause-notes.ts";
+import { createPauseNotes } from "./pause-tolerance-advice.ts";
 
 test("a virtual machine gets the note until the property is set, even to 0", async () => {
   const detection = Promise.resolve({ kind: "vm", name: "kvm" } as const);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseCib } from "../cib.ts";
-import { liveErrors } from "./live-limits.ts";
+import { liveErrors } from "./unsupported-features.ts";
 
 /** Builds a resource with parameter values of the given lengths. */
 function primitive(id: string, lengths: readonly number[], letter = "x"): string {

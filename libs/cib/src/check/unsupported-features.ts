@@ -11,7 +11,7 @@ import { parseBoolean, parseWord } from "../values.ts";
 import { attribute, child, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
 import { liveIssue } from "./live-issue.ts";
-import { sizeErrors } from "./live-sizes.ts";
+import { sizeErrors } from "./message-size-limits.ts";
 import { promotionWarnings } from "./promotion-warnings.ts";
 
 /** Agents that need Corosync membership, as "provider type". */

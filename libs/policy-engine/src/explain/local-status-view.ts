@@ -6,7 +6,7 @@ import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
-import { withResults } from "./known-results.ts";
+import { withResults } from "./uncommitted-results.ts";
 import { withoutFailedLeaving } from "../state-queries/leave-request.ts";
 import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import { type Replica, changeNodeState, setNodeStatus } from "@quorate/replica";

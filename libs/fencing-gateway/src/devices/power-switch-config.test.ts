@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parsePowerFile } from "./power-file.ts";
+import { parsePowerFile } from "./power-switch-config.ts";
 import { plugFor } from "./targets.ts";
 
 const FILE = `# the rack\r
