@@ -21,8 +21,16 @@ test.each([
   { name: "one is missing", got: "1 2 4", want: { missing: ["3"] } },
   { name: "events of different resources may be reordered", got: "2 4 1 3", want: {} },
   { name: "events of one resource must stay in order", got: "3 1 2 4", want: { early: ["3"] } },
-  { name: "a duplicate does not count as out of order", got: "1 2 3 1 4 4", want: { duplicates: 2 } },
-  { name: "a duplicate with another id is unknown", got: "1 2 3 4 4-x", want: { unknown: ["4-x"] } },
+  {
+    name: "a duplicate does not count as out of order",
+    got: "1 2 3 1 4 4",
+    want: { duplicates: 2 },
+  },
+  {
+    name: "a duplicate with another id is unknown",
+    got: "1 2 3 4 4-x",
+    want: { unknown: ["4-x"] },
+  },
 ])("$name", ({ got, want }) => {
   expect(checkArrivals(sent("a1 b2 a3 b4"), arrived(got))).toMatchObject({ ...NOTHING, ...want });
 });

@@ -47,8 +47,18 @@ test.each<{ name: string; losses: PacketLoss[]; packet: Packet; lost: boolean }>
   { name: "an ARP packet", losses: [toB], packet: { type: ARP, from: A, to: B }, lost: false },
   { name: "from the peer", losses: [fromB], packet: { from: B, to: A }, lost: true },
   { name: "from another", losses: [fromB], packet: { from: C, to: A }, lost: false },
-  { name: "30 %, draw above", losses: [some], packet: { from: A, to: B, chance: 0.31 }, lost: false },
-  { name: "30 %, draw below", losses: [some], packet: { from: A, to: B, chance: 0.29 }, lost: true },
+  {
+    name: "30 %, draw above",
+    losses: [some],
+    packet: { from: A, to: B, chance: 0.31 },
+    lost: false,
+  },
+  {
+    name: "30 %, draw below",
+    losses: [some],
+    packet: { from: A, to: B, chance: 0.29 },
+    lost: true,
+  },
   {
     name: "the second rule, draw above",
     losses: [toB, someToC],

@@ -93,7 +93,8 @@ export class Gate {
     if (order === 0 && this.#record.closed)
       return {
         reason: "closed",
-        message: "this node has left; only a newer authority can claim its executor",
+        message:
+          "this node has left the cluster; its executor obeys only a DC with a newer term or view",
       };
     if (order === 0 && this.#claimed && this.#taken > 0) {
       this.#claims += 1;

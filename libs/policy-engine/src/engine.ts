@@ -8,7 +8,7 @@
  * - consensus/cluster-discovery.ts: finding or bootstrapping a cluster
  * - consensus/raft-driver.ts: Raft
  * - consensus/replica-maintenance.ts: snapshots and replica comparison
- * - requests/intake.ts: client writes and reads
+ * - requests/client-requests.ts: client writes and reads
  * - dc/dc.ts: the DC, on the leader only
  * - local/no-quorum-controller.ts: behaviour without quorum
  */

@@ -96,7 +96,7 @@ test.each([
   },
   {
     text: "mcast eth0 10.0.0.1 694 1 0",
-    want: '1 mcast: expected DEVICE GROUP PORT TTL LOOP with a group from 224.0.0.0, got "10.0.0.1"',
+    want: '1 mcast: expected DEVICE GROUP PORT TTL LOOP with a multicast address as GROUP, got "10.0.0.1"',
   },
   {
     text: "mcast eth0 225.0.0.1 70000 1 0",

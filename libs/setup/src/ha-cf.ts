@@ -115,7 +115,9 @@ function readBroadcast({ draft, line, name, values }: Reading): void {
 function readMulticast({ draft, line, values, refuse }: Reading): void {
   const [device = "", address = "", port = String(PORT), ttl = "1"] = values;
   if (!IPV4_GROUP.test(address)) {
-    refuse(`expected DEVICE GROUP PORT TTL LOOP with a group from 224.0.0.0, got "${address}"`);
+    refuse(
+      `expected DEVICE GROUP PORT TTL LOOP with a multicast address as GROUP, got "${address}"`,
+    );
   } else if (!isPort(port)) refuse(`expected a port of 1 to 65535 after the group, got "${port}"`);
   else networkOf(draft, device).groups.push({ address, port: Number(port) });
   if (Number(ttl) <= 1) return;

@@ -27,7 +27,7 @@ test.each([
   {
     name: "truncated UTF-16",
     bytes: [0xff, 0xfe, 0x3c],
-    want: "65 it begins as UTF-16LE text, and is damaged or cut off",
+    want: "65 it has a UTF-16LE byte order mark, but is damaged or cut off",
   },
   {
     name: "NUL",

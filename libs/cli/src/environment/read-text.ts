@@ -53,7 +53,7 @@ export function decodeText(bytes: Buffer): string {
     if (decoded === null)
       throw new CommandFailure(
         EXIT.badData,
-        `it begins as ${marked} text, and is damaged or cut off`,
+        `it has a ${marked} byte order mark, but is damaged or cut off`,
       );
     return decoded;
   }
