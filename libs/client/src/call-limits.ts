@@ -6,8 +6,8 @@ export interface CallLimits {
   /** The timeout for changes, which are answered once they are committed. */
   readonly change: number;
   /**
-   * The timeout for fencing. It must exceed the fence devices' combined timeouts, so that the
-   * server answers first.
+   * The timeout for fence calls. It must exceed the sum of the fence devices' timeouts, so that the
+   * server answers before the client gives up.
    */
   readonly fence: number;
 }

@@ -1,8 +1,9 @@
 /**
  * A client for controlling a cluster from the CLI, consoles and scripts. It connects to one
- * policy-engine on the first call, and reconnects after a connection loss. Every call has a timeout
- * and fails with a QuorateError: the server's code, QUORATE_TIMEOUT or QUORATE_DISCONNECTED. After
- * the last two, and after QUORATE_NO_QUORUM, the outcome of a change is unknown.
+ * policy-engine on the first call, and reconnects after a connection loss. Every call has a
+ * timeout. A failed call rejects with a QuorateError that has either the server's error code,
+ * QUORATE_TIMEOUT or QUORATE_DISCONNECTED. After QUORATE_TIMEOUT, QUORATE_DISCONNECTED or
+ * QUORATE_NO_QUORUM, a requested change may or may not have been applied.
  */
 import type { ClusterEvent, EventSeverity, Issue, NodeName, ResourceId } from "@quorate/core";
 import { type RpcClientConstructor, createRpcClient, unaryCall } from "@quorate/runtime/rpc";
@@ -54,7 +55,10 @@ export interface ClientOptions {
   readonly address: string;
   /** Contents of PEM files for mutual TLS, for TCP addresses only. If absent, plaintext is used. */
   readonly tls?: ClientCertificates;
-  /** Proof of identity, sent with every call on the socket that is open to all local users. */
+  /**
+   * Supplies a proof of the caller's identity, which is sent with every call. Needed on the Unix
+   * socket that all local users may open.
+   */
   readonly proof?: ClientProof;
   /** Time limits in ms; see DEFAULT_LIMITS_MS. */
   readonly limitsMs?: Partial<CallLimits>;
@@ -69,13 +73,16 @@ export interface ClientCertificates {
   /** The client certificate. Requires `key`. */
   readonly certificate?: Uint8Array;
   readonly key?: Uint8Array;
-  /** Skips the host name check, which is safe if the CA signs for one cluster only. */
+  /**
+   * If true, the host name in the server's certificate is not checked. That is safe if the CA signs
+   * certificates for one cluster only.
+   */
   readonly isAnyName?: boolean;
 }
 
 /** Supplies the caller's proof of identity. */
 export interface ClientProof {
-  /** Called before each request. */
+  /** Returns the proof of identity. Called before each request. */
   get(): Promise<string>;
   /** Called when the server rejects the proof, for example after a restart. */
   forget(): void;
@@ -85,11 +92,17 @@ export interface FenceRequest {
   readonly node: NodeName;
   readonly action: FenceAction;
   readonly by: string;
-  /** If the node was fenced and has not rejoined, do nothing. By default that case is an error. */
+  /**
+   * If true, the call does nothing when the node has already been fenced and has not rejoined. By
+   * default that case is an error.
+   */
   readonly unlessFenced?: boolean;
 }
 
-/** `action` is the action that was performed. Version 0.1.0 does not report it. */
+/**
+ * The result of a fence request. `action` is the fence action that was performed; a server of
+ * version 0.1.0 omits it.
+ */
 export interface FenceAnswer {
   readonly outcome: FenceOutcome;
   readonly detail: string;
@@ -109,7 +122,10 @@ export interface FencingProof {
 
 export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, OperateCalls {
   status(): Promise<ClusterStatus>;
-  /** Explains a resource's placement as text, nearest cause first, and as JSON if available. */
+  /**
+   * Explains why a resource runs where it does, or does not run. Returns lines of text, with the
+   * most direct cause first, and the same explanation as JSON if available.
+   */
   why(request: {
     resource: ResourceId;
     node?: NodeName;
@@ -129,13 +145,19 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
     /** Present if the caller's role hides some elements of the CIB. */
     partial?: true;
   }>;
-  /** `by` names the requester in the log and in events. */
+  /** Applies a change to the CIB. `by` names the requester in the log and in events. */
   cibApply(operation: CibOperation, by: string): Promise<{ version: CibVersion }>;
   cibVerify(xml: string): Promise<readonly Issue[]>;
-  /** Waits for the outcome. A failed attempt resolves; it does not reject. */
+  /**
+   * Fences a node and waits for the outcome. If fencing fails, the promise still resolves, with the
+   * failure as its outcome.
+   */
   fenceNode(request: FenceRequest): Promise<FenceAnswer>;
   confirmFence(request: { node: NodeName; by: string }): Promise<void>;
-  /** Resolves when the change is committed. A new node votes only after it has caught up. */
+  /**
+   * Adds, removes or replaces a cluster member, and resolves when the change is committed. A new
+   * node votes only after it has caught up with the Raft log.
+   */
   changeNode(request: {
     change: "add" | "remove" | "replace";
     node: NodeName;
@@ -146,26 +168,34 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
    * downgraded.
    */
   finishUpgrade(request: { by: string }): Promise<number>;
-  /** Previews `recover` on this node, including any reason to refuse it. Unix socket only. */
+  /**
+   * Reports what `recover` would do on this node, or why it would be refused. Available only over
+   * the Unix socket.
+   */
   planRecovery(): Promise<RecoveryPlan>;
-  /** Creates a new cluster from this node's store. `cluster` is its name, as a confirmation. */
+  /**
+   * Creates a new cluster from this node's stored data, after the majority was lost. `cluster` must
+   * be the cluster's name, as a confirmation.
+   */
   recover(request: { cluster: string; by: string }): Promise<void>;
   /**
-   * Advances a key rotation. Call it repeatedly until all nodes are done. With `begin`, starts a
-   * rotation unless one is in progress. Unix socket only.
+   * Advances a rotation of the cluster key; call it repeatedly until all nodes are done. With
+   * `begin`, starts a rotation unless a rotation is already in progress. Available only over the
+   * Unix socket.
    */
   rotateKeys(request: { begin: boolean; by: string }): Promise<readonly KeyProgress[]>;
   /** Runs the preflight checks on all nodes, which takes up to a minute. */
   preflight(): Promise<PreflightReport>;
   /**
-   * Reads every node's power status through all fence devices, or the given one. Switches nothing.
+   * Tests fencing by reading every node's power status through all fence devices, or only through
+   * `device`. No node is powered off or on.
    */
   rehearseFencing(request?: { device?: string | null }): Promise<readonly FencingProof[]>;
-  /** Newest first. */
+  /** Returns past fence operations, newest first. */
   fenceHistory(request?: { node?: NodeName }): Promise<readonly FenceRecord[]>;
-  /** Without `node`, cleans up on all nodes. */
+  /** Clears a resource's failures on `node`, or on all nodes if `node` is absent. */
   cleanup(request: { resource: ResourceId; node?: NodeName; by: string }): Promise<void>;
-  /** A null `value` removes the attribute. */
+  /** Sets a node attribute. A null `value` removes the attribute. */
   setAttribute(request: { node: NodeName; name: string; value: string | null }): Promise<void>;
   raiseAlarm(alarm: Alarm): Promise<void>;
   /**
@@ -185,19 +215,22 @@ export interface QuorateClient extends DocumentCalls, LoginCalls, NotifyCalls, O
   close(): void;
 }
 
-/** See docs/errors.md, "The majority is lost". */
+/** Describes what `recover` would do. See docs/errors.md, "The majority is lost". */
 export interface RecoveryPlan {
   readonly cluster: string;
   readonly node: NodeName;
   /** The reason why recovery is not possible now, or null if it is. */
   readonly refused: string | null;
-  /** Nodes that lose their votes, and count as lost until they are known to be off. */
+  /**
+   * The nodes that the recovery removes as voters. They count as lost until they are known to be
+   * powered off.
+   */
   readonly cutOff: readonly NodeName[];
   /** Time of the node's newest data, in ms since the Unix epoch, or 0 if it has none. */
   readonly newestMs: number;
 }
 
-/** An event from outside the cluster. */
+/** An event that a user or script raises, as opposed to an event that the cluster emits itself. */
 export interface Alarm {
   readonly type: string;
   readonly severity: EventSeverity;

@@ -6,7 +6,10 @@ import type { CallLimits } from "./call-limits.ts";
 export interface DocumentCalls {
   /** Returns the node's local copy, or null if there is no such document. */
   getDocument(name: string): Promise<ClusterDocument | null>;
-  /** Replaces version `expected` (0 for a new document), and returns the new version. */
+  /**
+   * Writes a document if its current version equals `expected` (0 for a new document), and returns
+   * the new version.
+   */
   putDocument(request: DocumentChange): Promise<number>;
 }
 

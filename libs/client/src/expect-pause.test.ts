@@ -4,7 +4,7 @@ import type { ClusterStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { expectPause } from "./expect-pause.ts";
 
-/** Returns the attribute values that two announcements set. */
+/** Calls `expectPause` twice, and returns the node attribute values that the calls set. */
 async function announceTwice(featureLevel: number): Promise<readonly (string | null)[]> {
   const values: (string | null)[] = [];
   const status = { featureLevel, nodes: [{ name: "n1", online: true }] };

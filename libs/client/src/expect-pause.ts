@@ -1,6 +1,7 @@
 /**
- * Announces that a node is about to pause, for example for a snapshot or a live migration. Both
- * functions need the operator role, and resolve when the change is committed.
+ * Announces that a node is about to pause, for example for a snapshot or a live migration.
+ * `expectPause` and `cancelExpectedPause` need the operator role, and resolve when the change is
+ * committed.
  */
 import { randomUUID } from "node:crypto";
 import { EXPECTED_PAUSE_LEVEL, type NodeName, QuorateError } from "@quorate/core";
@@ -8,8 +9,9 @@ import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import type { QuorateClient } from "./client.ts";
 
 /**
- * For `durationMs` (at most an hour) the node is not declared lost for being silent, unless its
- * fence device reports it off. Replaces an earlier announcement. The node must be a member.
+ * Announces a pause of a cluster member, replacing any earlier announcement. For `durationMs` (at
+ * most an hour), missing heartbeats do not cause the node to be declared lost, unless its fence
+ * device reports that it is powered off.
  */
 export async function expectPause(
   client: Pick<QuorateClient, "status" | "setAttribute">,
@@ -42,7 +44,7 @@ export async function expectPause(
   await client.setAttribute({ node, name: EXPECTED_PAUSE_ATTRIBUTE, value });
 }
 
-/** Ends the announcement early. Succeeds if there is none. */
+/** Cancels a pause that `expectPause` announced. Also succeeds if no pause is announced. */
 export async function cancelExpectedPause(
   client: Pick<QuorateClient, "status" | "setAttribute">,
   request: { readonly node: NodeName },

@@ -28,15 +28,18 @@ export interface EventPosition {
 export interface FollowOptions {
   /** Start after this event. By default, start with the oldest retained event. */
   readonly from?: EventPosition;
-  /** If true, keep waiting for new events. Otherwise end after the newest. */
+  /**
+   * If true, the stream keeps waiting for new events. Otherwise it ends after the newest existing
+   * event.
+   */
   readonly live: boolean;
   onEvent(event: ClusterEvent): void;
   /**
-   * Called before `onEvent` if earlier events may have expired. The caller should reload the
-   * status.
+   * Called before `onEvent` if some events before `next` may have expired undelivered. The caller
+   * should then reload the cluster status.
    */
   onGap?(next: ClusterEvent): void;
-  /** Called when the stream fails. It is reopened if `willRetry` is true. */
+  /** Called when the stream fails. The stream is reopened if `willRetry` is true. */
   onError(error: QuorateError, willRetry: boolean): void;
 }
 
@@ -106,7 +109,10 @@ interface EventReader {
   broken(error: QuorateError): void;
 }
 
-/** Calls either `end` or `broken`, once. Returns a function that cancels all further callbacks. */
+/**
+ * Passes the stream's events to `reader`, and finally calls either `reader.end` or `reader.broken`,
+ * once. Returns a function that cancels all further callbacks.
+ */
 function readEvents(
   stream: ClientReadableStream<FollowResponseProto>,
   reader: EventReader,

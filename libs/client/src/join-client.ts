@@ -1,6 +1,7 @@
 /**
- * The client that a joining machine uses while it has only a token. The server is authenticated by
- * the CA that the token pins: see `pinnedAuthority` in @quorate/runtime.
+ * The client that a machine uses to join a cluster, while its only credential is a join token. The
+ * token identifies the CA that must have signed the server's certificate: see `pinnedAuthority` in
+ * @quorate/runtime.
  */
 import { type NodeName, QuorateError } from "@quorate/core";
 import { createRpcClient, unaryCall } from "@quorate/runtime/rpc";
@@ -8,11 +9,14 @@ import { JoinServiceClient, type PreflightReport, preflightReportFromProto } fro
 
 export interface JoinClient {
   describeCluster(request: { readonly token: string }): Promise<ClusterDescription>;
-  /** Runs the cluster's preflight checks on this machine's facts. Takes up to half a minute. */
+  /**
+   * Has the cluster run its preflight checks on the facts gathered about this machine. Takes up to
+   * half a minute.
+   */
   inspectMachine(request: MachineReport): Promise<PreflightReport>;
   /** Adds this machine to the cluster's network document, and returns the cluster key. */
   enterCluster(request: EntryRequest): Promise<Entry>;
-  /** Makes the node a member, once its services run. */
+  /** Makes the node a cluster member. Call it once the node's services are running. */
   admitNode(request: { readonly token: string; readonly node: NodeName }): Promise<void>;
   close(): void;
 }
@@ -21,10 +25,13 @@ export interface ClusterDescription {
   readonly cluster: string;
   /** The text of the `network` document. */
   readonly network: string;
-  /** The answering node's wall clock. */
+  /** The wall-clock time on the node that answered. */
   readonly wallMs: number;
   readonly featureLevel: number;
-  /** The input for `gatherFacts` in @quorate/machine, as JSON. */
+  /**
+   * The `needs` option of `gatherFacts` in @quorate/machine, as JSON. It lists what to inspect on
+   * the joining machine.
+   */
   readonly needs: string;
 }
 
@@ -55,8 +62,8 @@ export interface Entry {
 
 const INSPECT_MS = 60_000;
 /**
- * The timeout for changes. It also applies to reads, because the node needs a majority to validate
- * each token.
+ * The timeout for join calls. Reads get as long as changes, because the node must reach a majority
+ * to validate the join token of each call.
  */
 const CHANGE_MS = 15_000;
 

@@ -1,6 +1,7 @@
 /**
  * Connects to the local policy-engine. Uses the main socket if the user may open it. Otherwise uses
- * the socket for all users, where the caller proves its identity by creating a directory.
+ * a second socket that all users may open; there the caller proves its identity by creating a
+ * directory, whose owner the server checks.
  */
 import { constants } from "node:fs";
 import { access, chmod, mkdir, rmdir, stat } from "node:fs/promises";
@@ -15,7 +16,10 @@ const ASK_MS = 5_000;
 const FOLDER = /^quorate-[0-9a-f]{32}$/;
 const FOLDER_MODE = 0o700;
 
-/** `address` is as for `connectClient`. If no socket can be opened, the first call fails. */
+/**
+ * Connects as the current OS user. `address` has the same format as in `connectClient`. If no
+ * socket can be opened, the error is reported by the client's first call.
+ */
 export async function connectAsOwnUser(address: string): Promise<QuorateClient> {
   const socket = address.startsWith("unix:")
     ? await publicSocket(address.slice("unix:".length))

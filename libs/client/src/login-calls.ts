@@ -16,7 +16,7 @@ export interface InviteRequest {
 }
 
 export interface Invitation {
-  /** A secret: anyone who has it can log in as the user. */
+  /** The invitation token. Keep it secret: anyone who has the token can log in as the user. */
   readonly token: string;
   readonly addresses: readonly string[];
 }
@@ -27,7 +27,10 @@ export function loginCalls(client: LoginServiceClient, limits: CallLimits): Logi
 
 export interface LoginRequest {
   readonly address: string;
-  /** PEM texts. The certificate's public key is registered for the user. */
+  /**
+   * The CA certificate and the user's certificate and key, in PEM format. The public key of the
+   * user's certificate is registered for the user.
+   */
   readonly tls: { readonly ca: string; readonly certificate: string; readonly key: string };
   readonly token: string;
   /** This machine's name, for display. */
@@ -42,7 +45,10 @@ export interface LoggedIn {
 
 const LOGIN_MS = 15_000;
 
-/** Registers the certificate, which then authenticates the user to the cluster. */
+/**
+ * Registers the user's certificate with the cluster. From then on, that certificate authenticates
+ * the user.
+ */
 export async function logIn({ address, tls, token, from }: LoginRequest): Promise<LoggedIn> {
   const files: RpcCertificates = {
     ca: Buffer.from(tls.ca),

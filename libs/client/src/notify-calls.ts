@@ -16,13 +16,15 @@ export interface NotifyCalls {
   listRecipients(): Promise<readonly RecipientStatus[]>;
   /** Sends one test notification, and waits up to a minute for the result. */
   testRecipient(request: { recipient: string; by: string }): Promise<TestOutcome>;
-  /** Oldest first. */
+  /** Lists the events that could not be delivered, oldest first. */
   listDeadLetters(): Promise<readonly DeadLetterStatus[]>;
   /** Redelivers the dead letters, or discards them if `forget` is true. */
   takeDeadLetters(request: { ids: readonly number[]; forget: boolean; by: string }): Promise<void>;
-  /** Returns the time at which the silence ends. */
+  /**
+   * Suppresses notifications to the recipients, and returns the time at which the suppression ends.
+   */
   silenceRecipients(request: SilenceRequest): Promise<number>;
-  /** Ends all silences if `recipients` is empty. */
+  /** Resumes notifications to the given silenced recipients, or to all if `recipients` is empty. */
   endSilences(request: { recipients: readonly string[]; by: string }): Promise<void>;
 }
 
@@ -35,10 +37,13 @@ export interface TestOutcome {
 }
 
 export interface SilenceRequest {
-  /** Names of recipients. The name of a sink stands for all of its recipients. */
+  /**
+   * Names of the recipients to silence. The name of a sink (a notification channel in quorate.yaml)
+   * selects all of that sink's recipients.
+   */
   readonly recipients: readonly string[];
   readonly forMs: number;
-  /** Default: all events. */
+  /** The events to suppress. By default, all events are suppressed. */
   readonly events?: EventFilter;
   readonly reason: string;
   readonly by: string;

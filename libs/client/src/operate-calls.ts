@@ -1,17 +1,20 @@
-/** Routine operations on resources and nodes. Each resolves when its CIB change is committed. */
+/**
+ * Routine operations on resources and nodes. Each call resolves when its CIB change is committed.
+ */
 import type { NodeName, ResourceId } from "@quorate/core";
 import { unaryCall } from "@quorate/runtime/rpc";
 import { type CibVersion, type OperateServiceClient, cibVersionFromProto } from "@quorate/wire";
 import type { CallLimits } from "./call-limits.ts";
 
-/** `by` names the requester in the log and in events. */
+/** In each request, `by` names the requester in the log and in events. */
 export interface OperateCalls {
   /**
-   * Moves a resource to `node`, or away from its current node. The constraint lasts for
-   * `lifetimeMs` (an hour by default; until `clearMoves` if null). `endMs` is its expiry time.
+   * Moves a resource to `node`, or away from its current node, by adding a location constraint. The
+   * constraint expires after `lifetimeMs` (default: an hour); if `lifetimeMs` is null, it remains
+   * until `clearMoves` is called. The returned `endMs` is the expiry time.
    */
   moveResource(request: MoveRequest): Promise<{ version: CibVersion; endMs: number | null }>;
-  /** Removes the constraints that moves of the resource created. */
+  /** Removes the location constraints that `moveResource` created for the resource. */
   clearMoves(request: { resource: ResourceId; by: string }): Promise<{ version: CibVersion }>;
   /** Enables a resource, or stops it until it is enabled again. */
   enableResource(request: EnableRequest): Promise<{ version: CibVersion }>;

@@ -1,10 +1,10 @@
 /**
- * Validates the types of events that users and scripts raise. People and programs trust the
- * cluster's own events, so those types are reserved.
+ * Validates the types of events that users and scripts raise. The types that the cluster emits
+ * itself are reserved, so that those events cannot be forged.
  */
 import { EVENT_CATALOGUE } from "./event-catalogue.ts";
 
-/** Event families that are reserved entirely. */
+/** Users may not raise any event type that begins with one of these family names. */
 const RESERVED_FAMILIES: ReadonlySet<string> = new Set([
   "cib",
   "dc",
@@ -39,7 +39,10 @@ export function alarmTypeError(type: string): string | null {
   return `${type} is reserved for the cluster: use resource.alarm, or a type of your own such as storage.disk-full`;
 }
 
-/** True if the type is reserved for the cluster. Ignores case, as a human reader would. */
+/**
+ * True if only the cluster may emit events of this type. Case is ignored, so that `Node.Lost`
+ * cannot be mistaken for `node.lost`.
+ */
 export function isReservedEventType(type: string): boolean {
   const known = type.toLowerCase();
   return RESERVED_FAMILIES.has(known.split(".")[0] ?? "") || RESERVED_TYPES.has(known);

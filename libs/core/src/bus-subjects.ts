@@ -4,18 +4,25 @@
  */
 import type { NodeName } from "./ids.ts";
 
-/** Pass `SUBJECT_WILDCARD` as the node or type to match all subjects of that kind. */
+/**
+ * Builds the subject names. Pass `SUBJECT_WILDCARD` as the node or event type to match all nodes or
+ * types.
+ */
 export interface BusSubjects {
   /** Heartbeats of all nodes. */
   readonly beat: string;
   /** Raft messages to the node's policy-engine. */
   raft(node: NodeName): string;
   /**
-   * Cluster keys for the node's policy-engine. Nested under `raft`, because a nats-server
-   * configured by a release before 0.3.0 permits only that prefix.
+   * Carries cluster keys to the node's policy-engine. The subject is nested under the `raft`
+   * prefix, because a nats-server configured by a release before 0.3.0 would not permit a new
+   * prefix.
    */
   keys(node: NodeName): string;
-  /** Preflight checks of the node. Nested under `raft`, which older NATS configurations permit. */
+  /**
+   * Carries requests to run preflight checks on the node. The subject is nested under the `raft`
+   * prefix, because older NATS configurations would not permit a new prefix.
+   */
   preflight(node: NodeName): string;
   /** Commands from the DC to the node's executor. */
   executor(node: NodeName): string;
@@ -24,8 +31,9 @@ export interface BusSubjects {
   /** Fence requests from the DC to the node's fencing-gateway. */
   fencing(node: NodeName): string;
   /**
-   * The clients connected to the node's floating IP addresses. Nested under `executor`, which older
-   * NATS configurations permit.
+   * Carries lists of the clients connected to the node's floating IP addresses. The subject is
+   * nested under the `executor` prefix, because older NATS configurations would not permit a new
+   * prefix.
    */
   clients(node: NodeName): string;
   /** Events of this type, for example `node.lost`. */

@@ -1,6 +1,6 @@
 /**
- * The replicated `network` document: a cluster's addresses, links and ports. Nodes use it unless
- * quorate.yaml overrides it. See network-changes.ts for edits.
+ * The replicated `network` document, which lists a cluster's addresses, links and ports. Nodes use
+ * these settings unless quorate.yaml overrides them. See network-changes.ts for edits.
  */
 import {
   BUS_LINK,
@@ -41,13 +41,16 @@ export interface NetworkLink {
 export interface NetworkPorts {
   /** Client port of nats-server. */
   readonly nats: number;
-  /** Routes between nats-servers. */
+  /** Port on which the nats-servers connect to each other. */
   readonly routes: number;
-  /** Used by `quorate --connect` and by joining nodes. */
+  /** Port to which `quorate --connect` and joining nodes connect. */
   readonly control: number;
 }
 
-/** Failure detection timings, which all nodes must share. Documented in quorate.yaml. */
+/**
+ * Failure detection timings, which must be the same on all nodes. They are documented with the
+ * quorate.yaml settings of the same names.
+ */
 export type NetworkTimes = Readonly<Record<keyof typeof TIME_RANGES, number>>;
 
 export interface ClusterNetwork {
@@ -97,7 +100,7 @@ export function networkText(network: ClusterNetwork): string {
   return `${JSON.stringify(sorted, null, 2)}\n`;
 }
 
-/** Validates an already parsed or edited network. */
+/** Validates a network document that is already an object, for example after an edit. */
 export function checkNetwork(value: unknown): Result<ClusterNetwork, readonly string[]> {
   const reader = new Reader();
   const network = readNetwork(reader, value);
@@ -215,10 +218,16 @@ function timesOf(valueOf: (name: keyof NetworkTimes) => number): NetworkTimes {
 
 type Path = readonly (string | number)[];
 
-/** Collects validation errors. After an error it returns a placeholder value and continues. */
+/**
+ * Reads values and collects validation errors. For an invalid value, each method records an error
+ * and returns a placeholder, so that validation can continue.
+ */
 class Reader {
   readonly problems: string[] = [];
-  /** Paths of values that are not objects. Errors about their missing keys are suppressed. */
+  /**
+   * Paths of values that should be objects but are not. Further errors below these paths are
+   * suppressed.
+   */
   readonly #broken: Path[] = [];
 
   problem(path: Path, message: string): void {

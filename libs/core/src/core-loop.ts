@@ -19,8 +19,8 @@ export interface CoreLoopParts<Input, Effect extends AnyEffect> {
   /** True if the core needs another step even without new input. */
   readonly isPending?: () => boolean;
   /**
-   * Schedules the first step after an idle period, so that inputs are batched. By default the step
-   * begins immediately.
+   * Defers the first step after an idle period, so that several inputs can be handled in one step.
+   * If absent, the step begins immediately.
    */
   readonly soon?: (begin: () => void) => void;
   /** Called when all effects of a step have been performed. */
@@ -66,8 +66,9 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
   }
 
   /**
-   * Queues an input that must not be lost. The caller must limit the number of such inputs: each is
-   * the result of an earlier effect, such as the exit of an agent that was started.
+   * Queues an input that must not be lost, even if the queue is full. The caller must keep the
+   * number of such inputs bounded, by using this method only for results of earlier effects, such
+   * as the exit of an agent.
    */
   post(input: Input): void {
     if (this.#isStopped) return;
@@ -76,7 +77,8 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
   }
 
   /**
-   * Queues an input that the sender will retry. Drops it and returns false if the queue is full.
+   * Queues an input that the sender will retry. If the queue is full, drops the input and returns
+   * false.
    */
   offer(input: Input): boolean {
     if (this.#waiting.length >= this.#parts.waitingMax) return false;
@@ -84,7 +86,7 @@ export class CoreLoop<Input, Effect extends AnyEffect> {
     return true;
   }
 
-  /** Queues an input, such as a tick, that replaces any waiting input of the same `kind`. */
+  /** Queues an input, such as a tick, and removes any queued input of the same `kind`. */
   postLatest(kind: string, input: Input): void {
     if (this.#isStopped) return;
     const older = this.#latest.get(kind);

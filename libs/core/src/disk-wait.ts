@@ -14,7 +14,8 @@ export class DiskWait {
   }
 
   /**
-   * Call when a write begins. Returns a wrapper of the callback `written`, to pass to the store.
+   * Call this when a write begins. Returns a wrapper of the `written` callback that also records
+   * the end of the write; pass the wrapper to the store.
    */
   track(written: Written): Written {
     this.#sinceMs = this.#clock.nowMs();
@@ -24,7 +25,9 @@ export class DiskWait {
     };
   }
 
-  /** The age of the pending write if it is old enough to count as a stall, otherwise 0. */
+  /**
+   * How long the pending write has taken so far, if that is at least `DISK_STALL_MS`; otherwise 0.
+   */
   get stalledMs(): number {
     const waitedMs = this.#sinceMs === null ? 0 : this.#clock.nowMs() - this.#sinceMs;
     return waitedMs >= DISK_STALL_MS ? Math.round(waitedMs) : 0;

@@ -2,7 +2,10 @@
 
 export type Variables = Readonly<Record<string, string>>;
 
-/** Supports the common subset. Ignores a leading `export` and lines that are not assignments. */
+/**
+ * Parses the commonly used subset of the format. Ignores a leading `export` and lines that are not
+ * assignments.
+ */
 export function parseEnvironment(text: string): Variables {
   const variables: Record<string, string> = {};
   for (const line of text.split(/\r?\n/)) {

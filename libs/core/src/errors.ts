@@ -10,7 +10,10 @@ export const QUORATE_ERRORS = {
   QUORATE_NOT_FOUND: { grpc: "NOT_FOUND", retryable: false, exit: 105 },
   QUORATE_EXISTS: { grpc: "ALREADY_EXISTS", retryable: false, exit: 108 },
   QUORATE_NO_QUORUM: { grpc: "UNAVAILABLE", retryable: true, exit: 106 },
-  /** No longer thrown. Kept for clients that were compiled against it. */
+  /**
+   * This code is no longer thrown. It is kept so that existing clients that refer to it still
+   * compile.
+   */
   QUORATE_NOT_DC: { grpc: "FAILED_PRECONDITION", retryable: true, exit: 114 },
   QUORATE_UNSAFE: { grpc: "FAILED_PRECONDITION", retryable: false, exit: 107 },
   QUORATE_FORBIDDEN: { grpc: "PERMISSION_DENIED", retryable: false, exit: 4 },
@@ -47,7 +50,10 @@ export class QuorateError extends Error {
   }
 }
 
-/** Checks the `code` property, because `instanceof` fails across bundles. */
+/**
+ * True if `error` is a QuorateError. Checks the `code` property, because `instanceof` fails across
+ * bundles.
+ */
 export function isQuorateError(error: unknown): error is QuorateError {
   if (!(error instanceof Error) || !("code" in error) || typeof error.code !== "string")
     return false;

@@ -7,7 +7,7 @@ import type { EventSeverity } from "./event.ts";
 export interface EventKind {
   /** The default severity. */
   readonly severity: EventSeverity;
-  /** What happened, and what it means. */
+  /** Explains what has happened when the event is emitted, and what the consequences are. */
   readonly meaning: string;
   /** Describes each key of the event's `data`. */
   readonly facts: Readonly<Record<string, string>>;

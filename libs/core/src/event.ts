@@ -30,7 +30,8 @@ export interface ClusterEvent {
    */
   readonly founding?: string;
   /**
-   * Position of the first event of the incident (such as a failover) that this event belongs to.
+   * The position (`<index>.<ordinal>`) of the first event of the incident, such as a failover, that
+   * this event belongs to.
    */
   readonly incident?: string;
   /**
@@ -46,11 +47,11 @@ export interface ClusterEvent {
   readonly group?: ResourceId;
   /** A human-readable sentence. */
   readonly message: string;
-  /** Machine-readable facts; values are short; never secrets. */
+  /** Machine-readable details of the event. The values are short and never contain secrets. */
   readonly data: Readonly<Record<string, string>>;
   /**
-   * Set if this event requests a redelivery: the earlier event, which is sent to the recipient
-   * instead of this one.
+   * Set if this event is a request to redeliver an earlier event. Holds that earlier event, which
+   * the recipient receives in place of the request.
    */
   readonly original?: ClusterEvent;
 }

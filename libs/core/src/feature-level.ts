@@ -17,11 +17,11 @@
  */
 
 /**
- * The highest level that this version supports. Raise it whenever the replicated state gains
- * anything new, because nodes at the same level compare their states.
+ * The highest feature level that this version supports. Raise it whenever anything is added to the
+ * replicated state, because nodes at the same level must have identical states.
  */
 export const FEATURE_LEVEL = 5;
-/** Assumed for nodes that report no level. */
+/** The feature level that is assumed for a node that reports none. */
 export const FIRST_LEVEL = 1;
 export const SNAPSHOTS_LEVEL = 2;
 export const UNFENCING_LEVEL = 2;

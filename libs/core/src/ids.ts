@@ -16,12 +16,13 @@ export type WallMs = number;
 export type MonotonicMs = number;
 
 /**
- * The fencing token attached to a command: the DC's Raft term and its membership view. Ordered by
- * term, then by view. A receiver rejects an authority older than one it has seen (decision D4).
+ * The fencing token attached to each command from the DC: the DC's Raft term and membership view.
+ * Tokens are ordered by term, then by view. A receiver rejects a token that is older than the
+ * newest token it has seen (decision D4).
  */
 export interface Authority {
   readonly term: number;
-  /** Log index of the committed view; 0 before the first. */
+  /** Raft log index of the committed membership view; 0 if no view has been committed yet. */
   readonly view: LogIndex;
 }
 

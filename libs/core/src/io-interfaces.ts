@@ -14,7 +14,7 @@ export interface Timers {
   /** Fractional monotonic milliseconds. Only differences are meaningful. */
   nowMs(): MonotonicMs;
   wallMs(): WallMs;
-  /** Returns a function that cancels the timer. */
+  /** Calls `act` once after `delayMs`. Returns a function that cancels the timer. */
   after(delayMs: number, act: () => void): () => void;
   every(periodMs: number, act: () => void): () => void;
 }
@@ -33,7 +33,7 @@ export type Written = (failure: unknown) => void;
 
 /** The member list that the policy-engine passes to its node's membership service. */
 export interface KnownRoster {
-  /** Null if the policy-engine has not joined a cluster yet. */
+  /** The members' names, or null if the policy-engine has not joined a cluster yet. */
   readonly names: readonly NodeName[] | null;
   /** Members that do not vote yet. */
   readonly learners?: readonly NodeName[];

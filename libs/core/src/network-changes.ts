@@ -1,6 +1,7 @@
 /**
- * Edits to a cluster's network. Each returns the new network or an error, such as a duplicate
- * address, an unknown node, or a node left without a link. Link health is not considered.
+ * Functions that edit a cluster's network document. Each function returns the new network or an
+ * error, such as a duplicate address, an unknown node, or a node left without a link. They do not
+ * check whether links are up.
  */
 import {
   type ClusterNetwork,
@@ -59,8 +60,8 @@ export interface AddressChange {
   readonly node: string;
   readonly address: string;
   /**
-   * The link whose address changes. If null, the node's main address changes, including on the
-   * links that use it.
+   * The link on which the node's address changes. If null, the node's main address changes, also on
+   * every link that uses the main address.
    */
   readonly link: string | null;
 }
@@ -139,7 +140,9 @@ function noSuchLink({ links }: ClusterNetwork, name: string): string {
   return `no link is called ${name}; ${known === "" ? "there is none" : `there are ${known}`}`;
 }
 
-/** Returns an error message if another node has this address, otherwise an empty list. */
+/**
+ * Returns a list with one error message if another node has this address, otherwise an empty list.
+ */
 function takenBy({ nodes, links }: ClusterNetwork, address: string, name: string): string[] {
   const owners = [
     ...nodes.filter((node) => node.address === address).map((node) => node.name),

@@ -1,7 +1,7 @@
 /**
  * A problem is a fault that persists until it is fixed, such as a full disk or a resource that
- * should run but is stopped. Every node shows it, events mark its start and end, and `crm_mon -s`
- * warns about it.
+ * should run but is stopped. Problems appear in the status on every node and as warnings of
+ * `crm_mon -s`. Events mark the start and end of each problem.
  */
 import type { NodeName, ResourceId, WallMs } from "./ids.ts";
 
@@ -18,7 +18,10 @@ export interface Finding {
   readonly node: NodeName | null;
   /** Null if the finding does not concern a single resource. */
   readonly resource: ResourceId | null;
-  /** A human-readable sentence that names its subject. Must not contain fast-changing numbers. */
+  /**
+   * A human-readable sentence that names the affected node or resource. It must not contain numbers
+   * that change often.
+   */
   readonly text: string;
 }
 
@@ -26,12 +29,14 @@ export interface Problem extends Finding {
   readonly sinceMs: WallMs;
 }
 
-/** Two findings with the same key are one problem. */
+/**
+ * Returns a key that identifies a problem. Findings with the same key describe the same problem.
+ */
 export function problemKey({ kind, node, resource }: Finding): string {
   return [kind, node ?? "", resource ?? ""].join("\n");
 }
 
-/** Worst first, then oldest first. */
+/** Sorts critical problems first, and problems of equal severity oldest first. */
 export function compareProblems(a: Problem, b: Problem): number {
   const worse = Number(b.severity === "critical") - Number(a.severity === "critical");
   if (worse !== 0 || a.sinceMs !== b.sinceMs) return worse || a.sinceMs - b.sinceMs;

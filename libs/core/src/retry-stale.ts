@@ -3,7 +3,10 @@ import { isQuorateError } from "./errors.ts";
 
 const TRIES_MAX = 5;
 
-/** Runs `work` again, including its reads, if it fails with `QUORATE_CIB_STALE`. */
+/**
+ * Runs `work`, and reruns it from the start if it fails with `QUORATE_CIB_STALE`. `work` must read
+ * the CIB again each time.
+ */
 export async function retryStale<T>(work: () => Promise<T>): Promise<T> {
   for (let tries = 1; ; tries += 1) {
     try {

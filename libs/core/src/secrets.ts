@@ -1,6 +1,7 @@
 /**
- * The rule that decides what is a secret. Every output uses it: the CIB as non-administrators read
- * it, agent output, events, metrics and reports. It is documented in docs/access.md.
+ * Decides which values are secrets. The same rule masks secrets in the CIB shown to
+ * non-administrators, and in agent output, events, metrics and reports. The rule is documented in
+ * docs/access.md.
  */
 
 export const SECRET_MASK = "********";
@@ -11,7 +12,10 @@ const KEY_WORD = /(?<!mon|don|tur|hot)key$/;
 /** A parameter such as `password_file` or `token_timeout` describes a secret but holds none. */
 const DESCRIBING_WORD = /(?:file|path|dir|directory|timeout)$/;
 
-/** Longer names in free text are not examined, so that scanning takes linear time. */
+/**
+ * Matches `name=` in free text. Names are limited to 80 characters, so that scanning takes linear
+ * time.
+ */
 const ASSIGNMENT = /(?<![\w-])([\w-]{1,80})(\s{0,3}=\s{0,3})/g;
 const LONG_OPTION = /(?<![\w-])--([\w-]{1,80})(\s{1,3})(?!-)/g;
 const ASSIGNED_VALUE = /'[^']+'|"[^"]+"|[^\s,;&'"]+/y;
@@ -38,9 +42,14 @@ export function isSecretName(name: string): boolean {
 }
 
 export interface ValueContext {
-  /** The value is a secret whatever its name, for example because the agent marks it private. */
+  /**
+   * If true, the value is a secret regardless of the parameter's name, for example because the
+   * agent marks the parameter as private.
+   */
   readonly isPrivate?: boolean;
-  /** HTTP URLs in the value are webhooks, whose path is the credential. */
+  /**
+   * If true, HTTP URLs in the value are webhooks, so their paths are credentials and are masked.
+   */
   readonly isWebhook?: boolean;
 }
 
@@ -50,7 +59,10 @@ export interface MaskedValue {
   readonly secrets: readonly string[];
 }
 
-/** Masks the value of the parameter `name`: all of it, or the credentials that it contains. */
+/**
+ * Masks the value of the parameter `name`. If the parameter is a secret, the whole value is masked;
+ * otherwise only credentials embedded in the value are.
+ */
 export function maskValue(name: string, value: string, context: ValueContext = {}): MaskedValue {
   if (context.isPrivate === true || isSecretName(name))
     return { text: SECRET_MASK, secrets: [value] };
@@ -66,7 +78,10 @@ export function maskValue(name: string, value: string, context: ValueContext = {
   return { text, secrets: secrets.filter((secret) => secret !== SECRET_MASK) };
 }
 
-/** Masks the value after each secret name that `pattern` finds, and adds it to `secrets`. */
+/**
+ * Masks the value after each secret name that `pattern` finds, and appends the original value to
+ * `secrets`.
+ */
 function maskAssigned(text: string, pattern: RegExp, secrets: string[]): string {
   let masked = "";
   let copied = 0;

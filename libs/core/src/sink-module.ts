@@ -2,14 +2,14 @@
 import type { ClusterEvent } from "./event.ts";
 
 /**
- * The module's default export. It returns once the event is delivered. If it throws, the same event
- * is retried later.
+ * The function that the module exports by default. The function must return only once the event is
+ * delivered. If it throws, the same event is retried later.
  */
 export type SinkModule = (call: SinkCall) => SinkAnswer | Promise<SinkAnswer>;
 
 export interface SinkCall {
   readonly event: ClusterEvent;
-  /** Unique, and the same on every retry. */
+  /** The event's unique id, which is the same on every retry. */
   readonly id: string;
   readonly cluster: string;
   /** The sink's `settings` from quorate.yaml. */

@@ -1,11 +1,12 @@
 import type { MonotonicMs } from "./ids.ts";
 import type { Timers } from "./io-interfaces.ts";
 
-/** Extra delay, because a timer that fires slightly early would have to be set again. */
+/** Added to each delay, because a timer that fires slightly early would have to be set again. */
 const SLACK_MS = 1;
 
 /**
- * A timer that wakes a service's state machine at the deadline that it requests after each step.
+ * A timer that wakes a service's state machine. After each step, the state machine sets the time of
+ * its next wake-up.
  */
 export class WakeTimer {
   readonly #timers: Timers;
@@ -18,7 +19,7 @@ export class WakeTimer {
     this.#onWake = onWake;
   }
 
-  /** Replaces the previous deadline. Null cancels it. */
+  /** Sets the wake-up time, replacing the previous time. Null cancels the wake-up. */
   set(atMs: MonotonicMs | null): void {
     if (atMs === this.#atMs) return;
     this.stop();

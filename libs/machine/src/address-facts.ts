@@ -15,7 +15,10 @@ import {
 } from "@quorate/preflight";
 import type { Inspector } from "./inspector.ts";
 
-/** Includes interfaces without an IP address, whose `mac` is empty. Source: proc_pid_net(5). */
+/**
+ * Lists the network interfaces, including those without an IP address (for which `mac` is empty).
+ * Source: proc_pid_net(5).
+ */
 export async function interfaceFacts(): Promise<readonly InterfaceFacts[]> {
   const known = networkInterfaces();
   const table = await readFile("/proc/net/dev", "utf8").catch(() => "");
@@ -34,12 +37,15 @@ export async function interfaceFacts(): Promise<readonly InterfaceFacts[]> {
 const DISCARD_PORT = 9;
 const ASK_MS = 500;
 /**
- * The timeout for resolving an address. The kernel uses a cached entry for 5 s, and then probes
- * three times, a second apart.
+ * The timeout for resolving an IP address to a MAC address. It covers the 5 s for which the kernel
+ * uses a cached entry, and the three probes, a second apart, that follow.
  */
 const TIMEOUT_MS = 9_000;
 
-/** Skips addresses that this machine has itself or reaches only through a router. */
+/**
+ * Finds out which machine uses each address. Skips this machine's own addresses and addresses that
+ * are reachable only through a router.
+ */
 export async function addressFacts(
   inspector: Inspector,
   addresses: readonly string[],

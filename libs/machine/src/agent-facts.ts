@@ -31,12 +31,18 @@ import { enabledUnits } from "./enabled-units.ts";
 import { type Inspector, failureOf } from "./inspector.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
-/** Maximum number of resources to check. Further resources usually use the same agents. */
+/**
+ * Maximum number of resources to check. Resources beyond this limit usually use agents that were
+ * already checked.
+ */
 const RESOURCES_MAX = 64;
 /** The directory in which cluster-glue installs `external/`. */
 const PLUGINS = "/usr/lib/stonith/plugins";
 
-/** Returns one entry per agent, with the programs that any of its resources is missing. */
+/**
+ * Returns one entry per agent, listing the programs that the agent needs for any of its resources
+ * but that are not installed.
+ */
 export async function agentFacts(
   inspector: Inspector,
   needs: readonly AgentNeed[],
@@ -65,7 +71,10 @@ export async function agentFacts(
   return [...found.values()];
 }
 
-/** Returns the programs that the agent lacks, or null if the agent itself is not installed. */
+/**
+ * Returns the programs that the agent needs but that are not installed, or null if the agent itself
+ * is not installed.
+ */
 async function missingFor(
   inspector: Inspector,
   need: AgentNeed,
@@ -167,7 +176,10 @@ export async function enabledUnitFacts(
   return facts;
 }
 
-/** Alert agents are not run, because their behaviour without an event is undefined. */
+/**
+ * Inspects the files of alert agents without running them, because an alert agent's behaviour
+ * without an event is undefined.
+ */
 export async function alertAgentFacts(
   paths: readonly string[],
 ): Promise<readonly AlertAgentFacts[]> {
@@ -180,7 +192,7 @@ export async function alertAgentFacts(
 }
 
 /**
- * Matches the parameters that name a program that the fence agent always needs. ssh, telnet and
- * sudo are needed only sometimes.
+ * Matches the names of fence agent parameters that give the path of a required program. ssh, telnet
+ * and sudo are left out, because agents need them only in some configurations.
  */
 const ALWAYS = /^(?:ipmitool|snmpget|snmpset|snmpwalk|amttool|virsh|vmrun)_path$/;

@@ -1,6 +1,6 @@
 /**
- * `@quorate/machine/agents`: locates this machine's agents and builds their environment. The CLI
- * loads it on every tab completion, so it has few imports.
+ * `@quorate/machine/agents`: locates this machine's agents and builds their environment. Keep this
+ * module's imports few, because the CLI loads it on every tab completion.
  */
 import { access, constants } from "node:fs/promises";
 import { join } from "node:path";
@@ -18,12 +18,13 @@ export interface AgentPlaces {
   readonly host: AgentHost;
   readonly resourceAgents: readonly string[];
   readonly fenceAgents: readonly string[];
-  /** File with variables for all agents. */
+  /** Path of the file with environment variables for all agents. */
   readonly environmentFile: string;
 }
 
 /**
- * No slashes and no leading dot, so that a name from the CIB cannot escape the agent directories.
+ * Matches a valid agent file name. Slashes and a leading dot are forbidden, so that a name from the
+ * CIB cannot escape the agent directories.
  */
 export const AGENT_FILE: RegExp = /^[A-Za-z0-9_][A-Za-z0-9_.+-]*$/;
 
@@ -41,7 +42,7 @@ export async function findOcfAgent(
   return null;
 }
 
-/** The variables that the executor would give an OCF agent. */
+/** Returns the environment variables that the executor would pass to an OCF agent. */
 export function ocfEnvironment(
   call: Parameters<typeof operationEnvironment>[0],
   { host, environmentFile }: AgentPlaces,
@@ -52,7 +53,7 @@ export function ocfEnvironment(
   );
 }
 
-/** The variables that the fencing-gateway would give a fence agent. */
+/** Returns the environment variables that the fencing-gateway would pass to a fence agent. */
 export function fenceEnvironment({ environmentFile }: AgentPlaces): Record<string, string> {
   return withAgentEnvironment(FENCE_VARIABLES, readAgentEnvironment(environmentFile));
 }

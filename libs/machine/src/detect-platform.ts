@@ -7,7 +7,10 @@ import { type Run, createInspector } from "./inspector.ts";
 const TIMEOUT_MS = 3_000;
 const IDENTIFIER = /^[a-z][a-z0-9_-]{0,31}$/;
 
-/** Never rejects: a source that is missing or too slow is skipped. `root` is for tests. */
+/**
+ * Detects the platform, skipping any source that is missing or too slow. Never rejects. Tests set
+ * `root` to a fake file system root.
+ */
 export async function detectPlatform(run: Run, root = "/"): Promise<Platform> {
   const [virtualization, dmi, containerMarker, cpuInfo] = await Promise.all([
     askSystemd(run),
@@ -19,7 +22,10 @@ export async function detectPlatform(run: Run, root = "/"): Promise<Platform> {
   return classifyPlatform({ virtualization, dmi, containerMarker, hasHypervisorFlag });
 }
 
-/** The exit code is ignored: on physical hardware the program prints `none` and exits with 1. */
+/**
+ * Runs `systemd-detect-virt`. Its exit code is ignored, because on physical hardware it prints
+ * `none` and exits with 1.
+ */
 async function askSystemd(run: Run): Promise<string | null> {
   const { call } = createInspector(run, TIMEOUT_MS);
   const { stdout, timedOut } = await call("systemd-detect-virt", [], { timeoutMs: TIMEOUT_MS });

@@ -10,7 +10,7 @@ import type { RunResult } from "@quorate/runtime";
 import { type Inspector, failureOf } from "./inspector.ts";
 
 const SECTOR_BYTES = 512;
-/** A DRBD device cannot be read on a secondary node. */
+/** Matches DRBD devices, which cannot be read on a node in DRBD's secondary role. */
 const DRBD = /^\/dev\/drbd/;
 
 const BY: ReadonlyMap<string, string> = new Map([
@@ -58,7 +58,7 @@ function pathOf(name: string): string {
 async function deviceNumber(path: string): Promise<string | null> {
   const state = await stat(path).catch(() => null);
   if (state === null || !state.isBlockDevice()) return null;
-  // Reverses glibc's makedev.
+  // Split the device number into major and minor, the inverse of glibc's makedev.
   const { rdev } = state;
   const major = Math.floor(rdev / 256) % 4_096;
   const minor = (rdev % 256) + Math.floor(rdev / 1_048_576) * 256;
@@ -89,7 +89,10 @@ async function textOf(file: string): Promise<string | null> {
 /** blkid(8) exit code: no known signature, or the device cannot be opened. */
 const NOTHING = 2;
 
-/** Returns null, and records a problem, if the device cannot be read. */
+/**
+ * Identifies the device's content with `blkid`. If the device cannot be read, records a problem and
+ * returns null.
+ */
 export async function contentOf(inspector: Inspector, path: string): Promise<ContentFacts | null> {
   let result = await inspector.call("blkid", ["-p", "-o", "export", path]);
   if (result.code === NOTHING) {
@@ -124,8 +127,8 @@ export function volumeGroupFacts(
 }
 
 /**
- * Identifies each DRBD resource definition by its digest. The shared secret is excluded, because a
- * short one could be guessed from the digest.
+ * Identifies each DRBD resource definition by its digest. DRBD's shared secret is left out of the
+ * digest, because a short secret could be guessed from it.
  */
 export function drbdFacts(
   inspector: Inspector,
@@ -134,7 +137,7 @@ export function drbdFacts(
   return definitions(inspector, names, async (name) => {
     const result = await inspector.call("drbdadm", ["dump", name]);
     const { createHash } = await import("node:crypto");
-    // Strip comments, which name the node and the file.
+    // Strip the comments from the output, because they contain node and file names.
     const plain = result.stdout
       .replaceAll(/^\s*#.*$/gm, "")
       .replaceAll(/\bshared-secret\s[^\n]*/g, "");
@@ -145,13 +148,16 @@ export function drbdFacts(
 
 interface Definition {
   readonly result: RunResult;
-  /** Identifies the definition. Valid only if the command succeeded. */
+  /**
+   * A value that identifies the volume group or DRBD definition. Valid only if the query command
+   * succeeded.
+   */
   readonly id: string;
 }
 
 /**
- * Queries the definition of each name. If a query times out, records a problem and omits the name
- * instead of reporting it as missing.
+ * Queries the definition of each named volume group or DRBD resource. If a query times out, records
+ * a problem and omits that name from the result, so that it is not reported as missing.
  */
 async function definitions(
   inspector: Inspector,

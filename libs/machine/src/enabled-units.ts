@@ -1,7 +1,7 @@
 /**
  * Finds systemd units that start a daemon at boot although a cluster resource manages that daemon.
- * Debian enables the unit of every installed daemon. Only reads the links that `systemctl enable`
- * creates, and runs no program.
+ * This is common on Debian, which enables the unit of every installed daemon. The check only reads
+ * the symlinks that `systemctl enable` creates, and runs no program.
  */
 import { readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";
@@ -50,7 +50,10 @@ export interface AgentType {
   readonly type: string;
 }
 
-/** Returns full unit names, such as `nginx.service`. */
+/**
+ * Returns the full names, such as `nginx.service`, of the enabled units that start the agent's
+ * daemon.
+ */
 export async function enabledUnits(agent: AgentType, etc = "/etc"): Promise<readonly string[]> {
   const candidates = unitsOf(agent);
   if (candidates.length === 0) return [];
@@ -76,7 +79,7 @@ function unitsOf({ standard, type }: AgentType): readonly string[] {
   });
 }
 
-/** systemd generates a service for each init script. */
+/** Returns the enabled init scripts, under the unit names that systemd generates for them. */
 async function enabledScripts(etc: string): Promise<readonly string[]> {
   const links = await Promise.all(RUNLEVELS.map((level) => filesIn(join(etc, `rc${level}.d`))));
   return links.flat().flatMap((link) => (/^S\d\d./.test(link) ? `${link.slice(3)}.service` : []));

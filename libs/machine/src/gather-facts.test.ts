@@ -87,7 +87,7 @@ test("reports the programs that agents are missing", async () => {
      [ "$OCF_RESKEY_tool" = fine ] && exit 0
      echo "ocf-exit-reason:Setup problem: couldn't find command: fuser" >&2; exit 5`,
   );
-  // This agent does not advertise validate-all, so it must not be called with it.
+  // This agent does not advertise validate-all, so that action must not be run.
   script("resource.d/own", "Simple", `[ "$1" = meta-data ] || touch ${dir}/called; exit 0`);
   const agents = [
     need("Needy", "fine"),

@@ -14,7 +14,10 @@ import { deviceFacts, drbdFacts, volumeGroupFacts } from "./device-facts.ts";
 import { type Run, createInspector } from "./inspector.ts";
 import { nameFacts } from "./name-facts.ts";
 
-/** No check starts after this time. Checks in progress have their own timeouts. */
+/**
+ * The time limit for starting new checks. Checks that are already running continue until their own
+ * timeouts.
+ */
 export const GATHER_MS = 15_000;
 
 export interface FactsOptions {
@@ -24,7 +27,9 @@ export interface FactsOptions {
   readonly needs: PreflightNeeds;
   readonly paths: QuorateConfig["paths"];
   readonly run: Run;
-  /** The reachability of this node's peers. Null if it is not a member yet. */
+  /**
+   * Which of the other cluster nodes this node can reach. Null if this node is not a member yet.
+   */
   readonly peers: readonly PeerFacts[] | null;
   /** Where enabled units are looked up. Default: /etc. */
   readonly etcDirectory?: string;

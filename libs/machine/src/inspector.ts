@@ -5,13 +5,19 @@
 import type { ProblemFacts } from "@quorate/preflight";
 import type { RunOptions, RunResult, RunningProcess } from "@quorate/runtime";
 
-/** `runProcess`, or a ProcessStarter's `run` in a latency-sensitive service. */
+/**
+ * A function that runs a process: `runProcess`, or `ProcessStarter.run` in a latency-sensitive
+ * service.
+ */
 export type Run = (options: Omit<RunOptions, "stdin">) => RunningProcess;
 
 export interface Inspector {
-  /** Never rejects; see `RunResult`. */
+  /** Runs a command. Never rejects: failures are reported in the `RunResult`. */
   readonly call: (command: string, args: readonly string[], more?: Call) => Promise<RunResult>;
-  /** Maps the items with limited concurrency. Items not started before the deadline yield null. */
+  /**
+   * Calls `inspect` on each item, with limited concurrency. The result is null for items that were
+   * not started before the deadline.
+   */
   readonly each: <T, R>(
     items: readonly T[],
     inspect: (item: T) => Promise<R>,

@@ -25,8 +25,8 @@ export interface AgentDefinition {
 export type PrivateNames = ReadonlySet<string> | "unknown";
 
 /**
- * Queries the agents, and resolves with a function that looks up the private parameters of each.
- * Never rejects.
+ * Queries the agents, and resolves with a function that returns the private parameters of a given
+ * agent. Never rejects.
  */
 export type ReadPrivateParameters = (
   agents: readonly AgentDefinition[],
@@ -50,15 +50,15 @@ interface Answer {
 
 const NONE: ReadonlySet<string> = new Set();
 /**
- * No further agent is queried after this time. The remaining agents count as "unknown" until the
- * next call.
+ * The time limit for starting agent queries in one call. Agents that were not queried in time count
+ * as "unknown" until the next call.
  */
 const START_LIMIT_MS = 2_000;
 const ANSWER_TIMEOUT_MS = 3_000;
 const RETRY_MS = 60_000;
 const METADATA_LENGTH_MAX = 1_048_576;
 
-/** Each agent is asked once, and again when its file changes. */
+/** Creates a reader that caches each agent's answer until the agent's file changes. */
 export function createPrivateParameterReader(
   options: PrivateParameterOptions,
 ): ReadPrivateParameters {
@@ -91,7 +91,10 @@ export function createPrivateParameterReader(
     return names;
   }
 
-  /** `ocf` is null for a fence agent. */
+  /**
+   * Reads the names of the private parameters from one agent's metadata. `ocf` is null for a fence
+   * agent.
+   */
   async function ask(
     inspector: Inspector,
     file: string,

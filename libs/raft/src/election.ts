@@ -17,7 +17,10 @@ import {
 } from "./state.ts";
 import type { Message } from "./types.ts";
 
-/** Requests votes or pre-votes. `force` overrides leases; it is set for a leadership transfer. */
+/**
+ * Requests votes or pre-votes. `force` is set for a leadership transfer, and makes voters answer
+ * even while the current leader's lease holds.
+ */
 export function campaign(state: RaftState, kind: "preVote" | "vote", force: boolean): void {
   const { config, log } = state;
   if (kind === "vote") {
@@ -61,8 +64,9 @@ export function tickElection(state: RaftState, isPassive: boolean): void {
 
 /**
  * True if this node received a message from its leader less than `electionTicks` ago and that
- * leader has not been declared dead. Always true on a leader, which steps down only through
- * check-quorum or on seeing a newer term in use.
+ * leader has not been declared dead. Always true on the leader itself, so vote requests cannot
+ * depose it; a leader steps down only through check-quorum or when another kind of message carries
+ * a newer term.
  */
 export function inLease(state: RaftState): boolean {
   const { roleState } = state;
@@ -81,10 +85,10 @@ export function endLeaseOf(state: RaftState, node: NodeName): void {
 }
 
 /**
- * Answers a vote request for this node's term, or a pre-vote for this or a newer term. A vote is
- * granted again to the same candidate, as the first reply may have been lost. The exception is a
- * stale candidate, which may have led this term and forgotten it. A refusal carries this node's
- * term; a grant carries the request's.
+ * Answers a vote request for this node's term, or a pre-vote request for this or a newer term. A
+ * repeated request from the same candidate is granted again, as the first reply may have been lost.
+ * The exception is a candidate with a stale store, which may already have led this term and lost
+ * its record of that. A refusal carries this node's term; a grant carries the request's term.
  */
 export function receiveVote(
   state: RaftState,
@@ -115,8 +119,8 @@ export function answerVote(
 }
 
 /**
- * Counts a reply only for the campaign that requested it: a pre-vote is for the next term, a vote
- * for the current one.
+ * Counts a reply only if it belongs to the current campaign: a pre-vote reply must be for the next
+ * term, and a vote reply for the current term.
  */
 export function receiveVoteReply(
   state: RaftState,
@@ -132,8 +136,8 @@ export function receiveVoteReply(
 }
 
 /**
- * Winning takes a majority of the voters, not counting stale ones, or a unanimous vote including
- * them (stale-store.ts).
+ * Counts a vote. The candidate wins with a majority of the voters, not counting votes from nodes
+ * with a stale store, or with the votes of all voters, stale or not (stale-store.ts).
  */
 function countVote(state: RaftState, from: NodeName, vote: Vote): void {
   const { roleState, members } = state;

@@ -7,8 +7,8 @@ import { type RaftState, becomeFollower } from "./state.ts";
 import type { Message } from "./types.ts";
 
 /**
- * Handles an append for the current term. Its sender is the term's leader, so a candidate steps
- * down.
+ * Handles an append for the current term. The sender is that term's leader, so this node steps down
+ * if it is a candidate.
  */
 export function receiveAppend(
   state: RaftState,
@@ -29,8 +29,9 @@ export function receiveAppend(
 }
 
 /**
- * True if the append only advances the commit index and the reply would repeat the previous one, so
- * it can be skipped. If the previous reply was lost, the next heartbeat triggers a new one.
+ * True if no reply needs to be sent, because the append only advances the commit index and the
+ * reply would be identical to the previous reply. If the previous reply was lost, the next
+ * heartbeat triggers a new reply.
  */
 function isRedundantReply(
   { lastAck, term, doubt }: RaftState,

@@ -16,7 +16,7 @@ import type { Entry, Message } from "./types.ts";
 
 /**
  * Becomes leader and appends an empty entry, because entries of older terms can commit only
- * together with one of the current term.
+ * together with an entry of the current term.
  */
 export function becomeLeader(state: RaftState): LeaderState {
   const { log } = state;
@@ -37,8 +37,8 @@ export function becomeLeader(state: RaftState): LeaderState {
 }
 
 /**
- * Appends proposals to the log. They are rejected on a non-leader, and during a leadership transfer
- * so that the target can catch up.
+ * Appends proposals to the log. Rejects them if this node is not the leader, or if a leadership
+ * transfer is in progress (so that the transfer's target can catch up).
  */
 export function propose(state: RaftState, data: readonly Uint8Array[]): void {
   const { roleState } = state;
@@ -124,8 +124,8 @@ export function isUpToDate({ roleState, log, config }: RaftState, node: NodeName
 }
 
 /**
- * Any reply in this term, even a rejection, shows that the follower accepted this leader when the
- * append was sent.
+ * Handles a follower's reply to an append. Any reply in this term, even a rejection, shows that the
+ * follower accepted this leader when the append was sent.
  */
 export function receiveAppendReply(
   state: RaftState,
@@ -143,8 +143,8 @@ export function receiveAppendReply(
   progress.answeredTick = Math.max(progress.answeredTick, message.round);
   if (message.accepted) accepted(progress, message.index);
   else refused(progress, message.index);
-  // The probe moves back twice as far each time, but must stay out of the compacted part of the
-  // log if the follower's log extends beyond it.
+  // After each rejection, `next` moves back twice as far. Do not let it move into the compacted
+  // part of the log if the follower's log reaches at least to the end of that part.
   const { start } = state.log;
   if (message.index >= start.index) progress.next = Math.max(progress.next, start.index + 1);
 }
@@ -190,9 +190,9 @@ export function replicate(state: RaftState, roleState: LeaderState): void {
 }
 
 /**
- * Only entries of the current term commit by counting replicas; older ones commit with them (Raft
- * paper figure 8). The leader counts itself before its own write is durable; raft.ts explains why
- * that is safe.
+ * Advances the commit index. Only entries of the current term commit by counting replicas; older
+ * entries commit along with them (Raft paper figure 8). The leader counts itself before its own
+ * write is durable; raft.ts explains why that is safe.
  */
 function advanceCommit(state: RaftState, roleState: LeaderState): void {
   const { log } = state;
@@ -200,7 +200,10 @@ function advanceCommit(state: RaftState, roleState: LeaderState): void {
   if (index > log.commit && log.termAt(index) === state.term) log.commitTo(index);
 }
 
-/** Sends entries until the window is full or none are left. Returns true if any were sent. */
+/**
+ * Sends entries to a follower until the in-flight limit is reached or no entries are left. Returns
+ * true if any entries were sent.
+ */
 function sendEntries(
   state: RaftState,
   roleState: LeaderState,
@@ -259,8 +262,8 @@ function sendTimeoutNow(
 }
 
 /**
- * Returns the greatest value that a majority of voters has reached. `own` is this node's value.
- * Stale members are not counted.
+ * Returns the greatest value (a log index or a tick) that a majority of voters has reached. `own`
+ * is this node's value. Members with a stale store are not counted.
  */
 function reachedByMajority(
   state: RaftState,

@@ -22,9 +22,9 @@ export class RaftLog {
   #applied: LogIndex = 0;
 
   /**
-   * `commit` is the stored commit index; the first `takeCommitted` returns the committed entries
-   * after the snapshot again. The stored commit index may lag, so it is raised to the snapshot's
-   * index.
+   * `commit` is the commit index read from disk. If it is below the snapshot's index, the
+   * snapshot's index is used instead. The first `takeCommitted` call returns all committed entries
+   * after the snapshot, so that the caller can replay them.
    */
   constructor(entries: readonly Entry[], commit: LogIndex, snapshot: LogPosition = BEGINNING) {
     const [first] = entries;
@@ -52,7 +52,7 @@ export class RaftLog {
     );
   }
 
-  /** The last compacted entry; index 0 if nothing has been compacted. */
+  /** The position of the last compacted entry; its index is 0 if nothing has been compacted. */
   get start(): LogPosition {
     return this.#start;
   }
@@ -73,7 +73,7 @@ export class RaftLog {
     return this.#applied;
   }
 
-  /** Null for an index that the log does not hold. */
+  /** Returns the entry at `index`, or null if the log does not hold it. */
   entry(index: LogIndex): Entry | null {
     return this.#entries[index - this.#start.index - 1] ?? null;
   }
@@ -84,8 +84,8 @@ export class RaftLog {
   }
 
   /**
-   * True if the log has or had this entry. A committed index always matches, since committed
-   * entries are the same on all members.
+   * True if the log has this entry, or had it before compaction. A committed index always matches,
+   * since committed entries are the same on all members.
    */
   holds({ index, term }: LogPosition): boolean {
     return index <= this.#commit || this.termAt(index) === term;
@@ -109,9 +109,9 @@ export class RaftLog {
 
   /**
    * Appends the leader's entries after (`prevIndex`, `prevTerm`). Returns false, changing nothing,
-   * if this log lacks that entry. Matching entries are kept and the log is truncated only at the
-   * first conflict, so a delayed, shorter message never shortens it. Compacted entries were
-   * committed, so they always match.
+   * if this log has no entry with that index and term. Matching entries are kept and the log is
+   * truncated only at the first conflict, so a delayed message with fewer entries never shortens
+   * the log. Compacted entries were committed, so they always match.
    */
   accept(prevIndex: LogIndex, prevTerm: number, entries: readonly Entry[]): boolean {
     if (prevIndex >= this.#start.index && this.termAt(prevIndex) !== prevTerm) return false;
@@ -128,8 +128,8 @@ export class RaftLog {
 
   /**
    * Returns the index from which the leader should retry after `accept` rejected (`prevIndex`,
-   * `prevTerm`): the last lower index whose term is at most `prevTerm`. This skips whole
-   * conflicting terms in one round trip.
+   * `prevTerm`): the highest index below `prevIndex` whose term is at most `prevTerm`. The leader
+   * thus skips whole conflicting terms in one round trip.
    */
   hintBelow(prevIndex: LogIndex, prevTerm: number): LogIndex {
     let index = Math.min(prevIndex - 1, this.lastIndex);
@@ -165,8 +165,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns the entries changed since the last call. They replace the stored log from their first
-   * index on.
+   * Returns the entries added or replaced since the last call. The caller must overwrite the stored
+   * log with them, starting at the index of the first returned entry.
    */
   takeUnstored(): readonly Entry[] {
     const taken = this.#entries.slice(this.#stored - this.#start.index);

@@ -47,7 +47,7 @@ export function changeMembers(state: RaftState, members: Members): void {
   state.members = members;
   const { roleState } = state;
   if (roleState.role === "follower") return;
-  // the votes were counted against the old configuration
+  // The votes collected so far were counted against the old member list, so end any campaign.
   if (roleState.role !== "leader") return becomeFollower(state, state.term, null);
   assert(votersChanged(before, members) <= 1, "more than one voter was added or removed at once");
   updateFollowers(state, roleState);
@@ -70,7 +70,7 @@ function updateFollowers(state: RaftState, roleState: LeaderState): void {
     roleState.transfer = null;
 }
 
-/** Returns the progress of a follower that has not answered yet. */
+/** Returns the initial replication state for a follower that has not answered yet. */
 export function newProgress(
   { log, config }: RaftState,
   ticks: number,

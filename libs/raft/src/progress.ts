@@ -12,7 +12,7 @@ import type { LogIndex } from "@quorate/core";
 
 export interface Progress {
   state: "probe" | "replicate";
-  /** Last index known to be equal in both logs. */
+  /** The last index up to which the follower's log is known to match the leader's. */
   match: LogIndex;
   /** First index not sent yet. */
   next: LogIndex;
@@ -22,37 +22,46 @@ export interface Progress {
   refusals: number;
   /** Commit index in the newest message sent. */
   commitSent: LogIndex;
-  /** Tick of the leader's term at which the newest answered message was sent. */
+  /** The leader tick at which the newest message that this follower has answered was sent. */
   answeredTick: number;
   /** Set while a snapshot is being sent. */
   transfer: SnapshotTransfer | null;
   /**
-   * True if the follower's log is correct but its state machine has diverged. It is sent a snapshot
-   * in addition to entries.
+   * True if the follower's log is correct but its state machine has diverged. The follower is then
+   * sent a snapshot in addition to entries.
    */
   differs: boolean;
-  /** Set if the follower may have a stale store. It then counts towards no majority. */
+  /**
+   * Set if the follower's store may be stale, for example restored from a backup. The follower then
+   * counts towards no majority.
+   */
   doubt: StaleEpisode | null;
   /**
-   * Id of the follower's last finished stale episode, used to drop delayed replies from that
-   * episode.
+   * Id of the last period in which the follower's store was stale (`StaleEpisode`), used to drop
+   * delayed replies from that period.
    */
   endedEpisode: number | null;
 }
 
-/** The leader's record of a follower with a stale store; see stale-store.ts. */
+/**
+ * The leader's record of one period ("episode") in which a follower's store is stale, for example
+ * after a restore from a backup. See stale-store.ts.
+ */
 export interface StaleEpisode {
   readonly id: number;
-  /** Index of the barrier entry that the follower must have before it counts again. */
+  /**
+   * Index of the empty "barrier" entry that the follower must store before it counts towards
+   * majorities again.
+   */
   readonly barrier: LogIndex;
   /**
-   * True if the leader was elected unanimously, so the barrier need not be committed without this
-   * follower.
+   * True if the leader was elected unanimously. The follower then only has to store the barrier
+   * entry, without waiting for the other voters to commit that entry.
    */
   readonly isSettled: boolean;
   /**
-   * Tick at which the leader first told the follower that it is no longer stale (`endsDoubt`); null
-   * if it has not yet.
+   * The tick at which the leader first notified the follower that its store no longer counts as
+   * stale (`endsDoubt`); null until then.
    */
   endSentTick: number | null;
 }
@@ -63,7 +72,10 @@ export interface SnapshotTransfer {
   readonly index: LogIndex;
   /** Number of bytes that the follower has received. */
   held: number;
-  /** Tick at which the next part was sent; null if it has not been sent yet. */
+  /**
+   * The tick at which the part that awaits acknowledgement was sent; null if the next part has not
+   * been sent yet.
+   */
   sentTick: number | null;
   /** Tick at which `held` last grew. */
   grownTick: number;
@@ -103,10 +115,11 @@ export function accepted(progress: Progress, index: LogIndex): void {
 }
 
 /**
- * Handles a rejection that suggests retrying after `hint`. A current rejection has `match` <=
- * `hint` < `next - 1`; any other is delayed or a duplicate and is ignored. The first hint is used
- * as is, since it is usually the end of a lagging log. After that the backoff doubles, so a
- * divergence of n entries costs O(log n) probes and at most n resent entries.
+ * Handles a rejected append, where `hint` is the index after which the follower suggests retrying.
+ * A rejection is ignored as delayed or duplicated unless `match` <= `hint` < `next - 1`. The first
+ * rejection retries right after `hint`, which is usually the end of a lagging log. Further
+ * rejections go back 1, 3, 7, ... entries from `hint`, so a divergence of n entries costs O(log n)
+ * probes and at most n resent entries.
  */
 export function refused(progress: Progress, hint: LogIndex): void {
   if (hint < progress.match || hint + 1 >= progress.next) return;
@@ -124,9 +137,9 @@ export function sendable(progress: Progress, inFlightMax: number): number {
 }
 
 /**
- * True while entries are in flight. New entries and commit updates then wait for the
- * acknowledgement and go out in one message, since a follower writes one batch at a time anyway and
- * each message has a cost. The next heartbeat detects a lost message.
+ * True while entries sent to the follower are unacknowledged. New entries and commit updates then
+ * wait for the acknowledgement and are sent together, which saves messages; the follower writes
+ * only one batch at a time anyway. If a message is lost, the next heartbeat detects the loss.
  */
 export function hasInFlight({ state, next, match }: Progress): boolean {
   return state === "replicate" && next - 1 > match;

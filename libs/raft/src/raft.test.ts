@@ -632,8 +632,8 @@ test("throws on seeing a second leader in the same term", () => {
 });
 
 /**
- * Runs the steps in `given`, then returns the printed Ready of step `last`. `given` may begin with
- * a store description.
+ * Runs the steps in `given` and then the step `last`, and returns that last step's Ready as text.
+ * `given` may begin with a description of the node's stored state.
  */
 function runScript(given: string, last: string): string {
   const [...steps] = given.split("; ").filter((step) => step !== "");

@@ -55,14 +55,14 @@ export interface Raft {
   step(inputs: readonly Input[]): Ready;
   status(): RaftStatus;
   /**
-   * Null for an index that the log does not hold. Entries above `status().commit` may still be
-   * replaced.
+   * Returns the entry at `index`, or null if the log does not hold it. Entries above
+   * `status().commit` may still be replaced.
    */
   entry(index: LogIndex): Entry | null;
   lastIndex(): LogIndex;
   /**
-   * On the leader, true if the member is responsive, is not stale, and lags by at most
-   * `inFlightMax` entries.
+   * True if this node is the leader and the given member is responsive, has no stale store, and
+   * lags by at most `inFlightMax` entries.
    */
   isUpToDate(node: NodeName): boolean;
   /**
@@ -72,9 +72,10 @@ export interface Raft {
 }
 
 /**
- * Creates a member from its stored state; it starts as a follower. `seed` randomizes election
- * timeouts and must differ between members and between restarts. The caller must limit its
- * proposals, because a partitioned leader accepts them until check-quorum makes it step down.
+ * Creates a member from its stored state; the member starts as a follower. `seed` randomizes
+ * election timeouts and must differ between members and between restarts. The caller must limit the
+ * number of pending proposals, because a partitioned leader keeps accepting proposals until
+ * check-quorum makes it step down.
  */
 export function createRaft(config: RaftConfig, stored: StoredState, seed: number): Raft {
   checkConfig(config);

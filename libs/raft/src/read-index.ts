@@ -30,8 +30,8 @@ export function receiveRead(
 }
 
 /**
- * Queues a read request and keeps the earlier ones. On a slow network retries can arrive faster
- * than answers, so keeping only the newest would starve the reader.
+ * Queues a read request and keeps the node's earlier requests. On a slow network retries can arrive
+ * faster than answers, so keeping only the newest request would starve the reader.
  */
 function enqueueRead({ reads, ticks }: LeaderState, node: NodeName, id: number): void {
   const waiting = reads.get(node) ?? [];
@@ -39,9 +39,10 @@ function enqueueRead({ reads, ticks }: LeaderState, node: NodeName, id: number):
 }
 
 /**
- * Runs at the end of a step. `answeredTick` is the latest tick whose messages a majority has
- * answered. A new leader must first commit an entry of its own term, since only then does it know
- * the commit index.
+ * Answers the read requests that a majority has confirmed; runs at the end of a step.
+ * `answeredTick` is the latest tick whose messages a majority has answered. A new leader answers
+ * nothing until it has committed an entry of its own term, since only then does it know the commit
+ * index.
  */
 export function answerReads(state: RaftState, { reads }: LeaderState, answeredTick: number): void {
   const { log, term, config } = state;

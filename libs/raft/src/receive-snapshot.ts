@@ -20,8 +20,9 @@ export function receiveSnapshot(state: RaftState, part: Part): void {
     log.commitTo(at.index);
     return answerAppend(state, part, { accepted: true, index: at.index });
   }
-  // This snapshot is older than our own, so our log could not continue from it. Acknowledge it
-  // without installing; the next digest comparison detects any remaining divergence.
+  // The received snapshot is older than this node's own, so the log could not continue from it.
+  // Acknowledge the snapshot without installing it. If the state still diverges, the next
+  // comparison of state digests will detect that.
   if (isHeld && at.index < log.start.index) return answerPart(state, part, part.size);
   const incoming = resumeOrRestart(state.incoming, part);
   state.incoming = incoming;

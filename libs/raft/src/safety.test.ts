@@ -77,12 +77,13 @@ interface Disk {
   entries: Entry[];
   snapshot: Snapshot;
   /**
-   * Index of the last membership change that this member applied; 0 if none. It survives restarts.
+   * Index of the last membership change that this member applied, or 0 if there is none. The value
+   * survives restarts.
    */
   changedAt: number;
   /**
-   * True if the disk was restored and its hard state is not marked stale yet. Detected again at
-   * every start until then.
+   * True if the disk was restored from a copy and the hard state does not record that yet. While
+   * this is true, every start reports the store as stale.
    */
   isStale: boolean;
 }
@@ -107,7 +108,7 @@ interface Member {
   disk: Disk;
   /** An earlier copy of the disk. */
   copy: Disk | null;
-  /** Null while crashed. */
+  /** The member's Raft instance, or null while the member is crashed. */
   raft: Raft | null;
   inbox: Input[];
   /** The Ready being processed, and the last completed stage. */
@@ -136,8 +137,8 @@ class World {
   readonly #changes: boolean;
   readonly #restores: boolean;
   /**
-   * The previous term and the data of each entry, keyed by index and term, for the log matching
-   * check.
+   * For the log matching check: maps an entry's index and term to its data and its predecessor's
+   * term.
    */
   readonly #entries = new Map<string, string>();
   /** The term in which each committed entry was first applied. */
@@ -184,7 +185,7 @@ class World {
     for (const member of this.#members) this.#start(member);
   }
 
-  /** One random event. */
+  /** Performs one random simulation event. */
   disturb(): void {
     this.#faulty = true;
     if (this.#prng.below(this.#contestOneIn) === 0) this.#contest();
@@ -269,9 +270,9 @@ class World {
   }
 
   /**
-   * Copies the member's disk, or restores the copy. Only one store may be stale at a time, or
-   * entries held only by two stale members would be lost. A copy with an outdated membership is
-   * never restored; in production, Raft's caller prevents that.
+   * Copies the member's disk, or restores the copy. Only one store may be stale at a time, because
+   * otherwise entries held only by two stale members would be lost. A copy with an outdated member
+   * list is never restored; in production, the code that uses Raft prevents such a restore.
    */
   #copyOrRestore(member: Member): void {
     const { disk, copy } = member;
@@ -348,8 +349,8 @@ class World {
   }
 
   /**
-   * Proposes a change of one member, but only on a leader that has applied the first entry of its
-   * term and the previous change.
+   * Proposes a change to one member's role, but only on a leader that has applied both the first
+   * entry of its term and the previous membership change.
    */
   #changeMembers(member: Member): void {
     const { raft, applied, pending, inbox } = member;
@@ -391,8 +392,8 @@ class World {
   }
 
   /**
-   * Returns the state after entry `index`. It is longer than one snapshot part and differs for each
-   * index.
+   * Returns the state machine's data after entry `index`. The data is longer than one snapshot part
+   * and differs for each index.
    */
   #stateAt(index: number): Uint8Array {
     const proposals = this.committed
@@ -419,8 +420,8 @@ class World {
   }
 
   /**
-   * Restarts a member right after it sent messages: the worst moment to lose state that they depend
-   * on.
+   * Restarts a member right after it sent messages, which is the worst moment to lose the state
+   * that those messages depend on.
    */
   #restart(member: Member): void {
     this.#crash(member);
@@ -576,8 +577,8 @@ class World {
   }
 
   /**
-   * Records an entry's first application and checks that a majority stored it. The check is skipped
-   * with membership changes or restores.
+   * Records that an entry was applied for the first time, and checks that a majority stored the
+   * entry. The check is skipped in runs with membership changes or disk restores.
    */
   #commit(member: Member, entry: Entry): void {
     const { node } = member.config;
@@ -626,7 +627,10 @@ class World {
     if (this.#network.length > 0) this.#network.push(this.#any(this.#network));
   }
 
-  /** Takes a message from the network: usually one of the oldest, sometimes any. */
+  /**
+   * Takes a message from the network. Usually picks among the three oldest messages, and sometimes
+   * among all.
+   */
   #takeMessage(): Message | null {
     if (this.#network.length === 0) return null;
     const at = this.#prng.below(

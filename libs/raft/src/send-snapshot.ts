@@ -1,7 +1,7 @@
 /**
  * Sends snapshots to followers that need compacted entries. Each follower gets one part at a time,
- * and an unanswered part is resent. Heartbeats continue meanwhile and probe whether the follower
- * has the last compacted entry after all. Source: Raft paper 7.
+ * and an unanswered part is resent. Heartbeats continue during the transfer, and also check whether
+ * the follower already has the last compacted entry and so needs no snapshot. Source: Raft paper 7.
  */
 import { type LogIndex, type NodeName, assert } from "@quorate/core";
 import { crc32 } from "./checksum.ts";
@@ -15,8 +15,9 @@ import type { Message } from "./types.ts";
 const STALL_TIMEOUTS = 10;
 
 /**
- * A learner with an empty log always gets a snapshot, even if the log is complete, because it may
- * not know the initial state.
+ * True if the follower must be sent a snapshot. A learner with an empty log always needs a
+ * snapshot, even if the leader has compacted nothing, because the learner may not know the initial
+ * state.
  */
 export function needsSnapshot(
   state: RaftState,
@@ -79,8 +80,8 @@ export function sendSnapshot(
 }
 
 /**
- * Sends a heartbeat that probes for the last compacted entry. A follower that has it needs no
- * snapshot.
+ * Sends a heartbeat that checks whether the follower has the last compacted entry. If so, the
+ * follower needs no snapshot.
  */
 export function probeLogStart(
   { config, term, log, messages }: RaftState,
@@ -127,8 +128,8 @@ export function dropSnapshot(state: RaftState, roleState: LeaderState): void {
 }
 
 /**
- * Returns how far the log may be compacted. A snapshot being sent is useful only while the entries
- * after it are kept.
+ * Returns the highest index up to which the log may be compacted. The entries after a snapshot that
+ * is being sent must be kept, or that snapshot would be useless.
  */
 export function compactionLimit(
   { config }: RaftState,

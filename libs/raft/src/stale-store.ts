@@ -27,8 +27,8 @@ import { type LeaderState, type RaftState, becomeFollower } from "./state.ts";
 const ID_MAX = 2 ** 31;
 
 /**
- * Handles the `doubt` input. Draws a new episode id, so that the end of an earlier episode cannot
- * end this one.
+ * Handles the `doubt` input, which marks this node's store as stale. Draws a new random id for this
+ * stale period, so that a delayed message about an earlier period cannot end the new period.
  */
 export function markStale(state: RaftState): void {
   state.doubt = 1 + state.prng.below(ID_MAX - 1);
@@ -40,14 +40,17 @@ export function staleField({ doubt }: RaftState): { readonly doubt?: number } {
   return doubt === null ? {} : { doubt };
 }
 
-/** Ends the stale episode if an append names its id. */
+/**
+ * Clears this node's stale mark if `id`, taken from an append, identifies the current stale period.
+ */
 export function clearStale(state: RaftState, id: number | undefined): void {
   if (id === state.doubt) state.doubt = null;
 }
 
 /**
- * After a unanimous election, lets the stale voters count again without waiting for the other
- * voters to commit a barrier entry. `doubts` maps each stale voter to its episode id.
+ * After a unanimous election, lets voters with a stale store count again without waiting for the
+ * other voters to commit a barrier entry. `staleVoters` maps each such voter to the id of its stale
+ * period.
  */
 export function settleStaleVoters(
   { log }: RaftState,
@@ -63,9 +66,9 @@ export function settleStaleVoters(
 }
 
 /**
- * Updates the follower's stale status from its reply. Returns false if the reply is outdated and
- * must be dropped. A stale follower's replies are used for replication, but count towards no
- * majority.
+ * Records whether the follower's reply reports a stale store. Returns false if the reply is
+ * outdated and must be dropped. Replies from a follower with a stale store are used for
+ * replication, but count towards no majority.
  */
 export function checkStaleReply(
   state: RaftState,
@@ -75,7 +78,7 @@ export function checkStaleReply(
   const known = progress.doubt;
   if (doubt === undefined) {
     if (known === null) return true;
-    // this reply may predate the stale episode
+    // The reply may have been sent before the follower's store became stale.
     if (known.endSentTick === null || round <= known.endSentTick) return false;
     progress.doubt = null;
     progress.endedEpisode = known.id;
@@ -87,8 +90,9 @@ export function checkStaleReply(
 }
 
 /**
- * Appends the barrier entry and resets the follower's progress, because it may have lost
- * acknowledged entries.
+ * Records that a follower's store is stale. Appends an empty "barrier" entry that the follower must
+ * store before it counts again, and resets the follower's progress, because the follower may have
+ * lost acknowledged entries.
  */
 function markFollowerStale({ log, term }: RaftState, progress: Progress, id: number): void {
   log.append(term, new Uint8Array(0));
@@ -99,8 +103,8 @@ function markFollowerStale({ log, term }: RaftState, progress: Progress, id: num
 }
 
 /**
- * Returns the `endsDoubt` field for the next append, if the follower has the barrier entry and may
- * count again.
+ * Returns the `endsDoubt` field for the next append. The field is set once a follower with a stale
+ * store has the barrier entry and may count towards majorities again.
  */
 export function endStaleField(
   { log }: RaftState,

@@ -16,7 +16,10 @@ export interface FollowerState {
 
 export interface Vote {
   readonly granted: boolean;
-  /** The voter's stale episode id (stale-store.ts); null if its vote counts normally. */
+  /**
+   * Set if the voter's store is stale: the id of that stale period (stale-store.ts). Null if the
+   * vote counts normally.
+   */
   readonly doubt: number | null;
 }
 
@@ -27,7 +30,7 @@ export interface CandidateState {
 
 export interface LeaderState {
   readonly role: "leader";
-  /** Ticks since this term's election was won; sent as `round`. */
+  /** Ticks since this node won the election for this term. Sent in messages as `round`. */
   ticks: number;
   heartbeatDue: boolean;
   /** Tick of the last heartbeat. */
@@ -44,7 +47,9 @@ export interface Transfer {
   readonly to: NodeName;
   /** The leader tick at which the transfer is abandoned. */
   readonly endTick: number;
-  /** True once `timeoutNow` was sent. It is repeated with each heartbeat. */
+  /**
+   * True once the `timeoutNow` message was sent. The message is then repeated with each heartbeat.
+   */
   timeoutNowSent: boolean;
 }
 
@@ -79,7 +84,10 @@ export interface RaftState {
   readonly log: RaftLog;
   term: number;
   votedFor: NodeName | null;
-  /** The stale episode id (stale-store.ts); null if the store is not stale. */
+  /**
+   * Set while this node's store is stale: the id of that stale period (stale-store.ts). Otherwise
+   * null.
+   */
   doubt: number | null;
   roleState: FollowerState | CandidateState | LeaderState;
   /** Non-leaders only: ticks since the last leader message, granted vote or campaign start. */
@@ -90,7 +98,7 @@ export interface RaftState {
   incoming: IncomingSnapshot | null;
   /** The last acknowledgement sent to a leader; null after a rejection. */
   lastAck: { readonly term: number; readonly round: number; readonly index: LogIndex } | null;
-  /** This and the following fields collect effects for the next Ready. */
+  /** `install` and the fields below it collect the effects for the next Ready. */
   install: Snapshot | null;
   snapshotWanted: boolean;
   hasCompacted: boolean;

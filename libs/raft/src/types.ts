@@ -8,7 +8,10 @@ import type { LogIndex, NodeName } from "@quorate/core";
 export interface Entry {
   readonly index: LogIndex;
   readonly term: number;
-  /** Empty for a leader's no-op entries, such as the first entry of its term. */
+  /**
+   * The entry's payload. It is empty for a leader's no-op entries, such as the first entry of its
+   * term.
+   */
   readonly data: Uint8Array;
 }
 
@@ -19,10 +22,14 @@ export interface LogPosition {
 }
 
 /**
- * The state machine after the entry at this position. It replaces that entry and all earlier ones.
+ * The state machine's contents after the entry at this position was applied. A snapshot replaces
+ * that entry and all earlier entries.
  */
 export interface Snapshot extends LogPosition {
-  /** Identical on every member that takes a snapshot at this position. Never empty. */
+  /**
+   * The serialized state. It is never empty, and is identical on every member that takes a snapshot
+   * at this position.
+   */
   readonly data: Uint8Array;
 }
 
@@ -38,7 +45,10 @@ export interface HardState {
   readonly term: number;
   readonly votedFor: NodeName | null;
   readonly commit: LogIndex;
-  /** The stale episode id (stale-store.ts). Absent if the store is not stale. */
+  /**
+   * Set while the store is stale, for example after a restore: the id of that stale period
+   * (stale-store.ts).
+   */
   readonly doubt?: number;
 }
 
@@ -47,15 +57,16 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
       readonly kind: "preVote" | "vote";
       readonly lastIndex: LogIndex;
       readonly lastTerm: number;
-      /** leader transfer: ignore the lease */ readonly force: boolean;
+      /** True for a leadership transfer: the voter ignores the current leader's lease. */
+      readonly force: boolean;
       readonly doubt?: number;
     }
   | {
       readonly kind: "preVoteReply" | "voteReply";
       readonly granted: boolean;
       /**
-       * In any message: the sender's stale episode id. If set, the sender counts towards no
-       * majority.
+       * Set, here and in other messages, while the sender's store is stale: the id of that stale
+       * period. The sender then counts towards no majority.
        */
       readonly doubt?: number;
     }
@@ -65,13 +76,16 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
       readonly prevTerm: number;
       readonly entries: readonly Entry[];
       readonly commit: LogIndex;
-      /** leader tick at send time; the echo renews the lease */ readonly round: number;
-      /** ends the receiver's stale episode with this id */ readonly endsDoubt?: number;
+      /** The leader's tick when it sent the message. Replies echo it, which renews the lease. */
+      readonly round: number;
+      /** Clears the receiver's stale-store mark, if the mark has this id. */
+      readonly endsDoubt?: number;
     }
   | {
       readonly kind: "appendReply";
       readonly accepted: boolean;
-      /** last matching index or, if rejected, where to retry */ readonly index: LogIndex;
+      /** If accepted, the last matching index. If rejected, the index after which to retry. */
+      readonly index: LogIndex;
       readonly round: number;
       readonly doubt?: number;
     }
@@ -89,14 +103,14 @@ export type Message = { readonly from: NodeName; readonly to: NodeName; readonly
       readonly data: Uint8Array;
       readonly round: number;
       /**
-       * Install even if the follower has these entries, because its state has diverged. See
-       * `differs` in progress.ts.
+       * If set, the follower installs the snapshot even if it has the entries, because its state
+       * machine has diverged. See `differs` in progress.ts.
        */
       readonly anew?: true;
     }
   /**
-   * `held` is the number of contiguous bytes received. The last part is answered with `appendReply`
-   * instead, unless `anew` is set.
+   * Acknowledges a snapshot part. `held` is the number of contiguous bytes received. The last part
+   * is answered with `appendReply` instead, unless that part has `anew` set.
    */
   | {
       readonly kind: "snapshotReply";
@@ -121,7 +135,10 @@ export type Input =
    * The failure detector has declared this peer dead. If the peer is the leader, its lease ends.
    */
   | { readonly kind: "peerDead"; readonly node: NodeName }
-  /** Campaign now (after `peerDead` for the leader; the caller staggers by rank). */
+  /**
+   * Starts a campaign at once. The caller sends this input after the leader is declared dead, with
+   * a different delay on each node to avoid split votes.
+   */
   | { readonly kind: "campaign" }
   | { readonly kind: "transfer"; readonly to: NodeName }
   /** A membership change was applied; see members.ts. */
@@ -131,7 +148,8 @@ export type Input =
   /** The response to `Ready.snapshotWanted`: the state machine after applying entry `index`. */
   | { readonly kind: "snapshot"; readonly index: LogIndex; readonly data: Uint8Array }
   /**
-   * Leader only: this member's state machine has diverged from the others, so send it a snapshot.
+   * Reports to the leader that the state machine of `node` has diverged, so that the leader sends
+   * that node a snapshot.
    */
   | { readonly kind: "differs"; readonly node: NodeName }
   /** The local store may be stale; see stale-store.ts. */
@@ -157,8 +175,8 @@ export interface ReadIndex {
  */
 export interface Ready {
   /**
-   * Set when it changed. Written with `append` in one atomic batch, so that `commit` never passes
-   * the stored log.
+   * The new hard state, or null if it is unchanged. Write it with `append` in one atomic batch, so
+   * that the stored `commit` never exceeds the stored log.
    */
   readonly hardState: HardState | null;
   /**
@@ -176,14 +194,17 @@ export interface Ready {
   readonly committed: readonly Entry[];
   /** Stored entries before this index may be deleted. The deletion need not be durable. */
   readonly forget: LogIndex | null;
-  /** A follower needs a snapshot. Pass a `snapshot` input in the next step. */
+  /**
+   * True if a follower needs a snapshot. The caller must then pass a `snapshot` input in the next
+   * step.
+   */
   readonly snapshotWanted: boolean;
   readonly reads: readonly ReadIndex[];
   /** Set if the role, leader, term or stale status changed. */
   readonly status: RaftStatus | null;
   /**
    * Proposals rejected because this node is not the leader or is transferring leadership. The
-   * caller answers its clients.
+   * caller must report the rejection to the clients that made them.
    */
   readonly rejected: readonly Uint8Array[];
 }
@@ -205,13 +226,16 @@ export interface RaftStatus {
 export interface RaftConfig {
   readonly node: NodeName;
   /**
-   * The voters at the log position where the state machine starts. This node is one of them, or a
-   * learner.
+   * The voters as of the stored snapshot, or of the start of the log if there is no snapshot. This
+   * node must be a voter or a learner.
    */
   readonly voters: readonly NodeName[];
-  /** Default: none. */
+  /** Members that receive the log but do not vote. By default there are none. */
   readonly learners?: readonly NodeName[];
-  /** Ticks without a leader before a campaign: drawn from [electionTicks, 2 * electionTicks). */
+  /**
+   * The minimum election timeout, in ticks. Each actual timeout is drawn at random from
+   * [electionTicks, 2 * electionTicks).
+   */
   readonly electionTicks: number;
   /**
    * Ticks between leader heartbeats; must be below electionTicks / 2. While all followers are up to
@@ -227,7 +251,10 @@ export interface RaftConfig {
 /** The state loaded from disk at startup. */
 export interface StoredState {
   readonly hardState: HardState;
-  /** Contiguous entries that start at index 1, or at most one past the snapshot's index. */
+  /**
+   * The stored log, without gaps. The first entry's index is 1 or, if there is a snapshot, at most
+   * the snapshot's index plus 1.
+   */
   readonly entries: readonly Entry[];
   /** Position of the stored snapshot. Absent if there is none. */
   readonly snapshot?: LogPosition;

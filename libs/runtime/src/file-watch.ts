@@ -1,11 +1,14 @@
 /**
  * Polls files that rarely change, but whose changes must be noticed within a fraction of a second.
- * Each read wakes two threads, so reads are skipped while inotify reports no change.
+ * To save CPU (each read wakes two threads), reads are skipped while inotify reports no change.
  */
 import { type FSWatcher, watch } from "node:fs";
 import { dirname } from "node:path";
 
-/** Maximum age of the cached value. inotify misses some changes, such as remote writes over NFS. */
+/**
+ * The maximum age of the cached value. A limit is needed because inotify misses some changes, such
+ * as remote writes over NFS.
+ */
 const QUIET_MS_MAX = 5_000;
 
 export class FileWatch<T> {
@@ -25,8 +28,9 @@ export class FileWatch<T> {
   }
 
   /**
-   * Calls `read`, or returns its cached result if no change was reported since. Change events
-   * arrive asynchronously, so a caller that has just written the file must read it directly.
+   * Calls `read`, or returns the result of the previous call if no change has been reported since
+   * that call. Change events arrive asynchronously, so a caller that has just written the file must
+   * read the file directly.
    */
   async poll(): Promise<T> {
     const known = this.#known;
@@ -47,9 +51,9 @@ export class FileWatch<T> {
   }
 
   /**
-   * Watches the directory for creation and replacement, and the file itself for changes through a
-   * symlink or bind mount. This blocks, so it runs only after a read has shown that the disk
-   * responds.
+   * Watches the directory for creation and replacement of the file, and the file itself for changes
+   * through a symlink or bind mount. Setting up a watch blocks the thread, so it is done only after
+   * a read has shown that the disk responds.
    */
   #watch(): void {
     if (this.#isClosed) return;
@@ -66,7 +70,10 @@ export class FileWatch<T> {
     }
   }
 
-  /** Stops watching after the first event, so a busy directory costs at most one event per poll. */
+  /**
+   * Closes the watchers and clears the cache. Called on the first change event, so that a busy
+   * directory costs at most one event per poll.
+   */
   #forget(): void {
     for (const watcher of this.#watchers ?? []) watcher.close();
     this.#watchers = null;

@@ -1,8 +1,9 @@
 import { QuorateError } from "@quorate/core";
 
 /**
- * Splits "host:port" or "[ipv6]:port"; a link-local IPv6 address has a zone, as in
- * "[fe80::1%eth0]:7694". @throws QuorateError QUORATE_CONFIG_INVALID when it is neither.
+ * Splits "host:port" or "[ipv6]:port". A link-local IPv6 address has a zone, as in
+ * "[fe80::1%eth0]:7694".
+ * @throws QuorateError QUORATE_CONFIG_INVALID if the text has neither form.
  */
 export function parseHostPort(text: string): { readonly host: string; readonly port: number } {
   const match = /^(?:\[([0-9a-fA-F:.]+(?:%[\w.-]+)?)\]|([^:\s]+)):(\d{1,5})$/.exec(text);

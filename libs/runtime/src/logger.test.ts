@@ -43,7 +43,10 @@ test("a line has service, node, level and message; children add fields; the leve
   ]);
 });
 
-/** Scans the raw text, because JSON.parse silently keeps the last of two duplicate keys. */
+/**
+ * Returns the keys in a JSON log line. Scans the raw text, because JSON.parse would hide duplicate
+ * keys.
+ */
 function namesIn(line: string): string[] {
   return Array.from(line.matchAll(/[{,]"(\w+)":/g), ([, name = ""]) => name);
 }

@@ -17,7 +17,7 @@ export interface ServiceLogger extends Logger {
   setLevel(level: LogLevel): void;
 }
 
-/** An alternative to stdout. */
+/** A destination for log lines, used instead of stdout. */
 export interface LogDestination {
   write(line: string): void;
 }
@@ -90,14 +90,14 @@ interface Threshold {
   level: string;
 }
 
-/** Higher is more severe. */
+/** The numeric rank of each log level; higher is more severe. */
 const RANKS: Readonly<Record<string, number>> = pino.levels.values;
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Redaction costs several times as much as the rest of a line. `plain` skips it, and is used for
- * lines that cannot contain a secret.
+ * Two loggers for the same output. `careful` redacts secrets, which makes a line several times as
+ * expensive. `plain` does not redact, and is used for lines that cannot contain a secret.
  */
 interface Writers {
   readonly plain: Logger;
@@ -115,8 +115,8 @@ function writerFor({ plain, careful }: Writers, fields: Fields): Logger {
 
 /**
  * If a log call's field has the same name as a field bound to the logger, pino writes both, which
- * is ambiguous JSON. This wrapper keeps the bound field and renames the other: `node` becomes
- * `aboutNode`.
+ * is ambiguous JSON. This wrapper keeps the bound field and renames the call's field: for example,
+ * `node` becomes `aboutNode`.
  */
 function withDistinctNames(writers: Writers, bound: Fields, threshold: Threshold): Logger {
   const write = (level: LogLevel): Logger[LogLevel] => {

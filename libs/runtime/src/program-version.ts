@@ -1,6 +1,7 @@
 /**
- * The version of Quorate. Its only source is the root package.json: workspace packages have none.
- * Also exported as `@quorate/runtime/version`, so that the CLI need not load the whole library.
+ * Reads the version of Quorate from the root package.json; workspace packages have no version of
+ * their own. This module is also exported as `@quorate/runtime/version`, so that the CLI need not
+ * load the whole library.
  */
 import { readFileSync } from "node:fs";
 

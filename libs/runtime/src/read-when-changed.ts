@@ -2,12 +2,15 @@
 import { stat } from "node:fs/promises";
 
 /**
- * A file's timestamp is trusted only at this age, because two writes in quick succession may leave
- * the same timestamp.
+ * A file's timestamp is trusted only once it is at least this old, because two writes in quick
+ * succession may leave the same timestamp.
  */
 const SETTLED_MS = 1_000;
 
-/** Wraps `read` so that it returns its last result while none of the files has changed. */
+/**
+ * Wraps `read` in a function that returns the previous result for as long as none of the files has
+ * changed.
+ */
 export function readWhenChanged<T>(
   files: readonly string[],
   read: () => Promise<T>,
@@ -23,7 +26,10 @@ export function readWhenChanged<T>(
   };
 }
 
-/** Returns a fingerprint of the files, or null if one changed too recently to be trusted. */
+/**
+ * Returns a fingerprint of the files, or null if any file changed too recently for its timestamp to
+ * be trusted.
+ */
 async function marksOf(files: readonly string[]): Promise<string | null> {
   const marks = await Promise.all(files.map(markOf));
   return marks.includes(null) ? null : marks.join("\n");

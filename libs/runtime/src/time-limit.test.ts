@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { TimeLimit } from "./time-limit.ts";
 
-/** The clock can advance without the timers, as it does for a thread that is not running. */
+/** The fake clock. Tests advance it without firing timers, to simulate a paused thread. */
 let nowMs = 0;
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });

@@ -13,13 +13,18 @@
 export const PAUSE_EXTENSION_MS_MAX = 180_000;
 
 const CHECK_MS = 200;
-/** A check that is later than this was delayed by a pause, not by ordinary scheduling. */
+/**
+ * A clock check that runs more than this late is assumed to have been delayed by a pause, not by
+ * ordinary scheduling.
+ */
 const LATE_MS = 100;
 
 export interface TimeLimitOptions {
-  /** Called once, from a timer, unless the limit is cancelled first. */
+  /**
+   * Called once, from a timer, when the limit expires. Not called if the limit is cancelled first.
+   */
   readonly onExpiry?: () => void;
-  /** Default: `PAUSE_EXTENSION_MS_MAX`. */
+  /** The maximum time by which pauses can extend this limit. Default: `PAUSE_EXTENSION_MS_MAX`. */
   readonly extensionMsMax?: number;
   /** Whether the pending limit keeps the process alive. Default: true. */
   readonly ref?: boolean;
@@ -35,7 +40,7 @@ export class TimeLimit {
   #dueMs = 0;
   #timer: NodeJS.Timeout | null = null;
 
-  /** Starts at once. Call `cancel` when the guarded work has ended. */
+  /** Starts the time limit immediately. Call `cancel` when the work that it limits has ended. */
   constructor(limitMs: number, options: TimeLimitOptions = {}) {
     this.#options = options;
     this.#checkedMs = performance.now();
@@ -49,7 +54,7 @@ export class TimeLimit {
     return Math.max(0, this.#endMs + this.#extensionMs - nowMs);
   }
 
-  /** How much pauses have added so far. */
+  /** Returns the time by which pauses have extended the limit so far. */
   extensionMs(): number {
     this.#observe();
     return this.#extensionMs;
@@ -61,8 +66,8 @@ export class TimeLimit {
   }
 
   /**
-   * Extends the limit if a pause has occurred, and returns the current time. This also works if I/O
-   * is handled before the overdue timer fires.
+   * Extends the limit if a pause has occurred, and returns the current time. A pause is thus
+   * detected even if an I/O callback queries the limit before the overdue timer has fired.
    */
   #observe(): number {
     const nowMs = performance.now();

@@ -11,9 +11,9 @@ const POLL_MS = 20;
 const PHASE_MS = Math.floor(Math.random() * 10_000);
 
 /**
- * Like setInterval, but aligned with the thread's other intervals, because a wake-up costs more
- * than the work done. The first call may come sooner than `periodMs`. Returns a function that stops
- * the interval.
+ * Like setInterval, but aligns the calls with the thread's other intervals so that they share
+ * wake-ups, which cost more CPU than the callbacks do. The first call may come sooner than
+ * `periodMs`. Returns a function that stops the interval.
  */
 export function every(periodMs: number, act: () => void): () => void {
   let timer: NodeJS.Timeout;

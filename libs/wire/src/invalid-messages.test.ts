@@ -1,5 +1,6 @@
 /**
- * Missing and unknown values are rejected by field name, unless the proto says to tolerate them.
+ * Tests that decoding rejects missing and unknown values with an error that names the field, except
+ * where the .proto file says to tolerate them.
  */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { type QuorateError, type ClusterEvent, isQuorateError } from "@quorate/core";

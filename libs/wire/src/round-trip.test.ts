@@ -93,7 +93,7 @@ const authority: Arbitrary<Authority> = record({ term: fromOne, view: nat });
 const action = fc.constantFrom("off", "on", "reboot", "status", "list", "monitor");
 const severity = fc.constantFrom(...EVENT_SEVERITIES);
 
-/** The id of a stale-store episode (the `doubt` field). */
+/** Generates values for the `doubt` field, which identifies a period in which a store is stale. */
 const number = fc.integer({ min: 1, max: 2 ** 31 - 1 });
 const orInDoubt = (state: HardState): Arbitrary<HardState> =>
   fc.constantFrom(state, { ...state, doubt: 7 });

@@ -43,7 +43,7 @@ export function text(value: string, at: Field): string {
   return value;
 }
 
-/** An index, term, sequence or count: an integer in [0, 2^53). */
+/** Requires an integer in [0, 2^53), such as an index, term, sequence number or count. */
 export function count(value: number, at: Field): number {
   if (!Number.isSafeInteger(value) || value < 0)
     throw invalid(at, "is not an integer in [0, 2^53)");
@@ -62,7 +62,7 @@ export function count32(value: number, at: Field): number {
   return value;
 }
 
-/** An exit code, or another small number that may be negative. */
+/** Requires a signed 32-bit integer, such as an exit code. */
 export function signed32(value: number, at: Field): number {
   if (!Number.isInteger(value) || value < -0x8000_0000 || value > 0x7fff_ffff)
     throw invalid(at, "is not a signed 32-bit integer");
@@ -81,7 +81,10 @@ export function optionalMilliseconds(value: number | null, at: Field): number | 
 /** Maps an enum in both directions. The table must cover every value of the domain type. */
 export interface EnumTable<D extends string, P extends number> {
   toProto(value: D, at: Field): P;
-  /** An unknown value, including 0, yields `fallback` if given and is an error otherwise. */
+  /**
+   * Decodes an enum value. For an unknown value, including 0, returns `fallback` if given and
+   * throws otherwise.
+   */
   fromProto(value: P, at: Field, fallback?: D): D;
 }
 
@@ -107,7 +110,7 @@ export function enumTable<D extends string, P extends number>(
   };
 }
 
-/** Sorted by key, so that equal records give equal bytes. */
+/** Converts a record to a map sorted by key, so that equal records encode to equal bytes. */
 export function mapToProto<V>(record: Readonly<Record<string, V>>): Map<string, V> {
   return new Map(Object.entries(record).sort(byKey));
 }

@@ -1,6 +1,7 @@
 /**
- * Bus connection for a node that has run `quorate init --adopt` while other nodes have not. The
- * previous NATS setup is still in use, and the node switches with the others, without a restart.
+ * The bus connection for a node that has run `quorate init --adopt` while other nodes have not.
+ * Until all nodes have run it, the previous NATS setup stays in use. This node then switches to the
+ * new setup together with the other nodes, without a restart.
  */
 import type { QuorateConfig } from "../config/config-schema.ts";
 import { readSecret } from "../files.ts";
@@ -11,8 +12,8 @@ import { type PreviousBus, readPreviousBus } from "./previous-bus-settings.ts";
 const POLL_MS = 1_000;
 
 /**
- * Tries each server with both the settings from before `quorate init --adopt` and the new ones, and
- * uses whichever work.
+ * Tries each server with both the settings from before `quorate init --adopt` and the new settings,
+ * and uses the settings that work.
  */
 export async function connectDuringAdoption(
   previous: PreviousBus,
@@ -53,8 +54,9 @@ export async function connectDuringAdoption(
 }
 
 /**
- * Pairs each server with its URL from before the adoption. The first of those URLs is assumed to be
- * this node's own server, whatever its address.
+ * Returns the URLs to try: each server's new URL and its URL from before `quorate init --adopt`.
+ * The first of the previous URLs is assumed to be this node's own server, regardless of its
+ * address.
  */
 function candidateServers(
   servers: readonly string[],

@@ -1,8 +1,8 @@
 /**
  * Writes the nats-server configuration and certificates to `paths.data` in a cluster with `secure:
- * true`. The systemd unit copies them to a directory that nats-server can read
- * (bin/quorate-bus-files). Paths in the configuration are relative, so that it works in both
- * places.
+ * true`. The systemd unit copies these files to a directory that nats-server can read
+ * (bin/quorate-bus-files). Paths in the configuration are relative, so that the configuration works
+ * in both directories.
  */
 import { createHash } from "node:crypto";
 import { dirname, join, relative } from "node:path";
@@ -31,9 +31,9 @@ export interface BusFilesOptions {
 export type BusChange = "none" | "reload" | "restart";
 
 /**
- * Matches the keys that nats-server reads only on startup, the line that enables clustering, and
- * the digest of the administrator's restart-only settings. deploy/containers/bin/bus has the same
- * pattern.
+ * Matches the configuration lines whose change requires a restart of nats-server: the keys that it
+ * reads only on startup, the line that enables clustering, and the digest of the administrator's
+ * restart-only settings. deploy/containers/bin/bus has the same pattern.
  */
 const FIXED = /^\s*(?:(?:server_name|listen|store_dir|# restart-only settings):.*|cluster \{)$/gm;
 const POLICY_ENGINE_LOGIN = /user: "(policy-engine-\w+)", password: "(\w+)"/g;

@@ -46,7 +46,7 @@ export interface LinkOptions extends BusLogin {
 
 export interface Link {
   readonly server: string;
-  /** Position in the configured list; 0 is the local server. */
+  /** The server's position in the configured list; 0 is the local server. */
   readonly index: number;
   readonly connection: NatsConnection;
   readonly user: string | undefined;
@@ -60,7 +60,10 @@ export interface Link {
   pendingRequests: number;
 }
 
-/** A server that does not accept within this time is skipped. On a LAN it takes under 1 ms. */
+/**
+ * A server that does not accept the connection within this time is skipped. On a LAN, connecting
+ * takes under 1 ms.
+ */
 const CONNECT_TIMEOUT_MS = 1_000;
 /** Connect timeout with TLS, whose handshake can be slow on a busy machine. */
 const TLS_TIMEOUT_MS = 4_000;
@@ -159,7 +162,7 @@ async function logIn(
       ignoreClusterUpdates: true,
       noAsyncTraces: true,
       noEcho: options.noEcho ?? false,
-      pingInterval: 3_600_000, // disabled: our own pings also limit the bytes in flight
+      pingInterval: 3_600_000, // disabled: this module pings, which also limits bytes in flight
     });
     return { connection, user };
   } catch (error) {
@@ -169,10 +172,11 @@ async function logIn(
 }
 
 /**
- * The NATS client ignores the URL scheme and accepts whatever the server offers. These options make
- * it send nothing, including the password, until the connection is encrypted. Without `files` the
- * system CAs are trusted. `host` is the name that the certificate must match: the client passes
- * only DNS names to Node, which would check "localhost" for an IP address.
+ * Returns options that make the NATS client send nothing, not even the password, until the
+ * connection is encrypted. By default the client ignores the URL scheme and accepts whatever the
+ * server offers. Without `files`, the system CAs are trusted. `host` is the name that the
+ * certificate must match; it is set explicitly because, for an IP address, Node would otherwise
+ * check against "localhost".
  */
 function tlsOptions(
   server: string,
@@ -224,7 +228,8 @@ async function answersPing(link: Link): Promise<boolean> {
     () => void (answered = true),
     () => undefined,
   );
-  // A machine pause also stops the local server, so TimeLimit extends the deadline after a pause.
+  // If the whole machine is paused, the local server cannot answer either, so TimeLimit extends the
+  // deadline after a pause.
   const late = deferred<undefined>();
   const onExpiry = (): void => late.resolve(undefined);
   const limit = new TimeLimit(PING_TIMEOUT_MS, { onExpiry, ref: false });

@@ -98,7 +98,10 @@ function subjects(): string[] {
   ];
 }
 
-/** "p": may publish, "s": may subscribe. */
+/**
+ * Tests the connection's permissions on each subject. In the result, "p" means it may publish and
+ * "s" means it may subscribe.
+ */
 async function rightsOf(connection: NatsConnection): Promise<string[]> {
   const refused: string[] = [];
   const watched = (async () => {

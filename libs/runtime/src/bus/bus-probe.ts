@@ -1,7 +1,7 @@
 /**
- * Checks that the local nats-server serves the files that were written for it. A rejected reload
- * shows only in the server's own log, so we compare its certificate and log in.
- * Source: NATS client protocol (INFO, CONNECT, PING, PONG, -ERR).
+ * Checks that the local nats-server has loaded the configuration and certificate that were written
+ * for it. A rejected reload shows only in the server's own log, so this check compares the server's
+ * certificate and tries to log in. Source: NATS client protocol (INFO, CONNECT, PING, PONG, -ERR).
  */
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
@@ -31,7 +31,7 @@ export interface BusProbeOptions {
 const TIMEOUT_MS = 4_000;
 const REPLY_LENGTH_MAX = 65_536;
 
-/** Never rejects. */
+/** Checks whether the server uses the current certificate and logins. Never rejects. */
 export async function probeBusServer(options: BusProbeOptions): Promise<BusProbe> {
   const { server, paths, revoked, timeoutMs = TIMEOUT_MS } = options;
   try {
@@ -63,7 +63,10 @@ interface Attempt {
   readonly timeoutMs: number;
 }
 
-/** The client library does not expose the server's certificate, so this speaks the protocol. */
+/**
+ * Tries one login by speaking the NATS protocol directly, because the client library does not
+ * expose the server's certificate.
+ */
 async function logIn(
   { hostname, port }: URL,
   { login, certificate, timeoutMs }: Attempt,
@@ -74,8 +77,8 @@ async function logIn(
   const timer = setTimeout(expire, timeoutMs);
   try {
     await receive(plain, /^INFO .*\r\n/);
-    // The certificate is compared with our own instead of being validated. No password is sent
-    // unless they are identical.
+    // The server's certificate is compared with the local certificate file instead of being
+    // validated against a CA. No password is sent unless the two are identical.
     const secure = connectTls({ socket: plain, rejectUnauthorized: false });
     socket = secure;
     await once(secure, "secureConnect");

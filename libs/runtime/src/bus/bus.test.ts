@@ -101,7 +101,8 @@ test("publish reaches every subscriber on the mesh, with its subject, and wildca
       if (seen.length === 2) resolve();
     });
   });
-  // Subscriptions propagate in order, so once this last one works, the earlier ones do too
+  // Subscriptions propagate in order, so once this last subscription works, all earlier ones do
+  // too.
   let isKnown = false;
   b.subscribe("known", () => void (isKnown = true));
   while (!isKnown) {
@@ -295,7 +296,7 @@ test("changing the server list moves requester and responder without losing or r
     statusOf(answering, ({ server }) => server === third),
     statusOf(asking, ({ server }) => server === second),
   ];
-  // here the old server stays in the list; below it is removed
+  // `answering` keeps its old server in the list; `asking` does not.
   answering.useServers([third, first]);
   asking.useServers([second]);
   await Promise.all(moved);

@@ -1,9 +1,10 @@
 /**
  * The message bus between services: core NATS, with at-most-once delivery. A client uses the first
- * working server in its list, and on startup briefly waits for the first ("home") server. If its
- * server is lost it fails over in about 100 ms, and it switches back once the home server has
- * rejoined the mesh. During a switch a message may be lost or, rarely, duplicated. Nothing is
- * buffered: messages published while no server is reachable are dropped and counted.
+ * working server in its list, and on startup briefly waits for the first listed ("home") server. If
+ * the current server is lost, the client fails over in about 100 ms. It switches back once the home
+ * server has reconnected to the other servers. During a switch a message may be lost or, rarely,
+ * duplicated. Nothing is buffered: messages published while no server is reachable are dropped and
+ * counted.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import {
@@ -42,20 +43,24 @@ export interface BusStatus {
 }
 
 export interface Bus {
-  /** Does not throw when disconnected. Payloads over 1 MiB are chunked; the limit is 9 MiB. */
+  /**
+   * Publishes a message; does not throw when disconnected. Payloads over 1 MiB are sent in chunks.
+   * The maximum payload size is 9 MiB.
+   */
   publish(subject: string, payload: Uint8Array): void;
   /** The subscription survives reconnects and server switches. Errors from `handler` are logged. */
   subscribe(subject: string, handler: BusHandler): { unsubscribe(): void };
   /**
-   * Rejects with QUORATE_TIMEOUT, or with QUORATE_DISCONNECTED if there is no server or subscriber
-   * or the connection broke (outcome unknown). A reply over 1 MiB arrives in chunks, and
-   * `timeoutMs` applies to each chunk.
+   * Sends a request and waits for the reply. Rejects with QUORATE_TIMEOUT, or with
+   * QUORATE_DISCONNECTED if there is no server, there is no subscriber, or the connection broke.
+   * The request may have been handled anyway. A reply over 1 MiB arrives in chunks, and `timeoutMs`
+   * applies to each chunk.
    */
   request(subject: string, payload: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
   connected(): boolean;
   /**
-   * Replaces the server list. If the current server was removed, the bus stays on it until another
-   * server is connected, so that no request is lost.
+   * Replaces the server list. If the current server is not in the new list, the bus keeps using
+   * that server until another server is connected, so that no request is lost.
    */
   useServers(servers: readonly string[]): void;
   /** Calls `handler` on every later status change. */
@@ -72,27 +77,33 @@ export interface Bus {
 }
 
 export interface BusOptions extends LinkOptions {
-  /** In order of preference; the first is the local one. */
+  /** The server URLs in order of preference. The first URL is that of this node's own server. */
   readonly servers: readonly string[];
   readonly log: Logger;
 }
 
 /** The maximum size of one NATS message. */
 const BUS_PAYLOAD_BYTES_MAX = 1_048_576;
-/** Beyond this many unacknowledged bytes the server is not reading, and messages are dropped. */
+/**
+ * If more bytes than this are unacknowledged, the server is assumed to have stopped reading, and
+ * further messages are dropped.
+ */
 const UNCONFIRMED_BYTES_MAX = 32 * 1_048_576;
 const RETRY_MS = 100;
-/** On startup, only this node's own ("home") server is tried for this long. */
+/** For this long after startup, the bus tries only this node's own ("home") server. */
 const HOME_FIRST_MS = 1_500;
 const HOME_CHECK_MS = 2_000;
 const HOME_PROBE_MS = 5_000;
 /**
- * After the first test message through the new server has arrived, wait this long for subscriptions
- * to propagate over all routes.
+ * When switching servers, how long to wait for subscriptions to propagate to all servers after the
+ * first test message has arrived through the new server.
  */
 const HOME_SETTLE_MS = 300;
 const RETIRE_MS = 5_000;
-/** Messages published before a switch may still arrive on the old connection for this long. */
+/**
+ * For this long after a server switch, messages published before the switch may still arrive on the
+ * old connection.
+ */
 const LATE_MS = 300;
 const CLOSE_MS = 2_000;
 const REPEATED_WARNING_MS = 30_000;
@@ -103,15 +114,18 @@ interface BusSubscription {
   readonly made: Map<Link, Subscription>;
   readonly assembler: ChunkAssembler;
   /**
-   * The reply subjects of the requests delivered during a server switch, when the old and the new
-   * connection both receive them.
+   * The reply subjects of the requests that were delivered during a server switch. They are used to
+   * drop duplicates, because the old and the new connection both receive each request.
    */
   readonly seen: Set<string>;
 }
 
 const buses = new WeakMap<Bus, NatsBus>();
 
-/** Returns immediately. Connects in the background, and reconnects indefinitely. */
+/**
+ * Creates a bus and returns without waiting for a connection. The bus connects in the background,
+ * and reconnects indefinitely.
+ */
 export function connectBus(options: BusOptions): Promise<Bus> {
   assert(options.servers.length > 0, "a bus needs servers");
   const bus = new NatsBus(options);
@@ -340,8 +354,8 @@ class NatsBus implements Bus {
   /**
    * Switches to a better connection: back to this node's own server, away from a server that was
    * removed from the list, or to the currently preferred login. The switch waits until a message
-   * published on the new connection arrives on the current one. A server accepts clients before its
-   * routes are up, so switching earlier would isolate this client.
+   * published on the new connection arrives on the current connection. A server accepts clients
+   * before it is connected to the other servers, so switching earlier would isolate this client.
    */
   async #move(): Promise<void> {
     const away = this.#active;
@@ -437,8 +451,9 @@ class NatsBus implements Bus {
   }
 
   /**
-   * Removes duplicates during a server switch. Accepts each request once from either connection,
-   * and other messages only from the active connection.
+   * True if the message should be passed to the subscriber. To avoid duplicates during a server
+   * switch, each request is accepted once from either connection, and other messages only from the
+   * active connection.
    */
   #shouldDeliver({ seen }: BusSubscription, link: Link, { reply = "" }: Msg): boolean {
     const isActive = link === this.#active;

@@ -1,6 +1,7 @@
 /**
- * Publishes to external nats-servers. Each message is acknowledged, either by a stream or by a
- * flush: the server reports permission errors before it answers the flush.
+ * Publishes to external nats-servers. Each message is confirmed either by a JetStream
+ * acknowledgement or by a flush. A flush is sufficient because the server reports any permission
+ * error before it answers the flush.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { jetstream } from "@nats-io/jetstream";

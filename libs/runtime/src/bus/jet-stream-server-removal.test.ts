@@ -1,4 +1,4 @@
-/** Tests JetStream in a cluster with `secure: true` that permanently loses some servers. */
+/** Tests JetStream when a cluster with `secure: true` permanently loses some nats-servers. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -64,7 +64,9 @@ beforeAll(async () => {
   await vi.waitFor(() => expect(bus.connected()).toBe(true), RETRIES);
 });
 
-/** Three replicas, as in a cluster that has grown from three nodes. */
+/**
+ * Opens the stream with three replicas, as in a cluster that began with three nodes and then grew.
+ */
 const open = (): Promise<EventStream> =>
   ensureEventStream({ bus, cluster: CLUSTER, servers: 3, timeoutMs: 5_000 });
 const publish = async (id: string): Promise<number> =>
@@ -105,8 +107,9 @@ test(
     expect((await vi.waitFor(streamInfo, RETRIES)).state.messages).toBe(2);
     expect(await vi.waitFor(() => forget(left), RETRIES)).toEqual({ forgotten: [], others: [] });
 
-    // Remove a third server while all servers restart, so that none of the restarted servers has
-    // seen it. Keep the original replica, which may hold the only copy of the oldest event.
+    // Remove a third server while all servers restart, so that no restarted server has ever seen
+    // the removed server. Do not remove the server with the original replica, which may hold the
+    // only copy of the oldest event.
     const survivor = holders.find((name) => !lost.includes(name));
     const gone = left.findLast((name) => name !== "n1" && name !== survivor)!;
     const rest = left.filter((name) => name !== gone);
@@ -117,7 +120,8 @@ test(
     });
     expect((await forget(rest)).forgotten).toHaveLength(1);
     await vi.waitFor(() => publish("3.0"), RETRIES);
-    // nats-server may lose an old event if it exits while another server is still copying it.
+    // nats-server may lose an old event if one server exits while another server is still copying
+    // that event.
     expect((await vi.waitFor(streamInfo, RETRIES)).state.messages).toBeGreaterThan(1);
   },
 );

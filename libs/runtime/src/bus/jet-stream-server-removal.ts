@@ -1,7 +1,7 @@
 /**
- * Removes departed nodes' servers from JetStream. A server that is gone still counts towards
- * JetStream's majority until it is removed; its replicas then move to other servers. Removal needs
- * the system account, which has a user in clusters with `secure: true`.
+ * Removes the nats-servers of departed nodes from JetStream. Until a departed server is removed, it
+ * still counts towards JetStream's majority; after the removal, its replicas move to other servers.
+ * Removal needs a login to the NATS system account, which clusters with `secure: true` have.
  */
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -20,14 +20,17 @@ export interface ForgetServersOptions {
   readonly paths: Pick<QuorateConfig["paths"], "data" | "keyFile">;
   /** The cluster's node names, which are also the names of their servers. */
   readonly nodes: readonly string[];
-  /** Servers seen more recently than this are kept, since their node may be about to join. */
+  /**
+   * How long a server must have been unreachable before it is removed. A server seen more recently
+   * may belong to a node that is about to join.
+   */
   readonly silentMsMin?: number;
 }
 
 export interface ForgottenServers {
   readonly forgotten: readonly string[];
   /**
-   * Servers that belong to no node but were not removed this time. The caller should check again
+   * Servers that belong to no node but that this call did not remove. The caller should check again
    * later.
    */
   readonly others: readonly string[];
@@ -38,7 +41,10 @@ const SILENT_MS_MIN = 30_000;
 const ANSWER_MS = 3_000;
 /** Servers that do not answer within this time are ignored when checking replication. */
 const ALL_ANSWER_MS = 500;
-/** The timeout for replication. It may never finish, if no remaining server can take a replica. */
+/**
+ * The timeout for waiting until the streams are replicated. Replication never finishes if no
+ * remaining server can take a replica.
+ */
 const COPY_MS_MAX = 10_000;
 const POLL_MS = 200;
 const TIMES_SEEN = 3;
@@ -47,8 +53,8 @@ const ID_LENGTH = 8;
 const ID_DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
 /**
- * A JetStream peer. `active` is the time in nanoseconds since the leader last saw it. For an
- * offline peer, 0 means that the leader never saw it.
+ * A JetStream peer. `active` is the time in nanoseconds since the JetStream leader last saw the
+ * peer. For an offline peer, 0 means that the leader has never seen that peer.
  */
 const MEMBER = z.object({
   name: z.string(),
@@ -164,13 +170,14 @@ async function remove(connection: NatsConnection, member: Member): Promise<void>
 }
 
 /**
- * Waits until the streams are fully replicated, and returns false on timeout. A removed server's
- * replacement starts empty, and two empty replicas at once could form a majority without the
- * events.
+ * Waits until the streams are fully replicated, and returns false on timeout. The wait is needed
+ * between removals: the replica that replaces a removed server starts empty, and two empty replicas
+ * could form a majority that lacks the events.
  */
 async function awaitCopies(connection: NatsConnection, lost: readonly Member[]): Promise<boolean> {
   const untilMs = performance.now() + COPY_MS_MAX;
-  // Require several successes in a row, because the replacement is not chosen immediately.
+  // Require several successes in a row, because JetStream does not immediately choose a server for
+  // the replacement replica.
   for (let times = 0; performance.now() < untilMs; await sleep(POLL_MS)) {
     times = (await areCopied(connection, lost)) ? times + 1 : 0;
     if (times === TIMES_SEEN) return true;
@@ -178,7 +185,10 @@ async function awaitCopies(connection: NatsConnection, lost: readonly Member[]):
   return false;
 }
 
-/** `lost` lists the servers that JetStream still counts, but whose replicas are gone. */
+/**
+ * True if the streams are fully replicated. `lost` lists the servers that JetStream still counts,
+ * but whose replicas are gone.
+ */
 async function areCopied(connection: NatsConnection, lost: readonly Member[]): Promise<boolean> {
   const payload = JSON.stringify({ accounts: true, streams: true });
   const options = { strategy: "timer", maxWait: ALL_ANSWER_MS } as const;

@@ -18,7 +18,10 @@ const dir = mkdtempSync(join(tmpdir(), "quorate-js-"));
 const servers: NatsServerHandle[] = [];
 const buses: Bus[] = [];
 let binary = "";
-/** Longer than the test's own timeout, so any call that returns has not waited for this timeout. */
+/**
+ * This timeout is longer than the test's own, so a call that returns at all cannot have waited for
+ * it to expire.
+ */
 const timeoutMs = 3_600_000;
 const RETRIES = { timeout: 120_000, interval: 250 };
 

@@ -24,10 +24,11 @@ import { type Bus, connectionOf } from "./bus.ts";
 
 export interface EventStream {
   /**
-   * Stores one event and resolves with its sequence number. `msgId` deduplicates within the
-   * duplicate window. If `lastSequence` is given, it must be the stream's last sequence number.
-   * Rejects with QUORATE_DISCONNECTED or QUORATE_TIMEOUT (the event may have been stored anyway),
-   * or with QUORATE_WIRE_INVALID if the event can never be stored.
+   * Stores one event and resolves with its sequence number. JetStream drops the event if it has
+   * recently stored the same `msgId`. If `lastSequence` is given, the event is stored only if that
+   * is the stream's last sequence number. Rejects with QUORATE_DISCONNECTED or QUORATE_TIMEOUT (the
+   * event may have been stored anyway), or with QUORATE_WIRE_INVALID if the event can never be
+   * stored.
    */
   publishEvent(
     subject: string,
@@ -52,7 +53,7 @@ export interface EventStream {
 export interface StreamEnd {
   /** Sequence number of the last message ever stored, or 0 if there was none. */
   readonly sequence: number;
-  /** Null if the stream is empty or its last message is not an event. */
+  /** The id of the last event. Null if the stream is empty or its last message is not an event. */
   readonly eventId: string | null;
 }
 
@@ -74,7 +75,10 @@ const DUPLICATE_WINDOW_MS = 600_000;
 const PAYLOAD_MAX = 1_048_576;
 /** Room for the headers (message id and stream name), which count towards the payload limit. */
 const HEADER_BYTES_MAX = 512;
-/** The server's protocol line limit is 4096 bytes, and the line holds more than the subject. */
+/**
+ * The maximum subject length. It leaves room for the other fields in a NATS protocol line, which is
+ * limited to 4096 bytes.
+ */
 const SUBJECT_BYTES_MAX = 3_584;
 
 /**
@@ -130,8 +134,8 @@ export async function ensureEventStream(options: EventStreamOptions): Promise<Ev
 }
 
 /**
- * Returns the reason why the message cannot be published, or null. Sending some invalid messages
- * would make the server close the service's connection.
+ * Returns the reason why the message cannot be published, or null if it can. The check is done here
+ * because the server would respond to some invalid messages by closing the connection.
  */
 export function flawOf(
   subject: string,
@@ -166,7 +170,10 @@ function streamConfig(
   };
 }
 
-/** The replica count. The stream should tolerate as many failures as the cluster: 2 of 5 nodes. */
+/**
+ * Returns the number of stream replicas. The stream should tolerate as many node failures as the
+ * cluster does, for example two failures with five nodes.
+ */
 function copiesFor(servers: number): number {
   if (servers >= 5) return 5; // JetStream's maximum
   return Math.max(1, Math.min(3, servers));
@@ -196,7 +203,10 @@ async function createOrUpdate(
   }
 }
 
-/** JetStream error codes: too few servers with room for a replica; server is not clustered. */
+/**
+ * JetStream error codes. `UNPLACED`: too few servers have room for a replica. `NOT_CLUSTERED`: the
+ * server is not part of a NATS cluster.
+ */
 const UNPLACED = [10_005, 10_023];
 const NOT_CLUSTERED = [10_074];
 

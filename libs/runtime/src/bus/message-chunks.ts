@@ -1,17 +1,23 @@
 /**
  * Splits messages above the NATS size limit into numbered chunks. A published message is sent as a
  * sequence of chunks. For a reply only the first chunk is sent, because a server may allow just one
- * message per request; the requester fetches the rest. Versions without chunking drop chunks, since
- * no protobuf or JSON message starts with the same bytes.
+ * reply per request; the requester fetches the rest. Older Quorate versions, which do not support
+ * chunks, drop them as invalid, since no protobuf or JSON message starts with the same bytes.
  */
 import { randomBytes } from "node:crypto";
 import { assert } from "@quorate/core";
 
-/** The largest `libs/wire` message, plus room for its envelope. */
+/**
+ * The maximum size of a chunked message: the largest `libs/wire` message, plus room for its
+ * envelope.
+ */
 const CHUNKED_BYTES_MAX: number = 9 * 1_048_576;
 export const CHUNK_BYTES: number = 512 * 1024;
 
-/** In protobuf the first byte would mean field 0 with wire type 7, both of which are invalid. */
+/**
+ * The prefix that identifies a chunk. No protobuf message starts with byte 0x07, which would mean
+ * the invalid field number 0 and wire type 7.
+ */
 const MARK = Buffer.from("\x07quorate", "latin1");
 const HEAD_BYTES = 24;
 const CHUNKS_MAX = Math.ceil(CHUNKED_BYTES_MAX / CHUNK_BYTES);
@@ -73,7 +79,10 @@ export function splitIntoChunks(payload: Uint8Array): readonly Uint8Array[] {
  */
 const UNFINISHED_MAX = 8;
 
-/** Reassembles published chunks. A message's chunks arrive in order; a gap drops the message. */
+/**
+ * Reassembles published messages from their chunks. The chunks must arrive in order; if a chunk is
+ * missing, the whole message is dropped.
+ */
 export class ChunkAssembler {
   readonly #unfinished = new Map<string, Uint8Array[]>();
 
@@ -119,7 +128,10 @@ export class LargeReplyCache {
     return first;
   }
 
-  /** Returns null if the reply was evicted or was stored before a process restart. */
+  /**
+   * Returns the requested chunk of a reply, or null if the reply was evicted or was stored before a
+   * process restart.
+   */
   chunk({ id, number }: Chunk): Uint8Array | null {
     const kept = this.#answers.get(id);
     const found = kept?.chunks[number] ?? null;

@@ -51,7 +51,10 @@ async function openStream(url: string): Promise<EventStream> {
   return ensureEventStream({ bus, cluster: "web", servers: 1, timeoutMs: 60_000 });
 }
 
-/** Runs the example from a directory with node_modules, and returns its growing output lines. */
+/**
+ * Runs the example from a directory with node_modules. Returns an array to which its output lines
+ * are appended as they arrive.
+ */
 function follow(url: string): readonly string[] {
   const home = join(dir, "program");
   mkdirSync(home, { recursive: true });

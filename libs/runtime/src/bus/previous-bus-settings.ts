@@ -11,14 +11,20 @@ import { readText, writeDurable } from "../files.ts";
 
 type Paths = Pick<QuorateConfig["paths"], "data">;
 
-/** The previous `nats` section of quorate.yaml. It names the password file but holds no secret. */
+/**
+ * The `nats` section of quorate.yaml from before `quorate init --adopt`. The section contains the
+ * path of the password file, but no secret.
+ */
 export type PreviousBus = QuorateConfig["nats"];
 
 function fileOf({ data }: Paths): string {
   return join(data, "former-bus.json");
 }
 
-/** Returns null if the node uses the cluster-managed bus. File system errors propagate. */
+/**
+ * Reads the saved settings. Returns null if there are none, which means that the node uses the
+ * nats-servers that Quorate manages. File system errors propagate.
+ */
 export async function readPreviousBus(paths: Paths): Promise<PreviousBus | null> {
   try {
     return JSON.parse(await readText(fileOf(paths))) as PreviousBus;
@@ -28,7 +34,7 @@ export async function readPreviousBus(paths: Paths): Promise<PreviousBus | null>
   }
 }
 
-/** Deletes the file if `bus` is null. File system errors propagate. */
+/** Saves the settings, or deletes the file if `bus` is null. File system errors propagate. */
 export async function writePreviousBus(paths: Paths, bus: PreviousBus | null): Promise<void> {
   if (bus === null) await rm(fileOf(paths), { force: true });
   else await writeDurable(fileOf(paths), `${JSON.stringify(bus, null, 2)}\n`, 0o600);

@@ -75,7 +75,7 @@ async function connectSecurely(
   let logins: readonly BusLogin[] = [];
   const ring = await openKeyRing({
     paths,
-    // other services log key changes
+    // Discard the info messages about key changes, which are logged elsewhere.
     log: { info: () => undefined, warn: options.log.warn.bind(options.log) },
     // Keep the previous login as a fallback, since other nodes may switch to the new key later than
     // this one.

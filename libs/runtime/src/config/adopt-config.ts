@@ -8,7 +8,10 @@ import type { QuorateConfig } from "./config-schema.ts";
 
 const MAIN_LINK = "udp:lan";
 
-/** If no link is configured, adds one that uses the nodes' main addresses. */
+/**
+ * Builds the network document from the configuration. If no heartbeat link is configured, adds a
+ * link that uses the nodes' main addresses.
+ */
 export function networkOfConfig(
   { nodes, membership }: Pick<QuorateConfig, "nodes" | "membership">,
   ports: ClusterNetwork["ports"],
@@ -20,7 +23,7 @@ export function networkOfConfig(
     ...(multicast === undefined ? {} : { multicast }),
   }));
   const main = { name: MAIN_LINK, port: LINK_PORT, addresses };
-  // Include the timings, because nodes that join later do not have this file.
+  // Include the timings, because nodes that join later do not get this node's quorate.yaml.
   const { beatIntervalMs, deadTimeMs, commandDeadTimeMs } = membership;
   const times = { beatIntervalMs, deadTimeMs, commandDeadTimeMs };
   return { nodes: listed, links: links.length === 0 ? [main] : links, ports, times };

@@ -1,4 +1,7 @@
-/** Chooses a service's startup configuration: the file or, if unusable, the last good one. */
+/**
+ * Chooses a service's startup configuration: the configuration file or, if that is unusable, the
+ * saved copy of the last configuration that worked.
+ */
 import { readdirSync } from "node:fs";
 import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
 import type { ConfigReading, ConfigSourceText, Environment } from "./config-reading.ts";
@@ -12,11 +15,17 @@ export interface Chosen {
   readonly config: QuorateConfig;
   /** Problems of the current file. */
   readonly problems: readonly ConfigProblem[];
-  /** Reasons why the file, or a file that it names, is not used. Empty if there are none. */
+  /**
+   * The reasons why the configuration file, or a file that it names, was replaced by a saved copy.
+   * Empty if no copy is used.
+   */
   readonly fallbackReasons: readonly string[];
   /** The source that `config` was read from. */
   readonly used: ConfigSourceText;
-  /** The source to save as last good once the service runs. Null if a fallback was used. */
+  /**
+   * The configuration to save as the last good configuration once the service runs. Null if a saved
+   * copy was used instead of the current files.
+   */
   readonly source: GoodConfig | null;
   /** Path of the last good configuration if it is in use, otherwise null. */
   readonly savedPath: string | null;
@@ -68,7 +77,10 @@ export function chooseConfig({ service, file, env }: Options, lastGood: LastGood
   };
 }
 
-/** Detects a mistyped `paths.data`, which would make the node lose its cluster identity. */
+/**
+ * Returns an error message if `paths.data` changed from a directory with data to an empty
+ * directory. That is probably a typo, and the node would lose its cluster identity.
+ */
 function abandonedDataError(config: QuorateConfig, kept: QuorateConfig): string | null {
   const { data } = config.paths;
   const before = kept.paths.data;
@@ -98,8 +110,9 @@ function readKept(service: ServiceName, lastGood: LastGood): Kept | null {
 }
 
 /**
- * False if the file names a different node or cluster. Falling back would then make the machine
- * rejoin a cluster that it no longer belongs to.
+ * False if the configuration file names a different node or cluster than the saved configuration
+ * `kept`. Falling back to `kept` would then make the machine rejoin a cluster that it no longer
+ * belongs to.
  */
 function isSameNode(reading: ConfigReading | null, kept: QuorateConfig): boolean {
   const named = reading?.config ?? null;

@@ -110,7 +110,7 @@ test.each(["e6c18d8", "b94f72d"])(
     const now = parseConfig({ file: "q.yaml", text, env: {} });
     expect(now).toMatchObject(then);
     expect(now.secure).toBe(false);
-    write(networkText(NETWORK)); // a different network, which the file overrides entirely
+    write(networkText(NETWORK)); // a different network, which quorate.yaml overrides entirely
     const env = { QUORATE_PATHS_DATA: data };
     const { paths, ...rest } = parseConfig({ file: "q.yaml", text, env });
     expect({ paths: { ...paths, data: now.paths.data }, ...rest }).toEqual(now);

@@ -19,8 +19,8 @@ export interface NetworkUse extends FilledValue {
   /** The copy of network.json to save for later starts. Null if no key came from that file. */
   readonly source: NetworkCopy | null;
   /**
-   * The state of network.json. `lost` means that it is needed, but neither it nor a saved copy is
-   * usable.
+   * The state of network.json. `lost` means that the file is needed, but neither the file nor a
+   * saved copy is usable.
    */
   readonly state: "whole" | "absent" | "lost" | "copied";
   /** The problem with network.json, if any. */
@@ -36,7 +36,8 @@ export interface NetworkCopy {
 }
 
 /**
- * Completes a configuration before validation. `copy` replaces a missing or damaged network.json.
+ * Fills in the keys that a configuration omits from network.json, before validation. `copy` is used
+ * if network.json is missing or damaged.
  */
 export function useNetwork(value: unknown, copy: NetworkCopy | null): NetworkUse {
   const directory = valueAt(value, ["paths", "data"]);
@@ -71,8 +72,8 @@ export function useNetwork(value: unknown, copy: NetworkCopy | null): NetworkUse
 }
 
 /**
- * True if the configuration looks like one from `quorate init` or `quorate join`, which write
- * network.json first.
+ * True if the configuration appears to have been written by `quorate init` or `quorate join`. Those
+ * commands write network.json first, so that file should exist.
  */
 function wasSetUp(value: unknown): boolean {
   const isListed = ["initialNetwork", "nodes"].some((key) => valueAt(value, [key]) !== undefined);
@@ -134,8 +135,8 @@ export function withNetwork(value: unknown, network: ClusterNetwork): FilledValu
   fill(["nats", "servers"], serversOf({ nodes, own, isSecure, port: network.ports.nats }));
   fill(["membership", "links"], linksOf(network, nodes));
   const times = Object.entries(network.times ?? {});
-  // Take all timings from the network document or none, since a mix with those in quorate.yaml may
-  // be inconsistent.
+  // Take either all timings from the network document or none, since mixing them with timings from
+  // quorate.yaml could give an inconsistent set.
   if (times.every(([key]) => isMissing(value, ["membership", key]))) {
     for (const [key, ms] of times) fill(["membership", key], ms);
   }
@@ -165,9 +166,9 @@ interface ServersOptions {
 }
 
 /**
- * Lists this node's server first. Services reach it over loopback, so that a change of the
- * machine's address does not disconnect them. Nodes that share a machine each use their own
- * loopback address.
+ * Returns the nats-server URLs, with this node's server first. Services reach that server over
+ * loopback, so that a change of the machine's address does not disconnect them. Nodes that share a
+ * machine each use their own loopback address.
  */
 function serversOf({ nodes, own, isSecure, port }: ServersOptions): string[] {
   const scheme = isSecure ? "tls" : "nats";
@@ -179,7 +180,10 @@ function serversOf({ nodes, own, isSecure, port }: ServersOptions): string[] {
   return [urlOf(isShared ? own.address : "127.0.0.1"), ...others];
 }
 
-/** Drops the addresses of nodes that quorate.yaml does not list, which would fail validation. */
+/**
+ * Returns the links without the addresses of nodes that quorate.yaml does not list, because such
+ * addresses would fail validation.
+ */
 function linksOf({ links }: ClusterNetwork, nodes: readonly Listed[]): object[] {
   const names = new Set(nodes.map(({ name }) => name));
   return links.map(({ addresses, ...link }) => ({
@@ -188,7 +192,10 @@ function linksOf({ links }: ClusterNetwork, nodes: readonly Listed[]): object[] 
   }));
 }
 
-/** Ignores malformed entries, because the value has not been validated yet. */
+/**
+ * Returns the configured nodes. Skips malformed entries, because `value` has not been validated
+ * yet.
+ */
 function nodesOf(value: unknown): readonly Listed[] {
   const nodes = valueAt(value, ["nodes"]);
   if (!Array.isArray(nodes)) return [];
@@ -198,7 +205,10 @@ function nodesOf(value: unknown): readonly Listed[] {
   );
 }
 
-/** Keys under an empty section, such as a bare `nats:`, count as missing. */
+/**
+ * True if the key at `path` is not set. Keys under an empty section, such as a bare `nats:`, also
+ * count as not set.
+ */
 function isMissing(value: unknown, path: readonly string[]): boolean {
   return valueAt(value, path) === undefined && isOpen(value, path);
 }

@@ -7,7 +7,7 @@ export function dottedPath(path: ConfigPath): string {
   return parts.join("").replace(/^\./, "");
 }
 
-/** True if the paths are equal or one is a prefix of the other. */
+/** True if the paths are equal or either path is a prefix of the other. */
 export function pathsOverlap(a: ConfigPath, b: ConfigPath): boolean {
   return a.slice(0, b.length).every((key, at) => key === b[at]);
 }

@@ -9,7 +9,7 @@ import type { ServiceName } from "./referenced-files.ts";
 
 export interface ServiceConfigProblems {
   readonly service: string;
-  /** One line each, with file, line and field. */
+  /** One line of text per problem, naming the file, line number and key. */
   readonly problems: readonly string[];
 }
 
@@ -19,7 +19,9 @@ function directoryOf({ run }: Paths): string {
   return join(run, "config-trouble");
 }
 
-/** An empty list clears the service's record. File system errors propagate. */
+/**
+ * Records the service's problems; an empty list clears the record. File system errors propagate.
+ */
 export function recordConfigProblems(
   paths: Paths,
   service: ServiceName,

@@ -1,4 +1,7 @@
-/** All problems are reported at once, with suggestions, and unambiguous variants are accepted. */
+/**
+ * Tests that all problems are reported at once, with suggestions, and that unambiguous variations
+ * in spelling are accepted.
+ */
 import { expect, test } from "vitest";
 import { problemText } from "./config-problem.ts";
 import { readConfig } from "./config-reading.ts";

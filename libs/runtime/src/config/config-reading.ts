@@ -18,8 +18,8 @@ import { withPlainSpaces } from "./yaml-whitespace.ts";
 export const FILE_VARIABLE = "QUORATE_CONFIG";
 
 /**
- * Variables that are meant for commands and scripts, not for the configuration. A service may
- * inherit them from a shell or a container.
+ * Environment variables that are meant for commands and scripts and do not override configuration
+ * keys. A service may inherit these variables from a shell or a container.
  */
 const COMMAND_VARIABLES: ReadonlySet<string> = new Set([
   "QUORATE_ATTRIBUTES",
@@ -42,14 +42,20 @@ export interface ConfigSourceText {
   readonly file: string;
   readonly text: string;
   readonly env: Environment;
-  /** Used if network.json is unusable. */
+  /** A saved copy of network.json, used if that file is unusable. */
   readonly networkCopy?: NetworkCopy | null;
 }
 
 export interface ConfigReading {
-  /** In schema order. If there are no errors, `config` reflects the file exactly. */
+  /**
+   * All errors and warnings, in the order of the schema's keys. If there are no errors, `config`
+   * reflects the file exactly.
+   */
   readonly problems: readonly ConfigProblem[];
-  /** Invalid values are replaced by defaults. Null if the file is not a mapping. */
+  /**
+   * The configuration, with invalid values replaced by defaults. Null if the file is not a YAML
+   * mapping.
+   */
   readonly config: QuorateConfig | null;
   /** False if the text is invalid YAML. `config` then holds the part that could be parsed. */
   readonly isYaml: boolean;
@@ -57,7 +63,10 @@ export interface ConfigReading {
   readonly network: NetworkUse;
   /** False if the value at `path` was invalid and was replaced in `config`. */
   holds(path: ConfigPath): boolean;
-  /** Turns a note into a problem by adding the source and line of its key. */
+  /**
+   * Converts a message about a key into a `ConfigProblem`, by adding the file or variable and the
+   * line that set the key.
+   */
   locate(note: ConfigNote, severity: ConfigProblem["severity"]): ConfigProblem;
 }
 
@@ -100,8 +109,8 @@ export function readConfig(given: ConfigSourceText): ConfigReading {
 }
 
 /**
- * Adds advice for a node that has never joined a cluster, and so lacks both network.json and the
- * address keys.
+ * If the problem is a missing `nodes` or `nats` key, adds advice on how to join a cluster. A node
+ * that has never joined a cluster has neither those keys nor network.json.
  */
 function withNetworkAdvice(problem: ConfigProblem, { file, state }: NetworkUse): ConfigProblem[] {
   const { field, message } = problem;
@@ -177,8 +186,8 @@ interface Checked extends Pick<ConfigReading, "config" | "holds"> {
 }
 
 /**
- * The maximum number of validation passes. Several are needed, because removing an invalid value
- * can leave its section incomplete, which is then removed too.
+ * The maximum number of validation passes. Several passes are needed, because removing an invalid
+ * value can leave its section incomplete, and the next pass then removes that section.
  */
 const ROUNDS_MAX = 8;
 
@@ -220,8 +229,8 @@ const PLACEHOLDERS: Readonly<Record<string, unknown>> = {
 };
 
 /**
- * Chooses what to remove for an invalid value at `path`: the whole list if the value is in one, or
- * the enclosing section if removing the key did not help.
+ * Returns the path to remove because of an invalid value at `path`. That is the whole list if the
+ * value is inside a list, or the enclosing section if removing the key did not help.
  */
 function pathToRemove(path: ConfigPath, removed: readonly ConfigPath[]): ConfigPath {
   const index = path.findIndex((part) => typeof part === "number");

@@ -56,7 +56,8 @@ export interface QuorateConfig {
   /** This node's name. */
   readonly node: string;
   /**
-   * All connections between nodes are encrypted, with keys that are derived from `paths.keyFile`.
+   * If true, all connections between nodes are encrypted, with keys that are derived from
+   * `paths.keyFile`.
    */
   readonly secure: boolean;
   /** All nodes of the cluster, including witnesses. Each has a vote. */
@@ -120,7 +121,7 @@ export interface QuorateConfig {
     readonly timeoutMs: number;
   };
   readonly metrics: {
-    /** Listen address of this node's Prometheus endpoint. Null disables it. */
+    /** Listen address of this node's Prometheus endpoint. Null disables the endpoint. */
     readonly listen: string | null;
   };
   readonly log: { readonly level: LogLevel };
@@ -138,7 +139,10 @@ const busTls = z
   .strictObject({ caFile: path(), certFile: path().optional(), keyFile: path().optional() })
   .optional();
 
-/** Validated by the same rules as the replicated `network` document. */
+/**
+ * The schema of `initialNetwork`, which follows the same rules as the replicated `network`
+ * document.
+ */
 const network = z.unknown().transform((value, context): ClusterNetwork => {
   const checked = checkNetwork(value);
   if (checked.ok) return checked.value;
@@ -253,7 +257,7 @@ const JETSTREAM_SINK = "jetstream";
 export interface CrossFieldProblem {
   readonly path: readonly (string | number)[];
   readonly message: string;
-  /** The sections and keys that the check reads, besides `path`. */
+  /** The other sections and keys, besides `path`, on which this problem depends. */
   readonly reads: readonly (readonly string[])[];
 }
 

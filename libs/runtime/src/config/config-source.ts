@@ -14,17 +14,23 @@ import type { EnvKind } from "./value-schemas.ts";
 import type { ConfigPath } from "./config-path.ts";
 
 export interface ConfigText {
-  /** Empty if the text is invalid YAML. */
+  /** The parsed document; empty if the text is invalid YAML. */
   readonly value: unknown;
   /** The parser's best-effort result, even if the text is invalid. */
   readonly guess: unknown;
   /** Syntax problems, each as `<line>: <message>`. */
   readonly problems: readonly string[];
-  /** Returns the line of the longest prefix of `path` that is in the file, or null. */
+  /**
+   * Returns the line number of the key at `path` or, if the file lacks that key, of its nearest
+   * parent. Null if there is no such line.
+   */
   lineOf(path: ConfigPath): number | null;
 }
 
-/** With `failsafe` every value is a string, so that 007 keeps its leading zeros. */
+/**
+ * The YAML schema to parse with. With `failsafe` every value is a string, so that 007 keeps its
+ * leading zeros.
+ */
 export type YamlSchema = "core" | "failsafe";
 
 /** Parser errors after which the rest of the document is still reliable. */
@@ -138,8 +144,8 @@ function envName(path: readonly string[]): string {
 }
 
 /**
- * Returns a copy of `root` with `value` at `path`, creating mappings as needed. A non-mapping on
- * the path is left for the schema to report.
+ * Returns a copy of `root` with `value` at `path`, creating mappings as needed. If a value along
+ * the path is not a mapping, it is left unchanged, so that schema validation reports it.
  */
 export function withValue(root: unknown, path: readonly string[], value: unknown): unknown {
   const [key, ...rest] = path;

@@ -50,7 +50,10 @@ function fileFindings(named: NamedFile): ConfigFinding[] {
   return exposed === null ? [] : [{ path, message: exposed, severity: "warning" }];
 }
 
-/** An empty password is only a warning, because a server may accept it. */
+/**
+ * Returns the severity of a problem with a file. An empty password file is only a warning, because
+ * a server may accept an empty password.
+ */
 function severityOf({ needed, kind }: NamedFile, flaw: FileFlaw): ConfigProblem["severity"] {
   const isPassword = kind === "secret" && flaw.kind === "empty";
   return needed && !isPassword ? "error" : "warning";

@@ -14,7 +14,7 @@ import type { QuorateConfig } from "./config-schema.ts";
 
 export const DEFAULT_CONFIG_FILE = "/etc/quorate/quorate.yaml";
 
-/** The file that services with this environment read. */
+/** Returns the path of the configuration file that a service with this environment reads. */
 export function configFileOf(env: Environment): string {
   return env[FILE_VARIABLE] ?? DEFAULT_CONFIG_FILE;
 }

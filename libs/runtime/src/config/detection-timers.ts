@@ -7,7 +7,7 @@ export function detectionTimers({ membership, policyEngine }: QuorateConfig): {
   readonly electionMs: number;
 } {
   const { deadTimeMs, beatIntervalMs } = membership;
-  // The election timeout is random, between one and two times the configured value.
+  // Use the longest election timeout, which is twice the configured value.
   const electionMs = 2 * policyEngine.electionTicks * policyEngine.tickMs;
   return { deadTimeMs, beatIntervalMs, electionMs };
 }

@@ -6,7 +6,7 @@ import type { QuorateConfig } from "./config-schema.ts";
 import { type ServiceName, fileFlaw, namedFiles } from "./referenced-files.ts";
 
 export interface FileCopies {
-  /** Returns the path for a file's copy, which may not exist. */
+  /** Returns the path of the saved copy of `file`. The copy may not exist. */
   copyOf(file: string): string;
   /** The saved network.json, if the service needed one. */
   readonly network: NetworkCopy | null;

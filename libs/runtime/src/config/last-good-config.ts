@@ -16,7 +16,10 @@ export interface GoodConfig {
   readonly text: string;
   /** The QUORATE_* variables when the configuration was saved. */
   readonly env: Environment;
-  /** network.json when the configuration was saved. Null if the configuration did not use it. */
+  /**
+   * The contents of network.json when the configuration was saved. Null if the configuration did
+   * not use that file.
+   */
   readonly network: NetworkCopy | null;
 }
 
@@ -33,11 +36,14 @@ interface Context {
   /** The machine id, so that a directory copied to another machine is ignored. */
   readonly machine: string;
   /**
-   * A digest of the configuration text. It detects a mismatch, because the text and this metadata
-   * are written separately.
+   * A digest of the saved configuration text. The text and this metadata are separate files, so the
+   * digest is used to check that they belong together.
    */
   readonly digest: string;
-  /** Absent if written by a version without network.json. */
+  /**
+   * The saved network.json. Absent if this metadata was written by a version that predates
+   * network.json.
+   */
   readonly network?: NetworkCopy | null;
 }
 
@@ -84,12 +90,15 @@ export class LastGood {
     return this.read()?.network ?? null;
   }
 
-  /** Returns the path for a file's copy, which may not exist. */
+  /** Returns the path of the saved copy of `file`. The copy may not exist. */
   copyOf(file: string): string {
     return join(this.#directory, `copy-${digestOf(file).slice(0, 16)}`);
   }
 
-  /** Records that the service failed to start with `config`, so that the next start falls back. */
+  /**
+   * Records that the service failed to start with `config`, so that the next start uses the last
+   * good configuration instead.
+   */
   refuse(config: GoodConfig, why: string): void {
     const known = this.read();
     if (known === null || digestOfConfig(known) === digestOfConfig(config)) return;
@@ -98,8 +107,8 @@ export class LastGood {
   }
 
   /**
-   * Returns and clears the reason why the last start with `config` failed. It is cleared because
-   * the cause may be gone by the following start.
+   * Returns the recorded reason why the last start with `config` failed, or null. Also deletes the
+   * record, so that a later start tries `config` again; the cause may be gone by then.
    */
   takeRefusal(config: GoodConfig): string | null {
     const file = join(this.#directory, REFUSED);
@@ -141,8 +150,8 @@ export class LastGood {
 }
 
 /**
- * Uses the service's systemd state directory if it is on the same disk as `file`, and otherwise the
- * directory of `file`.
+ * Returns the directory for the saved copies: the service's systemd state directory if that is on
+ * the same disk as `file`, and otherwise the directory of `file`.
  */
 function homeOf(file: string, env: Environment): string {
   const beside = dirname(file);
@@ -164,8 +173,8 @@ const SEPARATE: readonly ServiceName[] = [
 ];
 
 /**
- * A node runs either quorate-node or the separate services. Returns the services of the mode that
- * `service` does not belong to, whose saved configurations would go stale.
+ * Returns the services that `service` replaces, whose saved configurations would become outdated. A
+ * node runs either the combined quorate-node or the separate services, never both.
  */
 function replacedBy(service: ServiceName): readonly ServiceName[] {
   if (service === "node") return SEPARATE;

@@ -35,7 +35,8 @@ function normalizeScalar(kind: EnvKind, value: unknown): unknown {
 }
 
 /**
- * Converts a string to the key's type. Returns it unchanged if invalid, for the schema to report.
+ * Converts a string to the key's type. An invalid string is returned unchanged, so that schema
+ * validation reports it.
  */
 export function envValue(kind: EnvKind, text: string): unknown {
   switch (kind) {
@@ -55,7 +56,10 @@ export function envValue(kind: EnvKind, text: string): unknown {
   }
 }
 
-/** Returns the schema's spelling of a key, unless that spelling is also present. */
+/**
+ * Corrects the letter case of a key to match the schema, unless the correctly spelled key is also
+ * present.
+ */
 function normalizeKey(shape: Shape, key: string, siblings: Readonly<Record<string, unknown>>) {
   if (Object.hasOwn(shape, key)) return key;
   const small = key.toLowerCase();
@@ -88,7 +92,10 @@ function nearestKey(given: string, known: readonly string[]): string | null {
   return nearest?.key ?? null;
 }
 
-/** Edit distance, except that a prefix, suffix or anagram of the key counts as one edit. */
+/**
+ * Returns the edit distance, except that the distance is 1 if either string is a prefix, suffix or
+ * anagram of the other.
+ */
 function distanceOf(given: string, key: string): number {
   const [short, long] = given.length < key.length ? [given, key] : [key, given];
   const isPart = short.length > 2 && (long.startsWith(short) || long.endsWith(short));
@@ -110,7 +117,10 @@ function shapeAt(schema: Schema, section: readonly string[]): Shape | null {
   return child === undefined ? null : shapeAt(child, rest);
 }
 
-/** For a discriminated union, returns the keys of all variants. */
+/**
+ * Returns an object schema's keys and their schemas. For a discriminated union, returns the keys of
+ * all variants.
+ */
 function shapeOf(schema: Schema): Shape | null {
   if (schema instanceof z.ZodObject) return schema.shape as Shape;
   if (!(schema instanceof z.ZodDiscriminatedUnion)) return null;

@@ -1,6 +1,6 @@
 /**
- * Finds where quorate.yaml differs from the cluster's network document. The file takes precedence,
- * but only on this node.
+ * Finds where quorate.yaml differs from the cluster's network document. quorate.yaml takes
+ * precedence, but only on this node.
  */
 import type { ClusterNetwork } from "@quorate/core";
 import { withNetwork } from "./config-network.ts";
@@ -64,7 +64,10 @@ function addressesOf(nodes: QuorateConfig["nodes"]): Facts {
   );
 }
 
-/** Treats the loopback address and the node's own address as the same server. */
+/**
+ * Returns the configured NATS servers for comparison, with 127.0.0.1 replaced by the node's own
+ * address.
+ */
 function serversOf({ node, nodes, nats }: Pick<QuorateConfig, "node" | "nodes" | "nats">): Facts {
   const own = nodes.find(({ name }) => name === node)?.address ?? "";
   const plain = nats.servers.map((server) => server.replace("//127.0.0.1:", `//${own}:`));

@@ -22,7 +22,7 @@ export interface FoundNetwork {
   readonly flaw: string | null;
 }
 
-/** Never throws. */
+/** Reads network.json synchronously. Never throws: errors are reported in the result. */
 export function findNetwork(paths: Paths): FoundNetwork {
   try {
     return networkOf(readFileSync(networkFileOf(paths), "utf8"));
@@ -31,7 +31,10 @@ export function findNetwork(paths: Paths): FoundNetwork {
   }
 }
 
-/** `findNetwork` for a running service, whose event loop must not wait for the disk. */
+/**
+ * The asynchronous version of `findNetwork`, for a running service whose event loop must not wait
+ * for the disk.
+ */
 export function readNetwork(paths: Paths): Promise<FoundNetwork> {
   return readFile(networkFileOf(paths), "utf8").then(networkOf, unreadable);
 }

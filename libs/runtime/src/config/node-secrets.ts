@@ -6,12 +6,15 @@ import type { QuorateConfig } from "./config-schema.ts";
 import { isSecret, namedFiles } from "./referenced-files.ts";
 
 /**
- * The shortest line of a multi-line secret that is redacted. Shorter lines would also match
- * ordinary text.
+ * A line of a multi-line secret is redacted only if it has at least this many characters. Shorter
+ * lines would also match ordinary text.
  */
 const LINE_LENGTH_MIN = 16;
 
-/** Multi-line keys and credentials are listed line by line. Unreadable files are skipped. */
+/**
+ * Returns the node's secrets. Each line of a multi-line key or credentials file is listed as a
+ * secret too. Unreadable files are skipped.
+ */
 export function secretsOfNode(config: QuorateConfig): readonly string[] {
   const files = namedFiles(config, "node").filter((file) => isSecret(file));
   const variables = readAgentEnvironment(config.paths.agentEnvironment);

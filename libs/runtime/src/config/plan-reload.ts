@@ -14,7 +14,7 @@ export interface ReloadPlan {
 interface Use {
   /** Sections or keys that the service reads. */
   readonly reads: readonly string[];
-  /** The subset that the service can reload while running. */
+  /** The sections or keys among `reads` that the service can reload while running. */
   readonly reloads: readonly string[];
 }
 
@@ -98,7 +98,7 @@ function sectionsOf(config: QuorateConfig): Section {
   return { ...config };
 }
 
-/** `config` with the value that `next` has for the key. */
+/** Returns a copy of `config` in which `key` has the value from `next`. */
 function withKey(config: QuorateConfig, key: string, next: QuorateConfig): QuorateConfig {
   const [section = "", name = ""] = key.split(".");
   const before = sectionsOf(config)[section];
@@ -128,7 +128,10 @@ function isSection(value: unknown): value is Section {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Both values come from the same schema, so their keys are in the same order. */
+/**
+ * Compares two values as JSON. That is reliable because both come from the same schema, so their
+ * keys are in the same order.
+ */
 function isSame(a: unknown, b: unknown): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }

@@ -24,11 +24,17 @@ export interface NamedFile {
   readonly path: ConfigPath;
   readonly file: string;
   readonly kind: FileKind;
-  /** True if the service cannot start without the file. Otherwise only one feature is affected. */
+  /**
+   * True if the service cannot start without the file. If false, a missing file only disables the
+   * feature that uses it.
+   */
   readonly needed: boolean;
 }
 
-/** Returns the files that the service reads. `node` reads all of them. */
+/**
+ * Returns the files that the service reads. The combined service `node` reads the files of all
+ * services.
+ */
 export function namedFiles(config: QuorateConfig, service: ServiceName): NamedFile[] {
   const { paths, nats, rpc, notifier } = config;
   const files: NamedFile[] = [];

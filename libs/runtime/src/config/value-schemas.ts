@@ -66,14 +66,20 @@ export function paths(min = 0): z.ZodCustom<string[], string[]> {
   return list("absolute paths", ABSOLUTE, min);
 }
 
-/** An invalid value is not echoed, because users may have entered the secret instead of a path. */
+/**
+ * The schema of the path of a secret file. Error messages omit an invalid value, because the user
+ * may have entered the secret itself instead of a path.
+ */
 export function secretFile(): z.ZodCustom<string | null, string | null> {
   const expected = "absolute path of a file that holds the secret, or null";
   const isGood = (value: unknown): boolean => value === null || isText(value, ABSOLUTE);
   return leaf("nullable", expected, isGood, false);
 }
 
-/** YAML parses an unquoted 2024 as a number, and true as a boolean. */
+/**
+ * Suggests quotes if the value is a number or a boolean, since YAML parses an unquoted 2024 or true
+ * that way.
+ */
 function quoteAdvice(value: unknown): string {
   const isOther = typeof value === "number" || typeof value === "boolean";
   return isOther ? "; put it in quotes if it is a string" : "";

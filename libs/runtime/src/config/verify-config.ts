@@ -9,13 +9,13 @@ import { type FileCopies, withCopies } from "./fallback-copies.ts";
 import type { ServiceName } from "./referenced-files.ts";
 
 export interface VerifiedConfig {
-  /** In the order of the file, errors first. */
+  /** All problems: errors first, then warnings, each in the order of the file. */
   readonly problems: readonly ConfigProblem[];
-  /** Null if the file cannot be read. */
+  /** The detailed result of parsing. Null if the file cannot be read. */
   readonly reading: ConfigReading | null;
-  /** Null if there is an error. */
+  /** The validated configuration, or null if there is an error. */
   readonly config: QuorateConfig | null;
-  /** Null if the file cannot be read. */
+  /** The file's contents, or null if the file cannot be read. */
   readonly text: string | null;
   /** One message for each unusable file that was replaced by its copy. */
   readonly missed: readonly string[];
@@ -24,13 +24,16 @@ export interface VerifiedConfig {
 export interface VerifyOptions {
   readonly file: string;
   readonly env: Environment;
-  /** Pass `node` to validate for all services. */
+  /** The service to validate for. Pass "node" to validate for all services. */
   readonly service: ServiceName;
   /** Copies to use in place of unusable files. */
   readonly copies?: FileCopies;
 }
 
-/** Reports problems with the files in its result, and does not throw for them. */
+/**
+ * Reads and validates the configuration. Problems with files are returned in the result instead of
+ * being thrown.
+ */
 export function verifyConfig(options: VerifyOptions): VerifiedConfig {
   try {
     return verifyText({ ...options, ...readConfigFile(options.file) });
@@ -43,7 +46,7 @@ export function verifyConfig(options: VerifyOptions): VerifiedConfig {
 
 interface TextOptions extends VerifyOptions {
   readonly text: string;
-  /** See `decodeText`. Default: null. */
+  /** The first line that was not valid UTF-8, as reported by `decodeText`. Default: null. */
   readonly guessedLine?: number | null;
 }
 

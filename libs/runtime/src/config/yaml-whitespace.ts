@@ -1,6 +1,7 @@
 /**
- * YAML allows only ordinary spaces for indentation. Tabs and no-break spaces are converted to
- * spaces, provided that all tab widths that yield valid YAML give the same document.
+ * YAML allows only ordinary spaces for indentation, so this module converts tabs and no-break
+ * spaces to spaces. It tries tab widths of 2, 4 and 8, and converts only if every width that yields
+ * valid YAML yields the same document.
  */
 import { parseConfigText } from "./config-source.ts";
 

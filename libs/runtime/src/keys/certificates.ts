@@ -33,11 +33,17 @@ export interface IssuedCertificate {
 }
 
 const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
-/** The CA is valid as long as its cluster key (RFC 5280, 4.1.2.5: "no expiration"). */
+/**
+ * The CA certificate never expires (RFC 5280, 4.1.2.5), so it can be used for as long as the
+ * cluster key from which the CA is derived.
+ */
 const AUTHORITY_FROM = new Date("2020-01-01T00:00:00Z");
 const AUTHORITY_UNTIL = new Date("9999-12-31T23:59:59Z");
 
-/** Returns the CA certificate as PEM. Each node self-signs a copy with the same name and key. */
+/**
+ * Returns the CA certificate as PEM. Each node creates its own self-signed copy; all copies have
+ * the same name and key.
+ */
 export async function authorityCertificate(authority: Authority): Promise<string> {
   const keys = await importKeys(authority.key);
   const made = await X509CertificateGenerator.createSelfSigned({
@@ -79,7 +85,7 @@ export async function issueCertificate(
       new BasicConstraintsExtension(false, undefined, true),
       new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
       new ExtendedKeyUsageExtension([ExtendedKeyUsage.serverAuth, ExtendedKeyUsage.clientAuth]),
-      // RFC 5280, 4.2.1.6: if the extension is present, it has at least one entry
+      // RFC 5280, 4.2.1.6 forbids an empty subjectAltName extension.
       ...(altNames.length === 0 ? [] : [new SubjectAlternativeNameExtension(altNames)]),
       await AuthorityKeyIdentifierExtension.create(issuer.publicKey),
       await SubjectKeyIdentifierExtension.create(keys.publicKey),

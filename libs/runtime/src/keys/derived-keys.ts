@@ -1,14 +1,14 @@
 /**
  * Derives all of a cluster's secrets from the cluster key, using HKDF (RFC 5869) with one label per
- * purpose, so that no secret reveals another. Each node derives them locally; only the cluster key
- * is distributed (docs/adr/0026-one-secret.md).
+ * purpose, so that no secret reveals another. Each node derives the secrets locally; only the
+ * cluster key is distributed (docs/adr/0026-one-secret.md).
  */
 import { type KeyObject, createECDH, createHash, createPrivateKey, hkdfSync } from "node:crypto";
 import { type KeyRing, keyId } from "./key-ring.ts";
 
 /** The group order of P-256 (SEC 2, 2.4.2). */
 const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
-/** 128 bits longer than the group order, which makes the modulo bias negligible. */
+/** The seed is 128 bits longer than the group order, which makes the modulo bias negligible. */
 const SCALAR_SEED_BYTES = 48;
 const SECRET_BYTES = 32;
 const SHORT_ID_LENGTH = 8;
@@ -23,7 +23,10 @@ export function validKeysOf(ring: KeyRing): readonly string[] {
   return ring.former === null ? [ring.key] : [ring.former, ring.key];
 }
 
-/** Suffix for user and CA names, so that those of two cluster keys can coexist. */
+/**
+ * Returns a short id of a cluster key. It is appended to NATS user names and CA names, so that the
+ * users and CAs of two cluster keys can coexist during a key rotation.
+ */
 export function shortKeyId(key: string): string {
   return keyId(key).slice(0, SHORT_ID_LENGTH);
 }
@@ -33,7 +36,10 @@ export interface DerivedLogin {
   readonly password: string;
 }
 
-/** Derives the nats-server login of a service, the routes or an observer. */
+/**
+ * Derives a nats-server login from the cluster key. `name` identifies the user: a service, the
+ * routes between servers, or an external event subscriber.
+ */
 export function natsLogin(key: string, name: string): DerivedLogin {
   const password = derive(key, `nats ${name}`, SECRET_BYTES).toString("hex");
   return { user: `${name}-${shortKeyId(key)}`, password };
@@ -59,8 +65,8 @@ export function authorityKey(clusterKey: string): KeyObject {
 }
 
 /**
- * Returns the SHA-256 of the SubjectPublicKeyInfo. It identifies a CA or user regardless of who
- * signed the certificate.
+ * Returns the SHA-256 of a public key (SubjectPublicKeyInfo). This hash, the "pin", identifies a CA
+ * or user regardless of who signed the certificate.
  */
 export function pinOf(publicKey: KeyObject): Buffer {
   const spki = publicKey.export({ type: "spki", format: "der" });

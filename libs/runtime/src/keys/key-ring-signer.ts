@@ -9,12 +9,15 @@ import { every } from "../timers.ts";
 
 export interface OpenedPacket {
   readonly body: Uint8Array;
-  /** True if the packet was signed with the current key, not the previous one. */
+  /** True if the packet was signed with the current cluster key, false if with the previous key. */
   readonly isCurrent: boolean;
 }
 
 export interface RingSeal {
-  /** Returns one signed packet per valid key, so that a node with either key can verify one. */
+  /**
+   * Returns one signed packet per valid key, so that a node that has only one of the keys can still
+   * verify a packet.
+   */
   seal(body: Uint8Array): readonly Uint8Array[];
   /** Returns null if no valid key verifies the packet. */
   open(packet: Uint8Array): OpenedPacket | null;
@@ -22,14 +25,17 @@ export interface RingSeal {
 
 export interface LiveRing extends RingSeal {
   readonly ring: KeyRing;
-  /** Rereads the key files now. Never rejects: if the key is unusable, keeps the last good one. */
+  /**
+   * Rereads the key files now. Never rejects: if the key is unusable, the last usable key stays in
+   * effect.
+   */
   reload(): Promise<KeyRing>;
   close(): void;
 }
 
 /**
- * The interval for rereading the key files. It must be shorter than the dead time, since heartbeats
- * may be rejected until a new key is read.
+ * The interval for rereading the key files. It must be shorter than the heartbeat timeout
+ * (`deadTimeMs`), since heartbeats may be rejected until a new key is read.
  */
 const POLL_MS = 500;
 
@@ -79,7 +85,10 @@ export async function openKeyRing(options: {
     return ring;
   }
 
-  /** Queues behind any read in progress, whose result may already be out of date. */
+  /**
+   * Rereads the key files after any read in progress has finished, because that read's result may
+   * already be out of date.
+   */
   async function reload(): Promise<KeyRing> {
     waiting += 1;
     last = last.then(read);

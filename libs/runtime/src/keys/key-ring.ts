@@ -1,7 +1,7 @@
 /**
- * Holds a node's cluster key and the last key that all nodes shared. While they differ both are
- * valid: heartbeats are sent with each key and accepted with either. A new key can therefore be
- * installed node by node, in any order, without any node appearing to be lost.
+ * Holds a node's current cluster key and the last key that all nodes shared. While the two keys
+ * differ, both are valid: heartbeats are sent with each key and accepted with either. A new key can
+ * therefore be installed node by node, in any order, without any node appearing to be lost.
  */
 import { createHmac } from "node:crypto";
 import { chown, realpath, stat } from "node:fs/promises";
@@ -24,7 +24,8 @@ const SECRET_MODE = 0o600;
 
 /** @throws QuorateError QUORATE_CONFIG_INVALID if the key file is unreadable or invalid. */
 export async function readKeyRing(paths: Paths): Promise<KeyRing> {
-  // Read in this order, so that a concurrent key change is seen by at least one of the reads.
+  // Read the shared key before the current key, so that at least one of the two reads sees a
+  // concurrent key change.
   const common = await readCommonKey(paths);
   const key = await readKey(paths.keyFile);
   return { key, former: common === key ? null : common };

@@ -20,7 +20,10 @@ export function closeBox(key: string, context: string, content: Uint8Array): Uin
   return Buffer.concat([salt, nonce, cipher.getAuthTag(), hidden]);
 }
 
-/** Returns null if the key or context differs, or if the box was modified. */
+/**
+ * Decrypts the output of `closeBox`. Returns null if the key or context differs, or if the
+ * ciphertext was modified.
+ */
 export function openBox(key: string, context: string, box: Uint8Array): Uint8Array | null {
   if (box.byteLength < HEAD_BYTES) return null;
   const nonceAt = SALT_BYTES;

@@ -29,17 +29,17 @@ export interface TlsFilesOptions {
 const DAY_MS = 86_400_000;
 const VALIDITY_MS = 365 * DAY_MS;
 /**
- * The start of a node certificate's validity. It is fixed, like the CA's, because a time taken from
- * a wrong clock could be in the future.
+ * The start of every node certificate's validity. It is a fixed date, because a time taken from a
+ * wrong clock could be in the future.
  */
 const VALID_FROM_MS = Date.UTC(2020, 0, 1);
 const LOCAL = ["localhost", "127.0.0.1", "::1"];
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
- * `ca.pem` holds the trusted CAs: one, or two during a key rotation. `node.pem` holds the node's
- * certificate, its CA's certificate and the private key. They share one file so that a power
- * failure cannot leave them mismatched.
+ * Returns the paths of the TLS files. `ca.pem` holds the trusted CA, or two CAs during a key
+ * rotation. `node.pem` holds the node's certificate, its CA's certificate and the private key;
+ * these three share one file so that a power failure cannot leave them mismatched.
  */
 export function tlsFilesOf({ data }: Pick<QuorateConfig["paths"], "data">): TlsFiles {
   const own = join(data, "tls", "node.pem");
@@ -47,8 +47,8 @@ export function tlsFilesOf({ data }: Pick<QuorateConfig["paths"], "data">): TlsF
 }
 
 /**
- * Creates the files, or renews them if keys or addresses changed or they are getting old. Returns
- * true if anything was written, in which case the files must be reloaded.
+ * Creates the TLS files, or renews them if keys or addresses have changed or the certificate is due
+ * for renewal. Returns true if anything was written, in which case the files must be reloaded.
  */
 export async function writeTlsFiles(options: TlsFilesOptions): Promise<boolean> {
   const { paths, ring } = options;
@@ -85,7 +85,8 @@ async function renewNode(file: string, options: TlsFilesOptions): Promise<boolea
   const present = await textOf(file);
   if (isGood(present, { issuer: createPublicKey(authority.key), hosts, now })) return false;
   const { authorityCertificate, issueCertificate } = await import("./certificates.ts");
-  // The clock may be years behind, so a new certificate never expires before the one it replaces
+  // The clock may be years behind, so make sure that the new certificate does not expire before the
+  // current certificate.
   const presentUntilMs = certificatesIn(present)[0]?.certificate.validToDate.getTime() ?? 0;
   const { certificate, key } = await issueCertificate(authority, {
     name: node,
@@ -99,7 +100,10 @@ async function renewNode(file: string, options: TlsFilesOptions): Promise<boolea
   return true;
 }
 
-/** The name includes the key id, so that the CAs of different cluster keys are never confused. */
+/**
+ * Returns the CA for a cluster key. The CA's name includes the key's id, so that the CAs of
+ * different cluster keys are never confused.
+ */
 function authorityOf(key: string, cluster: string): Authority {
   return { key: authorityKey(key), name: `Quorate ${cluster} ${shortKeyId(key)}` };
 }
@@ -154,7 +158,10 @@ interface Found {
   readonly pin: string;
 }
 
-/** Returns an empty list if any certificate is unreadable, so that all are reissued. */
+/**
+ * Parses the certificates in a PEM text. Returns an empty list if any certificate is unreadable, so
+ * that all are reissued.
+ */
 function certificatesIn(text: string): readonly Found[] {
   try {
     return [...text.matchAll(CERTIFICATE)].map(([pem]) => {

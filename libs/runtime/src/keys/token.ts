@@ -38,7 +38,10 @@ const LENGTH_MAX = 500;
 const DIGITS = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
 const BASE = BigInt(DIGITS.length);
 
-/** During a key rotation the token is signed with the previous key, which every node has. */
+/**
+ * Creates a token. During a key rotation the token is signed with the previous key, which every
+ * node has.
+ */
 export function makeToken(options: TokenContent & { readonly ring: KeyRing }): string {
   const { ring, purpose, name = "", expiresAt } = options;
   const key = commonKeyOf(ring);

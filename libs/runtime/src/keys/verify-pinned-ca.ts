@@ -1,6 +1,6 @@
 /**
  * Verifies a cluster's CA on first contact, using only the hash of the CA's public key (the "pin")
- * that a token contains.
+ * from a join or login token.
  */
 import type { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
@@ -12,7 +12,10 @@ import { pinOf } from "./derived-keys.ts";
 import { type Token, tokenPin } from "./token.ts";
 
 const TIMEOUT_MS = 5_000;
-/** A server normally sends just its own certificate and its CA's. */
+/**
+ * The maximum length of the server's certificate chain. A server normally sends just two
+ * certificates: its own and its CA's.
+ */
 const CHAIN_LENGTH_MAX = 4;
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Blocks link-local addresses, so that events are not sent to one by mistake. Cloud machines get
- * their credentials from such an address. Source: RFC 3927; RFC 4291, 2.5.6; RFC 6052, 2.1.
+ * Blocks link-local addresses, so that events are not sent there by mistake: cloud providers serve
+ * a machine's credentials at a link-local address. Source: RFC 3927; RFC 4291, 2.5.6; RFC 6052,
+ * 2.1.
  */
 import type { LookupAddress } from "node:dns";
 import { BlockList, type LookupFunction, isIP } from "node:net";
@@ -10,7 +11,10 @@ LINK_LOCAL.addSubnet("169.254.0.0", 16, "ipv4"); // also as ::ffff:169.254.0.0
 LINK_LOCAL.addSubnet("fe80::", 10, "ipv6");
 LINK_LOCAL.addSubnet("64:ff9b::a9fe:0", 112, "ipv6"); // 169.254.0.0/16 through NAT64
 
-/** Always false for host names: check their resolved addresses instead. */
+/**
+ * True if `host` is a link-local IP address. Always false for a host name, so the caller must check
+ * the name's resolved addresses.
+ */
 export function isLinkLocal(host: string): boolean {
   const address = host.replace(/^\[(.*)\]$/, "$1").replace(/%.*$/, "");
   const family = isIP(address);

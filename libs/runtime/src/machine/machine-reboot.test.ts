@@ -1,4 +1,7 @@
-/** These tests must never use the real reboot command or sysrq file. `means` creates fakes. */
+/**
+ * These tests must never use the real reboot command or sysrq file. The `means` function creates
+ * fakes of both.
+ */
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -5,13 +5,16 @@ import { exists } from "../files.ts";
 import { isLoopback } from "../host-port.ts";
 import { runProcess } from "../process/spawn.ts";
 
-/** There are deliberately no defaults, so that no caller reboots the real machine by accident. */
+/**
+ * The paths used to reboot. They deliberately have no defaults, so that no caller reboots the real
+ * machine by accident.
+ */
 export interface RebootMeans {
   /** Path of the `reboot` program. */
   readonly command: string;
   /**
-   * Path of the sysrq trigger, used if the command hangs, for example on a lost file system. Null
-   * in a container, where it would reboot the host.
+   * Path of the sysrq trigger, used if the reboot command hangs, for example on a lost file system.
+   * Null in a container, where sysrq would reboot the host.
    */
   readonly sysrq: string | null;
 }
@@ -23,7 +26,10 @@ const FIRST_NAMESPACE = "pid:[4026531836]";
 const COMMAND_MS = 5_000;
 const REBOOT_NOW = "b";
 
-/** If this resolves, the reboot has not happened yet. Throws if sysrq cannot be triggered. */
+/**
+ * Runs the reboot command, and falls back to sysrq. If the promise resolves, the machine has not
+ * rebooted yet. Throws if sysrq cannot be triggered.
+ */
 export async function rebootMachine(
   { command, sysrq }: RebootMeans,
   timeoutMs: number = COMMAND_MS,
@@ -36,21 +42,24 @@ export async function rebootMachine(
   await writeFile(sysrq, REBOOT_NOW, { flag: "r+" });
 }
 
-/** Throws instead of rebooting if the node shares its machine with other nodes. */
+/** Reboots this machine, but throws instead if other nodes may be running on it. */
 export async function rebootThisMachine(config: Pick<QuorateConfig, "nats">): Promise<void> {
   const shared = await whyShared(config, ["/proc/self/ns/net", "/proc/1/ns/net"]);
   if (shared !== null) throw new Error(`the node may share this machine with others: ${shared}`);
   await rebootMachine({ command: COMMAND, sysrq: await sysrqOf("/proc/self/ns/pid") });
 }
 
-/** Returns null in a container: `reboot` stops only the container, but sysrq reboots the host. */
+/**
+ * Returns the path of the sysrq trigger, or null in a container, where sysrq would reboot the host.
+ */
 export async function sysrqOf(namespace: string): Promise<string | null> {
   return (await readlink(namespace)) === FIRST_NAMESPACE ? SYSRQ : null;
 }
 
 /**
- * Returns the reason to believe that several nodes share this machine, as in a test cluster, or
- * null. `networks` holds the network namespace links of this process and of PID 1.
+ * Checks whether several nodes may share this machine, as in a test cluster. Returns the evidence
+ * as text, or null if there is none. `networks` holds the paths of the network namespace links of
+ * this process and of PID 1.
  */
 export async function whyShared(
   { nats }: { readonly nats: Pick<QuorateConfig["nats"], "servers"> },

@@ -3,7 +3,10 @@ import { runProcess } from "../process/spawn.ts";
 
 const TIMEOUT_MS = 500;
 
-/** False if systemd is absent or does not answer in time. `path` is the PATH for `systemctl`. */
+/**
+ * True if systemd reports a shutdown or reboot. False if systemd is absent or does not answer in
+ * time. `path` is the PATH for `systemctl`.
+ */
 export async function isMachineStopping(
   path: string | undefined = process.env["PATH"],
   timeoutMs: number = TIMEOUT_MS,

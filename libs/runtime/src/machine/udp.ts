@@ -13,7 +13,8 @@ export interface UdpSocket {
   /** The address that was actually bound, which matters if port 0 was requested. */
   readonly address: UdpAddress;
   /**
-   * Fire and forget. `host` is a numeric address: names would cost a resolver call per datagram.
+   * Sends a datagram without waiting for the result. `host` must be an IP address, because a name
+   * would be resolved again for every datagram.
    */
   send(payload: Uint8Array, host: string, port: number): void;
   onMessage(handler: (payload: Uint8Array, from: UdpAddress) => void): void;

@@ -18,8 +18,8 @@ export function readAgentEnvironment(file: string): Variables {
 }
 
 /**
- * Merges the two sets of variables. Those that the cluster sets take precedence, but its LC_ALL is
- * dropped if the user configured a locale.
+ * Merges the variables that the cluster sets (`own`) with the user's variables (`given`). `own`
+ * takes precedence, except that its LC_ALL is dropped if the user configured a locale.
  */
 export function withAgentEnvironment(own: Variables, given: Variables): Record<string, string> {
   const { LC_ALL, ...rest } = own;

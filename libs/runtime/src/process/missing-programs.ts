@@ -25,8 +25,9 @@ export class ProgramAbsences {
   }
 
   /**
-   * Call when the program is missing. True if it may be back soon. All callers share one grace
-   * period, so that several operations do not each wait in turn.
+   * Call this when a program is missing. Returns true if the caller should wait for the program to
+   * reappear. All callers share one grace period per program, so that several operations do not
+   * each wait in turn.
    */
   mayReturn(name: string, nowMs: number): boolean {
     if (!this.#worked.has(name)) return false;

@@ -30,7 +30,10 @@ function readStat(pid: number | string): ProcessStat | null {
   return { state, group: Number(group), session: Number(session), startTime };
 }
 
-/** Returns the process's start time, or null if it is gone or a zombie. Detects pid reuse. */
+/**
+ * Returns the process's start time, or null if the process is gone or a zombie. Callers compare
+ * start times to detect pid reuse.
+ */
 export function processStartTime(pid: number): string | null {
   const stat = readStat(pid);
   return stat === null || stat.state === "Z" || stat.state === "X" ? null : stat.startTime;

@@ -1,8 +1,8 @@
 /**
  * Spawns processes through a small helper process. Node.js forks its whole address space for each
- * child and blocks until the child has started. For a service, this takes tens of milliseconds, or
- * a second on a busy machine; the helper takes about one millisecond. Children are supervised as
- * with `runProcess`.
+ * child and blocks until the child has started. In a service, that fork takes tens of milliseconds,
+ * or a second on a busy machine; in the helper it takes about one millisecond. Children are
+ * supervised as with `runProcess`.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { constants } from "node:os";
@@ -74,7 +74,8 @@ class Run implements Spawned {
   }
 
   /**
-   * Called when the child is forked and waiting to exec. Returns false if it was already killed.
+   * Called when the child has been forked and is waiting to exec. Returns false if `kill` was
+   * already called for the child.
    */
   begin(pid: number): boolean {
     this.#pid = pid;
@@ -126,7 +127,8 @@ class Starter {
     const words = [command, ...args];
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     const fields = [cwd, String(words.length), ...words, ...variables];
-    // NUL bytes are always invalid. Let `runProcess` produce Node's error message.
+    // NUL bytes in arguments are always invalid. Pass such a call to `runProcess`, so that Node.js
+    // reports its usual error.
     const isOdd = fields.some((field) => field.includes("\0"));
     if (this.#isUnusable || this.#isClosed || isOdd) return runProcess(options);
     this.#helper ??= this.#launch();
@@ -213,8 +215,8 @@ class Starter {
   }
 
   /**
-   * Kills the dead helper's children, whose exits would go unreported. The next run launches a new
-   * helper.
+   * Handles the helper's exit by killing its children, whose exits could no longer be reported. The
+   * next `run` call launches a new helper.
    */
   #onEnd(helper: ChildProcess, why: string, hasReplied: boolean): void {
     if (this.#helper !== helper) return;

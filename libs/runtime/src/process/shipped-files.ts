@@ -7,7 +7,8 @@ const KNOWN = join("lib", "working-helper");
 const INSTALLED = "/usr/share/quorate/ocf";
 
 /**
- * Searches the agent directories, this module's ancestors, then the install path. Null if absent.
+ * Returns the directory of the shipped files, or null if it is not found. Searches the agent
+ * directories, then this module's parent directories, then the install path.
  */
 export function findShippedFiles(agentDirectories: readonly string[]): string | null {
   const above: string[] = [];

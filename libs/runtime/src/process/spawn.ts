@@ -1,7 +1,7 @@
 /**
- * Runs child processes such as resource and fence agents. Each gets its own session and process
- * group, so that one signal reaches all its descendants. See supervise-process.ts for timeouts and
- * output, and process-starter.ts for a cheaper way to spawn many processes.
+ * Runs child processes such as resource and fence agents. Each child gets its own session and
+ * process group, so that one signal reaches all its descendants. See supervise-process.ts for
+ * timeouts and output, and process-starter.ts for a cheaper way to spawn many processes.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { killGroup } from "./process-group.ts";

@@ -15,22 +15,31 @@ export interface RunOptions {
   readonly env: Record<string, string>;
   readonly stdin?: string;
   readonly timeoutMs: number;
-  /** If true, machine pauses do not count against `timeoutMs` (see `TimeLimit`). */
+  /**
+   * If true, time during which the machine is paused (a VM pause or cgroup freeze) does not count
+   * against `timeoutMs`. See `TimeLimit`.
+   */
   readonly excludesPauses?: boolean;
   /** Number of trailing characters kept per stream. Default: `OUTPUT_LENGTH_MAX`. */
   readonly outputLimit?: number;
-  /** How long `lateStderr` keeps reading from background processes. Default: 0. */
+  /**
+   * How long after the exit to keep collecting stderr from background processes, for `lateStderr`.
+   * Default: 0.
+   */
   readonly lateMs?: number;
   readonly cwd?: string;
-  /** Aborting it has the effect of `kill`. */
+  /** Aborting this signal has the same effect as calling `kill`. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface RunResult {
-  /** Null if the process was killed by a signal or never ran. */
+  /** The exit code. Null if the process was killed by a signal or never ran. */
   readonly code: number | null;
   readonly signal: string | null;
-  /** True if the group was killed on timeout. The agent may have done any part of its work. */
+  /**
+   * True if the process group was killed because of the timeout. The agent may have done none, some
+   * or all of its work.
+   */
   readonly timedOut: boolean;
   readonly stdout: string;
   readonly stderr: string;
@@ -48,13 +57,13 @@ export interface RunningProcess {
   /** Resolves with `pid` once it is known. Never rejects. */
   readonly started: Promise<number>;
   /**
-   * Never rejects. After a timeout or `kill` it resolves when the group is gone, or 5 s after the
-   * kill (see `groupAlive`).
+   * Resolves when the process has exited; never rejects. After a timeout or `kill`, resolves once
+   * the whole process group is gone, but at most 5 s after the kill (see `groupAlive`).
    */
   readonly result: Promise<RunResult>;
   /**
-   * The stderr that background processes wrote after the result. Resolves when they have all closed
-   * the stream, or after `lateMs`. Never rejects.
+   * The stderr output that background processes wrote after `result` resolved. Resolves when all
+   * those processes have closed the stream, or after `lateMs`. Never rejects.
    */
   readonly lateStderr: Promise<string>;
   /** Sends SIGKILL to the whole process group. */
@@ -68,7 +77,7 @@ export interface Exit {
   readonly spawnError?: string;
 }
 
-/** A child process, spawned by either Node.js or the helper. */
+/** A child process, spawned either by Node.js or by the helper process of process-starter.ts. */
 export interface Spawned {
   readonly stdout: NodeJS.ReadableStream;
   readonly stderr: NodeJS.ReadableStream;
@@ -78,15 +87,18 @@ export interface Spawned {
   readonly started: Promise<number>;
   /** Returns 0 until the pid is known. */
   pid(): number;
-  /** Sends SIGKILL to the whole group. A process that has not started yet never will. */
+  /**
+   * Sends SIGKILL to the whole process group. If the process has not started yet, prevents it from
+   * starting.
+   */
   kill(): void;
 }
 
 export const OUTPUT_LENGTH_MAX = 65_536;
 /**
- * Event loop turns to wait for remaining output after the exit. Pipes are normally read before the
- * exit is reported; the extra turns cover a full poll batch. Waiting for EOF instead would block on
- * every daemon that inherited the pipes.
+ * The number of event loop turns to wait for remaining output after the process exits. Pipes are
+ * normally read before the exit is reported, but not if more I/O events are pending than one turn
+ * handles. Waiting for EOF instead would block on any daemon that inherited the pipes.
  */
 const DRAIN_ROUNDS = 2;
 const GROUP_GONE_MS = 5_000;
@@ -192,11 +204,14 @@ function within(forMs: number, event: Promise<void>): Promise<void> {
 
 interface Tail {
   text(): string;
-  /** Returns the output that arrives from now until EOF or for `forMs`, then calls `release`. */
+  /**
+   * Collects further output until EOF or for at most `forMs`, then calls `release` and returns that
+   * output.
+   */
   rest(forMs: number): Promise<string>;
   /**
-   * Drops the text. Later output is read and discarded, so a daemon neither blocks nor gets
-   * SIGPIPE.
+   * Frees the collected output. Later output is read and discarded, so that a daemon that inherited
+   * the pipe neither blocks nor gets SIGPIPE.
    */
   release(): void;
 }

@@ -1,6 +1,7 @@
 /**
- * Existing agents call Pacemaker's tools, such as `crm_attribute`. This environment makes them find
- * Quorate's versions even if Pacemaker is installed, whose tools would find no cluster.
+ * Existing agents call Pacemaker's tools, such as `crm_attribute`. This environment makes the
+ * agents run Quorate's replacements for those tools even if Pacemaker is installed, because
+ * Pacemaker's own tools would find no cluster.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";

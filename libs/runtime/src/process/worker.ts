@@ -27,9 +27,15 @@ export function startWorker<Request, Reply>(options: {
   onExit: (exit: WorkerExit) => void;
   /** Limit of V8's young generation in MB, allocated on demand. Defaults to V8's own limit. */
   youngMb?: number;
-  /** Limit of V8's old generation in MB. The thread exits if it is exceeded. Defaults to V8's. */
+  /**
+   * Limit of V8's old generation in MB. The thread exits if it exceeds this limit. Defaults to V8's
+   * own limit.
+   */
   oldMb?: number;
-  /** Receives the thread's stdout and stderr. By default they go to the process's own. */
+  /**
+   * Receives the thread's stdout and stderr. By default that output goes to the process's stdout
+   * and stderr.
+   */
   onOutput?: (text: string) => void;
 }): WorkerHandle<Request> {
   const { data, name, youngMb, oldMb, onOutput } = options;

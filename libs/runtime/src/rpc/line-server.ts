@@ -12,7 +12,10 @@ export interface LineServer {
 
 export interface LineServerOptions {
   readonly path: string;
-  /** Returns the reply without a final newline. It may span lines, since the connection ends it. */
+  /**
+   * Returns the reply to a request, without a final newline. The reply may have several lines,
+   * since closing the connection marks its end.
+   */
   readonly answer: (line: string) => Promise<string>;
   readonly log: Logger;
   /** File mode of the socket. Defaults to that of the gRPC sockets. */

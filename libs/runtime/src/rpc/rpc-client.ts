@@ -33,7 +33,10 @@ export interface RpcCertificates {
   /** The client certificate. Requires `key`. */
   readonly certificate?: Uint8Array;
   readonly key?: Uint8Array;
-  /** Skips the host name check, which is safe if the CA signs for one cluster only. */
+  /**
+   * If true, the host name in the server's certificate is not checked. That is safe if the CA signs
+   * certificates for one cluster only.
+   */
   readonly isAnyName?: boolean;
 }
 
@@ -80,8 +83,8 @@ type Unary<Method> =
   Method extends UnaryMethod<infer Req, infer Res> ? { request: Req; response: Res } : never;
 
 /**
- * Like `unaryCall`, but machine pauses count against `timeoutMs`. Use it for replies that are valid
- * only for a limited time.
+ * Like `unaryCall`, but time during which the machine is paused counts against `timeoutMs`. Use it
+ * for replies that are valid only for a limited time.
  */
 export function strictUnaryCall<C, M extends keyof C & string>(
   client: C,
@@ -102,8 +105,8 @@ export function strictUnaryCall<C, M extends keyof C & string>(
 
 /**
  * Calls `method` once. Rejects with the server's QuorateError, or with QUORATE_TIMEOUT or
- * QUORATE_DISCONNECTED if the outcome is unknown. `name` labels the call in errors. Machine pauses
- * do not count against `timeoutMs`.
+ * QUORATE_DISCONNECTED if the outcome is unknown. `name` labels the call in errors. Time during
+ * which the machine is paused does not count against `timeoutMs`.
  */
 export function unaryCall<C, M extends keyof C & string>(
   client: C,
@@ -113,8 +116,8 @@ export function unaryCall<C, M extends keyof C & string>(
   name: string = method,
 ): Promise<Unary<C[M]>["response"]> {
   const call = client[method] as UnaryMethod<typeof request, Unary<C[M]>["response"]>;
-  // The server enforces the deadline too, so include the most that machine pauses can add to the
-  // timeout
+  // The server enforces this deadline too, so add the maximum time by which machine pauses can
+  // extend the timeout.
   const options = { deadline: Date.now() + timeoutMs + PAUSE_EXTENSION_MS_MAX };
   return new Promise((resolve, reject) => {
     const pending = call.call(client, request, new Metadata(), options, (error, response) => {
@@ -132,8 +135,8 @@ export function unaryCall<C, M extends keyof C & string>(
 }
 
 /**
- * Follows a server stream. Reports "open" when the server accepts it and "closed" when it ends,
- * then reopens it after `retryMs`.
+ * Follows a server stream. Reports "open" when the server accepts the stream and "closed" when the
+ * stream ends, then reopens the stream after `retryMs`.
  */
 export function followStream<Res>(options: {
   open: () => ClientReadableStream<Res>;

@@ -4,7 +4,9 @@ import type { RpcService } from "./rpc-service.ts";
 import { statusOf } from "./rpc-status.ts";
 
 export interface GuardedCall {
-  /** The call object, which also identifies the call in its handler. */
+  /**
+   * The gRPC call object. The handler receives the same object, so it can serve as a lookup key.
+   */
   readonly key: object;
   /** The method's path, for example `/quorate.cib.v1.CibService/Query`. */
   readonly path: string;

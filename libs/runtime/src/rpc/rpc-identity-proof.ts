@@ -3,7 +3,7 @@ import { type Interceptor, InterceptingCall, status } from "@grpc/grpc-js";
 import { PROOF_KEY } from "./rpc-guard.ts";
 
 export interface RpcProof {
-  /** Called before each request. */
+  /** Returns the proof of identity. Called before each request. */
   get(): Promise<string>;
   /** Called when the server rejects the proof, for example after a restart. */
   forget(): void;

@@ -5,7 +5,10 @@ import { isLoopback, parseHostPort } from "../host-port.ts";
 export interface RpcListen {
   /** Address to listen on in addition to the unix socket, or null. */
   readonly open: string | null;
-  /** A configured address that is not opened, because it would be remote and unauthenticated. */
+  /**
+   * The configured address if it is refused because it would allow unauthenticated remote access,
+   * otherwise null.
+   */
   readonly refused: string | null;
   /** Address of the control port, where callers authenticate with certificates, or null. */
   readonly control: string | null;

@@ -26,7 +26,10 @@ export interface RpcServerOptions {
   /** "unix:/run/quorate/x.sock" or "host:port"; port 0 asks for a free one. */
   readonly addresses: readonly string[];
   readonly services: readonly RpcService[];
-  /** Mutual TLS for the TCP addresses; without it they are plain (loopback only). */
+  /**
+   * The files for mutual TLS on the TCP addresses. If absent, TCP connections are unencrypted,
+   * which is meant for loopback only.
+   */
   readonly tls?: TlsFiles;
   /** Authorizes every call. If absent, any client that can connect has full access. */
   readonly guard?: RpcGuard;
@@ -38,7 +41,10 @@ export interface RpcServerOptions {
 export interface RpcServer {
   /** The bound addresses, with the actual ports. */
   readonly addresses: readonly string[];
-  /** Authorizes all open streams again. */
+  /**
+   * Repeats the authorization check for all open streams, and ends those that are no longer
+   * allowed.
+   */
   recheck(): Promise<void>;
   /** Stops accepting calls. Calls in progress are cancelled after the deadline. */
   close(deadlineMs: number): Promise<void>;

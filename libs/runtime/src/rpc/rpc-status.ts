@@ -51,8 +51,9 @@ function fitting(text: string): string {
 
 /**
  * Converts a failed call's error to a QuorateError. `name` labels the call in the message. If the
- * server sent no Quorate code, QUORATE_TIMEOUT and QUORATE_DISCONNECTED mean that the outcome is
- * unknown, and QUORATE_WIRE_INVALID means that the peer failed outside its contract.
+ * server sent no Quorate error code, the code is derived from the gRPC status: QUORATE_TIMEOUT and
+ * QUORATE_DISCONNECTED mean that the outcome is unknown, and QUORATE_WIRE_INVALID means that the
+ * server failed unexpectedly.
  */
 export function quorateErrorOf(error: unknown, name: string): QuorateError {
   if (isQuorateError(error)) return error;

@@ -35,7 +35,10 @@ export interface TlsRpcOptions {
   readonly services: readonly RpcService[];
   /** `peer` is null if the caller presented no certificate. */
   readonly guard: (call: GuardedCall, peer: PeerCertificate | null) => Promise<void> | void;
-  /** True if the peer is exempt from the size and time limits for unknown peers. */
+  /**
+   * True if the peer is known, and so is exempt from the size and time limits that apply to unknown
+   * peers.
+   */
   readonly isKnown: (peer: PeerCertificate) => boolean;
   readonly log: Logger;
 }

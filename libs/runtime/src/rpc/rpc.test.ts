@@ -198,7 +198,7 @@ test("an address that cannot be bound is QUORATE_CONFIG_INVALID", async () => {
   });
 });
 
-/** Starts a call that the server answers once `answer` has been called. */
+/** Starts a call that the server leaves unanswered until the test resolves `answer`. */
 async function pendingCall() {
   const address = socket();
   const [begun, answer] = [deferred<void>(), deferred<string>()];

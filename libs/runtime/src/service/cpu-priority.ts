@@ -5,10 +5,11 @@ import type { Logger } from "../logger.ts";
 import { leadsSession } from "../process/process-group.ts";
 
 /**
- * Makes this process's nice value apply machine-wide. Linux first divides the CPU between sessions
- * and applies nice only within each, so a service at -10 would get no more than any single agent.
- * Source: sched(7), "The autogroup feature". Has no effect in a cgroup with its own CPU share. Does
- * nothing if the service was started from a shell, to avoid affecting that session.
+ * Applies this process's nice value to its whole session. Linux first divides the CPU between
+ * sessions and applies a process's nice value only within its session, so a service at nice -10
+ * would otherwise get no more CPU than any single agent. Source: sched(7), "The autogroup feature".
+ * Has no effect in a cgroup with its own CPU share. Does nothing if the service was started from a
+ * shell, to avoid affecting the shell's session.
  */
 export function honourNice(log: Logger): void {
   const nice = getPriority();

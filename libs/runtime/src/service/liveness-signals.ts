@@ -1,6 +1,6 @@
 /**
- * Liveness signals between services that are threads of one process, through shared memory. Sending
- * each as a message would wake two threads several times a second.
+ * Lets services that are threads of one process signal through shared memory that they are alive.
+ * Sending each signal as a message would wake two threads several times a second.
  */
 const SERVICES = ["membership", "policyEngine", "executor"] as const;
 const INT32_MAX = 2 ** 31 - 1;
@@ -9,8 +9,8 @@ export type SignalSource = (typeof SERVICES)[number];
 
 export class LivenessSignals {
   /**
-   * Shared with other threads by passing it to the constructor. Holds a counter for each service,
-   * followed by each service's disk wait.
+   * The shared array, which other threads pass to this class's constructor. It holds one signal
+   * counter per service, followed by the time that each service has been waiting for its disk.
    */
   readonly counts: Int32Array<SharedArrayBuffer>;
   readonly #seen = new Map<SignalSource, number>();

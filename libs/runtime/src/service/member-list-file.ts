@@ -1,7 +1,7 @@
 /**
- * Passes the member list from a node's policy-engine to its membership process, which cannot open
- * the policy-engine's store. The file is in the store's directory, so that moving the store moves
- * it too.
+ * Passes the member list from a node's policy-engine to its membership process through a file,
+ * because the membership process cannot open the policy-engine's store. The file is in the store's
+ * directory, so that it moves along with the store.
  */
 import { join } from "node:path";
 import { type KnownRoster, type NodeName, isQuorateError } from "@quorate/core";
@@ -16,14 +16,19 @@ function fileOf({ data }: Paths): string {
   return join(data, "policy-engine", "roster.json");
 }
 
-/** Returns a cached poller of `readRoster`. */
+/**
+ * Returns a watcher that polls the member list file, and rereads the file only when it has changed.
+ */
 export function watchRoster(paths: Paths): FileWatch<KnownRoster | null> {
   const files = [fileOf(paths)];
   const read = readWhenChanged(files, () => readRoster(paths));
   return new FileWatch(files, read);
 }
 
-/** Returns null if the file is missing or invalid. The policy-engine will then rewrite it. */
+/**
+ * Reads the member list. Returns null if the file is missing or invalid; the policy-engine will
+ * then rewrite the file.
+ */
 export async function readRoster(paths: Paths): Promise<KnownRoster | null> {
   try {
     return parse(JSON.parse(await readText(fileOf(paths))));

@@ -12,7 +12,10 @@ import { getSystemErrorName } from "node:util";
 import type { Logger } from "../logger.ts";
 
 const MLOCK_ONFAULT = 1;
-/** A readable, private mapping of a file. Stores are shared mappings, and may be large. */
+/**
+ * Matches a readable, private file mapping in /proc/self/maps. Shared mappings are excluded,
+ * because they belong to LMDB stores, which may be large.
+ */
 const PROGRAM_MAPPING = /^([\da-f]+)-([\da-f]+) r..p \S+ \S+ \d+ +\/(?!dev\/|memfd:)/gm;
 const NOT_PERMITTED = new Set(["EPERM", "ENOMEM"]);
 const GRANT_PERMISSION =
@@ -20,8 +23,8 @@ const GRANT_PERMISSION =
 const INSTALL_KOFFI = "Install Quorate with its optional dependencies";
 
 /**
- * The part of the package koffi that is used here. It is declared here because koffi, and so its
- * types, may not be installed.
+ * The part of the koffi package's API that this module uses. The types are declared locally because
+ * koffi may not be installed.
  */
 interface Koffi {
   load(library: null): { func(prototype: string): (...args: (bigint | number)[]) => number };
@@ -32,8 +35,8 @@ interface Koffi {
 type LockRange = (start: bigint, length: bigint) => string | null;
 
 /**
- * Returns a function that locks everything that is mapped when it is called. It never throws: the
- * first failure is logged, and the service runs without the lock.
+ * Returns a function that locks all currently mapped programs and libraries in memory. That
+ * function never throws: its first failure is logged, and the service runs without the lock.
  */
 export function createMemoryLock(log: Logger): () => void {
   let lockRange: LockRange | null = null;

@@ -11,8 +11,8 @@ export interface Readiness {
   /** Updates one condition. `why` is shown to users if `ok` is false. */
   set(name: string, ok: boolean, why: string): void;
   /**
-   * Stops delaying startup for the conditions that depend on other processes or nodes, because they
-   * will not be met soon.
+   * Stops waiting for the readiness conditions that depend on other processes or nodes. Call it
+   * when those conditions will not be met soon, so that they do not delay startup.
    */
   waitNoLonger(): void;
   ready(): ReadinessState;
@@ -20,13 +20,13 @@ export interface Readiness {
   stopping(): void;
 }
 
-/** Takes assignments such as READY=1: see sd_notify(3). */
+/** Sends status assignments, such as READY=1, to systemd. See sd_notify(3). */
 export type Notify = (states: readonly string[]) => void;
 
 export interface ReadinessOptions {
-  /** Conditions that other processes or nodes fulfil. */
+  /** Names of the readiness conditions that depend on other processes or nodes. */
   readonly others?: readonly string[];
-  /** Defaults to notifying systemd. */
+  /** The function that reports readiness. By default, systemd is notified. */
   readonly notify?: Notify;
   /** How long startup waits for the `others` conditions. */
   readonly timeoutMs?: number;
@@ -35,8 +35,8 @@ export interface ReadinessOptions {
 }
 
 /**
- * How long startup waits for other processes. Longer than it takes another service to start, or an
- * election to finish.
+ * How long startup waits for conditions that depend on other processes. The value exceeds the time
+ * that another service needs to start, or that an election takes.
  */
 const TIMEOUT_MS = 10_000;
 const SETTLE_MS = 1_000;
@@ -61,8 +61,8 @@ export function createReadiness(
   let isAnnounced = false;
   let waitsForOthers = others.length > 0;
   /**
-   * The last status sent to systemd. It starts as null so that the first status is always sent:
-   * systemd may still show that of a previous process.
+   * The last status sent to systemd. Initially null, so that the first status is always sent:
+   * systemd may still show the status of a previous process.
    */
   let notified: string | null = null;
   let notifyTimer: NodeJS.Timeout | null = null;

@@ -8,8 +8,8 @@ import type { ServiceSettings, TakeSettings } from "./service-settings.ts";
 import { every } from "../timers.ts";
 
 /**
- * The interval for checking network.json. It must be well below the dead time, because nodes may
- * use different links until all have applied a change.
+ * The interval for checking network.json. It must be well below the heartbeat timeout
+ * (`deadTimeMs`), because nodes may use different links until all nodes have applied a change.
  */
 const POLL_MS = 250;
 
@@ -41,7 +41,7 @@ export class Reloads {
     this.#stopPolling = every(POLL_MS, () => this.#pollNetwork());
   }
 
-  /** Stops handling reloads, and waits for the one in progress. */
+  /** Stops handling reloads, and waits for any reload in progress. */
   async end(): Promise<void> {
     this.#isRunning = false;
     this.#stopPolling();

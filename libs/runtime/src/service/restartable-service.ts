@@ -27,7 +27,10 @@ export class RestartableService<Service> {
     return this.#current;
   }
 
-  /** Restarts the service if its configuration section changed in more than the addresses. */
+  /**
+   * Applies a reload plan. Restarts the service if any key in `section` changed, other than
+   * addresses, links and servers.
+   */
   async take(plan: ReloadPlan, section: string): Promise<void> {
     const { config, taken } = plan;
     if (taken.some((key) => key.startsWith(`${section}.`) && !isNetworkKey(key))) {
@@ -38,7 +41,10 @@ export class RestartableService<Service> {
     }
   }
 
-  /** If the service fails to start with `config`, restarts it with the previous one and rejects. */
+  /**
+   * Restarts the service with `config`. If that start fails, restarts the service with the previous
+   * configuration and rejects.
+   */
   async renew(config: QuorateConfig): Promise<void> {
     const { make, start, end } = this.#options;
     await end(this.#current);

@@ -17,24 +17,29 @@ export interface Lifecycle {
   readonly deadlineMs: number;
   readonly start: () => Promise<void>;
   /**
-   * Steps run in this order on SIGTERM or SIGINT. Each must be safe to call once start() has been
-   * called.
+   * The shutdown steps, which run in this order on SIGTERM or SIGINT. Each step must be safe to run
+   * at any time after `start` has been called.
    */
   readonly stop: ReadonlyArray<readonly [name: string, step: () => Promise<void>]>;
-  /** If absent, SIGHUP terminates the process. */
+  /**
+   * The service's configuration, which SIGHUP reloads. If absent, SIGHUP terminates the process.
+   */
   readonly settings?: ServiceSettings;
   /** Applies configuration changes after SIGHUP. By default only the log level can change. */
   readonly take?: TakeSettings;
-  /** Keeps the program in memory. For services whose delays can get the node fenced. */
+  /**
+   * If true, the program's code is locked in memory. Set it for services whose delays can get the
+   * node fenced.
+   */
   readonly locksMemory?: boolean;
 }
 
 /**
  * Runs a service until a signal stops it, then exits: with 0 after a graceful shutdown, otherwise
- * with 1. A crash never becomes a clean leave, because peers must see a lost node and fence it. A
- * signal during startup takes effect after startup; a second signal exits immediately. If startup
- * fails because of the configuration, the disk or an address, the process logs one message and
- * exits with the code from docs/errors.md.
+ * with 1. After a crash the shutdown steps are skipped, so that peers see a lost node and fence it
+ * instead of seeing a clean departure. A signal during startup takes effect after startup; a second
+ * signal exits immediately. If startup fails because of the configuration, the disk or an address,
+ * the process logs one message and exits with the code from docs/errors.md.
  */
 export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
   const { log, deadlineMs, start, stop, settings, take = takeNothing } = lifecycle;
@@ -70,8 +75,9 @@ export async function runUntilSignal(lifecycle: Lifecycle): Promise<never> {
     if (failure.code === "QUORATE_STORE_FAILED") pause(STORE_PAUSE_MS);
     process.exit(QUORATE_ERRORS[failure.code].exit);
   });
-  lockMemory?.(); // startup added threads and libraries
-  void settings?.started().then(() => reloads?.begin()); // a slow disk must not delay the stop
+  lockMemory?.(); // again, because startup added threads and libraries
+  // Do not wait for the configuration to be saved: a slow disk must not delay shutdown.
+  void settings?.started().then(() => reloads?.begin());
   log.info({ signal: await stopping }, "stopping");
   const onExpiry = (): void => crash(null, `stop took longer than ${deadlineMs} ms`);
   const limit = new TimeLimit(deadlineMs, { onExpiry });

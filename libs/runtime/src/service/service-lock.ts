@@ -1,7 +1,8 @@
 /**
- * Ensures one process per service and node. A second instance must be stopped before it opens a
- * store, votes or kills leftover agents. The lock is a kernel flock, released whenever the process
- * exits. Node has no API for it, so util-linux's `flock` locks an inherited file descriptor.
+ * Ensures that each service runs only once per node. A second instance must be stopped before it
+ * opens a store, votes or kills leftover agents. The lock is a kernel flock, released whenever the
+ * process exits. Node.js has no flock API, so the `flock` program from util-linux is run on an
+ * inherited file descriptor.
  */
 import { spawn } from "node:child_process";
 import { closeSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
@@ -13,7 +14,7 @@ import type { Logger } from "../logger.ts";
 import { socketAnswers } from "../rpc/rpc-server.ts";
 
 export interface ServiceLock {
-  /** The lock is also released when the process exits. */
+  /** Releases the lock. The lock is also released when the process exits. */
   release(): void;
 }
 
@@ -85,8 +86,8 @@ export async function lockServices({
       release();
       throw error;
     }
-    // It is safe to continue: the store reports an unwritable directory, and the socket still
-    // excludes other instances.
+    // Continuing without the lock is safe: the store will report an unwritable directory, and a
+    // second instance would still fail to bind the service's socket.
     const file = files.join(", ");
     log.warn({ file, why: String(error) }, "cannot take the service lock; continuing without it");
   }

@@ -54,7 +54,10 @@ export class ServiceSettings {
     return this.#config;
   }
 
-  /** Call once the service is running. Saves its configuration as the last good one. */
+  /**
+   * Call once the service is running. Saves the configuration, so that later starts can fall back
+   * to it.
+   */
   async started(): Promise<void> {
     if (this.#source !== null) await this.#keep(this.#source);
   }
@@ -97,7 +100,10 @@ export class ServiceSettings {
     this.log.info({ taken: plan.taken.join(", ") }, "applied a change to the cluster's network");
   }
 
-  /** Rereads the file. If it has errors, nothing changes. */
+  /**
+   * Rereads the configuration file and applies the changes. If the file has errors, the running
+   * configuration is kept.
+   */
   async reload(take: TakeSettings): Promise<void> {
     const { file, service } = this.#options;
     const { problems, config, text, reading } = verifyConfig(this.#options);

@@ -17,7 +17,10 @@ export interface ServiceStart {
 /** Options for constructing a service, either standalone or inside quorate-node. */
 export interface ServiceOptions extends ServiceStart {
   readonly clock: Clock;
-  /** True if the host process already holds this service's lock. Otherwise it is taken on start. */
+  /**
+   * True if the host process already holds this service's lock. Otherwise the service takes the
+   * lock when it starts.
+   */
   readonly locked?: boolean;
   /** Liveness signals shared with services in the same process. If absent, gRPC is used. */
   readonly signs?: LivenessSignals;
@@ -26,14 +29,15 @@ export interface ServiceOptions extends ServiceStart {
 export interface StartedService {
   readonly config: QuorateConfig;
   readonly log: ServiceLogger;
-  /** For `runUntilSignal`. */
+  /** Pass this to `runUntilSignal`, which uses it to reload the configuration. */
   readonly settings: ServiceSettings;
 }
 
 /**
- * Reads a service's configuration (QUORATE_CONFIG or the default path), or the last good one if it
- * is unusable. If neither works, prints the reasons to stderr and exits with the code from
- * docs/errors.md. With `--version` it prints the version and exits without reading anything.
+ * Reads a service's configuration file (QUORATE_CONFIG or the default path). If that file is
+ * unusable, uses the last configuration that worked. If neither is usable, prints the reasons to
+ * stderr and exits with the code from docs/errors.md. With `--version`, prints the version and
+ * exits without reading anything.
  */
 export function startService(
   service: ServiceName,
@@ -62,7 +66,10 @@ export function startFailure(error: unknown): QuorateError | null {
     : null;
 }
 
-/** EX_OSFILE. The units list it in `RestartPreventExitStatus=`. */
+/**
+ * The exit code (EX_OSFILE) for a missing data directory. The systemd units list it in
+ * `RestartPreventExitStatus=`, since a restart would not help.
+ */
 const EXIT_DATA_MISSING = 72;
 
 function endStart(service: string, { code, message, details }: QuorateError): never {

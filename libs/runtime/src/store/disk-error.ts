@@ -15,7 +15,8 @@ export const FULL_DISK: DiskError = {
   advice: "Free some space there",
 };
 /**
- * Less free space than this counts as nearly full. It is more than a service writes in one step.
+ * A disk with less free space than this counts as nearly full. The value exceeds what a service
+ * writes in one step.
  */
 const NEARLY_FULL_BYTES = 4 * 1_048_576;
 
@@ -37,7 +38,7 @@ const KNOWN: Readonly<Record<string, readonly [reason: string, advice: string]>>
   EEXIST: ["the path exists but is not a directory", PATH_CONFLICT],
 };
 
-/** Node reports errno names, but lmdb reports numbers. */
+/** Maps errno numbers to names, because lmdb reports numbers while Node.js reports names. */
 const NAMES: ReadonlyMap<number, string> = new Map(
   Object.entries(constants.errno).map(([name, number]) => [number, name]),
 );

@@ -1,6 +1,6 @@
 /**
- * The event loop of a service keeps running while its disk takes no writes. The file systems are
- * real, on loop devices in a private mount namespace.
+ * Tests that a service's event loop keeps running while its disk accepts no writes. The file
+ * systems are real, on loop devices in a private mount namespace.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
@@ -41,8 +41,9 @@ const SERVICE = `
   await store.close();`;
 
 /**
- * The inner file system is an image on the outer one, so freezing the outer one stalls its device.
- * If the service blocks, the script ends the stall and prints "blocked".
+ * The inner file system is an image file on the outer file system, so freezing the outer file
+ * system stalls the inner one's device. If the service blocks, the script ends the stall and prints
+ * "blocked".
  */
 const SCRIPT = `
   set -e; cd "$1"; frozen="$PWD/$2"; shift 2

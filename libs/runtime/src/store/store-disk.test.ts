@@ -95,7 +95,7 @@ function shell(...words: readonly string[]): { status: number | null; lines: rea
   return { status, lines: stdout.trim().split("\n") };
 }
 
-/** Runs a script in a mount namespace of its own, with a file system of that size at `$disk`. */
+/** Runs a script in its own mount namespace, with a file system of `size` mounted at `$disk`. */
 function onDisk(size: string, script: string): ReturnType<typeof shell> {
   const disk = join(root, "disk");
   mkdirSync(disk, { recursive: true });

@@ -30,8 +30,8 @@ interface Header {
 }
 
 /**
- * Symlinks the data file of `folder` into `directory`. Opening the store from there makes LMDB keep
- * its lock file beside the link. File system errors propagate.
+ * Creates a symlink in `directory` to the data file in `folder`. When the store is opened through
+ * `directory`, LMDB keeps its lock file there. File system errors propagate.
  */
 export function linkDataFile({
   folder,
@@ -63,9 +63,10 @@ export function reserveLockFile(folder: string): void {
 }
 
 /**
- * Returns a description of the damage to the data file, or null. Trailing pages that were freed
- * before being written may be legitimately absent, so the file is extended; a page that is really
- * lost is then reported as damaged when read. The store must not be open elsewhere.
+ * Returns a description of the damage to the data file, or null if none is found. A healthy file
+ * can be shorter than its header says, because LMDB does not write trailing pages that it has
+ * already freed. A short file is therefore extended; if a needed page was really lost, reading that
+ * page reports the damage later. The store must not be open elsewhere.
  */
 export function checkDataFile(folder: string): string | null {
   const file = openData(join(folder, "data.mdb"));

@@ -9,11 +9,14 @@ import { runProcess } from "../process/spawn.ts";
 import { freeDiskBytes } from "./disk-error.ts";
 
 /**
- * Space is reserved only if the free space is this many times the reserve, to leave room for other
- * programs.
+ * Space is reserved only if the disk's free space exceeds the reserve by this factor, to leave room
+ * for other programs.
  */
 const DISK_SHARE = 8;
-/** A disk with less free space counts as full, because other programs also write to it. */
+/**
+ * A disk with less free space than this counts as full, because other programs may use up the rest
+ * at any moment.
+ */
 const FULL_BYTES = 4 * 1_048_576;
 /** Overhead of a commit: branch pages and the free list. */
 const COMMIT_BYTES = 256 * 1024;
@@ -35,7 +38,10 @@ export interface StoreReserve {
   hasRoom(bytes: number): boolean;
 }
 
-/** Call right after opening the store, before any write. */
+/**
+ * Creates and maintains the store's space reserve. Call it right after opening the store, before
+ * any write.
+ */
 export function keepReserve(options: ReserveOptions): StoreReserve {
   const { path, bytes } = options;
   const file = join(path, "data.mdb");
@@ -43,7 +49,10 @@ export function keepReserve(options: ReserveOptions): StoreReserve {
   const unused = (): number => statSync(file).size - contentBytes(options.stats());
   let writes = 0;
 
-  /** Uses fallocate, which adds blocks without touching any that LMDB may be writing. */
+  /**
+   * Replenishes the reserve with fallocate, which adds blocks without touching any block that LMDB
+   * may be writing.
+   */
   function extend(): void {
     const missing = bytes - unused();
     if (missing < bytes / 2 || !isRoomy()) return;

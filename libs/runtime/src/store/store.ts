@@ -1,9 +1,9 @@
 /**
- * Durable key-value records of one service: one lmdb environment per process. Classic LMDB commits
- * (`overlappingSync: false`): pages are written and fdatasynced, then the meta page is written and
- * synced, then the promise resolves. All batches that wait together share one commit; each is
- * applied whole or not at all. A record is stored as crc32 (4 bytes, big endian, over key and
- * value) followed by the value.
+ * Stores one service's durable key-value records, in one lmdb environment per process. Commits are
+ * fully synchronous (`overlappingSync: false`): the data pages are written and synced, then the
+ * meta page is written and synced, and only then does the promise resolve. Batches that are queued
+ * at the same time share one commit, and each batch is atomic. A record is stored as a CRC-32 of
+ * key and value (4 bytes, big endian), followed by the value.
  */
 import { chmodSync, closeSync, fsyncSync, mkdirSync, openSync } from "node:fs";
 import { dirname } from "node:path";
@@ -31,9 +31,10 @@ export interface Store {
    */
   range(prefix: string): Iterable<[key: string, value: Uint8Array]>;
   /**
-   * Applies the changes atomically, after all earlier batches, and resolves once they are fsynced.
-   * Rejects with QUORATE_STORE_FAILED on a disk error. The batch may or may not be on disk then, so
-   * all later writes fail and the process should exit. Batches that resolved earlier are safe.
+   * Applies the changes atomically, after all earlier batches, and resolves once the changes are
+   * fsynced. Rejects with QUORATE_STORE_FAILED on a disk error. After such an error it is unknown
+   * whether the batch is on disk, so all later writes fail and the process should exit. Batches
+   * that resolved earlier are safe.
    */
   write(batch: readonly StoreChange[]): Promise<void>;
   /**
@@ -45,14 +46,20 @@ export interface Store {
   close(): Promise<void>;
 }
 
-/** Appended to corruption errors, because wiping a store loses more than the damaged data. */
+/**
+ * Advice that is appended to corruption errors. It warns against wiping the store, which would also
+ * lose the undamaged data.
+ */
 export const DAMAGED_STORE_ADVICE =
   'Keep the directory, and see "A store is lost" in docs/errors.md before you start without it';
 
 const CHECKSUM_BYTES = 4;
 /** LMDB's limit for keys is 1978 bytes with the default page size. */
 const KEY_BYTES_MAX = 1024;
-/** lmdb rejects a failed commit first, and reports the cause a moment later. */
+/**
+ * How long to wait for the cause of a failed commit, which lmdb reports a moment after the failure
+ * itself.
+ */
 const CAUSE_TIMEOUT_MS = 1_000;
 
 function checksum(key: string, value: Uint8Array): number {
@@ -78,11 +85,11 @@ export interface StoreOptions {
   /** Space reserved for writes while the disk is full. Default: 0. */
   readonly reserveBytes?: number;
   /**
-   * A dedicated directory on a memory file system for LMDB's lock file. The default, the store's
-   * own directory, is unsuitable for a service: every transaction writes to that file through a
-   * memory map. While its file system is frozen, the page fault blocks readers on the event loop,
-   * and the writer thread holds a kernel lock that blocks `fork`. The caller must keep other
-   * processes from opening the store.
+   * A dedicated directory on a memory file system for LMDB's lock file. The default is the store's
+   * own directory, which is unsuitable for a service: every transaction writes to the lock file
+   * through a memory map. If the lock file's file system is frozen, the resulting page fault blocks
+   * readers on the event loop, and the writer thread holds a kernel lock that blocks `fork`. With a
+   * separate directory, the caller must keep other processes from opening the store.
    */
   readonly lockDirectory?: string;
 }

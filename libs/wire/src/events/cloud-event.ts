@@ -7,7 +7,7 @@ import { eventId, incidentId, type ClusterEvent, type EventSeverity } from "@quo
 
 export interface CloudEvent {
   readonly specversion: "1.0";
-  /** Unique, so that receivers can drop duplicates. */
+  /** The event's unique id, which receivers can use to drop duplicates. */
   readonly id: string;
   /** `/quorate/<cluster>`, with the name percent-encoded. */
   readonly source: string;
@@ -17,7 +17,7 @@ export interface CloudEvent {
   readonly time: string;
   /** `<node>/<resource>`, `<node>` or `<resource>`. Absent for a cluster-wide event. */
   readonly subject?: string;
-  /** Shared by all events of an incident, such as a failover: the id of its first event. */
+  /** The id of the first event of the incident, such as a failover, that this event belongs to. */
   readonly correlationid?: string;
   readonly datacontenttype: "application/json";
   readonly data: {

@@ -31,7 +31,7 @@ export function eventSeverityToProto(
   return severities.toProto(severity, field);
 }
 
-/** For requests and commands, where an unknown severity is an error. */
+/** Decodes a severity and throws if it is unknown. Use it for requests and log commands. */
 export function eventSeverityFromProto(
   proto: EventSeverityProto,
   field: Field = at("severity"),
@@ -57,7 +57,9 @@ export function clusterEventToProto(event: ClusterEvent): ClusterEventProto {
   };
 }
 
-/** An event with an unknown severity, from a newer version, is kept as a `warning`. */
+/**
+ * Decodes an event. An unknown severity, which a newer version may send, is decoded as `warning`.
+ */
 export function clusterEventFromProto(proto: ClusterEventProto | null | undefined): ClusterEvent {
   const given = present(proto, at(""));
   return {

@@ -40,7 +40,10 @@ export function cibSectionToProto(section: CibSection): CibSectionProto {
   return sections.toProto(section, at("section"));
 }
 
-/** For queries: an unspecified section means "all", and an unknown section is an error. */
+/**
+ * Decodes the CIB section of a query. An unspecified section means "all", and an unknown section is
+ * an error.
+ */
 export function cibSectionFromProto(proto: CibSectionProto): CibSection {
   return proto === CibSectionProto.UNSPECIFIED
     ? "all"

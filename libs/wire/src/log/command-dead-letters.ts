@@ -1,4 +1,7 @@
-/** Converts the log command that redelivers or discards dead letters. */
+/**
+ * Converts the log command that redelivers or discards undeliverable events (dead letters) to and
+ * from protobuf.
+ */
 import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type { LettersTakenProto } from "../gen/quorate/policy/v1/command.ts";

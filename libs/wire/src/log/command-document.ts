@@ -1,4 +1,4 @@
-/** Converts the log command that changes a replicated document. */
+/** Converts the log command that changes a replicated document to and from protobuf. */
 import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type { DocumentChangedProto } from "../gen/quorate/policy/v1/command.ts";

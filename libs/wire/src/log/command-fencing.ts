@@ -1,4 +1,4 @@
-/** Converts the log commands of the fencing ledger. */
+/** Converts the log commands that record fence operations to and from protobuf. */
 import type { Command } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import { FenceOutcomeProto } from "../gen/quorate/fencing/v1/fencing.ts";
@@ -20,8 +20,8 @@ const inEnded = fieldsOf("FenceEnded");
 const inConfirmed = fieldsOf("FenceConfirmed");
 
 /**
- * Decoding is stricter than for a gateway's reply: an unrecognized outcome value in the log is an
- * error.
+ * The outcomes of a finished fence operation. An unrecognized outcome in the log is an error,
+ * although it is tolerated in a fencing-gateway's reply.
  */
 const ended: EnumTable<FenceEnded["outcome"], FenceOutcomeProto> = enumTable({
   succeeded: FenceOutcomeProto.SUCCEEDED,

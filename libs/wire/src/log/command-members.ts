@@ -1,4 +1,4 @@
-/** Converts the log command that changes the member list. */
+/** Converts the log command that changes the member list to and from protobuf. */
 import type { Command, MemberChange, MemberList } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {

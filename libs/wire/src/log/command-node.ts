@@ -1,4 +1,7 @@
-/** Converts the log commands for views, joins and operation results. */
+/**
+ * Converts the log commands for membership views, node joins and operation results to and from
+ * protobuf.
+ */
 import type { Command, LostNode } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {

@@ -1,4 +1,6 @@
-/** Converts the log commands that administrators, agents and notifiers request. */
+/**
+ * Converts the log commands that administrators, agents and notifiers request to and from protobuf.
+ */
 import type { Command, FenceOrder } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import type {

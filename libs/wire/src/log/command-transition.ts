@@ -1,4 +1,4 @@
-/** Converts the log commands that mark the start and end of a transition. */
+/** Converts the log commands that mark the start and end of a transition to and from protobuf. */
 import type { Command, ResourceReason } from "@quorate/replica";
 import type { WallMs } from "@quorate/core";
 import {

@@ -88,7 +88,10 @@ export function encodeCommand(
   });
 }
 
-/** The caller must skip a new leader's first entry, which is empty and not a command. */
+/**
+ * Decodes a log entry's payload. The caller must skip empty entries, such as a new leader's first
+ * entry, which hold no command.
+ */
 export function decodeCommand(bytes: Uint8Array): Command {
   return decodeCommandEnvelope(bytes).command;
 }

@@ -40,7 +40,7 @@ function entryToProto(entry: Entry): EntryProto {
   };
 }
 
-/** Copies the data, because an entry outlives the buffer it arrived in. */
+/** Decodes a log entry. Copies the entry's data, because the entry outlives the receive buffer. */
 function entryFromProto(proto: EntryProto): Entry {
   return {
     index: countFromOne(proto.index, inEntry("index")),
@@ -189,7 +189,10 @@ export function messageFromProto(proto: MessageProto | null | undefined): Messag
   }
 }
 
-/** A `doubt` of 0 means that the sender's store is not stale. */
+/**
+ * Decodes the `doubt` field, which marks a sender whose store is stale. The value 0 means not
+ * stale, and is decoded as an absent field.
+ */
 function doubtOf({ doubt }: { readonly doubt: number }): { readonly doubt?: number } {
   return doubt === 0 ? {} : { doubt };
 }
@@ -210,7 +213,9 @@ function snapshotPartToProto(part: Part): SnapshotPartProto {
   };
 }
 
-/** Copies the data, because it outlives the buffer it arrived in. */
+/**
+ * Decodes a snapshot part. Copies the part's data, because the part outlives the receive buffer.
+ */
 function snapshotPartFromProto(proto: SnapshotPartProto): Omit<Part, "from" | "to" | "term"> {
   const { checksum, offset, data, round } = proto;
   const size = countFromOne(proto.size, inPart("size"));

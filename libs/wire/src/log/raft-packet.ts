@@ -1,6 +1,6 @@
 /**
- * Converts the packets on `quorate.<cluster>.raft.<node>`: Raft messages, hellos, state digests and
- * forwarded proposals.
+ * Converts the packets on `quorate.<cluster>.raft.<node>` to and from protobuf: Raft messages,
+ * `Hello` messages, state digests and proposals forwarded to the leader.
  */
 import type { Hello, LeaseRequest, Packet } from "@quorate/policy-engine";
 import { RaftPacketProto, type HelloProto } from "../gen/quorate/raft/v1/packet.ts";
@@ -115,7 +115,7 @@ function checkedLeaseGrant({ from, id }: { from: string; id: string }): {
   return { from: text(from, inGrant("from")), id: text(id, inGrant("id")) };
 }
 
-/** Version 0.1.0 does not send a feature level. */
+/** Decodes the sender's feature level, which is absent in packets from version 0.1.0. */
 function levelOf({ featureLevel }: { featureLevel: number }): { readonly featureLevel?: number } {
   return featureLevel === 0 ? {} : { featureLevel };
 }
@@ -132,8 +132,8 @@ function promisesOf({
 }
 
 /**
- * Decodes the log index of the last member list change. It is absent if the list has not changed
- * since bootstrap.
+ * Decodes the log index of the last member list change. The index is absent if the member list has
+ * not changed since bootstrap.
  */
 function changeOf({ changedAt }: { changedAt: number }): { readonly changedAt?: number } {
   return changedAt === 0 ? {} : { changedAt };

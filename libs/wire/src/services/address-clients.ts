@@ -1,8 +1,13 @@
-/** Converts the lists of TCP clients of a floating IP address, which executors exchange. */
+/**
+ * Converts the lists of TCP clients of a floating IP address, which executors exchange, to and from
+ * protobuf.
+ */
 import { AddressClientsProto, type TcpClientProto } from "../gen/quorate/executor/v1/executor.ts";
 import { count32, decodeWire, encodeWire, fieldsOf, invalid } from "../wire-field.ts";
 
-/** Addresses are 4 or 16 bytes, hex-encoded. */
+/**
+ * The TCP clients of one floating IP address. All IP addresses are hex-encoded, from 4 or 16 bytes.
+ */
 export interface AddressClients {
   readonly address: string;
   readonly clients: readonly TcpClient[];

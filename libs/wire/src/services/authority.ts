@@ -1,4 +1,7 @@
-/** Converts a command's authority (Raft term and view) to and from protobuf. */
+/**
+ * Converts the DC's authority (the Raft term and membership view attached to each command) to and
+ * from protobuf.
+ */
 import type { Authority } from "@quorate/core";
 import type { AuthorityProto } from "../gen/quorate/core/v1/authority.ts";
 import { count, countFromOne, fieldsOf, present, type Field } from "../wire-field.ts";
@@ -10,7 +13,8 @@ export function authorityToProto(authority: Authority): AuthorityProto {
 }
 
 /**
- * Decodes the DC's authority (term and view) in a reply, where term 0 means that there is none yet.
+ * Decodes the DC's authority (term and view) in a reply. Term 0 means that the replying service has
+ * not seen any DC's authority yet.
  */
 export function authorityFromProto(
   proto: AuthorityProto | null | undefined,

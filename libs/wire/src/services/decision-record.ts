@@ -1,11 +1,11 @@
-/** Converts the summaries of the scheduler decisions that a policy-engine stores. */
+/** Converts the summaries of stored scheduler decisions to and from protobuf. */
 import type { DecisionRecordProto } from "../gen/quorate/policy/v1/policy_service.ts";
 import { count, fieldsOf, milliseconds, present, text } from "../wire-field.ts";
 
 const at = fieldsOf("DecisionRecord");
 
 export interface KeptDecision {
-  /** Increases monotonically on each node. */
+  /** The decision's number, which increases with each decision on the same node. */
   readonly id: number;
   /** The wall time that the scheduler used, in milliseconds since the Unix epoch. */
   readonly atMs: number;

@@ -1,4 +1,4 @@
-/** Converts an executor's replies and result reports. */
+/** Converts an executor's replies and result reports to and from protobuf. */
 import type { ExecutorReply, ExecutorReport, RefusalReason } from "@quorate/executor";
 import {
   ExecutorReplyProto,

@@ -1,4 +1,7 @@
-/** Converts commands to an executor. A command that is not fully understood is rejected. */
+/**
+ * Converts the commands that are sent to an executor to and from protobuf. A command that is not
+ * fully understood is rejected.
+ */
 import type { Authority, SessionId } from "@quorate/core";
 import type { ExecutorRequest } from "@quorate/executor";
 import {

@@ -1,4 +1,7 @@
-/** Converts fencing ledger entries, as used in the status and in FenceHistory. */
+/**
+ * Converts fencing history entries, as used in the status and in FenceHistory, to and from
+ * protobuf.
+ */
 import { FenceActionProto } from "../gen/quorate/fencing/v1/fencing.ts";
 import { FenceStateProto, type FenceRecordProto } from "../gen/quorate/policy/v1/status.ts";
 import type { FenceRecord, FenceState } from "../status/status.ts";

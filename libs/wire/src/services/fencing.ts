@@ -1,4 +1,7 @@
-/** Converts fence requests and replies. An unrecognized outcome is `unknown`, never success. */
+/**
+ * Converts fence requests and replies to and from protobuf. An unrecognized outcome is decoded as
+ * `unknown`, never as success.
+ */
 import type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "@quorate/fencing-gateway";
 import {
   FenceActionProto,

@@ -1,7 +1,7 @@
 /**
  * Decodes heartbeats with a per-sender cache. A heartbeat consists mostly of node lists that rarely
- * change, so lists that are byte-identical to the sender's previous ones are reused. In a large
- * cluster this saves nearly all of the work.
+ * change. If their bytes are the same as in the sender's previous heartbeat, the previously decoded
+ * lists are reused. In a large cluster this saves nearly all of the decoding work.
  */
 import type { NodeName } from "@quorate/core";
 import type { Beat } from "@quorate/membership";
@@ -20,7 +20,9 @@ interface Span {
   readonly end: number;
 }
 
-/** Larger than any cluster. Beyond this the cache is cleared. */
+/**
+ * The cache is cleared when it exceeds this number of senders, which is more than any cluster has.
+ */
 const SENDERS_MAX = 256;
 /** Field numbers of `echoes`, `hears` and `suspects`, which are consecutive. */
 const [FIRST_LIST, LAST_LIST] = [7, 9];
@@ -51,7 +53,8 @@ export class HeartbeatReader {
 }
 
 /**
- * Returns null if the lists are absent or not contiguous. The heartbeat is then decoded in full.
+ * Returns the byte range of the node lists in a heartbeat. Returns null if the lists are absent or
+ * not contiguous; the heartbeat is then decoded in full.
  */
 function findLists(bytes: Uint8Array): Span | null {
   let start = -1;
@@ -98,7 +101,10 @@ function fieldEnd(bytes: Uint8Array, at: number): number | null {
   return end <= bytes.length ? end : null;
 }
 
-/** Returns an offset past the end of `bytes` if the varint is truncated. */
+/**
+ * Returns the end offset of the varint that starts at `at`. The offset is past the end of `bytes`
+ * if the varint is truncated.
+ */
 function varintEnd(bytes: Uint8Array, at: number): number {
   let end = at;
   while (end < bytes.length && bytes[end]! >= 0x80) end += 1;

@@ -1,4 +1,7 @@
-/** Converts key rotation progress and the related messages between policy-engines. */
+/**
+ * Converts key rotation progress, and the related messages between policy-engines, to and from
+ * protobuf.
+ */
 import type { NodeName } from "@quorate/core";
 import {
   KeyAnswerProto,

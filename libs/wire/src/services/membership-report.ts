@@ -1,4 +1,7 @@
-/** Converts the messages between a membership service and the other services of its node. */
+/**
+ * Converts the messages between a membership service and the other services of its node to and from
+ * protobuf.
+ */
 import type { KeyReport, MembershipReport, PeerReport } from "@quorate/membership";
 import {
   type KeyReportProto,
@@ -12,7 +15,7 @@ import { nearMissFromProto, nearMissToProto } from "./near-miss.ts";
 import { count, enumTable, fieldsOf, optionalMilliseconds, present, text } from "../wire-field.ts";
 import type { EnumTable } from "../wire-field.ts";
 
-/** A service whose progress membership monitors. */
+/** A local service that the membership service monitors for progress. */
 export type Part = "policyEngine" | "executor";
 
 const at = fieldsOf("MembershipReport");
@@ -31,14 +34,14 @@ const parts: EnumTable<Part, PartProto> = enumTable({
   executor: PartProto.EXECUTOR,
 });
 
-/** For `ReportProgressRequest.part`. */
+/** Encodes a service name for the field `ReportProgressRequest.part`. */
 export function partToProto(part: Part): PartProto {
   return parts.toProto(part, { message: "ReportProgressRequest", field: "part" });
 }
 
 /**
- * Returns the service that subscribes to membership reports, or null if it does not identify
- * itself, as in version 0.1.0.
+ * Decodes which service is subscribing to membership reports. Returns null if the subscriber does
+ * not identify itself, as in version 0.1.0.
  */
 export function watcherFromProto(part: PartProto): Part | null {
   return part === PartProto.UNSPECIFIED ? null : partFromProto(part);

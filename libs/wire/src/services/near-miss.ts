@@ -1,6 +1,6 @@
 /**
- * Converts the scheduling delays in heartbeats, and the near misses (nodes that were almost
- * declared lost) in membership reports.
+ * Converts two kinds of records to and from protobuf: the scheduling delays reported in heartbeats,
+ * and the near misses (nodes that were almost declared lost) in membership reports.
  */
 import type { Delay, DelayCause, NearMiss } from "@quorate/membership";
 import {

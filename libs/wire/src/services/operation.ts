@@ -1,4 +1,7 @@
-/** Converts resource operations and their results, for executor commands, reports and the log. */
+/**
+ * Converts resource operations and their results to and from protobuf, for executor commands,
+ * reports and the log.
+ */
 import type { AgentName, Operation, OperationResult } from "@quorate/executor";
 import {
   OperationProto,

@@ -1,4 +1,7 @@
-/** Converts the report of `quorate preflight`, and the related queries between policy-engines. */
+/**
+ * Converts the report of `quorate preflight`, and the related queries between policy-engines, to
+ * and from protobuf.
+ */
 import type { PreflightLevel, PreflightRow } from "@quorate/preflight";
 import {
   PreflightAnswerProto,
@@ -13,7 +16,7 @@ export interface PreflightReport {
   readonly cluster: string;
   /** The nodes that were queried, sorted. */
   readonly nodes: readonly string[];
-  /** Worst first. */
+  /** The findings, most severe first. */
   readonly rows: readonly PreflightFinding[];
 }
 

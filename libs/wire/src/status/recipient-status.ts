@@ -1,4 +1,7 @@
-/** Converts the delivery status of event recipients, with their silences and dead letters. */
+/**
+ * Converts the delivery status of event recipients, with their silences and undeliverable events
+ * (dead letters), to and from protobuf.
+ */
 import type { ClusterEvent, EventSeverity, LogIndex, WallMs } from "@quorate/core";
 import {
   type DeadLetterProto,
@@ -24,17 +27,23 @@ import {
   text,
 } from "../wire-field.ts";
 
-/** An empty list matches everything. `*` is a wildcard in all patterns. */
+/**
+ * Selects events. An empty list of patterns matches everything, and `*` is a wildcard in all
+ * patterns.
+ */
 export interface EventFilter {
   readonly match: readonly string[];
   readonly severityMin: EventSeverity;
   readonly nodes: readonly string[];
-  /** May also name groups and clones. */
+  /** Patterns for resource names, including the names of groups and clones. */
   readonly resources: readonly string[];
 }
 
 export interface SilenceStatus {
-  /** The name of a recipient, or of a sink, which stands for all of its recipients. */
+  /**
+   * The name of the silenced recipient, or the name of a sink if all of that sink's recipients are
+   * silenced.
+   */
   readonly recipient: string;
   readonly untilMs: WallMs;
   readonly events: EventFilter;
@@ -56,7 +65,10 @@ export interface RecipientStatus {
   readonly reason: string;
   readonly waiting: number;
   readonly deadLetters: number;
-  /** Human-readable rules that defer events to a summary, such as quiet hours and rate limits. */
+  /**
+   * Human-readable descriptions of the rules, such as quiet hours and rate limits, that hold events
+   * back and send them later as a summary.
+   */
   readonly later: readonly string[];
   /** The active silences. */
   readonly silences: readonly SilenceStatus[];

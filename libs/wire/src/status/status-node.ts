@@ -1,4 +1,4 @@
-/** Converts the nodes in a ClusterStatus. */
+/** Converts the nodes in a ClusterStatus to and from protobuf. */
 import type { NodeStatusProto } from "../gen/quorate/policy/v1/status.ts";
 import type { NodeLinkStatus, NodeStatus } from "./status.ts";
 import {

@@ -1,4 +1,4 @@
-/** Converts the problems in a ClusterStatus. */
+/** Converts the problems in a ClusterStatus to and from protobuf. */
 import type { Problem, ProblemSeverity } from "@quorate/core";
 import { type ProblemProto, ProblemSeverityProto } from "../gen/quorate/policy/v1/status.ts";
 import { enumTable, fieldsOf, milliseconds, text } from "../wire-field.ts";

@@ -1,4 +1,7 @@
-/** Converts the resources, failed operations and fail counts in a ClusterStatus. */
+/**
+ * Converts the resources, failed operations and fail counts in a ClusterStatus to and from
+ * protobuf.
+ */
 import {
   ResourceKindProto,
   ResourceRoleProto,

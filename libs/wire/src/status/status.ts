@@ -17,7 +17,7 @@ export interface ClusterStatus {
   /** When the status was generated. */
   readonly atMs: WallMs;
   readonly dc: NodeName | null;
-  /** True if the answering node has a leader with a valid lease. */
+  /** True if the answering node knows a Raft leader whose lease is valid. */
   readonly haveQuorum: boolean;
   readonly votes: VoteStatus;
   readonly featureLevel: number;
@@ -32,26 +32,28 @@ export interface ClusterStatus {
   readonly resources: readonly ResourceStatus[];
   readonly failedOperations: readonly FailedOperationStatus[];
   readonly failCounts: readonly FailCountStatus[];
-  /** Finished attempts, newest first. The server limits their number. */
+  /** Finished fence attempts, newest first. The server limits their number. */
   readonly fencingHistory: readonly FenceRecord[];
-  /** Attempts that are in progress or queued. */
+  /** Fence attempts that are in progress or queued. */
   readonly pendingFencing: readonly FenceRecord[];
   /** Warnings for the operator, most severe first. */
   readonly warnings: readonly string[];
   /** Nodes that have not been seen since a cold start. */
   readonly pendingNodes: readonly PendingNode[];
   /**
-   * Problems that last until they are fixed, most severe first. Absent from nodes before 0.3.0.
+   * Problems that last until they are fixed, most severe first. Absent if the answering node runs a
+   * release before 0.3.0.
    */
   readonly problems?: readonly Problem[];
   /** Suggestions for the operator about conditions that do no harm at present. */
   readonly notes?: readonly string[];
   /**
-   * The highest feature level that the answering node's version supports. If it exceeds
-   * `featureLevel`, an upgrade is unfinished. Absent from nodes before 0.3.0.
+   * The highest feature level that the answering node's version supports. If this level exceeds
+   * `featureLevel`, an upgrade is unfinished. Absent if the answering node runs a release before
+   * 0.3.0.
    */
   readonly featureLevelKnown?: number;
-  /** Absent from nodes before 0.4.0. */
+  /** Absent if the answering node runs a release before 0.4.0. */
   readonly timers?: StatusTimers;
 }
 
@@ -87,7 +89,7 @@ export interface StatusOptions {
 
 export interface ViewStatus {
   readonly id: LogIndex;
-  /** Sorted. */
+  /** The names of the nodes in this view, sorted. */
   readonly members: readonly NodeName[];
 }
 
@@ -95,7 +97,7 @@ export interface NodeStatus {
   readonly name: NodeName;
   readonly online: boolean;
   readonly standby: boolean;
-  /** Standby because of a failure with on-fail=standby. */
+  /** True if the node is in standby because an operation with on-fail=standby failed. */
   readonly standbyOnFail: boolean;
   readonly maintenance: boolean;
   readonly pending: boolean;
@@ -108,7 +110,10 @@ export interface NodeStatus {
    */
   readonly state: string;
   readonly bootId: BootId | null;
-  /** Link states as seen from the answering node. Empty for that node itself. */
+  /**
+   * The state of each heartbeat link to this node, as seen from the answering node. Empty in the
+   * answering node's own entry.
+   */
   readonly links: readonly NodeLinkStatus[];
   /** Number of resource instances running on the node. */
   readonly resourceCount: number;
@@ -122,8 +127,8 @@ export interface NodeStatus {
    */
   readonly version?: string;
   /**
-   * Present while the node is unresponsive but not yet declared lost. `leftMs` is the time until it
-   * will be.
+   * Present while the node is unresponsive but not yet declared lost. `leftMs` is the time until
+   * the node is declared lost.
    */
   readonly suspect?: { readonly leftMs: number };
   /**
@@ -190,12 +195,15 @@ export interface FailCountStatus {
 
 export type FenceState = "pending" | "succeeded" | "failed" | "unknown" | "confirmed";
 
-/** One entry of the fencing ledger. The outcome `confirmed` means a manual confirmation. */
+/**
+ * One entry of the fencing history. The outcome `confirmed` means that an administrator confirmed
+ * manually that the node is off.
+ */
 export interface FenceRecord {
   readonly fenceId: string;
   readonly target: NodeName;
   readonly action: FenceAction | "unknown";
-  /** The node whose gateway performs the fencing. Null for a manual confirmation. */
+  /** The node whose fencing-gateway performs the fencing. Null for a manual confirmation. */
   readonly gateway: NodeName | null;
   /** The fence device that determined the outcome. */
   readonly device: string | null;

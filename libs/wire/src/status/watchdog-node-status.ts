@@ -1,4 +1,7 @@
-/** Converts the node status that the policy-engine reports to the watchdog service. */
+/**
+ * Converts the node status that the policy-engine reports to the watchdog service to and from
+ * protobuf.
+ */
 import type { LeaseStatus } from "@quorate/watchdog";
 import { NodeStandingProto } from "../gen/quorate/policy/v1/watchdog_service.ts";
 import { type EnumTable, enumTable, fieldsOf } from "../wire-field.ts";

@@ -41,7 +41,10 @@ export interface SinkKind<T extends CommonSinkConfig> {
     unknown,
     z.core.$ZodTypeInternals<T> & z.core.$ZodTypeDiscriminableInternals
   >;
-  /** The files that the sink names. If one is unusable the notifier starts, but this sink waits. */
+  /**
+   * Returns the files that the sink's settings name. If any of these files is unusable, the
+   * notifier still starts, but this sink's deliveries wait.
+   */
   files(sink: T): readonly SinkFile[];
   /** Checks the rules that involve more than one key. */
   flaws(sink: T): readonly SinkFlaw[];

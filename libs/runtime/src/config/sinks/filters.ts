@@ -7,14 +7,15 @@ export interface SinkFilters {
   /** Minimum severity. Defaults to info. */
   readonly severity?: EventSeverity | undefined;
   /**
-   * Only events about these nodes or resources; `*` is a wildcard. A group includes its members.
+   * If set, only events about these nodes or resources are sent. `*` is a wildcard, and a group's
+   * name also matches its members.
    */
   readonly nodes?: readonly string[] | undefined;
   readonly resources?: readonly string[] | undefined;
   readonly quiet?: QuietConfig | undefined;
-  /** Rate limit. Events beyond it are sent later, as a summary. */
+  /** The rate limit for all events. Events that exceed the limit are sent later, as a summary. */
   readonly limit?: LimitConfig | undefined;
-  /** Rate limit for events of the same type about the same subject. */
+  /** The rate limit for events that have the same type and concern the same node or resource. */
   readonly repeats?: LimitConfig | undefined;
 }
 

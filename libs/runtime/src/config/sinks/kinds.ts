@@ -1,4 +1,7 @@
-/** Registry of the sink kinds. To add one, create a file in this directory and list it here. */
+/**
+ * Registry of the sink kinds. To add a kind, create a file in this directory and list the kind
+ * here.
+ */
 import { z } from "zod";
 import type { SinkFile, SinkFlaw, SinkKind } from "./common.ts";
 import { type EmailSinkConfig, emailKind } from "./email.ts";

@@ -6,7 +6,7 @@ import { type CommonSinkConfig, type SinkKind, commonKeys, kindKey } from "./com
 export interface ModuleSinkConfig extends CommonSinkConfig {
   readonly kind: "module";
   readonly file: string;
-  /** Passed to the module unchanged. */
+  /** Settings that are passed to the module unchanged. */
   readonly settings: Readonly<Record<string, string>>;
   /** Timeout per event. Defaults to `notifier.timeoutMs`. */
   readonly timeoutMs?: number | undefined;

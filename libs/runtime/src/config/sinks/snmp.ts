@@ -11,7 +11,10 @@ import {
 } from "./common.ts";
 
 const AUTH = ["md5", "sha", "sha224", "sha256", "sha384", "sha512"] as const;
-/** AES-256 has two key extension methods: Blumenthal (b), and Reeder (r), which Cisco uses. */
+/**
+ * The SNMPv3 encryption protocols. AES-256 has two key extension methods: Blumenthal (`aes256b`),
+ * and Reeder (`aes256r`), which Cisco uses.
+ */
 const PRIVACY = ["aes", "aes256b", "aes256r"] as const;
 
 /** Source: RFC 3411, SnmpEngineID. */
@@ -27,13 +30,16 @@ export interface SnmpSinkConfig extends CommonSinkConfig {
   readonly host: string;
   readonly port: number;
   readonly version: "v2c" | "v3";
-  /** If true, sends informs, which the receiver acknowledges, instead of traps. */
+  /**
+   * If true, the sink sends SNMP inform requests, which the receiver acknowledges, instead of
+   * traps.
+   */
   readonly inform: boolean;
-  /** v2c only. If null, the community is `public`. */
+  /** The file that holds the SNMPv2c community string. If null, the community is `public`. */
   readonly communityFile: string | null;
   /** v3 traps only: the engine id under which the receiver knows the user. */
   readonly engineId?: string | undefined;
-  /** v3 only, as are `auth` and `privacy`. */
+  /** The SNMPv3 user name. `user`, `auth` and `privacy` apply only to SNMPv3. */
   readonly user: string;
   readonly auth?: SnmpKey<(typeof AUTH)[number]> | undefined;
   readonly privacy?: SnmpKey<(typeof PRIVACY)[number]> | undefined;

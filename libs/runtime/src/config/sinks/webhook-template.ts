@@ -21,7 +21,10 @@ export interface WebhookForm {
   readonly contentType: string;
   /** Maximum length of a substituted value, in characters. */
   readonly longestValue: number;
-  /** Custom placeholders by name. Each is a lookup table that maps a built-in value to a string. */
+  /**
+   * Custom placeholders, by name. Each custom placeholder has a lookup table that maps the value of
+   * a built-in placeholder, such as `severity`, to a string.
+   */
   readonly words: Readonly<Record<string, Readonly<Partial<Record<FormValue, Choice>>>>>;
   readonly body: Json;
 }

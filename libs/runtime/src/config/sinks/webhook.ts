@@ -12,7 +12,10 @@ import {
 export interface WebhookSinkConfig extends CommonSinkConfig {
   readonly kind: "webhook";
   readonly url: string;
-  /** The payload format: one of `FORMS`, or the path of a form file. Defaults to cloudevents. */
+  /**
+   * The payload format: a name from `FORMS`, or the path of a JSON template ("form") file. Defaults
+   * to cloudevents.
+   */
   readonly form?: string | undefined;
   /** File that holds the value of the form's `{{token}}` placeholder. */
   readonly tokenFile?: string | null | undefined;
@@ -20,7 +23,10 @@ export interface WebhookSinkConfig extends CommonSinkConfig {
   readonly headers?: Readonly<Record<string, string | null>> | undefined;
   /** File that holds the signing key. If null, requests are not signed. */
   readonly secretFile: string | null;
-  /** A URL, or "none". Defaults to the service's `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. */
+  /**
+   * The proxy's URL, or "none". By default the service's `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`
+   * variables apply.
+   */
   readonly proxy?: string | undefined;
   /** Allows the URL to point to a link-local address. */
   readonly allowLinkLocal?: boolean | undefined;
@@ -37,7 +43,10 @@ const FORMS = [
   "otlp",
 ] as const;
 
-/** An invalid URL is not echoed, because it may contain a token. */
+/**
+ * The schema of the webhook URL. Error messages omit an invalid URL, because it may contain a
+ * token.
+ */
 const url = leaf<string>(
   "text",
   "http or https URL",
