@@ -1,9 +1,9 @@
 import { defineConfig } from "vitest/config";
 
 /**
- * Runs the tests on real clusters sequentially. Start it through src/run-tests.ts, which cleans up
- * afterwards. Workspace imports resolve to sources, as in the root configuration; the services
- * themselves run as built.
+ * The vitest configuration for the tests on real clusters, which run sequentially. Start these
+ * tests through src/run-tests.ts, which cleans up afterwards. Workspace imports resolve to source
+ * files, as in the root configuration, but the services under test run from their built files.
  */
 export default defineConfig({
   root: import.meta.dirname,

@@ -1,6 +1,6 @@
-// `node scripts/bundle-old-release.mjs COMMIT`: bundles that commit's executables once, the way its
-// own test clusters run them, and prints their directory. Used by `npm run bench:failover --
-// --against`.
+// `node scripts/bundle-old-release.mjs COMMIT`: bundles the executables of COMMIT with that
+// commit's own test tooling, unless a bundle is cached, and prints the directory of the
+// executables. Used by `npm run bench:failover -- --against`.
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -14,7 +14,7 @@ const stamp = join(dir, ".bundled");
 if (!existsSync(stamp)) {
   const own = environment();
   const env = { ...own, PATH: `${join(dir, "node_modules", ".bin")}:${own.PATH}` };
-  // The bundle includes the client's type declarations
+  // Build the client library first, because the bundle includes its type declarations
   run("tsc", ["--build", join("libs", "client")], { cwd: dir, env, quiet: true });
   bundlePrograms();
   writeFileSync(stamp, "");

@@ -16,7 +16,8 @@ const demo = spawn(program[0], [...program.slice(1), ...process.argv.slice(2)], 
   stdio: "inherit",
 });
 // Forward signals, so that the demo cleans up even if only this process is signalled. Ctrl-C in a
-// terminal then reaches it twice, which is harmless. We exit with its exit code.
+// terminal then reaches the demo twice, which is harmless. This process exits with the demo's exit
+// code.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
   process.on(signal, () => demo.kill(signal));
 }

@@ -1,5 +1,5 @@
-// npm's `prepare` script. Before packing (`npm pack`, or an installation from a git URL) it builds
-// dist/. npm also runs it after `npm ci` and `npm install` in a checkout, where it only links the
+// npm's `prepare` script. Before packing (`npm pack`, or an installation from a git URL), the
+// script builds dist/. After `npm ci` or `npm install` in a checkout, the script only links the
 // project's own Node. Plain JavaScript for any Node >= 18.
 import { join } from "node:path";
 import { installDependencies, linkNode, nodeBinary, projectDir, run } from "./setup.mjs";

@@ -10,7 +10,10 @@ export const projectDir = dirname(dirname(fileURLToPath(import.meta.url)));
 /** npm writes this file when an installation is complete. */
 const installed = join(projectDir, "node_modules", ".package-lock.json");
 const bin = join(projectDir, "node_modules", ".bin");
-/** The project's own Node, independent of the machine's. */
+/**
+ * The path of the project's own Node binary, which is independent of the Node installed on the
+ * machine.
+ */
 export const nodeBinary = join(bin, "node");
 /**
  * The path at which the systemd units of release 0.1.0 expect Node, if Quorate was installed by
@@ -72,7 +75,8 @@ export function installDependencies() {
 }
 
 /**
- * Runs the machine's npm on the machine's Node, because Debian's npm runs on no other.
+ * Runs the machine's npm with the machine's Node, because Debian's npm does not work with the
+ * project's own Node.
  * @param {readonly string[]} args @param {{ cwd?: string }} options
  */
 export function npm(args, options = {}) {
@@ -84,8 +88,9 @@ export function npm(args, options = {}) {
 }
 
 /**
- * Lists the native packages that npm skipped because they do not support the machine's Node. They
- * run on the project's Node, and npm installs them if they are named explicitly.
+ * Lists the native packages that npm skipped because they do not support the machine's Node
+ * version. These packages work with the project's own Node, and npm installs them when they are
+ * named explicitly.
  * @param {string} lock @returns {string[]}
  */
 function skippedPackages(lock) {
@@ -103,8 +108,8 @@ function skippedPackages(lock) {
 }
 
 /**
- * Links `node` to the project's own Node, for npm scripts. npm 9 deletes that link when it removes
- * the package for the other architecture.
+ * Links `node` to the project's own Node, for npm scripts. The link must be restored, because npm 9
+ * deletes the link when it removes the Node package for the other CPU architecture.
  */
 export function linkNode() {
   const links = [nodeBinary, nodeOfUnits].filter((link) => !existsSync(link));

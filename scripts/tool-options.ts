@@ -1,7 +1,7 @@
 /**
- * Parses the options of the project's own tools (`npm run sim`, `npm run fuzz`, ...). An invalid
- * option prints one line and exits with 64 before any work starts. Otherwise a misread option could
- * make an empty run look like a successful one.
+ * Parses the options of the project's own tools (`npm run sim`, `npm run fuzz`, ...). On an invalid
+ * option, the tool prints one line and exits with 64 before any work starts. Otherwise a mistyped
+ * option could make a tool do nothing and still report success.
  */
 import { readdirSync } from "node:fs";
 import { type ParseArgsOptionsConfig, parseArgs } from "node:util";
@@ -43,7 +43,8 @@ export function oneOf<T extends string>(
 }
 
 /**
- * Returns the sorted names of the files in `dir` with one of these endings. Exits if none exist.
+ * Returns the sorted names of the files in `dir` that have one of `endings`. Exits if there is no
+ * such file.
  */
 export function filesIn(
   option: string,

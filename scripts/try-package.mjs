@@ -1,9 +1,9 @@
 // `node scripts/try-package.mjs TARBALL_OR_GIT_URL [--demo]`: installs the npm package into an
-// empty directory and checks its files, its commands, starting a node, and the client library in
-// JavaScript and TypeScript. With --demo it also runs `quorate demo` as the current user and, if
-// that is root, as an unprivileged user too. Exits with 0 only if all checks pass, and leaves
-// nothing behind. Plain JavaScript for any Node >= 18, and self-contained so that it can be copied
-// to another machine.
+// empty directory. Then checks the package's files and commands, starts a node, and uses the client
+// library from JavaScript and TypeScript. With --demo, also runs `quorate demo` as the current user
+// and, if that user is root, as an unprivileged user too. Exits with 0 only if all checks pass, and
+// leaves nothing behind. The script is plain JavaScript for any Node >= 18, and self-contained so
+// that it can be copied to another machine.
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {
@@ -191,8 +191,8 @@ console.log(dc, haveQuorum, isQuorateError(error) && error.code);
 }
 
 /**
- * Compiles a program that uses the client library. The compiler is installed in another directory,
- * so that it finds only the package's own types.
+ * Compiles a program that uses the client library. TypeScript is installed in a separate directory,
+ * so that the program can use only the types that the package itself ships.
  */
 async function compileClient() {
   const compiler = join(home, "compiler");

@@ -6,7 +6,10 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 
 const run = promisify(execFile);
-/** Timeout for each step. It is generous: network hangs have their own timeout below. */
+/**
+ * The timeout for each download or unpack command. The timeout can be generous, because apt has its
+ * own, shorter timeout for a hung network.
+ */
 const STEP_MS = 600_000;
 /** Makes apt fail quickly when there is no network. */
 const BOUNDS = ["-o", "Acquire::http::Timeout=20", "-o", "Acquire::Retries=1"];
@@ -33,7 +36,9 @@ export async function unpackDebianPackage(
   home: string,
   { withDependencies = false, suite, prepare }: Unpacking = {},
 ): Promise<void> {
-  const isBroken = existsSync(home); // callers unpack over an existing copy only if it is unusable
+  // An existing directory must hold a broken copy, because callers unpack a package only when they
+  // found no usable copy.
+  const isBroken = existsSync(home);
   await mkdir(dirname(home), { recursive: true });
   const work = await mkdtemp(`${home}.`);
   const apt: Apt = async (...args) => {
@@ -67,7 +72,7 @@ export async function unpackDebianPackage(
     await prepare?.(join(work, "root"));
     if (isBroken) await rm(home, { recursive: true, force: true });
     await rename(join(work, "root"), home).catch((error: unknown) => {
-      if (!isTaken(error)) throw error; // another process unpacked it first
+      if (!isTaken(error)) throw error; // another process unpacked the package first
     });
   } catch (error) {
     throw new Error(lastLine(error), { cause: error });

@@ -17,7 +17,7 @@ const MISSING_MS = 600_000;
 
 export interface DebianProgram {
   readonly package: string;
-  /** For example `sshd`, or `external/ipmi` for a plug-in. */
+  /** The program's name, for example `sshd`, or `external/ipmi` for a fencing plug-in. */
   readonly name: string;
 }
 
@@ -55,8 +55,8 @@ function skip(missing: string, why: string): null {
 }
 
 /**
- * Returns the reason for a recent failed download, or null. This saves the next test file from
- * waiting for the network again.
+ * Returns the reason why a recent download of this package failed, or null if none failed.
+ * Remembering the failure saves the next test file from waiting for the network again.
  */
 async function readMissing(home: string): Promise<string | null> {
   const file = `${home}.missing`;

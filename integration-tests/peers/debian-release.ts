@@ -1,4 +1,4 @@
-/** The Debian release of the test machines. `QUORATE_TEST_DEBIAN` selects it by version. */
+/** The Debian release of the test machines. `QUORATE_TEST_DEBIAN` selects the release by number. */
 export interface DebianRelease {
   readonly version: string;
   /** The code name, as debootstrap and apt expect it. */

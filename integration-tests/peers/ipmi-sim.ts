@@ -42,7 +42,9 @@ export async function startIpmiSim(options: {
   readonly hasPower?: boolean;
   /** If true, the BMC acknowledges power commands but ignores them. */
   readonly isStuck?: boolean;
-  /** Called when the power changes. The BMC answers a power-off only after this resolves. */
+  /**
+   * Called when the power changes. The BMC answers a power-off only after the callback resolves.
+   */
   readonly onPower?: (powered: boolean) => Promise<void>;
   readonly user: string;
   readonly password: string;
@@ -102,7 +104,10 @@ export async function startIpmiSim(options: {
   };
 }
 
-/** Returns shell lines that write the command to a file and wait until the test deletes it. */
+/**
+ * Returns shell lines that write the power command to a file, and then wait until the test has
+ * executed the command and deleted the file.
+ */
 function waitForMachine(dir: string): readonly string[] {
   return [
     `order=${dir}/${ORDER}$$`,

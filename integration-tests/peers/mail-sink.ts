@@ -13,7 +13,10 @@ import { parseArgs } from "node:util";
 export interface ReceivedMail {
   readonly from: string;
   readonly to: readonly string[];
-  /** Unfolded and decoded headers, keyed by lower-case name. If a header repeats, the last wins. */
+  /**
+   * The unfolded and decoded headers, keyed by lower-case name. For a repeated header, only the
+   * last value is kept.
+   */
   readonly headers: Readonly<Record<string, string>>;
   /** The decoded body. */
   readonly text: string;
@@ -113,7 +116,7 @@ export async function startMailSink(options: MailSinkOptions = {}): Promise<Mail
 interface Session {
   from: string | null;
   to: string[];
-  /** Lines of a message in progress; null outside of DATA. */
+  /** The lines of the message that is being received, or null outside the DATA command. */
   data: string[] | null;
   authenticated: boolean;
   offersTls: boolean;
@@ -283,7 +286,7 @@ function decodeBody(lines: readonly string[], encoding: string): string {
   return utf8(lines.join("\n"));
 }
 
-/** RFC 2047: `=?utf-8?Q?...?=` and `=?utf-8?B?...?=`. */
+/** Decodes the encoded words of a header (RFC 2047): `=?utf-8?Q?...?=` and `=?utf-8?B?...?=`. */
 function decodeWords(text: string): string {
   const joined = text.replaceAll(/\?=\s+=\?/g, "?==?");
   return joined.replaceAll(/=\?utf-8\?([bq])\?([^?]*)\?=/gi, (_, kind: string, word: string) =>

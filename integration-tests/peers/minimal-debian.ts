@@ -10,11 +10,15 @@ import { unpackDebianPackage } from "./debian-package.ts";
 import { DEBIAN_12, type DebianRelease } from "./debian-release.ts";
 
 const MIRROR = "http://deb.debian.org/debian";
-/** Allows for a slow mirror and a busy machine. An idle machine needs about a minute. */
+/**
+ * The timeout for debootstrap, long enough for a slow mirror and a busy machine. An idle machine
+ * needs about a minute.
+ */
 const LIMIT_MS = 30 * 60_000;
 /**
- * Builds on a tmpfs, because the post-installation scripts sync every file. The mount disappears
- * with the script's mount namespace.
+ * The script that builds the archive. The script works on a tmpfs, because Debian's
+ * post-installation scripts sync every file. The tmpfs disappears with the script's mount
+ * namespace.
  */
 const MAKE = `mount -t tmpfs -o mode=0755 tmpfs "$1" &&
 "$2" --variant=minbase "$4" "$1" ${MIRROR} &&
@@ -26,7 +30,8 @@ export function debianCache(): string {
 }
 
 /**
- * Returns the path of the shared archive, and builds it on first use.
+ * Returns the path of the minimal Debian archive in the shared cache, and builds the archive on
+ * first use.
  * @throws Error with the end of debootstrap's output if the build fails.
  */
 export async function cachedMinimalDebian(release: DebianRelease = DEBIAN_12): Promise<string> {

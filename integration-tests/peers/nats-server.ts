@@ -94,11 +94,13 @@ export interface RunNatsServerOptions {
   readonly file: string;
   /** The directory for the server's log. */
   readonly dir: string;
-  /** The server's name in error messages. It need not match the configuration file. */
+  /**
+   * The server's name in error messages, which may differ from the name in the configuration file.
+   */
   readonly name: string;
   readonly listen: string;
   readonly readyMs?: number;
-  /** The base for relative paths in the file. Default: the current directory. */
+  /** The base for relative paths in the configuration file. Default: the current directory. */
   readonly cwd?: string;
 }
 
@@ -137,8 +139,8 @@ export async function runNatsServer(options: RunNatsServerOptions): Promise<Nats
 
 interface ServerLog {
   /**
-   * Resolves when the server logs that it is ready. Unlike a connection test, this cannot be fooled
-   * by another server on the same port.
+   * Resolves when the server logs that it is ready. The log is used instead of a connection test,
+   * because another server on the same port would pass that test.
    */
   readonly ready: Promise<true>;
   tail(): string;

@@ -27,7 +27,10 @@ export interface PduEmulatorOptions {
     readonly outlet: PduOutlet;
     readonly powered: boolean;
   }) => Promise<void> | void;
-  /** SNMP communities. Default: `public` to read, `private` to write. Null disables one. */
+  /**
+   * The SNMP communities. Default: `public` to read, `private` to write. A community that is null
+   * is disabled.
+   */
   readonly communities?: { readonly read: string | null; readonly write: string | null };
   readonly users?: readonly PduUser[];
 }

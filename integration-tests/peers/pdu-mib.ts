@@ -22,9 +22,12 @@ export interface PduUser {
 /** The outlets behind the SNMP agent. Commands: 1 on, 2 off, 3 reboot. */
 export interface OutletBoard {
   readonly outlets: readonly { readonly number: number; readonly name: string }[];
-  /** Returns the reported power state, which may be wrong. Null means that no reply is sent. */
+  /**
+   * Returns the power state that the PDU reports, which an injected fault may falsify. Returns null
+   * if the PDU must not reply.
+   */
   read(outlet: number): Promise<boolean | null>;
-  /** Resolves when the command has taken effect. Null means that no reply is sent. */
+  /** Resolves when the command has taken effect. Resolves with null if the PDU must not reply. */
   command(outlet: number, command: number): Promise<"done" | "refused" | null>;
 }
 
@@ -264,7 +267,7 @@ async function handle(board: OutletBoard, request: MibRequest): Promise<void> {
     return request.done();
   }
   if (![1, 2, 3].includes(request.setValue)) return refuse(snmp.ErrorStatus.WrongValue);
-  // the test phase of a SET must have no effect
+  // net-snmp first runs a SET as a dry run, which must not switch the outlet
   if (request.testSet === true) return request.done();
   const outcome = await board.command(outlet, request.setValue);
   if (outcome === "refused") refuse(snmp.ErrorStatus.GeneralError);

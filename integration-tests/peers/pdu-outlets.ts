@@ -32,8 +32,8 @@ interface Socket {
   /** The most recently queued command. The commands for one outlet run sequentially. */
   last: Promise<unknown>;
   /**
-   * The pending command. A repeat of it, such as a retransmitted SNMP request, gets the same
-   * outcome.
+   * The command that is being executed. If the same command arrives again, such as in a
+   * retransmitted SNMP request, both get the same outcome.
    */
   current: {
     readonly command: number;
@@ -42,8 +42,8 @@ interface Socket {
 }
 
 /**
- * Creates the outlets. `onSwitch` runs when the power really changes. If it fails, the outlet keeps
- * its state and the command is refused.
+ * Creates the outlets. `onSwitch` runs when the power really changes. If `onSwitch` fails, the
+ * outlet keeps its state and the command is refused.
  */
 export function createOutlets(
   outlets: readonly PduOutlet[],

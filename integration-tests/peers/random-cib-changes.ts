@@ -1,4 +1,7 @@
-/** Generates random CIB changes, such as an inventive user might try. Many are invalid. */
+/**
+ * Generates random CIB changes, such as an inventive user might try. Many of the changes are
+ * invalid.
+ */
 import {
   type CibOperation,
   type CibSection,
@@ -17,7 +20,7 @@ import type { Prng } from "@quorate/core";
 export interface RandomEdit {
   /** The elements from the root down to the edited element. */
   readonly path: readonly XmlElement[];
-  /** Null removes the element. */
+  /** The element that replaces the edited element, or null if the edit removes the element. */
   readonly replacement: XmlElement | null;
   /** The new child, if the edit adds one. */
   readonly added: XmlElement | null;
@@ -33,7 +36,10 @@ const ROOT_ATTRIBUTES = (
   "cib-last-written execution-date no-quorum-panic"
 ).split(" ");
 const ATTRIBUTES = "name value value score type rsc node resource-discovery id-ref".split(" ");
-/** The nvpairs that an operator may write, by set type. Most generated pairs resemble these. */
+/**
+ * The nvpairs that a user with the operator role may write, by type of attribute set. Most
+ * generated nvpairs resemble these examples.
+ */
 const OPERATOR_PAIRS: Readonly<Record<string, readonly [string, readonly string[]]>> = {
   meta_attributes: ["target-role", ["Started", "Stopped"]],
   instance_attributes: ["standby", ["on", "off"]],

@@ -1,6 +1,7 @@
 /**
- * A real policy-engine with one user for each role, and with secrets of every kind in its CIB. The
- * users run command lines in the test's process, and reach the node through its TLS port.
+ * A real policy-engine for access control tests, with one user for each role and with secrets of
+ * every kind in the CIB. The users' commands run inside the test process and connect to the node's
+ * TLS port.
  */
 import { X509Certificate } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -13,7 +14,7 @@ import { runCli } from "../../services/quorate/src/run-cli.ts";
 import { fakeCliEnvironment } from "./cli-environment.ts";
 import { startSingleNodeCluster } from "./single-node-cluster.ts";
 
-/** Every planted secret contains this text. */
+/** Every secret in the test CIB contains this text, so that tests can search output for leaks. */
 export const PLANTED = "Zq7planted";
 
 const USERS = ["observer", "operator", "administrator", "db-team", "almost-admin"] as const;
@@ -32,7 +33,7 @@ export interface RoleCluster {
   readonly log: () => string;
   client(user: RoleName): QuorateClient;
   run(user: RoleName, ...args: string[]): Promise<CommandResult>;
-  /** Returns the CIB as `user` sees it. The default user, root, sees it unredacted. */
+  /** Returns the CIB as `user` sees it. The default user is root, who sees the CIB unredacted. */
   cib(user?: RoleName): Promise<XmlElement>;
   stop(): Promise<void>;
 }

@@ -100,7 +100,8 @@ function serveMembership(folder: string): ReturnType<typeof serveRpc> {
         stream.send({ report: membershipReportToProto({ ...report, sequence, peers: [] }) });
       };
       send();
-      // Report repeatedly: the DC ignores a report that predates its own last stall
+      // Send the membership report repeatedly, because after a stall of its own process the DC
+      // ignores reports from before the stall
       const timer = setInterval(send, REPORT_MS);
       stream.onClose(() => clearInterval(timer));
     },

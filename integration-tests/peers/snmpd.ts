@@ -20,7 +20,10 @@ export interface SnmpdOptions {
   readonly sysObjectId: string;
   /** OIDs below 1.3.6.1.4.1.318.1.1 with their values. */
   readonly rows: Readonly<Record<string, string | number>>;
-  /** Maps a command OID to a state OID. A value written to the first is copied to the second. */
+  /**
+   * Maps a command OID to a state OID. A value written to the command OID is copied to the state
+   * OID.
+   */
   readonly effects?: Readonly<Record<string, string>>;
   /** An SNMPv3 user (authPriv, SHA and AES). Passwords need at least eight characters. */
   readonly user?: { readonly name: string; readonly auth: string; readonly priv: string };

@@ -26,7 +26,8 @@ export async function startSshd(options: {
   readonly port: number;
   readonly command: string;
   /**
-   * Uses a private /etc/passwd with a user `sshd`. Default: true if the machine has no such user.
+   * If true, sshd gets a private /etc/passwd with a user `sshd`. Default: true if the machine has
+   * no such user.
    */
   readonly ownUsers?: boolean;
 }): Promise<Sshd> {
@@ -79,8 +80,8 @@ export async function startSshd(options: {
 }
 
 /**
- * Returns the options that point an unpacked sshd to its helper binaries. OpenSSH 9.8 and later has
- * these, and expects them at their installed paths.
+ * Returns the options that point an unpacked sshd to its helper binaries. OpenSSH 9.8 and later
+ * needs these helpers, and by default looks for them at their installed paths.
  */
 function helpersOf(program: string): readonly string[] {
   const unpacked = join(dirname(program), "..", "usr", "lib", "openssh");
@@ -98,8 +99,8 @@ function hasUser(): boolean {
 }
 
 /**
- * When run as root, sshd needs a user `sshd` with a home directory. This provides both in a mount
- * namespace, so that the machine's files stay unchanged.
+ * Wraps the server command in a mount namespace that provides a user `sshd` with a home directory,
+ * which sshd needs when run as root. The machine's own files stay unchanged.
  */
 function withOwnUsers(dir: string, server: readonly string[]): readonly string[] {
   const users = join(dir, "passwd");
@@ -115,9 +116,9 @@ function withOwnUsers(dir: string, server: readonly string[]): readonly string[]
 }
 
 /**
- * sshd gives each terminal to the group `tty`, which only root may do. Most systems mount
- * `/dev/pts` so that terminals have that group already. Elsewhere a user namespace makes the user's
- * own group appear as `tty`.
+ * Wraps the server command so that sshd can assign terminals to the group `tty` without root. Most
+ * systems mount `/dev/pts` so that terminals have that group already. On other systems, a user
+ * namespace makes the user's own group appear as `tty`.
  */
 function withTtyGroup(server: readonly string[]): readonly string[] {
   const mounts = readFileSync("/proc/self/mounts", "utf8").match(/^\S+ \/dev\/pts .*$/gm);

@@ -10,7 +10,10 @@ export interface UdpRelay {
 export async function startUdpRelay(options: {
   /** Port of the device on 127.0.0.1. */
   readonly to: number;
-  /** Returns the reply to deliver, or null to drop it. `packet` counts requests from 1. */
+  /**
+   * Given the device's reply, returns the reply to deliver to the client, or null to drop the
+   * reply. `packet` is the number of the request, counted from 1.
+   */
   readonly answer: (content: Buffer, packet: number) => Buffer | null;
 }): Promise<UdpRelay> {
   const front = await boundSocket();

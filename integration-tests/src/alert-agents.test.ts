@@ -56,8 +56,9 @@ afterAll(async () => {
 });
 
 /**
- * Removes the user `hacluster`, which exists if Pacemaker was ever installed. Alert agents would
- * run as that user, who cannot access the test directory and maybe not the checkout.
+ * Hides the user `hacluster`, which exists if Pacemaker was ever installed. Alert agents would
+ * otherwise run as that user, who cannot access the test directory and may not be able to read the
+ * checkout.
  */
 async function hideAgentUser(): Promise<void> {
   if (KIND !== "namespaces") return;

@@ -1,6 +1,7 @@
 /**
- * Cleans up after a test run, however it ends, even by SIGKILL. A shell that starts with the run
- * waits until its pipe closes, and then runs `clean-up.ts DIRECTORY`.
+ * Cleans up after a test run, even if the run is killed with SIGKILL. A helper shell starts with
+ * the run and waits until its pipe from the run closes. The shell then runs `clean-up.ts
+ * DIRECTORY`.
  */
 import { spawn } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
@@ -14,13 +15,14 @@ import { killAllOf } from "./testbed/processes.ts";
 /** Triggers the cleanup, and resolves when it is done. */
 export type CleanUp = () => Promise<void>;
 
-/** Schedules the cleanup of `dir`. Call it before creating anything in the directory. */
+/** Schedules the cleanup of `dir`. Call this function before creating anything in the directory. */
 export function cleanUpAfter(dir: string): CleanUp {
   const program = [process.execPath, ...process.execArgv, import.meta.filename, dir];
-  const script = 'cat >/dev/null; exec "$@"'; // a waiting shell is far smaller than Node
+  // wait in a shell, which needs far less memory than Node
+  const script = 'cat >/dev/null; exec "$@"';
   const waiting = spawn("sh", ["-c", script, "sh", ...program], {
     stdio: ["pipe", "inherit", "inherit"],
-    detached: true, // so that Ctrl-C does not kill it
+    detached: true, // so that Ctrl-C does not kill the waiting shell
   });
   const done = new Promise<void>((resolve) => waiting.once("close", () => resolve()));
   return () => {

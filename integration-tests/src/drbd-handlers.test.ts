@@ -1,8 +1,8 @@
 /**
- * Runs the handlers that DRBD's kernel module calls when a replication link is lost. They are
- * Debian's, unmodified, and get the kernel's environment. DRBD blocks all writes until they exit. A
- * fake `drbdsetup` reports the disk states. The exit codes must be the same as with Pacemaker's
- * tools.
+ * Runs the handlers that DRBD's kernel module calls when a replication link is lost. DRBD blocks
+ * all writes until a handler exits. The test uses Debian's unmodified handlers, with the
+ * environment that the kernel would pass and a fake `drbdsetup` that reports the disk states. The
+ * exit codes must be the same as with Pacemaker's tools.
  */
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -43,7 +43,10 @@ const DISK = `<clone id="ms_r0">
     </operations>
   </primitive>
 </clone>`;
-/** A fake `drbdsetup`. The local disk is up to date, and so is the peer's once `synced` exists. */
+/**
+ * A fake `drbdsetup`. It reports the local disk as up to date, and the peer's disk as up to date
+ * once the file `synced` exists.
+ */
 const DRBDSETUP = `#!/bin/sh
 peer=DUnknown
 [ ! -e "\${0%/*}/synced" ] || peer=UpToDate
@@ -111,8 +114,8 @@ describe.runIf(drbd !== null)("DRBD's handlers", { timeout: 3 * STEP_TIMEOUT_MS 
       DRBD_NODE_ID_1: "node2",
       DRBD_PEER_NODE_ID: "1",
       UP_TO_DATE_NODES: upToDate,
-      // DRBD does not set this variable. It is needed here because the test machines share one file
-      // system.
+      // DRBD does not set this variable, but the test must, because the test machines share one
+      // file system.
       QUORATE_SOCKET: `unix:${join(cluster.machine("node1").place.dir, "run", "policy-engine.sock")}`,
     };
     const args = name.startsWith("crm-") ? ["--lock-file=NONE"] : [];

@@ -1,7 +1,7 @@
 /**
- * Repeats two routine events under CPU load: power returns to all nodes with one node late, and all
- * services of a node restart for an upgrade. No node may be fenced. Run it with `npm run endurance
- * -- --rounds 20`; quorum.test.ts and services.test.ts test each case once.
+ * Repeats two routine events under CPU load: a cold start of all nodes in which one node boots
+ * late, and a restart of one node's services for an upgrade. No node may be fenced. Run this test
+ * with `npm run endurance -- --rounds 20`; quorum.test.ts and services.test.ts test each case once.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,6 +1,7 @@
 /**
  * Runs a real cluster configuration from 2008, whose CIB uses the old syntax and fences with
- * `external/ipmi`. Only its addresses are changed. Needs that CIB, root and some Debian packages.
+ * `external/ipmi`. The test changes only the IP addresses in the CIB. Needs that CIB, root and some
+ * Debian packages.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -29,7 +30,7 @@ const programs = KIND === "namespaces" ? await findFirstClusterPrograms() : null
 
 let cluster: Cluster;
 let events: EventLog;
-/** Each observation of two nodes holding the same group. */
+/** One entry for each time that two nodes were seen holding the same resource group. */
 const doubles: string[] = [];
 const cleanups: (() => Promise<void> | void)[] = [];
 
@@ -149,7 +150,10 @@ function makeDisk({ sharedDir }: Layout, group: number): () => void {
   return () => void execFileSync("losetup", ["-d", device]);
 }
 
-/** Installs the CIB's prerequisites: PVFS2 and its configuration, the plug-in and mount points. */
+/**
+ * Installs what the CIB's resources need: PVFS2 and its configuration, the fencing plug-in, and
+ * mount points.
+ */
 function install(files: string, { virtualAddresses }: Layout, ocfRoot: string): void {
   const standins = join(installation.root, "deploy", "ocf", "standin");
   const put = (path: string, text: string): void => {
@@ -187,7 +191,10 @@ function serversRunOn(nodes: readonly string[]): () => Promise<boolean> {
   };
 }
 
-/** Returns the nodes that hold the group's address, followed by the nodes that hold its disk. */
+/**
+ * Returns the nodes that have the group's IP address, followed by the nodes that have the group's
+ * disk mounted.
+ */
 function holders(group: number): readonly string[] {
   const machines = [...cluster.machines].map(([node, one]) => ({ node, ...one.holdings() }));
   const address = cluster.layout.virtualAddresses[group]!;

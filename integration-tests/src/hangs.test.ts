@@ -46,7 +46,7 @@ describe.runIf(KIND === "namespaces")("a SAN disk", () => {
     device = execFileSync("losetup", ["-f", "--show", image], { encoding: "utf8" }).trim();
   });
   afterAll(async () => {
-    await cluster.close(); // first, because it has the disk mounted
+    await cluster.close(); // close the cluster first, because a node has the disk mounted
     execFileSync("losetup", ["-d", device]);
   });
 

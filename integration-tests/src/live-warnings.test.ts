@@ -113,7 +113,10 @@ test("resources of an unsupported class, and Heartbeat 2 fencing libraries, stay
   await remove("resources", `<primitive id="library"/>`);
 });
 
-/** A script that calls the policy-engine as `nobody`, who may not open the main socket. */
+/**
+ * A script that connects to the policy-engine as the Unix user `nobody`, who has no permission to
+ * open the main socket.
+ */
 const AS_NOBODY = `
   import { connectAsOwnUser } from "@quorate/client";
   process.chdir(process.argv[1]);
@@ -143,7 +146,10 @@ test.runIf(process.getuid?.() === 0)("access control lists are enforced", async 
   await remove("crm_config", option("enable-acl", "true"));
 });
 
-/** Options that would delay, limit or abort some step in Pacemaker. */
+/**
+ * Cluster options that Quorate ignores. In Pacemaker, these values would delay, limit or abort some
+ * step.
+ */
 const WITHOUT_EFFECT = {
   "cluster-delay": "1ms",
   "cluster-ipc-limit": "1",
@@ -173,7 +179,8 @@ test("options of Pacemaker's daemons have no effect: a lost node is fenced and r
   const warned = await warnings();
   for (const name of Object.keys(WITHOUT_EFFECT)) expect(warned).toContain(`${name} has no effect`);
   const node = (await cluster.nodeOf(0))!;
-  // The first attempt fails: with stonith-max-attempts=1 Pacemaker would not try again
+  // Make the first fencing attempt fail. With stonith-max-attempts=1, Pacemaker would not try
+  // again.
   cluster.pdu.setFault(cluster.outletOf(node), "refuse");
   const mark = cluster.events.mark();
   const reported = (type: string): boolean =>

@@ -1,7 +1,7 @@
 /**
- * Runs sixteen real policy-engines with membership: they elect a leader, lose seven nodes at once
- * and continue. Three nodes run resources. The rest are witnesses, because sixteen full nodes would
- * overload a small machine. Run it with `npm run many-nodes`.
+ * Runs a cluster of sixteen real nodes, which elects a leader, loses seven nodes at once and keeps
+ * working. Three nodes run resources. The other nodes are witnesses (vote-only nodes), because
+ * sixteen full nodes would overload a small machine. Run this test with `npm run many-nodes`.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
@@ -12,13 +12,13 @@ import {
 } from "./testbed/test-cluster.ts";
 
 const NODES = Number(process.env["QUORATE_MANY_NODES"] ?? "0");
-/** The largest number of nodes whose loss leaves a majority. */
+/** The maximum number of nodes that can be lost while a majority remains. */
 const LOST = Math.floor((NODES - 1) / 2);
 const WORKERS = 3;
 const START_MS = 10 * 60_000;
 /**
- * A longer dead time also lowers the heartbeat rate. At the default rate, sixteen nodes saturate
- * two CPUs.
+ * The dead time is longer than the default, because a longer dead time also lowers the heartbeat
+ * rate. At the default rate, sixteen nodes saturate two CPUs.
  */
 const DEAD_MS = 3_000;
 
@@ -75,7 +75,8 @@ test.runIf(NODES > 0)(
       STEP_TIMEOUT_MS,
     );
     measured("... and until the group runs", performance.now() - startedMs);
-    // A fencing that is still in progress would switch the old DC off again
+    // Wait until the old DC's fencing is complete, because a fencing in progress would switch that
+    // node off again after it boots
     await cluster.until(
       `${dc} to be fenced`,
       async () =>

@@ -175,7 +175,7 @@ describe.skipIf(binary === null || exporter === null)("panels have data", () => 
     { timeout: 4 * STEP_TIMEOUT_MS },
     async () => {
       const lost = (await cluster.nodeOf(0))!;
-      // There has been no failover yet
+      // Only the failover panel is empty, because there has been no failover yet
       await expect.poll(emptyPanels, pollOptions).toEqual(["Last failover of each group"]);
       expect(await valueOf("Nodes online")).toBe(3);
 

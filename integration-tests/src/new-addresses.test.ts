@@ -99,7 +99,7 @@ test.skipIf(KIND !== "namespaces")(
     await waitForLinks("udp:lan", "nats");
     const second = ["10.78.0.1", "10.78.0.2", "10.78.0.3"];
     const places = nodes().map((node, at) => `${node}=${second[at]}`);
-    // Add the link before the machines have its addresses
+    // Configure the new link before the machines have IP addresses on that link
     expect(await network("add-link", "udp:san", ...places)).toContain("new link udp:san");
     for (const [at, node] of nodes().entries()) {
       await onMachine(node, `ip addr add ${second[at]}/24 dev eth0`);

@@ -1,6 +1,7 @@
 /**
- * Membership is determined by a node's store, not by its configured node list. Verifies the
- * sections "The node list was changed" and "A store is lost" of docs/errors.md.
+ * Tests that a node takes the member list from its stored Raft state, not from the node list in its
+ * configuration file. Verifies the sections "The node list was changed" and "A store is lost" of
+ * docs/errors.md.
  */
 import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -33,7 +34,10 @@ afterAll(() => cluster?.close());
 
 const configFile = (): string => join(cluster.machine("node3").place.dir, "quorate.yaml");
 
-/** Reduces node3's node list to itself. The other nodes' link addresses must be removed too. */
+/**
+ * Edits node3's configuration so that it lists only node3. The other nodes' link addresses must be
+ * removed too.
+ */
 function listItselfOnly(): void {
   const config = JSON.parse(original) as QuorateConfig;
   const nodes = config.nodes.filter(({ name }) => name === "node3");
@@ -47,7 +51,10 @@ function listItselfOnly(): void {
 const nodes = (): readonly string[] => [...cluster.machines.keys()];
 const running = (): Server[] => serversOf(cluster).sort((a, b) => a.group - b.group);
 
-/** Moves away a subdirectory of the node's data directory, or all of it for "". */
+/**
+ * Moves a subdirectory of the node's data directory away. If `directory` is "", moves the whole
+ * data directory.
+ */
 function empty(node: string, directory: string): void {
   const { dir } = cluster.machine(node).place;
   renameSync(join(dir, "data", directory), join(dir, `lost-${directory}`));
@@ -77,8 +84,8 @@ function change(node: string, name: string): Promise<unknown> {
 
 test("a node that lists only itself does not become a second DC, warns, and keeps voting", async () => {
   listItselfOnly();
-  // Restart the two services one at a time, so that one of them sends heartbeats while the other is
-  // down
+  // Restart membership and the policy-engine one at a time, so that one service sends heartbeats
+  // while the other is down
   const before = majorities();
   await restart("membership");
   await cluster.until("its membership", async () => majorities() > before, STEP_TIMEOUT_MS);

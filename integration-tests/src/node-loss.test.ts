@@ -1,5 +1,6 @@
 /**
- * The main path: a node is lost in various ways and fenced, its group fails over, and it rejoins.
+ * Tests the main failover path: a node is lost in various ways and fenced, its resource group moves
+ * to another node, and the lost node rejoins.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
@@ -25,7 +26,9 @@ const NOTIFIED_TYPES = ["node.lost", "fencing.*", "group.*"];
 let cluster: TestCluster;
 let mail: MailSink;
 let webhook: WebhookSink;
-/** The event position before the first node loss. Earlier events were already delivered. */
+/**
+ * The position in the event log before the first node loss. Earlier events were already delivered.
+ */
 let beforeLoss: EventPosition;
 beforeAll(async () => {
   cluster = await startTestCluster({
@@ -187,7 +190,7 @@ test.runIf(KIND === "namespaces")(
     const target = await expectFailover({ node: "node3", group: 2, mark, lostMs });
     expect(target).not.toBe("node3");
     expect(cluster.machine("node3").isOn(), "the power switch took its power").toBe(false);
-    await cluster.powerOn("node3"); // this also reconnects its cable
+    await cluster.powerOn("node3"); // powering on also reconnects the node's cable
     await cluster.settled();
   },
 );
@@ -198,7 +201,8 @@ test("while the fence device refuses, nothing of a lost node starts elsewhere; w
   const mark = cluster.events.mark();
   const lostMs = Date.now();
   await (KIND === "namespaces" ? cluster.machine(node).disconnect() : cluster.crash(node));
-  // A crash takes a moment, during which the ownership check may still see the group on the node
+  // A crash takes a moment, during which the testbed may still see the group's resources on the
+  // crashed node
   const goneMs = KIND === "namespaces" ? lostMs : Date.now() + 1;
   await cluster.until(
     "two failed attempts",
@@ -300,7 +304,7 @@ test("when the DC crashes, another is elected and recovers the old DC's resource
   expect(elected!.node).not.toBe(dc);
   await expectFailover({ node: dc, group: witness!, mark, lostMs });
   const lastElected = (): string | null | undefined =>
-    // a busy machine may have held another election
+    // Use the last election, because a busy machine may have caused more than one
     cluster.events.find({ type: "dc.elected" }).at(-1)?.node;
   await cluster.until(
     "the status to name the DC that was elected last",

@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.close());
 
-/** A lost node is fenced within this time. */
+/** The time within which the cluster fences a lost node. */
 const NOTICED_MS = 1_500;
 
 const switchedOff = (): number => cluster.switchings.filter(({ powered }) => !powered).length;
@@ -85,7 +85,8 @@ test("the new node runs resources, and the cluster survives its loss", async () 
 });
 
 test("a node that reboots cleanly is not fenced, and its group moves once", async () => {
-  // Clear the earlier move, or the group would return to the node that it was moved to
+  // Clear the constraint of the earlier move, because the constraint would pull the group back to
+  // that move's target node
   expect(await cluster.cli("node1", "resource", "clear", "server0")).toMatchObject({ code: 0 });
   await cluster.powerOn("node4");
   await cluster.settled();

@@ -1,4 +1,4 @@
-/** Tests `quorate notify`, run on nodes other than the one that delivers events. */
+/** Tests `quorate notify` on nodes other than the DC, which is the node that delivers events. */
 import type { DeadLetterStatus, RecipientStatus } from "@quorate/client";
 import type { RunResult } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -29,7 +29,7 @@ afterAll(async () => {
   await Promise.all([tickets?.close(), pager?.close()]);
 });
 
-/** Runs the command on a node that is not the DC, whose notifier delivers nothing. */
+/** Runs the command on a node other than the DC. The notifier on such a node delivers no events. */
 async function quorate(...args: string[]): Promise<RunResult> {
   const { dc, nodes } = await cluster.status();
   const other = nodes.find(({ name, online }) => online && name !== dc)!;

@@ -1,4 +1,4 @@
-/** `pause-tolerance` and `quorate node expect-pause`, as administrators and operators use them. */
+/** Tests how administrators and operators use `pause-tolerance` and `quorate node expect-pause`. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { detectPlatform } from "@quorate/machine";

@@ -18,7 +18,7 @@ import { findResourceAgents } from "./testbed/resource-agents.ts";
 import { KIND, STEP_TIMEOUT_MS, measured } from "./testbed/test-cluster.ts";
 
 const DATA = "/srv/postgres";
-/** The client runs on the witness. */
+/** The two database nodes, and the witness (a vote-only node), on which the client runs. */
 const [PAIR, WITNESS] = [["node1", "node2"], "node3"] as const;
 const SETTINGS = `listen_addresses = '*'
 unix_socket_directories = '/run/postgresql'
@@ -71,7 +71,7 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * STEP_TIMEOUT_MS }
     const [fenced] = events.find({ type: "fencing.succeeded", node: primary, after: mark });
     const [promoted] = events.find({ type: "resource.promoted", after: mark });
     expect([promoted?.node, promoted!.index > fenced!.index]).toEqual([standby, true]);
-    // Take this list before the query, because the client keeps writing
+    // List the acknowledged rows before querying the database, because the client keeps writing
     const sure = acknowledged();
     const written = new Set((await query("select number from rows")).split("\n"));
     const lost = sure.filter((number) => !written.has(number));
@@ -80,9 +80,9 @@ describe.runIf(postgres !== null)("PostgreSQL", { timeout: 5 * STEP_TIMEOUT_MS }
 });
 
 /**
- * The configuration from the agent's how-tos: two servers, one promoted, and an address colocated
- * with the primary. The only change is that the agent promotes after one monitor instead of three
- * that are 4 s apart.
+ * Returns the configuration from the how-tos of the `pgsql` agent: two servers, of which one is
+ * promoted, and an address colocated with the primary. To save time, the agent promotes after one
+ * monitor instead of after three monitors that are 4 s apart.
  */
 function howTo({ virtualAddresses: [address = ""] }: Layout): string {
   const programs = postgres!.programs;
@@ -146,7 +146,10 @@ async function query(sql: string): Promise<string> {
   return stdout.trim();
 }
 
-/** Starts a client that writes numbers. Returns a function that lists the acknowledged ones. */
+/**
+ * Starts a client that writes numbers. Returns a function that lists the numbers whose write was
+ * acknowledged.
+ */
 function startClient(): () => readonly string[] {
   const file = join(cluster.machine(WITNESS).place.dir, "acknowledged");
   writeFileSync(file, "");

@@ -1,4 +1,4 @@
-/** Committed events are delivered, even after all nodes lose power. */
+/** Tests that committed events are delivered, even after all nodes lose power. */
 import { cpSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { jetstreamManager } from "@nats-io/jetstream";
@@ -64,10 +64,13 @@ async function copied(): Promise<readonly string[]> {
   }
 }
 
-/** Waits until the stream has all events and the cluster has committed its delivery cursor. */
+/**
+ * Waits until the JetStream stream has all events, and the cluster has recorded all of them as
+ * delivered to the stream.
+ */
 async function untilCopied(): Promise<void> {
   const isCopied = async (): Promise<boolean> => {
-    // JetStream elects its leaders later than our Raft group
+    // Ignore errors, because JetStream elects its leaders later than Quorate's own Raft group does
     const ids = await copied().catch(() => []);
     if (ids.length < happened().length) return false;
     const recipients = await cluster.client("node1").listRecipients();

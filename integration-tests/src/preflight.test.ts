@@ -29,7 +29,7 @@ async function findings(): Promise<readonly PreflightFinding[]> {
   return rows.filter(({ level }) => level !== "ok");
 }
 
-// Needs namespaces, because without them all nodes have the host name of this machine
+// This test needs namespaces, because without namespaces all nodes have the same host name
 test.runIf(KIND === "namespaces")("a healthy cluster passes all checks", async () => {
   const { code, stdout, stderr } = await cluster.cli("node2", "preflight");
   expect(code, stdout + stderr).toBe(0);
@@ -55,7 +55,7 @@ test.runIf(KIND === "namespaces")("reports each problem with a remedy", async ()
   const provider = join(testAgents(cluster.layout.dir), "test");
   mkdirSync(provider, { recursive: true });
   writeFileSync(join(provider, "Needy"), AGENT, { mode: 0o755 });
-  // This address is in use by the bridge, which is not a node
+  // This address is already in use outside the cluster, by the test network's bridge
   const taken = cluster.layout.hostAddress;
   const off = (id: string): string =>
     `<meta_attributes id="${id}-m"><nvpair id="${id}-r" name="target-role" value="Stopped"/></meta_attributes>`;

@@ -101,7 +101,7 @@ test("the example clients see a failover, even when the node that they talk to d
   const events = follow(PYTHON, example("events.py"), environment(nats));
   await expect.poll(() => cluster.nodeOf(0), wait).toBe("node3");
 
-  await cluster.crash("node3"); // the first address that the client tries
+  await cluster.crash("node3"); // node3 is the first node that the client tries
 
   await expect.poll(watched, wait).toMatch(/trying again[^]*server0 runs on node[12] now/);
   await expect.poll(events, wait).toMatch(/org\.quorate\.group\.failover-completed server0/);

@@ -1,6 +1,6 @@
 /**
- * Runs docs/pvfs2-guide.md line by line on five machines that meet the requirements of its section
- * 2. The output must match the guide. PVFS2 is faked, unless PVFS2_PREFIX names a real
+ * Runs docs/pvfs2-guide.md line by line on five machines that meet the requirements in section 2 of
+ * the guide. The output must match the guide. PVFS2 is faked, unless PVFS2_PREFIX names a real
  * installation.
  */
 import { execFileSync } from "node:child_process";
@@ -29,7 +29,10 @@ import { KIND, STEP_TIMEOUT_MS } from "./testbed/test-cluster.ts";
 
 const GUIDE = join(installation.root, "docs", "pvfs2-guide.md");
 const LUNS = [1, 2, 3, 4];
-/** The test machines share the host's /dev, so the LUNs are in another directory. */
+/**
+ * The directory of the LUNs. The tests cannot use the guide's directory, because the test machines
+ * share the host's /dev.
+ */
 const LUN_DIR = { inGuide: "/dev/mapper/", here: "/srv/" };
 /** Commands that are repeated until their output matches the output shown in the guide. */
 const IS_WATCHED = /^crm_mon /;
@@ -145,7 +148,8 @@ function install(
   const standin = (name: string): string => join(root, "deploy", "ocf", "standin", name);
   symlinkSync(root, place("usr/lib/quorate"));
   symlinkSync(join(root, "deploy", "ocf"), place("usr/share/quorate/ocf"));
-  // If nats-server is already installed at that path, a wrapper would exec itself
+  // Add a wrapper only if nats-server is installed elsewhere; otherwise the wrapper would exec
+  // itself
   const hasOwn = at.natsServer === "/usr/sbin/nats-server";
   if (!hasOwn) put("usr/sbin/nats-server", `#!/bin/sh\nexec ${at.natsServer} "$@"\n`);
   symlinkSync("/usr/lib/quorate/bin/quorate", place("usr/local/bin/quorate"));

@@ -13,7 +13,10 @@ import {
 } from "./testbed/test-cluster.ts";
 
 const GROUPS = [0, 1, 2, 3];
-/** Long enough to show that nothing is fenced. With quorum, fencing takes under a second. */
+/**
+ * How long the test watches to confirm that no node is fenced. With quorum, fencing takes under a
+ * second.
+ */
 const QUIET_PERIOD_MS = 3_000;
 const DEAD_TIME_MS = Number(process.env["QUORATE_TEST_DEAD_TIME_MS"] ?? 0);
 
@@ -192,7 +195,7 @@ test("a power cut of all nodes loses no configuration or history, and not even t
 test("fence --off leaves a node off despite stonith-action=reboot, and records the requester", async () => {
   const asked = await cluster.cli("node1", "fence", "node5", "--off");
   expect(asked).toMatchObject({ code: 0, stdout: expect.stringContaining("off of node5") });
-  await sleep(5_000); // a reboot would have brought it back by now
+  await sleep(5_000); // after a reboot, the node would be back within this time
   expect(cluster.machine("node5").isOn()).toBe(false);
   const [fenced] = await cluster.client("node2").fenceHistory({ node: "node5" });
   expect(fenced).toMatchObject({ action: "off", outcome: "succeeded" });

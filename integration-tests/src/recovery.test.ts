@@ -15,7 +15,10 @@ import {
 } from "./testbed/test-cluster.ts";
 
 const GROUPS = [0, 1];
-/** Long enough to show that nothing starts. A permitted start happens within a second. */
+/**
+ * How long the test watches to confirm that no resource starts. A permitted start happens within a
+ * second.
+ */
 const QUIET_PERIOD_MS = 3_000;
 const CONFIRMED = "--yes-i-have-checked-that-it-is-off";
 

@@ -12,7 +12,7 @@ import { KIND, type TestCluster, measured, startTestCluster } from "./testbed/te
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  // Use Debian's unmodified agents here; the other tests run ours
+  // Use Debian's unmodified agents here; the other tests use Quorate's agents
   cluster = await startTestCluster({
     nodes: 3,
     groups: 2,
@@ -35,7 +35,7 @@ test("a CIB with stray end tags is refused by line and column, and changes nothi
     Promise.all(
       nodes.map(async (node) => {
         const { version, xml } = await cluster.client(node).cibQuery("configuration");
-        // without num_updates, which status changes keep raising
+        // Leave out num_updates, because every status change increments it
         return { adminEpoch: version.adminEpoch, epoch: version.epoch, xml };
       }),
     );
@@ -140,7 +140,7 @@ test("a server that dies is detected by its monitor and restarted on the same no
 test("a server that hangs counts as failed, although its process exists", async () => {
   const before = serverOf(0);
   const mark = cluster.events.mark();
-  process.kill(before.pid, "SIGUSR1"); // it now accepts connections but never answers
+  process.kill(before.pid, "SIGUSR1"); // the server now accepts connections but never answers
   const [failed] = await cluster.until("the failure to be noticed", async () =>
     nonEmpty(
       cluster.events.find({ type: "resource.failed", resource: "server0_daemon", after: mark }),
@@ -238,7 +238,7 @@ withNetwork("clients learn the new MAC address as soon as an address moves", asy
   const address = cluster.layout.virtualAddresses[1]!;
   const from = (await cluster.nodeOf(1))!;
   const cardOf = (place: string): string => {
-    // send a packet to learn its MAC address
+    // Send a packet to the address, so that the kernel resolves its MAC address
     execFileSync("bash", ["-c", `echo >/dev/udp/${place}/9`]);
     return knownCard(place);
   };

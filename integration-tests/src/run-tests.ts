@@ -44,7 +44,10 @@ const NEEDED_FOR_NAMESPACES = [
   "mount",
   "fuser",
 ];
-/** Kills a run that hangs despite the tests' own timeouts. A busy machine needs half an hour. */
+/**
+ * A run that takes longer than this is killed, in case it hangs despite the tests' own timeouts. A
+ * normal run takes half an hour on a busy machine.
+ */
 const LIMIT_MS = Number(process.env["QUORATE_TEST_LIMIT_MS"] ?? 60 * 60_000);
 const GRACE_MS = 20_000;
 

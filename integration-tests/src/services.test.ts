@@ -1,6 +1,6 @@
 /**
- * Runs each service as its own process, to test the effect of killing one, and which commands an
- * executor accepts.
+ * Runs each service as a separate process. Tests the effect of killing a single service, and which
+ * commands an executor accepts.
  */
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -21,7 +21,7 @@ import {
   startTestCluster,
 } from "./testbed/test-cluster.ts";
 
-/** Longer than the time without heartbeats after which a node counts as lost. */
+/** A wait that exceeds the dead time, after which a node without heartbeats counts as lost. */
 const DEAD_MS = 1_000;
 /** The timeout after which a node that does not answer commands counts as lost. */
 const COMMAND_DEAD_MS = 5_000;
@@ -329,7 +329,8 @@ test("changing the cluster key on one node is harmless, and `keys rotate` distri
     nodes.map(() => key),
   );
   expectUntouched(mark, before);
-  // The key appears in no log, store or event, except the copy of the last good configuration
+  // The key must not appear in any log, store or event. Only the saved copy of the last valid
+  // configuration may contain the key.
   const holders = spawnSync("grep", ["-rlF", key, cluster.layout.dir], { encoding: "utf8" })
     .stdout.trim()
     .split("\n");
@@ -372,8 +373,8 @@ test("a command that was delayed past a view change is refused and not run", asy
   try {
     await cluster.until("the bus", async () => bus.connected());
     const { node, payload } = await captureStart(bus);
-    // Move the group away again, then force a membership change, so that the DC takes control of
-    // the executors again with a newer view
+    // Move the group away again. Then force a membership change, so that the DC takes control of
+    // the executors under a newer membership view.
     expect(await cluster.cli(node, "node", "standby", node)).toMatchObject({ code: 0 });
     await cluster.until(
       `server1 to leave ${node}`,
@@ -423,8 +424,8 @@ test("a command that was delayed past a view change is refused and not run", asy
       cluster.machine(node).holdings().addresses,
       "the address was not brought up there",
     ).not.toContain(cluster.layout.virtualAddresses[1]);
-    // With the DC's current authority (term and view), the same request is accepted. Send it as a
-    // probe, which is harmless even though the DC does not expect it.
+    // The executor must accept the same request if it carries the DC's current authority (Raft term
+    // and membership view). Send the request as a probe, because an unexpected probe is harmless.
     const probe = {
       ...late,
       authority,
@@ -441,7 +442,9 @@ test("a command that was delayed past a view change is refused and not run", asy
   }
 });
 
-/** Moves server1, and captures from the bus the DC's command to start its address. */
+/**
+ * Moves the group server1, and captures from the bus the DC's command to start the group's address.
+ */
 async function captureStart(bus: Bus): Promise<{ node: string; payload: Uint8Array }> {
   const captured: { node: string; payload: Uint8Array }[] = [];
   const subscriptions = [...cluster.machines.keys()].map((node) =>

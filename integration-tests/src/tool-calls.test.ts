@@ -1,6 +1,7 @@
 /**
  * Runs every call that Debian's programs make to Pacemaker's tools, on a running cluster and in an
- * agent's environment. `npm run tool-calls` generates the list, and docs/tool-calls.md shows it.
+ * agent's environment. `npm run tool-calls` generates the list of calls, which is published in
+ * docs/tool-calls.md.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -83,8 +84,8 @@ async function run(words: readonly string[], stdin = "", own = {}): Promise<RunR
 }
 
 describe("attributes can be read after they are set, and are gone after they are deleted", () => {
-  // Do not use the resource `db`: deleting its score would demote it, and its agent would set a new
-  // score
+  // Do not use the resource `db`: deleting its promotion score would demote `db`, and the agent
+  // would then set a new score
   const env = { OCF_RESOURCE_INSTANCE: "thing" };
   test.each(works.filter(isAttributeCall))("%s", async (call) => {
     for (const { words, code, output } of attributeSteps(call)) {
@@ -95,7 +96,7 @@ describe("attributes can be read after they are set, and are gone after they are
   });
 });
 
-/** For a move, returns a target node that does not run the resource yet. */
+/** If the call moves a resource, returns a target node that does not run the resource yet. */
 async function placeFor(call: string): Promise<Readonly<Record<string, string>>> {
   if (!call.includes("--move")) return {};
   const id = call.includes("--master") ? "db-clone" : "thing";

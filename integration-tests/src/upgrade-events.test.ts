@@ -18,7 +18,7 @@ import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/t
 
 /** The directory of the built old release, or "" if there is none. */
 const OLD = process.env["QUORATE_OLD_RELEASE"] ?? "";
-/** The name of that release, such as "0.3.0". */
+/** The version of the old release, such as "0.3.0". */
 const OLD_VERSION = process.env["QUORATE_OLD_VERSION"] ?? "";
 const NODES = ["node1", "node2", "node3"];
 const ORDER: readonly ProgramName[] = [
@@ -74,7 +74,7 @@ describe.runIf(OLD !== "")("event recipients during a rolling upgrade", () => {
   test("each gets every event once", { timeout: 20 * STEP_TIMEOUT_MS }, async () => {
     const source = startSource();
     for (const node of NODES) {
-      old.delete(node); // its processes now start with the new version
+      old.delete(node); // the node's processes now start with the new version
       await restart(node);
       if (old.size === NODES.length - 1) await expectMixedVersions();
     }
@@ -114,8 +114,8 @@ async function sinks({ hostAddress: address }: Layout): Promise<readonly object[
 }
 
 /**
- * Restarts a node's services as in deploy/README.md. The notifier stops first, because without a DC
- * it could not commit a delivery in progress.
+ * Restarts a node's services as in deploy/README.md. The notifier is stopped first: the restart may
+ * leave the cluster without a DC, and the notifier could then not record a completed delivery.
  */
 async function restart(node: string): Promise<void> {
   const machine = cluster.machine(node);
@@ -196,7 +196,10 @@ async function arrivals(): Promise<readonly (readonly [string, readonly Arrival[
   ];
 }
 
-/** Every release puts the event id in the Message-ID: `<quorate.test.812.1@example.org>`. */
+/**
+ * Extracts the event id from a Message-ID. All releases use the format
+ * `<quorate.test.812.1@example.org>`.
+ */
 function idOfMail(messageId = ""): string {
   return /^<quorate\.test\.(.*)@/.exec(messageId)?.[1] ?? "";
 }

@@ -34,12 +34,12 @@ const ORDER: readonly ProgramName[] = [
   "fencing-gateway",
   "notifier",
 ];
-/** Longer than the timeout for an unresponsive executor. */
+/** A wait that exceeds the timeout for an unresponsive executor. */
 const QUIET_PERIOD_MS = 6_000;
 const WRITE_EVERY_MS = 200;
 /**
- * Longer timeouts, because a busy machine may start a process slowly. services.test.ts covers the
- * defaults.
+ * Timeouts that are longer than the defaults, because a busy machine may start a process slowly.
+ * services.test.ts tests the default timeouts.
  */
 const LONG_TIMEOUTS = {
   QUORATE_MEMBERSHIP_DEAD_TIME_MS: "15000",

@@ -24,13 +24,18 @@ export interface LaneOptions {
 }
 
 export interface Lanes {
-  /** Resolves with 0 if every file passed, otherwise with the exit code of a failed one. */
+  /**
+   * Resolves with 0 if every test file passed, otherwise with the exit code of a failed vitest run.
+   */
   readonly done: Promise<number>;
   /** Signals the running tests, and starts no more. */
   kill(signal: NodeJS.Signals): void;
 }
 
-/** Tests on whole machines. They are slow and heavy, so they run only when selected explicitly. */
+/**
+ * Matches the tests that boot full Debian machines with systemd. These tests are slow, so they run
+ * only when selected explicitly.
+ */
 const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
 /** Tests whose machines need database and file servers installed. */
 const SERVERS = /^src\/databases\//;
@@ -61,7 +66,7 @@ export function needsDebianPackage(file: string): boolean {
 
 /**
  * Returns the test files, relative to `packageDir`, whose path contains one of the filters. Without
- * filters, returns all except the tests on whole machines.
+ * filters, returns all test files except those that boot full Debian machines.
  */
 export function testFiles(packageDir: string, filters: readonly string[]): string[] {
   const sizeOf = (file: string): number => statSync(join(packageDir, file)).size;
@@ -103,7 +108,10 @@ export function makeLanes(files: readonly string[], options: LaneOptions): Lanes
   };
 }
 
-/** Starts vitest. If several runs are parallel, its output is buffered until it exits. */
+/**
+ * Starts vitest. If several vitest processes run in parallel, each one's output is buffered until
+ * that process exits.
+ */
 function start(
   files: readonly string[],
   dir: string,

@@ -1,6 +1,6 @@
 /**
- * Tests that a client that is waiting for a reply when its server's node dies gets a TCP reset as
- * soon as the address has moved, so that it can reconnect.
+ * Tests that a client whose server's node dies gets a TCP reset as soon as the server's address has
+ * moved, so that the client stops waiting for a reply and reconnects.
  */
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
@@ -9,7 +9,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { KIND, type TestCluster, measured, startTestCluster } from "./testbed/test-cluster.ts";
 
-/** The figure in the manual was measured with ten rounds. */
+/**
+ * The number of failovers to test. The reset time quoted in the docs was measured with ten rounds.
+ */
 const ROUNDS = Number(process.env["QUORATE_WAITING_ROUNDS"] ?? "1");
 const PORT = 5_005;
 /** A server that accepts connections and never answers. It daemonizes once it listens. */
@@ -40,7 +42,8 @@ async function connect(): Promise<Socket> {
 }
 
 /**
- * True if all nodes know of the client's connection, so that the address's next owner can reset it.
+ * True if all nodes know of the client's connection, so that the next node to run the address can
+ * reset the connection.
  */
 function isKnown({ localPort }: Socket): boolean {
   const bytes = cluster.layout.virtualAddresses[0]!.split(".").map(Number);
@@ -66,7 +69,7 @@ withNetwork(
         client.once("close", () => resolve(Date.now()));
       });
       const mark = cluster.events.mark();
-      await cluster.machine(node).disconnect(); // like a power loss, this sends clients no FIN
+      await cluster.machine(node).disconnect(); // as in a power loss, clients receive no TCP FIN
       const endedMs = await ended;
       const started = { type: "resource.started", resource: "server0_address", after: mark };
       const [moved] = await cluster.until("the address to move", async () => {

@@ -77,7 +77,10 @@ function slackPage(events: readonly ClusterEvent[]): string {
   );
 }
 
-/** Renders Slack's mrkdwn as HTML. Its entities are already HTML entities. */
+/**
+ * Renders Slack's mrkdwn as HTML. Escapes such as `&amp;` are the same in both formats and need no
+ * conversion.
+ */
 function mrkdwn(text: string): string {
   return text
     .replaceAll(/<!date\^[^|]*\|[^>]*>/g, "Today 02:30:26")

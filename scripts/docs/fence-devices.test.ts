@@ -1,4 +1,7 @@
-/** Re-measures a few cells of the table in docs/fence-devices.md. All cells would take minutes. */
+/**
+ * Re-measures a few cells of the table in docs/fence-devices.md. Measuring all cells would take
+ * minutes.
+ */
 import { expect, test } from "vitest";
 import type { Setting } from "../fencing-matrix/conditions.ts";
 import { type Agent, measure } from "../fencing-matrix/measure.ts";

@@ -1,6 +1,7 @@
 /**
  * Checks that links in the docs point to existing files and headings, and that paths named in docs
- * and comments exist. Also checks the npm package, which contains only some of the files.
+ * and comments exist. Also checks that links still work in the npm package, which contains only
+ * some of the files.
  */
 import { existsSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";

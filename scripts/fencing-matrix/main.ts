@@ -13,7 +13,8 @@ import { ACTIONS, type Measurement, PAGE, readOutcome, withMeasurements } from "
 
 /**
  * The number of parallel measurements, for built-in (`own`) and third-party (`field`) agents.
- * Measurements mostly wait, but third-party agents start a process per request.
+ * Measurements mostly wait, so many can run at once. Third-party agents get a lower limit, because
+ * they start a process per request.
  */
 const SIDE_BY_SIDE = { own: 24, field: 10 };
 
@@ -50,7 +51,9 @@ function cellsOf(agents: readonly Agent[]): readonly Cell[] {
   );
 }
 
-/** The result has null for each cell that could not be measured. */
+/**
+ * Measures all table cells of these agents. Returns null for each cell that could not be measured.
+ */
 async function measureAll(
   agents: readonly Agent[],
   sideBySide: number,

@@ -1,6 +1,7 @@
 /**
- * Measures the fencing-gateway's answer for a faulty device, using an outlet whose true power state
- * is known. Throws if the gateway reports a success that did not happen.
+ * Measures which result the fencing-gateway reports when a fence device is faulty. The device is
+ * emulated, so the true power state is known. Throws if the gateway reports a success that did not
+ * happen.
  */
 import { type FenceReply, createFencingCore } from "@quorate/fencing-gateway";
 import { silentLogger, systemClock } from "@quorate/runtime";

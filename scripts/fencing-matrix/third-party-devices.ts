@@ -89,7 +89,7 @@ async function startBmc(measured: Measured<BmcAgent>): Promise<MeasuredDevice> {
   const bmc = await startIpmiSim({ ...at, ...LOGIN, isStuck, hasPower });
   const transport = await byUdp({ port, hasPower: () => bmc.hasPower() }, setting);
   const password = secretFor(setting, LOGIN.password);
-  // The plug-in has no parameter for the port
+  // The plug-in has no parameter for the port, so pass the port through a wrapper for ipmitool
   const tool = join(dir, "ipmitool");
   writeFileSync(tool, `#!/bin/sh\nexec ${ipmitool} -p ${transport.port} "$@"\n`, { mode: 0o755 });
   const parameters: Readonly<Record<BmcAgent, Readonly<Record<string, string>>>> = {
@@ -168,7 +168,7 @@ function parametersOf(
         password: secretFor(setting, LOGIN.password),
         ssh: "1",
       };
-      // The agent's default options are for an obsolete ssh
+      // Override the agent's default ssh options, which only an obsolete ssh version accepts
       const ssh_options = "-o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null";
       return { ...PLACE, ...login, ...map, ipport: String(port), ssh_options };
     }

@@ -7,7 +7,10 @@ import { type Condition, type Setting, changesNothing } from "./conditions.ts";
 
 export const PLUG = 2;
 export const LOGIN = { user: "apc", password: "topsecret" };
-/** The number of unanswered packets. It exceeds what our adapters send in one attempt. */
+/**
+ * The number of packets that the device leaves unanswered. The number exceeds the packets that our
+ * fence adapters send in one attempt.
+ */
 const SILENT_PACKETS = 5;
 const GARBAGE = Buffer.alloc(40, 0x5a);
 
@@ -21,7 +24,7 @@ export interface MeasuredPdu extends PduEmulator {
   wasOff(): boolean;
 }
 
-/** Starts a PDU with two outlets. The second is the one that is measured. */
+/** Starts a PDU with two outlets. The measurement uses the second outlet. */
 export async function startPdu({ action, condition }: Setting): Promise<MeasuredPdu> {
   let wasOff = false;
   const pdu = await startPduEmulator({

@@ -1,5 +1,6 @@
-// `node scripts/golden-logs/main.mjs`: records the golden logs in libs/replica/testdata. Each
-// release runs its own simulator and applies the logs with its own code. Needs the git history.
+// `node scripts/golden-logs/main.mjs`: records the golden Raft logs in libs/replica/testdata. For
+// each old release, the script runs that release's simulator and applies the resulting logs with
+// that release's code. Needs the git history.
 import { join } from "node:path";
 import { RELEASES, makeOldRelease } from "../old-release.mjs";
 import { nodeBinary, projectDir, run } from "../setup.mjs";

@@ -11,7 +11,10 @@ const EMPTY_CIB =
   "<crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>";
 
 const [release, output] = process.argv.slice(2);
-/** The releases keep these files in different folders. */
+/**
+ * Imports a module of the old release by glob pattern, because the directory differs between
+ * releases.
+ */
 const load = (pattern) => import(join(release, globSync(pattern, { cwd: release })[0]));
 const { PROFILES, runScenario } = await load("libs/sim/src/index.ts");
 const { Checker } = await load("libs/sim/src/**/checker.ts");

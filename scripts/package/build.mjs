@@ -1,7 +1,7 @@
 // Builds dist/ of the npm package: all executables, the demo and the client library, bundled with
-// their dependencies. `node build.mjs DIR` writes to DIR instead, for the tests and the demo of a
-// checkout, because bundles start twice as fast. A single build for all entries ensures one copy of
-// each module, including QuorateError.
+// their dependencies. `node build.mjs DIR` writes to DIR instead. A checkout's tests and demo use
+// that form, because bundled programs start twice as fast. All entry points are bundled in a single
+// build, so that there is only one copy of each module, including QuorateError.
 import { rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -40,18 +40,19 @@ const bundle = await rolldown({
   input: ENTRIES,
   platform: "node",
   resolve: { conditionNames: ["@quorate/source", "node", "import", "default"] },
-  // lmdb locates its native addon relative to its installation. net-snmp fails in strict mode,
-  // which all ES modules use. The last two are optional native addons of ssh2
+  // These packages cannot be bundled. lmdb locates its native addon relative to its installation.
+  // net-snmp fails in strict mode, which all ES modules use. cpu-features and sshcrypto.node are
+  // optional native addons of ssh2.
   external: ["lmdb", "net-snmp", "cpu-features", /sshcrypto\.node$/],
   plugins: [directImports({ projectDir })],
-  // the demo's fake peers run standalone only in a checkout
+  // Disable the standalone mode of the demo's fake servers, which is only used in a checkout
   transform: { define: { "import.meta.main": "false" } },
 });
 rmSync(dist, { recursive: true, force: true });
 const { output } = await bundle.write({
   dir: dist,
-  // Each thread keeps its modules' source in memory, and one non-ASCII character would double a
-  // module's size there
+  // Escape non-ASCII characters. Each thread keeps its modules' source in memory, and a single
+  // non-ASCII character would double the memory that a module's source needs.
   charset: "ascii",
   comments: false,
   entryFileNames: "[name].js",
@@ -68,8 +69,8 @@ writeFileSync(
 if (process.argv[2] === undefined) writeManPages({ projectDir, dist });
 
 /**
- * Returns the name of a module's package. Shared chunks are named after it, to make stack traces
- * readable.
+ * Returns the name of a module's package. Shared chunks are named after the package, to make stack
+ * traces readable.
  * @param {string} module
  */
 function packageOf(module) {

@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { readPackage } from "./dependencies.mjs";
 
 const RULE = "-".repeat(80);
-/** The Apache licence text. Debian ships it on every machine, and its policy forbids copies. */
+/**
+ * Matches the Apache licence text. Debian ships this text on every machine, and Debian's policy
+ * forbids packages to include a copy.
+ */
 const APACHE =
   /^[ \t#*]*Apache License\s+Version 2\.0, January 2004[^]*?END OF TERMS AND CONDITIONS/gm;
 const REFERENCE = "The Apache License 2.0 is in /usr/share/common-licenses/Apache-2.0.";

@@ -29,7 +29,10 @@ const projectDir = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const scripts = join(projectDir, "scripts", "package", "debian");
 const MAINTAINER = "The Quorate authors <maintainers@quorate.invalid>";
 const ARCHITECTURES = { x64: "amd64", arm64: "arm64" };
-/** The directory that dpkg installs into. postinst hard-links it into a directory per version. */
+/**
+ * The directory that dpkg installs into. postinst hard-links the files from there into a separate
+ * directory for each version.
+ */
 const PAYLOAD = "usr/lib/quorate-package";
 const DOCUMENTS = "usr/share/doc/quorate";
 /**

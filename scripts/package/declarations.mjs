@@ -1,6 +1,6 @@
 // Bundles the client library's types into one file without imports, so that users need no other
-// package to compile against it. Relies on this project's conventions: isolated declarations, and
-// index files that list their exports.
+// package to compile against the library. Relies on two conventions of this project: isolated
+// declarations, and index files that list their exports.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isolatedDeclarationSync } from "rolldown/experimental";
@@ -15,7 +15,8 @@ import { parseSync } from "rolldown/utils";
  */
 
 /**
- * Returns the declarations that `entry` exports, and all that they reference.
+ * Returns the declarations that `entry` exports, plus every declaration that those exports
+ * reference.
  * @param {{ entry: string, projectDir: string }} options
  */
 export function bundleDeclarations({ entry, projectDir }) {
@@ -131,7 +132,8 @@ function commentBefore(start, comments, code) {
 }
 
 /**
- * Collects every identifier below a node. Non-types are harmless: they match no declaration.
+ * Collects every identifier below a syntax node. The result includes identifiers that are not
+ * types, which is harmless because they match no declaration.
  * @param {unknown} node @returns {Set<string>}
  */
 function namesIn(node) {

@@ -3,7 +3,8 @@ import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
 /**
- * Skips optional dependencies that are not installed, such as those for other platforms.
+ * Returns the directories of all runtime dependencies. Skips optional dependencies that are not
+ * installed, such as those for other platforms.
  * @param {string} projectDir
  */
 export function dependencyFolders(projectDir) {

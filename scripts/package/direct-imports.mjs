@@ -1,7 +1,7 @@
 // A rolldown plug-in that rewrites imports of our own packages into imports of the files that
-// define each name. The bundler groups modules by their importers, and an index.ts imports
-// everything. So without this, importing one name would load every module of that package that any
-// executable uses.
+// define each name. The bundler groups modules by their importers, and a package's index.ts imports
+// all of the package's modules. Without this plug-in, an executable that imports one name from a
+// package would also load the modules that only other executables use.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 

@@ -62,7 +62,10 @@ try {
 }
 process.exit(code);
 
-/** For example `quorate:VERSION`, `quorate-agents:VERSION` or `quorate-membership:VERSION`. */
+/**
+ * Returns a target's image name, for example `quorate:VERSION`, `quorate-agents:VERSION` or
+ * `quorate-membership:VERSION`.
+ */
 function imageOf(target: string): string {
   return `${target.startsWith("quorate") ? target : `quorate-${target}`}:${version}`;
 }
@@ -112,7 +115,7 @@ function build(target: string, base: string): void {
   const args = ["--build-arg", `BASE=${base}`, "--build-arg", `VERSION=${version}`];
   const file = ["--file", join(sources, "Containerfile")];
   const names = ["--target", target, "--tag", imageOf(target)];
-  // Use the host network, because the engine may have no bridge
+  // Use the host network, because the container engine may have no bridge network
   run([
     engine,
     "build",

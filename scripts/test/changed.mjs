@@ -1,4 +1,4 @@
-// Decides which tests a set of changed files can affect. It errs towards selecting more.
+// Decides which tests a set of changed files can affect. In case of doubt, a test is selected.
 
 /**
  * @typedef {object} Project

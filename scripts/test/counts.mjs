@@ -30,7 +30,10 @@ export function countVitest(output) {
   );
 }
 
-/** Each seed is a test. @param {string} output @returns {Counts} */
+/**
+ * Counts the results of a simulator run, with each seed as one test.
+ * @param {string} output @returns {Counts}
+ */
 export function countSeeds(output) {
   const [, seeds = 0, failed = 0] = lastMatch(output, /^(\d+) seeds, (\d+) with a violation/gm);
   return { ...NO_TESTS, passed: Number(seeds) - Number(failed), failed: Number(failed) };
@@ -42,7 +45,7 @@ export function countCases(output) {
   return { ...NO_TESTS, passed: Number(passed), failed: Number(failed) };
 }
 
-/** A chaos run is one test. @param {string} output @returns {Counts} */
+/** Counts a whole chaos run as one test. @param {string} output @returns {Counts} */
 export function countVerdict(output) {
   if (/^chaos\S* nothing went wrong/m.test(output)) return { ...NO_TESTS, passed: 1 };
   return /^chaos\S* FAILED/m.test(output)

@@ -2,7 +2,10 @@
 
 const LINES_MAX = 80;
 
-/** Vitest's reports of failed tests, or else the last lines. @param {string} output */
+/**
+ * Returns vitest's reports of failed tests or, if there are none, the last lines of the output.
+ * @param {string} output
+ */
 export function whyItFailed(output) {
   const lines = withoutColours(output).trimEnd().split("\n");
   let isInReport = false;

@@ -1,11 +1,14 @@
-/** The folders of the policy engine are layers: a source file imports only from lower ones. */
+/**
+ * Checks that the policy engine's directories form layers: a source file never imports from a
+ * higher layer.
+ */
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
 const SOURCE = join(import.meta.dirname, "../../libs/policy-engine/src");
 
-/** From the lowest to the highest. */
+/** The layers, from the lowest to the highest. */
 const LAYERS = [
   "io",
   "state-queries",

@@ -1,5 +1,5 @@
-// Chooses suites from the command line and runs them. scripts/test.mjs starts it on the project's
-// own Node.
+// Selects test suites from the command line and runs them. scripts/test.mjs starts this script with
+// the project's own Node.
 import { build, fail } from "../setup.mjs";
 import { affectedBy } from "./changed.mjs";
 import { duration, runSuites } from "./run-suites.mjs";

@@ -15,9 +15,8 @@ import { whyItFailed } from "./failures.mjs";
  */
 
 /**
- * The last line counts the tests. A static check counts as one test, and so does a suite that fails
- * before any of its tests does.
- *
+ * Runs the suites, and ends with a line that gives the number of tests. A static check counts as
+ * one test. A suite that fails without any failed test counts as one failed test.
  * @param {Suite[]} suites @param {(text: string) => void} write
  * @returns {Promise<boolean>} whether all passed
  */
@@ -53,10 +52,10 @@ export function duration(seconds) {
 }
 
 /**
- * Runs a suite on the CPU time that others leave.
- *
+ * Starts a suite at low priority, so that it uses only the CPU time that other suites leave idle.
  * @param {Suite} suite @param {(text: string) => void} write
- * @returns {() => Promise<Result>} writes the output so far, and waits for the rest
+ * @returns {() => Promise<Result>} a function that writes the buffered output and waits for the
+ *   suite to finish
  */
 function startInBackground(suite, write) {
   let held = "";

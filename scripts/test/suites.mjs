@@ -1,4 +1,4 @@
-// The catalogue of test suites. Every test file belongs to one (suites.test.ts checks that).
+// The catalogue of test suites. Every test file belongs to a suite, which suites.test.ts checks.
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { nodeBinary, projectDir } from "../setup.mjs";
@@ -8,13 +8,15 @@ import { DOCS_TESTS, UNIT_TESTS } from "./test-files.mjs";
 /**
  * @typedef {object} Suite
  * @property {string} name
- * @property {string} summary at most 46 columns
- * @property {"test" | "ci" | "system"} tier the first of `npm test`, CI and `test:system` to run it
- * @property {number | null} seconds how long it takes on two cores; null if it was not measured
+ * @property {string} summary a description of at most 46 characters
+ * @property {"test" | "ci" | "system"} tier which run includes the suite: "test" for `npm test`,
+ *   "ci" for CI and `test:system`, "system" for `test:system` only
+ * @property {number | null} seconds the duration on two cores, or null if not measured
  * @property {() => string[]} command
  * @property {Record<string, string>} [env]
  * @property {string[]} [files] glob patterns of its test files, relative to the project's root
- * @property {string} [startsWith] an earlier suite that mostly waits; this one runs beside it
+ * @property {string} [startsWith] the name of an earlier suite that mostly waits; both suites run
+ *   in parallel
  * @property {boolean} [needsRoot] without root it has no test to run
  * @property {(output: string) => import("./counts.mjs").Counts} [count] absent: it is one check
  */
@@ -26,7 +28,7 @@ const SYSTEM_DIR = "integration-tests/";
  */
 const YEAR_SEED = "950599";
 const SHORT_NOTIFY_RUN = ["--events", "200", "--seconds", "35", "--optional"];
-/** The tests of node-loss.test.ts that `quick` runs. */
+/** Selects, by name, the tests of node-loss.test.ts that `npm test -- quick` runs. */
 const FIRST_FAILOVER = "a crashed node is fenced";
 
 /** @type {Suite[]} */
@@ -51,7 +53,7 @@ const FAST = [
       "quorum",
     ]),
     tier: "test",
-    // A busy machine must not get a healthy node fenced
+    // Use a long dead time, so that a busy machine does not get a healthy node fenced
     env: { QUORATE_TEST_KIND: "loopback", QUORATE_TEST_DEAD_TIME_MS: "3000" },
   },
   { ...simulation(300), startsWith: "clusters" },
@@ -140,7 +142,7 @@ const SYSTEM = [
     env: {
       QUORATE_YEAR_STEPS: "12",
       QUORATE_YEAR_SEED: YEAR_SEED,
-      // The machine may be busy with other work
+      // Allow long client outages, because the machine may be busy with other work
       QUORATE_YEAR_GAP_MS: "30000",
     },
   },
@@ -180,8 +182,8 @@ export const GROUPS = {
   integration: named("failures", "nodes", "resources", "interfaces", "agents", "containers"),
   quick: [
     ...named("types", "lint"),
-    // Leave out the tests of `sim` and `runtime`, which take minutes, and those of the services,
-    // which start programs
+    // Leave out the tests of `sim` and `runtime`, which take minutes, and the tests of the
+    // services, which start processes
     unit(["libs/", "--exclude", "libs/{sim,runtime}/**"]),
     simulation(40),
     ...named("clusters").map((suite) => ({
@@ -234,9 +236,9 @@ function check(name, summary, seconds, line) {
 }
 
 /**
- * Test files in `integration-tests/src`, named without their extension. As root their machines are
- * namespaces; otherwise they are processes on loopback addresses.
- *
+ * Returns a suite of test files in `integration-tests/src`; `stems` are the file names without
+ * `.test.ts`. With root, the test machines are namespaces; otherwise they are processes on loopback
+ * addresses.
  * @returns {Omit<Suite, "tier">}
  */
 function clusters(name, summary, seconds, stems) {

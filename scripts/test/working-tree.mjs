@@ -34,7 +34,10 @@ export function readProject() {
   };
 }
 
-/** Matches `../../libs/cib/`, `../../cib/src` and the same as arguments of `join`. */
+/**
+ * Returns a pattern that matches relative paths into a package, such as `../../libs/cib/` or
+ * `../../cib/src`. The pattern also matches a path that is split into arguments of `join`.
+ */
 function relativePath(folder) {
   const [top, name] = folder.split("/");
   const slash = '(?:/|",\\s*")';

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Maps each call to the files that make it, as `package/file`. */
+/** Maps each command line to the files that contain such a call, written as `package/file`. */
 export type CallList = Readonly<Record<string, readonly string[]>>;
 
 const FILE = join(import.meta.dirname, "calls.json");

@@ -1,4 +1,7 @@
-/** Determines whether Quorate supports a call, from the tools' own option tables. Pure. */
+/**
+ * Determines whether Quorate supports a call of a Pacemaker tool, using the option tables of
+ * Quorate's versions of the tools. Pure.
+ */
 import { HELP_GROUP } from "../../services/pacemaker-tools/src/common-flags.ts";
 import { MISSING_TOOLS } from "../../services/pacemaker-tools/src/missing-tools.ts";
 import { parseFlags } from "../../services/pacemaker-tools/src/parse-flags.ts";
@@ -12,7 +15,10 @@ const CHECKED = "add --yes-i-have-checked-that-it-is-off";
 /** Tools in `deploy/ocf/tools`, which are only on the PATH of agents. */
 const OF_AGENTS: ReadonlySet<string> = new Set(["attrd_updater", "crm_master"]);
 
-/** @throws if no table covers the call, so that its support is unknown */
+/**
+ * Returns the suggested alternative to a call, or null if the call is supported.
+ * @throws if no option table covers the call, so that its support is unknown
+ */
 export function insteadOf(call: string): Instead {
   const [name = "", ...words] = call.split(" ");
   if (OF_AGENTS.has(name)) return null;

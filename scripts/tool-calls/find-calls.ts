@@ -17,7 +17,10 @@ export interface Reading {
   readonly aliases: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Values that change what a call does, and so are kept. Others become placeholders. */
+/**
+ * Matches option values that change what a call does, and so are kept. Other values become
+ * placeholders.
+ */
 const SIGNIFICANT_VALUE =
   /^(?:reboot|forever|nodes|status|state|crm_config|configuration|resources|constraints|xml|text|-)$/;
 const OPTION = /^--?[\w!$?][\w-]*(?:=|$)/;
@@ -90,7 +93,10 @@ function listWords(code: string, from: number): string[] {
   return words;
 }
 
-/** Returns the quote character that encloses position `at`, or "" if none matters. */
+/**
+ * Returns the quote character of the string literal that encloses position `at`. Returns "" if
+ * there is no such literal, or if the line is shell code.
+ */
 function quoteAround(code: string, at: number): string {
   const line = code.slice(code.lastIndexOf("\n", at) + 1, at);
   const isShell = /\$\(|`|^\s*(?:if|\$)/.test(line);

@@ -1,6 +1,6 @@
 /**
- * Manually maintained facts, each with a reason, about callers of Pacemaker's tools that
- * `find-calls.ts` cannot derive.
+ * Hand-maintained facts about callers of Pacemaker's tools, each with a reason. `find-calls.ts`
+ * cannot derive these facts from the source code.
  */
 
 export const TOOLS = [
@@ -47,17 +47,17 @@ export const NO_PROGRAMS: RegExp =
 
 /** Functions and constants that expand to the start of a call, or to options. */
 export const ALIASES: Readonly<Record<string, readonly string[]>> = {
-  // ocf-shellfuncs picks one of these by the cluster's feature set
+  // ocf-shellfuncs chooses between these two commands, depending on the cluster's feature set
   ocf_promotion_score: ["crm_attribute -p", "crm_master -l reboot"],
   crm_mon_no_validation: ["crm_mon"],
   crm_master_reboot: ["crm_master -N node -l reboot"],
   "${OCF_RESKEY_delay}": ["-d 5s"],
   $XMLOPT: ["--output-as=xml", "--as-xml"],
-  // mysql-common.sh defines these for the mysql and mariadb agents
+  // mysql-common.sh defines these variables for the mysql and mariadb agents
   $CRM_ATTR: ["crm_attribute -N node"],
   $CRM_ATTR_REPL_INFO: ["crm_attribute --type crm_config --name name -s id"],
   "${CRM_ATTR_REPL_INFO}": ["crm_attribute --type crm_config --name name -s id"],
-  // pcs and pcsd
+  // Constants in pcs and pcsd
   CRM_MON: ['"crm_mon"'],
   CIBADMIN: ['"cibadmin"'],
   PACEMAKERD: ['"pacemakerd"'],
@@ -71,7 +71,7 @@ export const ALIASES: Readonly<Record<string, readonly string[]>> = {
 };
 
 export interface CallerNote {
-  /** `package/file` */
+  /** The file that contains the calls, written as `package/file`. */
   readonly caller: string;
   readonly why: string;
   readonly calls: readonly string[];

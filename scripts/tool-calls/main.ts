@@ -1,7 +1,7 @@
 /**
- * `npm run tool-calls`: scans Debian's packages for calls of Pacemaker's tools, and compares them
- * with the list behind the tests and docs/tool-calls.md. `--write` updates the list. Nothing is
- * installed: the packages are unpacked in `.cache`.
+ * `npm run tool-calls`: scans Debian's packages for calls of Pacemaker's tools, and compares the
+ * calls with calls.json, from which the tests and docs/tool-calls.md are generated. `--write`
+ * updates calls.json. The packages are only unpacked in `.cache`, not installed.
  */
 import { existsSync, lstatSync, readFileSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";

@@ -15,8 +15,8 @@ import {
 } from "./compare-agents.ts";
 
 /**
- * eth0 leads to a client and eth1 leads nowhere. Link-local addresses are disabled, because they
- * appear with a delay.
+ * The script that sets up the network: eth0 is connected to a client, and eth1 to no other machine.
+ * Link-local addresses are disabled, because they appear with a delay.
  */
 const BOOT = `
   ip netns add client
@@ -36,8 +36,8 @@ END
   printf 'addr\\nroute\\n' >show6`;
 
 /**
- * The packets that `listen.pl` captures are compared only after a step has copied them to the file
- * `heard`.
+ * `listen.pl` captures packets. The comparison includes a captured packet only after a test step
+ * has copied the packet to the file `heard`.
  */
 const compare = agentComparison({
   type: "IPaddr2",
@@ -52,7 +52,10 @@ const compare = agentComparison({
 
 const LISTEN = `$ ip netns exec client perl ${join(import.meta.dirname, "listen.pl")} >all &
   until grep -q listening all; do sleep 0.05; done`;
-/** A step that waits for `count` packets, then briefly for any unexpected extra ones. */
+/**
+ * Returns a step that waits for `count` packets, and then waits briefly for unexpected extra
+ * packets.
+ */
 const awaitPackets = (count: number): string => `$
   for try in $(seq 200); do
     [ "$(wc -l <all)" -le ${count} ] || break
@@ -371,7 +374,7 @@ const NEIGHBOURS: readonly AgentCase[] = [
   },
 ];
 
-/** Parameters that are invalid on every node. Both agents must reject each at start. */
+/** Parameter sets that are invalid on every node. Both agents must reject each set at start. */
 const WRONG: Readonly<Record<string, readonly Record<string, string>[]>> = {
   addresses: [
     { ip: "" },
@@ -380,8 +383,8 @@ const WRONG: Readonly<Record<string, readonly Record<string, string>[]>> = {
     { ip: "0.0.2.7" },
     { ip: "2001:db8::g" },
     { ip: "::ffff:192.0.2.7" },
-    { ip: "fe80::7" }, // needs nic
-    { ip, unique_clone_address: "true" }, // needs a clone
+    { ip: "fe80::7" }, // a link-local address needs the parameter `nic`
+    { ip, unique_clone_address: "true" }, // valid only in a clone
   ],
   networks: [
     { ip, cidr_netmask: "33" },
@@ -403,8 +406,8 @@ const WRONG: Readonly<Record<string, readonly Record<string, string>[]>> = {
 };
 
 /**
- * Invalid parameters that Debian's agent does not check. It passes them to `ip`, and then exits
- * with 1.
+ * Invalid parameters that Debian's agent does not check: the agent passes the values on to the `ip`
+ * command, and then exits with 1.
  */
 const FOUND_LATE: readonly Record<string, string>[] = [
   { ip: "2001:db8::12345" },
@@ -544,7 +547,8 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
 
   test("detects a duplicate IPv6 address", async () => {
     await machine.shell(`ip -n client addr add ${ip6}/64 dev eth0 nodad`);
-    // Retry, because the first start may finish before the other machine has answered
+    // Retry, because the first start may finish before the machine with the duplicate address has
+    // answered
     await expect
       .poll(() => act("start", { OCF_RESKEY_ip: ip6 }), { timeout: 20_000 })
       .toMatchObject({
@@ -556,7 +560,8 @@ describe.runIf(canCompareAgents)("IPaddr2", () => {
 
   test("fails to start an IPv6 address on an interface without carrier, within the timeout", async () => {
     await machine.shell("ip -n client link set eth0 down");
-    // The link state changes up to a second after carrier loss, and IPv6 notices a little later
+    // The link state changes up to a second after carrier loss, and the kernel's IPv6 stack reacts
+    // a little later
     await machine.shell(
       `while ip link show eth0 | grep -q "state UP"; do sleep 0.05; done; sleep 0.5`,
     );

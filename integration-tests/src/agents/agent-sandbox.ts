@@ -1,7 +1,8 @@
 /**
- * A sandbox for running one resource agent without a cluster: private network, mounts and processes
- * that end with it. /run starts empty, so paths there are the same in every sandbox. Loop devices
- * are not namespaced: a test that attaches one must detach it. Needs root.
+ * A sandbox for running one resource agent without a cluster. The sandbox has private network,
+ * mount and PID namespaces. Its /run starts empty, so every sandbox can use the same paths there.
+ * Loop devices are not namespaced, so a test must detach each loop device that it attaches. Needs
+ * root.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -23,12 +24,16 @@ export interface AgentSandbox {
 const LIMIT_MS = 60_000;
 
 /**
- * Spawns through a small helper, because forking this large process would dominate the run time.
+ * Starts programs through a small helper process, because forking the large test process would
+ * dominate the run time.
  */
 const starter = createProcessStarter(silentLogger);
 afterAll(() => starter.close());
 
-/** The last directory holds fakes of programs that agents require and this machine may lack. */
+/**
+ * The sandbox's PATH. The last directory holds fakes of programs that agents require and that this
+ * machine may lack.
+ */
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/run/stand-ins";
 
 /** The sandbox's init script. It also reaps the background processes that agents leave behind. */

@@ -40,7 +40,10 @@ export interface ComparedAgent {
   /** A script that sets up the initial state of every case. */
   readonly boot?: string;
   readonly observe: string;
-  /** A script that cleans up anything that outlives the sandbox. It also runs after a failure. */
+  /**
+   * A script that cleans up anything that outlives the sandbox. The script also runs after a failed
+   * case.
+   */
   readonly end?: string;
 }
 
@@ -51,13 +54,16 @@ export interface AgentCase {
   /** The resource's meta attributes, such as `{ "clone-max": "2" }`. */
   readonly meta?: Readonly<Record<string, string>>;
   readonly differences?: readonly Difference[];
-  /** If set, the reason why Debian's agent is not run. Only exit codes and scripts are checked. */
+  /**
+   * If set, only our agent runs, and the value says why Debian's agent does not. Only exit codes
+   * and the steps' scripts are then checked.
+   */
   readonly oursOnly?: string;
   /** The expected stderr of our agent. */
   readonly says?: RegExp;
   /**
-   * If true, the case runs in the suite `agents`. Cases without this flag take minutes in total,
-   * and run only with `npm run compare:agents`.
+   * If true, the case runs in the test suite `agents`. The other cases take minutes in total, so
+   * they run only with `npm run compare:agents`.
    */
   readonly always?: true;
 }
@@ -69,8 +75,8 @@ export function wantedCases<Case extends AgentCase>(cases: readonly Case[]): rea
 }
 
 /**
- * The long form of a step. The short forms are `ACTION CODE`, and `$ SCRIPT` for a shell script
- * that runs between actions.
+ * A test step that runs an agent action. A step can also be written as a string: `ACTION CODE` for
+ * an action and its expected exit code, or `$ SCRIPT` for a shell script.
  */
 export interface AgentStep {
   readonly action: string;
@@ -103,7 +109,10 @@ const OURS = join(installation.root, "deploy", "ocf");
 const ACTION_MS = 20_000;
 
 const debianRoot = await findResourceAgents(installation.cacheDir);
-/** False without root (see run-tests.ts) or without Debian's agents. The cases are then skipped. */
+/**
+ * False if the tests run without root (see run-tests.ts) or Debian's agents are missing. The
+ * comparison cases are then skipped.
+ */
 export const canCompareAgents: boolean =
   process.env["QUORATE_TEST_KIND"] === "namespaces" && debianRoot !== null;
 
@@ -115,7 +124,8 @@ export function agentComparison(agent: ComparedAgent): (each: AgentCase) => Prom
     if (each.oursOnly === undefined) {
       recordings.push(record(join(ocfRoot, "resource.d/heartbeat", agent.type)));
     }
-    await Promise.allSettled(recordings); // if one side fails, let the other remove its sandbox
+    // if one agent's run fails, let the other run remove its sandbox
+    await Promise.allSettled(recordings);
     const [ours, debian = ours] = (await Promise.all(recordings)) as [Recording, Recording?];
     const diagnostics = `stderr of Debian's agent:\n${debian.diagnostics}\nstderr of our agent:\n${ours.diagnostics}\n`;
     const steps = ours.transcript.split("\n").filter((line) => !/^[+-] /.test(line));
@@ -159,7 +169,8 @@ async function perform(agent: ComparedAgent, each: AgentCase, side: Side): Promi
 }
 
 /**
- * Runs a script and then `observe`, in a single shell because starting a shell is the main cost.
+ * Runs `script` and then the agent's `observe` script. Both share one shell, because starting a
+ * shell is the main cost.
  */
 async function factsAfter(
   script: string,

@@ -21,7 +21,7 @@ const compare = agentComparison({
     mkfs.ext4 -q -F -L shared "$image"
     ln -s "$(losetup -f --show "$image")" disk
     mkdir mnt`,
-  // Lists the mounts under /run and the `sleep` processes of the case, ignoring other processes
+  // Lists the mounts under /run and the `sleep` processes that the test case started
   observe: `
     sed -nE '
       s|^.* /[^ ]* (/run/[^ ]*) (r[ow])[^ ]* .*- ([^ ]+) .*|\\1 \\3 \\2|p
@@ -427,8 +427,8 @@ const FAR_DISK = `$
   ln -sfn "$(losetup -f --show far)" disk`;
 const HANGS = "Debian's hangs until the manager kills it";
 /**
- * Returns a step whose action must fail on the hung disk. The timeout is short, because the action
- * waits until it is nearly over.
+ * Returns a step whose action must fail on the hung disk. The step has a short timeout, because the
+ * agent waits for nearly the whole timeout before it fails.
  */
 const fails = (action: string, level = "0"): AgentStep => ({
   action,

@@ -1,6 +1,6 @@
 /**
- * Tests that clients that wait for a reply from a powered-off node get a TCP reset after the
- * address has moved.
+ * Tests that a client whose server lost power gets a TCP reset after the server's address has moved
+ * to another node, instead of waiting for a reply.
  */
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -10,7 +10,9 @@ import { canCompareAgents } from "./compare-agents.ts";
 
 const AGENT = join(installation.root, "deploy/ocf/quorate/IPaddr2");
 const PORT = 3_334;
-/** Bridges the sandbox with a client and with the previous owner of the address. */
+/**
+ * A script that connects the sandbox, a client and the previous owner of the address to one bridge.
+ */
 const BOOT = `
   ip link add lan0 type bridge
   ip addr add 192.0.2.1/24 dev lan0
@@ -26,7 +28,7 @@ const BOOT = `
   ip -n client addr add 2001:db8::9/64 dev eth0 nodad
   ip -n old addr add 192.0.2.7/24 dev eth0
   ip -n old addr add 2001:db8::7/64 dev eth0 nodad`;
-/** Accepts connections and never answers. */
+/** A Perl server that accepts connections and never answers. */
 const SERVE = `
   use Socket qw(:all);
   socket(my $s, AF_INET6, SOCK_STREAM, 0); setsockopt($s, SOL_SOCKET, SO_REUSEADDR, 1);

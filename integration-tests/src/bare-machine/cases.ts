@@ -11,7 +11,10 @@ export interface Case {
   readonly name: string;
   readonly user: User;
   readonly command: string;
-  /** Runs only with `--all`: it takes minutes, and other cases cover nearly the same. */
+  /**
+   * If true, the case runs only with `--all`, because it takes minutes and other cases cover nearly
+   * the same commands.
+   */
   readonly long?: true;
 }
 

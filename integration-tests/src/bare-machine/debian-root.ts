@@ -8,7 +8,10 @@ import { debianCache, cachedMinimalDebian } from "../../peers/minimal-debian.ts"
 import { mustRun } from "../testbed/must-run.ts";
 import { shareNetwork } from "./network.ts";
 
-/** The list is part of the archive's name, so changing it triggers a rebuild. */
+/**
+ * The packages to add. Their names are part of the archive's name, so changing the list triggers a
+ * rebuild.
+ */
 const PACKAGES = ["npm", "git"];
 
 /**

@@ -1,6 +1,6 @@
 /**
- * A fresh machine: the minimal Debian on a tmpfs, sharing the host's network and devices. Create it
- * inside a private mount namespace, so that it disappears with the namespace.
+ * A fresh machine: a minimal Debian on a tmpfs, which shares the host's network and devices. Create
+ * the machine inside a private mount namespace, so that its mounts disappear with the namespace.
  */
 import { spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
@@ -10,7 +10,10 @@ import { shareNetwork } from "./network.ts";
 
 export type User = "root" | "user";
 
-/** Uses pivot_root: under chroot, a program that enters a namespace would see the host's root. */
+/**
+ * Enters the machine with pivot_root instead of chroot. Under chroot, a program that enters a
+ * namespace would see the host's root directory.
+ */
 const PIVOT = 'cd "$0" && pivot_root . mnt && cd / && umount --lazy /mnt && exec "$@"';
 const ENTER = ["unshare", "--mount", "--propagation", "private", "--", "sh", "-c", PIVOT];
 

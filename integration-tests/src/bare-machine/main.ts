@@ -30,8 +30,8 @@ const inside = process.env[INSIDE];
 process.exit(await (inside === undefined ? enter() : tryEverything(inside)));
 
 /**
- * Re-runs this program in new mount and PID namespaces, so that nothing of the bare machine
- * outlives it.
+ * Re-runs this program in new mount and PID namespaces, so that no mount or process of the bare
+ * machine outlives the program.
  */
 async function enter(): Promise<number> {
   if (process.getuid?.() !== 0) {
@@ -60,7 +60,7 @@ async function tryEverything(place: string): Promise<number> {
   const root = join(dir, "root");
   const machine = makeBareMachine(archive, root);
   copyRepository(join(root, REPOSITORY));
-  // The repository belongs to root, so git refuses it for other users by default
+  // The repository belongs to root, so by default git does not let other users clone it
   await machine.run("root", "git config --system --add safe.directory '*'", CASE_LIMIT_MS);
   let failed = 0;
   for (const { name, user, command } of cases) {

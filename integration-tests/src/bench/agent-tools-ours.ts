@@ -1,10 +1,11 @@
 /**
- * Measures monitors of virtual machines on a running cluster. agent-tools.ts starts this program in
- * its own namespaces. Debian's unmodified VirtualDomain agent calls `crm_resource` three times per
- * monitor; `virsh` is faked.
+ * Measures the cost of monitoring virtual machines on a running cluster. agent-tools.ts starts this
+ * program in private namespaces. Debian's unmodified VirtualDomain agent calls `crm_resource` three
+ * times per monitor; `virsh` is faked.
  *
- * Usage: `node agent-tools-ours.ts --rounds N --machines N --ocf ROOT`. It prints one JSON line per
- * measurement, alternating between our tools and a stub that only prints.
+ * Usage: `node agent-tools-ours.ts --rounds N --machines N --ocf ROOT`. Prints one JSON line per
+ * measurement. Measurements alternate between our `crm_resource` and a stub that only prints the
+ * expected value.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -105,8 +106,8 @@ async function measure(folder: string, tools: MonitorCost["tools"]): Promise<Mon
 }
 
 /**
- * Writes a script that runs each monitor once in an agent's environment and prints the CPU time.
- * Returns the command that runs it.
+ * Writes a script that runs each virtual machine's monitor once, in an agent's environment, and
+ * prints the CPU time used. Returns the command that runs the script.
  */
 function script(folder: string, tools: MonitorCost["tools"]): string {
   const run = join(cluster.machine("node1").place.dir, "run");

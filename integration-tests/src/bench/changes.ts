@@ -1,8 +1,8 @@
 /**
- * Measures the cost of a configuration change. `runBenchmarkProgram` starts this program in its own
- * namespaces: `node changes.ts --seconds N --many N`. Writers change options of a five-node cluster
- * through the API, and each waits for its reply before the next change. Prints one JSON line per
- * measurement.
+ * Measures the cost of a configuration change. `runBenchmarkProgram` starts this program in private
+ * namespaces: `node changes.ts --seconds N --many N`. Concurrent writers change options of a
+ * five-node cluster through the API. Each writer waits for the reply before it sends its next
+ * change. Prints one JSON line per measurement.
  */
 import { readdirSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,14 +21,17 @@ export type ChangesSample =
       readonly perSecond: number;
       readonly p50Ms: number;
       readonly p99Ms: number;
-      /** CPU time per change on one node, excluding its nats-server. */
+      /** The CPU time per change on the leader and on one follower, excluding nats-server. */
       readonly leaderMs: number;
       readonly followerMs: number;
     }
-  /** The effect of `--many` changes on memory and throughput. */
+  /**
+   * The effect of a long series of changes on memory and throughput. The option `--many` sets the
+   * number of changes.
+   */
   | {
       readonly kind: "lasting";
-      /** Memory use per node. */
+      /** The memory use of each node, before and after the changes. */
       readonly beforeMb: readonly number[];
       readonly afterMb: readonly number[];
       /** Throughput in each quarter of the run. */
@@ -37,9 +40,9 @@ export type ChangesSample =
 
 const NODES = 5;
 const GROUPS = 4;
-/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
+/** The wait before measuring, long enough for each policy-engine to finish its JIT warm-up. */
 const WARM_UP_MS = 20_000;
-/** The number of concurrent writers for `--many`. */
+/** The number of concurrent writers in the long series of changes (option `--many`). */
 const WRITERS_OF_MANY = 8;
 const QUARTERS = 4;
 
@@ -108,7 +111,8 @@ async function writeMany(): Promise<ChangesSample> {
 }
 
 /**
- * Runs writers until `isEnough`. They are spread over the nodes, and each changes its own option.
+ * Runs concurrent writers until `isEnough` returns true. The writers are spread over the nodes, and
+ * each writer changes a different option.
  */
 async function write(
   writers: number,

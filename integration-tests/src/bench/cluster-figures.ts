@@ -1,10 +1,13 @@
-/** The rows of `npm run bench:cluster`, and the figures in each row. */
+/**
+ * Defines the results of `npm run bench:cluster`. A row is a measurement that `--rows` can select,
+ * and a figure is one number that a row reports.
+ */
 
 /** An upper or lower bound for a figure. */
 export interface Goal {
   readonly most?: number;
   readonly least?: number;
-  /** If true, the limit `most` is a fraction of Pacemaker's result in the same run. */
+  /** If true, the upper bound (`most`) is a fraction of Pacemaker's result in the same run. */
   readonly ofPeer?: boolean;
 }
 

@@ -13,8 +13,8 @@ import { simulateOurs, simulatePeer } from "./simulate.ts";
 const MANY = 32;
 const LASTING_CHANGES = "65000";
 /**
- * The number of witnesses that join five full nodes. Sixteen full nodes would overload a small
- * machine.
+ * The number of witnesses (vote-only nodes) that are added to five full nodes to reach sixteen
+ * nodes. Sixteen full nodes would overload a small machine.
  */
 const WITNESSES = 11;
 const DUMMIES = 500;
@@ -34,8 +34,8 @@ export interface Source {
   readonly isOnce?: boolean;
   ours(turn: Turn): Promise<readonly Value[]>;
   /**
-   * Measures Pacemaker; absent if there is no equivalent. `dir` holds the scripts that create a
-   * Pacemaker cluster.
+   * Takes the same measurement on Pacemaker; absent if Pacemaker has no equivalent. `dir` holds the
+   * scripts that create a Pacemaker cluster.
    */
   peer?(turn: Turn, dir: string): Promise<readonly Value[]>;
 }
@@ -96,7 +96,7 @@ const changes: Source = {
   },
 };
 
-/** Measures whether a node grows or slows down over many changes. */
+/** Measures whether a node's memory grows or its throughput drops over many changes. */
 const lasting: Source = {
   rows: ["lasting"],
   isOnce: true,
@@ -148,7 +148,7 @@ const sixteen: Source = {
   },
 };
 
-/** Measures one real node among 63 emulated ones. */
+/** Measures one real node in a cluster with 63 emulated nodes. */
 const manyPeers: Source = {
   rows: ["many"],
   async ours() {
@@ -177,8 +177,8 @@ export const SOURCES: readonly Source[] = [
 ];
 
 /**
- * Builds the failover benchmark's plan for a turn. Nodes fail by power loss, and the pause
- * tolerance is the one that `quorate init` writes.
+ * Builds the failover benchmark's plan for one round of measurements. Nodes fail by power loss, and
+ * `pause-tolerance` has the value that `quorate init` writes.
  */
 function planOf({ rows, runs, colds }: Turn, idleMeasurements: Plan["idleMeasurements"]): Plan {
   return {

@@ -18,10 +18,16 @@ export interface Side {
 export interface Line {
   readonly figure: FigureName;
   readonly title: string;
-  /** Null if not measured. */
+  /**
+   * The results for Quorate (`ours`) and Pacemaker (`peer`); null for a system that was not
+   * measured.
+   */
   readonly ours: Side | null;
   readonly peer: Side | null;
-  /** Null if there is no goal, or a measurement that the goal needs is missing. */
+  /**
+   * True if the goal is met. Null if there is no goal, or if a measurement that the goal needs is
+   * missing.
+   */
   readonly isMet: boolean | null;
 }
 

@@ -31,14 +31,17 @@ export interface LogNode {
 /** The time from starting the node until it reports quorum. */
 export interface Start {
   readonly startMs: number;
-  /** CPU time on all cores. It barely depends on the machine's other load. */
+  /**
+   * The CPU time of the start, summed over all cores. CPU time barely depends on the machine's
+   * other load.
+   */
   readonly processorMs: number;
 }
 
 export interface Stored {
   /** The number of entries ever written. */
   readonly entries: number;
-  /** The number of entries after the snapshot, which a start must replay. */
+  /** The number of entries after the snapshot, which the node must replay when it starts. */
   readonly behind: number;
   /** The allocated size of the data directory. `fileBytes` is the sum of its file lengths. */
   readonly diskBytes: number;
@@ -101,7 +104,10 @@ export async function makeLogNode(natsServer: string): Promise<LogNode> {
   };
 }
 
-/** Waits for quorum. Each poll uses a new client, because a refused client backs off. */
+/**
+ * Waits for quorum. Each poll uses a new client, because a client whose connection was refused
+ * delays its next attempt.
+ */
 async function quorum(address: string): Promise<void> {
   const limitMs = performance.now() + START_MS_MAX;
   let last = "it has no quorum";

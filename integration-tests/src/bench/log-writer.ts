@@ -26,8 +26,8 @@ export async function writeLog({ config, entries, onIndex }: Writing): Promise<v
   const store = openStore(join(config.paths.data, "policy-engine"));
   const logStore = createLogStore(store);
   const stored = await logStore.load();
-  // The clock advances only with ticks, so that the engine never times out waiting for the omitted
-  // services
+  // The clock advances only with ticks, so that the engine never times out waiting for the services
+  // that this benchmark does not run
   let nowMs = 0;
   const clock = { nowMs: () => nowMs, wallMs: () => Date.now() };
   const never = (): (() => void) => () => {};
@@ -98,8 +98,9 @@ interface Change {
 }
 
 /**
- * Returns the command with this number. Out of every twenty, one changes the configuration, four
- * set an attribute, seven advance a delivery cursor and eight raise an event.
+ * Returns the Raft command with this sequence number. Of every twenty commands, one changes the
+ * configuration, four set an attribute, seven advance an event delivery cursor and eight raise an
+ * event.
  */
 function changeOf(number: number, { requestId, node, atMs, last }: Change): RequestCommand {
   const kind = number % 20;

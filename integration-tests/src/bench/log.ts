@@ -1,8 +1,8 @@
 /**
  * `npm run bench:log [-- --entries N] [--runs N] [--json]`: measures a node's startup time and data
- * directory size after N entries of the replicated log (see log-writer.ts for the mix). The last
- * entries before each measured size are written in steps, with a start after each step, so that the
- * starts cover the whole interval between two snapshots.
+ * directory size after N entries of the replicated log (see log-writer.ts for the mix of entries).
+ * Startup time depends on the number of entries since the last snapshot. So each log size is
+ * measured with several starts, spread over one snapshot interval.
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
@@ -18,15 +18,15 @@ interface Row {
   readonly startMs: { readonly median: number; readonly min: number; readonly max: number };
   /** The median CPU time of a start. */
   readonly processorMs: number;
-  /** The largest number of entries that a start replayed. */
+  /** The maximum number of entries that any measured start replayed. */
   readonly behind: number;
-  /** The largest size that was observed. */
+  /** The maximum size of the data directory that was observed. */
   readonly diskBytes: number;
   readonly fileBytes: number;
 }
 
 const GOAL = { startMs: 3_000, bytes: 50_000_000 };
-/** Smaller sizes that are also measured, to show the growth. */
+/** Smaller log sizes, in entries, that are also measured to show how the costs grow. */
 const SIZES = [10_000, 100_000];
 /** The number of entries between two snapshots. */
 const CYCLE = 10_000;
@@ -56,7 +56,10 @@ await node.close();
 process.stdout.write(values.json ? `${JSON.stringify(rows, null, 2)}\n` : textOf(rows));
 process.exit(0);
 
-/** Measures several starts up to this log size. The node is running before and after the call. */
+/**
+ * Grows the log to `size` entries, and measures several starts on the way. The node is running
+ * before and after the call.
+ */
 async function measure(size: number): Promise<Measured[]> {
   const step = Math.floor(Math.min(CYCLE, size / 2) / runs);
   const measured: Measured[] = [];

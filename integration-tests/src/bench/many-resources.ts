@@ -19,7 +19,7 @@ export interface ManyStarted {
 
 const NODES = 3;
 const STEP_TIMEOUT_MS = 300_000;
-/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
+/** The wait before measuring, long enough for each policy-engine to finish its JIT warm-up. */
 const WARM_UP_MS = 20_000;
 
 const values = readToolOptions({ resources: { type: "string", default: "500" } });
@@ -27,7 +27,8 @@ const resources = whole("--resources", values.resources, 1);
 
 const cluster = await startTestCluster({ nodes: NODES, groups: 1, logLevel: "info" });
 try {
-  // Stop the resource ownership check, because it uses more CPU than the cluster does
+  // Stop the testbed's check for resources that run on two nodes, because the check uses more CPU
+  // than the cluster does
   cluster.owners.stop();
   await new Promise((resolve) => setTimeout(resolve, WARM_UP_MS));
   process.stdout.write(`${JSON.stringify(await startMany())}\n`);

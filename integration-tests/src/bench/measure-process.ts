@@ -12,7 +12,9 @@ export interface Cost {
 
 const POLL_MS = 10;
 
-/** Returns null if the program is missing, fails or times out. */
+/**
+ * Runs a program and measures its cost. Returns null if the program is missing, fails or times out.
+ */
 export async function measure(
   command: readonly string[],
   { timeoutMs, env }: { timeoutMs: number; env: Record<string, string> },

@@ -5,9 +5,9 @@ import { isProgram } from "./process-cpu.ts";
 const KB_PER_MB = 1_024;
 
 /**
- * Returns the proportional set size of each node in MB. It sums the process whose command line
- * contains `program`, its direct children, and the node's nats-server. Processes that resource
- * agents started are not counted.
+ * Returns the memory use (proportional set size) of each node in MB. A node's total covers the
+ * process whose command line contains `program`, that process's direct children, and the node's
+ * nats-server. Processes that resource agents started are not counted.
  */
 export function nodeMemories(program: string): number[] {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));

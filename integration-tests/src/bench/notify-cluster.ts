@@ -13,12 +13,15 @@ import { processorSeconds } from "./process-cpu.ts";
 import type { NotifySample } from "./notify-table.ts";
 
 const TYPE = "test.note";
-/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
+/** The wait before measuring, long enough for each policy-engine to finish its JIT warm-up. */
 const WARM_UP_MS = 20_000;
-/** The pause between events. It varies, so that it does not synchronize with periodic timers. */
+/**
+ * The pause between two events. The length varies, so that events do not fall into step with
+ * periodic timers.
+ */
 const QUIET_MS = { least: 50, more: 100 };
 const AT_ONCE = 100;
-/** Must exceed the notifier's longest retry delay. */
+/** The timeout for one step, which must exceed the notifier's longest retry delay. */
 const STEP_TIMEOUT_MS = 120_000;
 const MEMORY_SAMPLES = 4;
 

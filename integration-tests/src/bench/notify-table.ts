@@ -12,7 +12,7 @@ export interface Backlog {
   readonly events: number;
   /** The time from the first to the last event that the webhook accepted. */
   readonly ms: number;
-  /** CPU time of all notifiers. It barely depends on the machine's other load. */
+  /** The total CPU time of all notifiers. CPU time barely depends on the machine's other load. */
   readonly processorMs: number;
 }
 
@@ -65,7 +65,8 @@ function tripRows(trips: readonly Trip[]): readonly Row[] {
   if (trips.length === 0) return [];
   const commit = trips.map(({ commitMs }) => commitMs);
   const received = trips.map(({ receivedMs }) => receivedMs);
-  // The event may reach the webhook before the caller gets its reply
+  // Clamp to 0, because the event may reach the webhook before the client that raised the event
+  // gets its reply
   const delivery = trips.map(({ commitMs, receivedMs }) => Math.max(0, receivedMs - commitMs));
   const isMet =
     percentile(delivery, 50) <= GOALS.medianMs && percentile(delivery, 99) <= GOALS.p99Ms;

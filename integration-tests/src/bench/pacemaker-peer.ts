@@ -8,7 +8,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { installation } from "../testbed/installation.ts";
 
-/** The default directory of the scripts that create a Pacemaker cluster. It may not exist. */
+/**
+ * The default directory of the scripts that create a Pacemaker cluster. The directory is optional
+ * and may be missing.
+ */
 export const PEER_DIR: string = join(installation.root, "..", "shared", "peer");
 const PYTHON = "/usr/bin/python3";
 const INSTANCE = "qbench";
@@ -22,17 +25,20 @@ export interface PeerCluster {
   readonly dir: string;
   readonly nodes: number;
   /**
-   * If true, the cluster starts without its resource groups (each an address, a file system and a
-   * server).
+   * If true, the cluster starts with no resource groups. Each group normally has an address, a file
+   * system and a server.
    */
   readonly isEmpty?: boolean;
-  /** The effective token timeout. Default: Corosync's own, which grows with the number of nodes. */
+  /**
+   * Corosync's effective token timeout. By default Corosync chooses a timeout that grows with the
+   * number of nodes.
+   */
   readonly tokenMs?: number;
 }
 
 /** One result record, with the field names that measure.py uses. */
 export type Measured = Readonly<Record<string, number | string | null>>;
-/** Runs the measure.py command `what`. Use each command at most once per cluster. */
+/** Runs the subcommand `what` of measure.py. Use each subcommand at most once per cluster. */
 export type Measure = (what: string, ...options: readonly string[]) => readonly Measured[];
 
 /** True if Pacemaker can be measured. Otherwise prints the reason to stderr. */

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 const TICKS_PER_SECOND = 100;
 
 /**
- * Returns the CPU use over `forMs`, in percent of a core, of each process whose command line
- * contains `word`. `nsenter` wrappers are excluded.
+ * For each process whose command line contains `word`, returns the CPU use during the next `forMs`,
+ * in percent of a core. `nsenter` wrappers are excluded.
  */
 export async function processorShares(word: string, forMs: number): Promise<number[]> {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name) && isProgram(name, word));
@@ -36,7 +36,7 @@ export function isProgram(pid: string, word: string): boolean {
   return !command.endsWith("nsenter") && [command, ...args].some((part) => part.includes(word));
 }
 
-/** User and system time, fields 14 and 15 of proc(5), "stat". */
+/** Returns a process's user plus system time in ticks (fields 14 and 15 of /proc/PID/stat). */
 function ticksOf(pid: string): number {
   const stat = read(`/proc/${pid}/stat`);
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");

@@ -1,4 +1,7 @@
-/** Runs a benchmark program in private namespaces, so that nothing of its cluster outlives it. */
+/**
+ * Runs a benchmark program in private namespaces, so that no process or mount of the benchmark's
+ * cluster outlives the program.
+ */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,8 +13,9 @@ import { PRIVATE_NAMESPACES } from "../testbed/private-namespaces.ts";
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
- * Runs the module `name` in this directory and returns the JSON lines that it prints as samples.
- * Its output is shown, unless `onSample` is given to receive each sample as it arrives.
+ * Runs the module `name` in this directory, and returns the samples that the module prints as JSON
+ * lines. If `onSample` is given, it receives each sample on arrival; otherwise the module's output
+ * is shown.
  */
 export async function runBenchmarkProgram<Sample>(
   name: string,

@@ -1,9 +1,10 @@
 /**
  * `npm run bench:scheduler [-- --cases 16x1000,64x1000:recover] [--repeat N]`: compares our
- * scheduler with Pacemaker's `crm_simulate` on the same large CIB files. It compares CPU seconds,
- * which a busy machine distorts less than wall time. Our scheduler is measured twice: as `quorate
- * simulate` with the same options (including parsing and Node's startup), and as a policy-engine's
- * scheduler thread, which has the CIB in memory and gets one new result.
+ * scheduler with Pacemaker's `crm_simulate` on the same large CIB files. The comparison uses CPU
+ * time, which a busy machine distorts less than wall time. Our scheduler is measured in two ways:
+ * - as `quorate simulate` with the same options, which includes parsing and Node's startup;
+ * - as a policy-engine's scheduler thread, which already has the CIB in memory and reschedules
+ *   after one new operation result.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,7 +28,10 @@ const DEFAULT_CASES = "16x64,16x256,16x1000,64x1000,16x4000";
 /** The number of in-memory rounds, and how many of them are discarded as JIT warm-up. */
 const [ROUNDS, ROUNDS_WARM] = [50, 10];
 const COMMAND = join(import.meta.dirname, "../../../services/quorate/dist/quorate.js");
-/** The Node flags from the command's `#!` line, so that it starts as it does for users. */
+/**
+ * The Node flags from the `#!` line of `quorate`, so that the benchmark starts the command as users
+ * do.
+ */
 const [, ...NODE_FLAGS] = readFileSync(COMMAND, "utf8")
   .split("\n", 1)[0]!
   .replace(/^.* node/, "node")

@@ -11,7 +11,10 @@ import { startTestCluster } from "../testbed/test-cluster.ts";
 import { isProgram } from "./process-cpu.ts";
 
 export interface ThreadCost {
-  /** The process id. Its threads with the same name, such as V8's, are summed. */
+  /**
+   * The process id. Threads of one process that have the same name, such as V8's workers, are
+   * summed.
+   */
   readonly pid: number;
   readonly thread: string;
   /** CPU use in percent of one core. */
@@ -26,7 +29,7 @@ interface Count {
 }
 
 const GROUPS = 4;
-/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
+/** The wait before measuring, long enough for each policy-engine to finish its JIT warm-up. */
 const WARM_UP_MS = 35_000;
 
 const values = readToolOptions({

@@ -9,7 +9,7 @@ const sent = (text: string) =>
   text
     .split(" ")
     .map((word) => ({ id: word.slice(1), resource: word[0]!, atMs: Number(word.slice(1)) }));
-/** Parses ids in order of arrival. Arrival times start at 100. */
+/** Parses a list of event ids into arrivals, in the given order. Arrival times start at 100. */
 const arrived = (text: string) =>
   text.split(" ").flatMap((id, at) => (id === "" ? [] : [{ id, atMs: 100 + at }]));
 

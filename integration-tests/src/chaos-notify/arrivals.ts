@@ -24,13 +24,13 @@ export interface Finding {
   readonly missing: readonly string[];
   /** The ids of events that arrived before an earlier event of the same resource. */
   readonly early: readonly string[];
-  /** The ids that arrived but belong to no raised event. */
+  /** The ids that the recipient received although no such event was raised. */
   readonly unknown: readonly string[];
 }
 
 /**
- * Both lists must be in order. Only the first arrival of an event counts, because recipients
- * deduplicate by id.
+ * Compares the arrivals with the sent events. Both lists must be in chronological order. Only the
+ * first arrival of an event counts, because recipients deduplicate by id.
  */
 export function checkArrivals(sent: readonly SentEvent[], arrivals: readonly Arrival[]): Finding {
   const firsts = new Map<string, number>();
@@ -49,7 +49,9 @@ export function checkArrivals(sent: readonly SentEvent[], arrivals: readonly Arr
 }
 
 function earlyOf(got: readonly SentEvent[], places: ReadonlyMap<string, number>): string[] {
-  /** For each resource, the latest arrival position among its events so far. */
+  /**
+   * For each resource, the highest position in the arrival order among the events checked so far.
+   */
   const latest = new Map<string | null, number>();
   return got.flatMap(({ id, resource }) => {
     const place = places.get(id)!;

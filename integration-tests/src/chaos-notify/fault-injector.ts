@@ -27,7 +27,10 @@ export function createFaultInjector({
   web,
   mail,
 }: FaultInjectorOptions): FaultInjector {
-  /** Resolves a victim to a node. If there is no DC, `dc` means the first node that is on. */
+  /**
+   * Returns the name of the node that a fault targets. The target `dc` is the current DC or, if
+   * there is no DC, the first node that is on.
+   */
   async function nodeOf(victim: Victim): Promise<string> {
     if (victim !== "dc") return victim;
     const untilMs = performance.now() + DC_MS_MAX;

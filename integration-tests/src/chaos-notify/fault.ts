@@ -12,11 +12,11 @@ export const WEB_FAULTS = [
 ] as const;
 export type WebFault = (typeof WEB_FAULTS)[number];
 
-/** `dc` means the node that is the DC when the fault begins. */
+/** The node that a fault targets. `dc` means the node that is the DC when the fault begins. */
 export type Victim = "dc" | "node1" | "node2" | "node3";
 
 export type NotifyFault =
-  /** kill -9. The process is restarted when the fault ends. */
+  /** Kills a process with SIGKILL. The process is restarted when the fault ends. */
   | { readonly kind: "kill"; readonly victim: Victim; readonly program: ProgramName }
   | { readonly kind: "power-off"; readonly victim: Victim }
   | { readonly kind: "web"; readonly how: WebFault }

@@ -1,7 +1,7 @@
 /**
  * Runs Debian's Exim with a private configuration that delivers all mail to one maildir and cannot
- * relay. Use it only inside the test's namespaces, because it bind-mounts /etc/passwd and
- * /etc/group.
+ * relay. Use this module only inside the test's namespaces, because the module bind-mounts over
+ * /etc/passwd and /etc/group.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -35,8 +35,8 @@ const USER = { name: "Debian-exim", id: 1_025 };
 const START_MS_MAX = 20_000;
 
 /**
- * Returns null if Exim is unavailable. Call it before entering the private network, where nothing
- * can be downloaded.
+ * Returns the path of Exim, or null if Exim is unavailable. Call this function before entering the
+ * private network, where nothing can be downloaded.
  */
 export function findExim(): Promise<string | null> {
   return findDebianProgram({ package: "exim4-daemon-light", name: "exim4" });

@@ -18,7 +18,10 @@ import { planFaults } from "./plan.ts";
 
 const NEEDED = ["unshare", "nsenter", "ip", "mount", "openssl"];
 const LEVELS = ["debug", "info"] as const;
-/** The extra time allowed for startup and final delivery. A longer run counts as hung. */
+/**
+ * The time that a run may take beyond its planned length, for startup and final delivery. A run
+ * that takes longer counts as hung.
+ */
 const LIMIT_MS = 6 * 60_000;
 
 const values = readToolOptions({
@@ -28,7 +31,8 @@ const values = readToolOptions({
   "log-level": { type: "string", default: "info" },
   plan: { type: "boolean", default: false },
   keep: { type: "boolean", default: false },
-  // For the test suites: skip the run on a machine that lacks the tools for it
+  // The test suites pass `--optional`, which skips the run on a machine that lacks the required
+  // tools
   optional: { type: "boolean", default: false },
 });
 const options: Omit<NotifyChaosOptions, "exim"> = {

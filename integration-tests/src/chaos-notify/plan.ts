@@ -23,11 +23,13 @@ const PAUSE_MS: Range = { least: 500, most: 4_000 };
 /** systemd's restart delay. */
 const AT_ONCE_MS = 100;
 const PROGRAM_RECOVERY_MS = 4_000;
-/** Long enough for a fenced node to be powered on, boot and rejoin. */
+/** The time for a fenced node to be powered on, boot and rejoin. */
 const POWER_RECOVERY_MS = 20_000;
 const VICTIMS = ["dc", "dc", "dc", "node1", "node2", "node3"] as const;
 const PROGRAMS = ["notifier", "notifier", "policy-engine", "nats-server"] as const;
-/** Only one of every N cluster faults is a power loss, because recovery from it is slow. */
+/**
+ * Only one in this many cluster faults is a power loss, because recovery from a power loss is slow.
+ */
 const POWER_OFF_EVERY = 5;
 
 export function planFaults({ seed, ms }: { seed: number; ms: number }): readonly PlannedFault[] {

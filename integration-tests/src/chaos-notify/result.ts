@@ -11,7 +11,7 @@ export interface NotifyResult {
   readonly faults: number;
   /** The number of events that the cluster committed. */
   readonly events: number;
-  /** The events that were acknowledged but that no node has. */
+  /** The events that the cluster acknowledged but that are missing from every node. */
   readonly lost: readonly string[];
   readonly recipients: readonly RecipientResult[];
 }

@@ -32,8 +32,9 @@ const RESOURCES = ["web", "database", "files"] as const;
 const MAILBOXES = ["ops@example.org", "night@example.org"] as const;
 const RETRY_MS = 250;
 /**
- * After the last fault, the run gives up once no event has arrived for this long. It must exceed
- * the notifier's retry delay. A busy machine delivers slowly, but makes progress.
+ * After the last fault, the run gives up once no event has arrived for this long. This time must
+ * exceed the notifier's retry delay. The limit is on inactivity instead of total time, because a
+ * busy machine delivers slowly but steadily.
  */
 const STANDSTILL_MS_MAX = 90_000;
 const POLL_MS = 1_000;
@@ -71,7 +72,10 @@ for (const flaw of flaws) process.stdout.write(`WRONG: ${flaw}\n`);
 process.exit(flaws.length === 0 ? 0 : 1);
 
 interface Servers {
-  /** A server without faults, which must be unaffected by the faults of other recipients. */
+  /**
+   * A web server that never gets a fault. Deliveries to this server must not suffer from the faults
+   * of other recipients.
+   */
   readonly good: WebServer;
   readonly bad: WebServer;
   readonly mail: MailServer;
@@ -179,7 +183,10 @@ interface Raised {
   readonly node: number;
 }
 
-/** Retries until a node acknowledges the event. A failed attempt may still have been committed. */
+/**
+ * Raises an event, and retries until a node acknowledges the event. An attempt that reports an
+ * error may still have committed the event.
+ */
 async function raise({ number, resource, node }: Raised): Promise<void> {
   const alarm = { type: TYPE, severity: "warning", message: `note ${number}` } as const;
   for (let tries = 0; !confirmed.has(number); tries += 1) {

@@ -1,6 +1,7 @@
 /**
- * Makes small CIB changes through random nodes throughout a run. Each write adds a unique tag,
- * which has no effect on the cluster, so that its outcome can be checked at the end.
+ * Makes small CIB changes through random nodes throughout a run. Each write adds a tag with a
+ * unique id, so that the final CIB shows whether the write was applied. Tags have no effect on the
+ * cluster.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Prng, QuorateError } from "@quorate/core";
@@ -21,7 +22,8 @@ export interface Writers {
   pause(): Promise<void>;
   resume(): void;
   /**
-   * Checks a node's CIB for acknowledged writes that are missing and rejected writes that exist.
+   * Checks a node's CIB. Lists the acknowledged writes that are missing, and the rejected writes
+   * that were applied anyway.
    */
   compare(xml: string): {
     readonly missing: readonly string[];

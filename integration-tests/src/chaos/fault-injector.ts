@@ -21,7 +21,10 @@ export interface FaultInjectorOptions {
   readonly programs: readonly ProgramName[];
   readonly locks: LockResources;
   readonly supervisor: Supervisor;
-  /** Called just before a fault is injected. `active()` already includes the fault. */
+  /**
+   * Called just before a fault is injected. At that point `active()` already includes the new
+   * fault.
+   */
   readonly onBegin: () => void;
 }
 
@@ -127,8 +130,8 @@ export function createFaultInjector(options: FaultInjectorOptions): FaultInjecto
 }
 
 /**
- * Runs `action` on a process, and retries because a starting process has no pid yet. Does nothing
- * once the process or its machine is gone, which can happen at any moment.
+ * Runs `action` on a process, and retries because a starting process has no pid yet. Gives up
+ * silently if the process has exited or its machine is off, which can happen at any moment.
  */
 async function whileRunning(
   machine: Machine,
@@ -146,8 +149,8 @@ async function whileRunning(
 }
 
 /**
- * Starts a busy loop in its own session, like an agent, because Linux shares CPU time between
- * sessions.
+ * Starts a busy loop. Like a resource agent, the loop runs in its own process session, because
+ * Linux divides CPU time between sessions.
  */
 function startBusyProgram(): ChildProcess {
   return spawn("sh", ["-c", "while :; do :; done"], { stdio: "ignore", detached: true });

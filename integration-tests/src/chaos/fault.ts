@@ -5,21 +5,26 @@ export const AGENT_TASKS = ["start", "stop", "monitor"] as const;
 export const SWITCH_FAULTS = ["refuse", "hang", "stuck"] as const;
 
 export type Fault =
-  /** kill -9. The process is restarted when the fault ends. */
+  /** Kills a process with SIGKILL. The process is restarted when the fault ends. */
   | { readonly kind: "kill"; readonly node: string; readonly program: ProgramName }
-  /** SIGSTOP, then SIGCONT. */
+  /** Stops a process with SIGSTOP. The process gets SIGCONT when the fault ends. */
   | { readonly kind: "hang"; readonly node: string; readonly program: ProgramName }
   /** All processes of the node hang at once, as if the machine had frozen. */
   | { readonly kind: "freeze"; readonly node: string }
-  /** Nodes reach only the nodes in their own part. All nodes still reach the power switch. */
+  /**
+   * A network partition: nodes reach only the nodes on their own side. All nodes still reach the
+   * power switch.
+   */
   | { readonly kind: "partition"; readonly parts: readonly (readonly string[])[] }
   /** Packets from `from` to `to` are dropped. */
   | { readonly kind: "one-way"; readonly from: string; readonly to: string }
-  /** Drops a percentage of the node's packets in both directions. 100 is a pulled cable. */
+  /**
+   * Drops a percentage of the node's packets in both directions. 100 % simulates a pulled cable.
+   */
   | { readonly kind: "packet-loss"; readonly node: string; readonly percent: number }
   | { readonly kind: "power-off"; readonly nodes: readonly string[] }
   | { readonly kind: "full-disk"; readonly node: string }
-  /** Runs this many busy loops on the CPUs that all nodes share. */
+  /** Runs `programs` busy loops on the CPUs that all nodes share. */
   | { readonly kind: "busy"; readonly programs: number }
   | {
       readonly kind: "agents";
@@ -74,7 +79,10 @@ function shortName(node: string): string {
   return node.replace(/^node/, "");
 }
 
-/** Returns the nodes that are themselves faulty. A node that is only partitioned does not count. */
+/**
+ * Returns the nodes that the fault impairs directly. A node that is only cut off by a partition is
+ * not included.
+ */
 export function touchedNodes(fault: Fault): readonly string[] {
   switch (fault.kind) {
     case "kill":

@@ -1,17 +1,17 @@
 /**
  * Tracks which nodes are healthy, and so must never be fenced. A node is healthy if all of these
- * held for AFTERMATH_MS:
- * - It had power and was a cluster member.
- * - It had no fault in its processes, agents, disk or cable.
- * - It exchanged messages in both directions with more than half of all nodes (counting itself),
- *   and those nodes had no faults either.
+ * conditions held for the last AFTERMATH_MS:
+ * - The node had power and was a cluster member.
+ * - The node had no fault in its processes, agents, disk or cable.
+ * - The node exchanged messages in both directions with more than half of all nodes (counting
+ *   itself), and those nodes had no faults either.
  *
- * This is invariant 8, in a narrower form than the simulation checks. As in the simulation, two
- * nodes that cannot reach each other are healthy while a majority reaches both.
+ * This check is a narrower form of the simulator's invariant 8. As in the simulator, two nodes that
+ * cannot reach each other are still healthy if a majority reaches both.
  */
 import { type Fault, isCut, touchedNodes } from "./fault.ts";
 
-/** How long a fault may still affect a node after it has ended. */
+/** How long after the end of a fault a node may still be affected. */
 export const AFTERMATH_MS = 15_000;
 
 export interface Situation {
@@ -36,15 +36,21 @@ export function faultyNodes({ nodes, away, faults }: Situation): ReadonlySet<str
 
 interface FaultPeriod {
   readonly fromMs: number;
-  /** Null while the fault lasts. */
+  /** The time at which the fault ended, or null while the fault lasts. */
   untilMs: number | null;
 }
 
-/** Keeps each node's fault history, because events are received later than they happen. */
+/**
+ * Keeps each node's fault history. Cluster events arrive with a delay, so a node's health must be
+ * looked up for a time in the past.
+ */
 export class Health {
   readonly #periods = new Map<string, FaultPeriod[]>();
 
-  /** Records the current situation. Call it whenever the situation may have changed. */
+  /**
+   * Records which nodes are faulty at `atMs`. Call this method whenever the faults or the
+   * membership may have changed.
+   */
   sample(atMs: number, situation: Situation): void {
     const faulty = faultyNodes(situation);
     for (const node of situation.nodes) {

@@ -1,6 +1,6 @@
 /**
- * Resources that detect even the briefest double start: each holds an exclusive lock on a file that
- * all nodes share (lock-agent.sh). Their agents can also be made to fail.
+ * Test resources that detect even the briefest double start: each resource holds an exclusive lock
+ * on a file that all nodes share (lock-agent.sh). The resources' agents can also be made to fail.
  */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -20,7 +20,7 @@ export interface LockResources {
   clear(fault: Extract<Fault, { kind: "agents" }>): void;
 }
 
-/** After this time, a node on which a resource failed may run it again. */
+/** The `failure-timeout`: after this time, a resource may run again on a node where it failed. */
 const FAILURE_TIMEOUT = "20s";
 
 export async function addLockResources(

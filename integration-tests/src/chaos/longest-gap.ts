@@ -10,7 +10,10 @@ export class LongestGap {
   readonly #seenMs = new Map<string, number>();
   #longest: Gap | null = null;
 
-  /** Records an observation of `what`, and returns the time since the previous one. */
+  /**
+   * Records that the item `what` was observed, and returns the time since the item's previous
+   * observation.
+   */
   see(what: string, atMs: number): number {
     const missingMs = atMs - (this.#seenMs.get(what) ?? atMs);
     this.#longest = this.at(atMs, [what]);
@@ -25,7 +28,8 @@ export class LongestGap {
   }
 
   /**
-   * Returns the longest gap, including gaps that are still open. Returns null if there was none.
+   * Returns the longest gap up to `nowMs`, including gaps that have not ended yet. Returns null if
+   * there was no gap.
    */
   at(nowMs: number, whats: Iterable<string> = this.#seenMs.keys()): Gap | null {
     let longest = this.#longest;

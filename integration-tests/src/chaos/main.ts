@@ -19,8 +19,8 @@ import { seconds } from "./result.ts";
 const NEEDED = ["unshare", "nsenter", "ip", "tc", "losetup", "mkfs.ext4", "mount", "flock"];
 const LEVELS = ["debug", "info"] as const;
 /**
- * A run counts as hung after `factor` times its planned length, plus `ms` for starting and
- * settling.
+ * A run counts as hung when it exceeds `factor` * planned length + `ms`. The constant part covers
+ * starting and settling.
  */
 const LIMIT = { ms: 10 * 60_000, factor: 2 };
 
@@ -32,7 +32,8 @@ const values = readToolOptions({
   json: { type: "string" },
   plan: { type: "boolean", default: false },
   keep: { type: "boolean", default: false },
-  // For the test suites: skip the run on a machine that lacks the tools for it
+  // The test suites pass `--optional`, which skips the run on a machine that lacks the required
+  // tools
   optional: { type: "boolean", default: false },
 });
 const options: ChaosOptions = {
@@ -77,7 +78,8 @@ async function run(): Promise<number> {
     process.stdout.write(`Skipped: it needs ${lack}.\n`);
     return 0;
   }
-  // Fetch these now, because nothing can be downloaded inside the private network
+  // Fetch nats-server and the agents now, because nothing can be downloaded inside the private
+  // network
   const { cacheDir } = installation;
   await Promise.all([findNatsServer(cacheDir), findResourceAgents(cacheDir)]);
   bundlePrograms();

@@ -16,7 +16,10 @@ export interface Observer {
   longestWithoutDc(): Gap | null;
   longestOutage(): Gap | null;
   wasHealthy(node: string, atMs: number): boolean;
-  /** Call this just before a fault is injected, so that its effects are attributed to it. */
+  /**
+   * Must be called just before a fault is injected, so that the observer attributes the effects
+   * that follow to that fault.
+   */
   noteFault(): void;
   stop(): Promise<void>;
 }
@@ -29,14 +32,15 @@ export interface ObserverOptions {
   readonly onFencing: (fencing: Fencing) => void;
   /** Called when a resource runs again after a long outage. */
   readonly onReturn: (resource: string, missingMs: number) => void;
-  /** Called once per violation, when it is first seen. */
+  /** Called once for each violation, when the violation is first seen. */
   readonly onViolation: (violation: Violation) => void;
 }
 
 const POLL_MS = 100;
 const DC_POLL_MS = 500;
 /**
- * An outage counts as long above this time, which is enough for a failover that includes a reboot.
+ * An outage counts as long if it exceeds this time, which is enough for a failover that includes a
+ * reboot.
  */
 const LONG_MS = 15_000;
 
@@ -47,13 +51,17 @@ export function startObserver(options: ObserverOptions): Observer {
   const resources = new LongestGap();
   const fencings: Fencing[] = [];
   const reported = new Set<string>();
-  /** For each node that is not a cluster member, the last time at which that was observed. */
+  /**
+   * For each node that is out of the cluster, the last time at which the observer saw that the node
+   * was not a member.
+   */
   const awayMs = new Map<string, number>();
   let mark = cluster.events.mark();
   let stopped = false;
 
   const reportOnce = (kind: ViolationKind, text: string): void => {
-    const what = text.replace(/^[\d-]+T[\d:.]+Z:? /, ""); // ignore the timestamp, to report it once
+    // Strip the timestamp, so that a repeated violation is reported only once
+    const what = text.replace(/^[\d-]+T[\d:.]+Z:? /, "");
     if (reported.has(what)) return;
     reported.add(what);
     onViolation({ kind, text });

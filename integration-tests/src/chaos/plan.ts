@@ -1,9 +1,9 @@
 /**
  * Generates the faults of a chaos run. Pure: the same seed gives the same plan.
  *
- * All faults are temporary, and at most two overlap. Active and recent faults together endanger
- * only a minority of the nodes. Occasionally a fault leaves no majority; such a fault starts only
- * after the cluster has recovered from all others.
+ * All faults are temporary, and at most two overlap. Normally, active and recent faults together
+ * endanger only a minority of the nodes. The exception is an occasional fault that leaves no
+ * majority, which starts only after the cluster has recovered from all other faults.
  */
 import type { ProgramName } from "../testbed/machine.ts";
 import { SeededRandom } from "./seeded-random.ts";
@@ -24,7 +24,9 @@ export interface PlanOptions {
   readonly programs: readonly ProgramName[];
 }
 
-/** After each round, the cluster recovers and is checked. */
+/**
+ * A period with faults. After each round, the cluster is given time to recover and is then checked.
+ */
 export interface Round {
   readonly ms: number;
   /** Sorted by start time. */
@@ -34,13 +36,16 @@ export interface Round {
 const ROUND_MS_MAX = 5 * 60_000;
 const FAULTS_MAX = 2;
 const PAUSE_MS = { least: 500, most: 4_000 };
-/** Long enough for a fenced node to be powered on, boot and rejoin. */
+/** The time for a fenced node to be powered on, boot and rejoin. */
 const RECOVERY_MS = 15_000;
-/** A fault this short does not get a node fenced, so its recovery is shorter. */
+/**
+ * A fault that lasts at most `ms` does not get a node fenced, so the cluster needs only
+ * `recoveryMs` to recover.
+ */
 const BRIEF = { ms: 500, recoveryMs: 5_000 };
 /**
- * Only one of every N faults leaves the cluster without a majority, because no other fault may
- * overlap such a fault.
+ * Only one in this many faults leaves the cluster without a majority. Such faults are kept rare,
+ * because no other fault may run at the same time.
  */
 const TOTAL_EVERY = 50;
 /**
@@ -166,8 +171,8 @@ const GRAVE: readonly Draw[] = [
 ];
 
 /**
- * Faults that every node must survive. They are compatible with any other fault and so are never
- * redrawn; to compensate, they are drawn less often.
+ * Faults that must not get any node fenced. These faults may overlap any other fault, so the
+ * planner never discards them. To keep them from dominating the plan, they are drawn less often.
  */
 const SLIGHT: readonly Draw[] = [
   (random, { nodes }) => {

@@ -38,8 +38,8 @@ export interface ChaosResult {
   readonly restMs: number;
   readonly writes: WriteCounts;
   /**
-   * The longest stall of this process, which also hosts the power switch. A high value means that
-   * the machine was overloaded.
+   * The longest stall of the test process, which also hosts the power switch. A high value means
+   * that the machine was overloaded.
    */
   readonly stallMs: number;
   readonly violations: readonly Violation[];
@@ -72,7 +72,10 @@ export function renderResult(result: ChaosResult): string {
   return lines.join("\n");
 }
 
-/** Strips node names and durations from a reason, so that similar reasons are counted together. */
+/**
+ * Strips node names and durations from the reason for a fencing, so that similar reasons are
+ * counted together.
+ */
 function withoutDetails(reason: string): string {
   return reason.replaceAll(/node\d+/g, "N").replaceAll(/ (for )?\d+ ms( ago)?/g, "");
 }

@@ -1,4 +1,7 @@
-/** Runs a chaos test in private namespaces, so that nothing of its cluster outlives it. */
+/**
+ * Runs a chaos test in private namespaces, so that no process or mount of the test's cluster
+ * outlives the test.
+ */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { constants, tmpdir } from "node:os";
@@ -9,7 +12,7 @@ import { PRIVATE_NAMESPACES } from "../testbed/private-namespaces.ts";
 export interface PrivateRun {
   /** The name to print in the final line. */
   readonly name: string;
-  /** The module to run. It gets the options as JSON, and exits with 0 on success. */
+  /** The module to run. The module gets `options` as JSON, and exits with 0 on success. */
   readonly program: string;
   readonly options: object;
   /** After this time the run counts as hung and is killed. */
@@ -45,7 +48,8 @@ async function spawnRun({ program, options, limitMs }: PrivateRun, dir: string):
     QUORATE_TEST_DIR: dir,
     QUORATE_TEST_KEEP: "1",
   };
-  // Detach into a new session, because the program may renice its session
+  // Start the program in a new process session, because the program may change its session's CPU
+  // priority
   const child = spawn(command, [...words, ...node], { stdio: "inherit", env, detached: true });
   const kill = (): void => void child.kill("SIGKILL"); // also kills everything in its namespaces
   let stopped = false;

@@ -131,8 +131,9 @@ async function perform({ ms, faults }: Round, injector: FaultInjector): Promise<
 }
 
 /**
- * Raises this session's CPU priority, because it emulates hardware (the power switch and the
- * cables) that would not wait for a CPU. Child processes run in other sessions.
+ * Raises the CPU priority of this process's session, because this process emulates hardware (the
+ * power switch and the cables), and real hardware never waits for a CPU. Child processes run in
+ * other sessions and are not affected.
  */
 function raisePriority(): void {
   try {

@@ -1,6 +1,6 @@
 /**
  * Restarts processes that have exited, as systemd would, and powers machines back on, as an
- * administrator would. A fault can hold a process or a machine down until it ends.
+ * administrator would. A fault can keep a process or a machine down for the fault's duration.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ProgramName } from "../testbed/machine.ts";

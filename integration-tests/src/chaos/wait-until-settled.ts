@@ -17,8 +17,9 @@ const POLL_MS = 500;
 const STABLE_POLLS = 4;
 
 /**
- * Returns the violations that remain at the timeout, or none. Without `writers`, the CIB contents
- * are not checked. The callback is called whenever the reason for waiting changes.
+ * Waits until the cluster has settled. Returns an empty list on success, or the violations that
+ * remain at the timeout. If `writers` is null, the CIB contents are not checked. The callback is
+ * called whenever the reason for waiting changes.
  */
 export async function waitUntilSettled(
   cluster: TestCluster,
@@ -74,7 +75,10 @@ async function firstProblem(cluster: TestCluster, locks: LockResources): Promise
   return "";
 }
 
-/** Checks every node's configuration for lost writes, applied rejected writes and divergence. */
+/**
+ * Checks every node's configuration for acknowledged writes that were lost, rejected writes that
+ * were applied, and differences between nodes.
+ */
 async function wrongInCibs(cluster: TestCluster, writers: Writers): Promise<Violation[]> {
   const names = [...cluster.machines.keys()];
   const answers = await Promise.all(

@@ -8,7 +8,10 @@ import { join } from "node:path";
 
 const PLACE = "/sys/fs/cgroup";
 
-/** Returns a path below this process's cgroup, so that its CPU limit also covers the containers. */
+/**
+ * Returns a cgroup path below this process's cgroup, so that this process's CPU limit also covers
+ * the containers.
+ */
 export function ownGroup(name: string): string {
   const groups = readFileSync("/proc/self/cgroup", "utf8");
   const [, path = "/"] = /^\d+:(?:cpu|cpu,cpuacct):(.*)$/m.exec(groups) ?? [];

@@ -1,7 +1,7 @@
 /**
  * Runs the commands of "Try it on one machine" in docs/containers.md, which start three nodes from
- * the images, using testcontainers. Then it kills a node and checks from outside the containers
- * that its group moves.
+ * the images, using testcontainers. The test then kills a node, and checks from outside the
+ * containers that the node's resource group moves.
  */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -158,7 +158,10 @@ interface Ended {
   readonly stderr: string;
 }
 
-/** Runs a command in the compose file's directory, as a user with no other cluster contexts. */
+/**
+ * Runs a command in the compose file's directory. The command gets a private home directory, so
+ * that it sees no saved logins to other clusters.
+ */
 function run(command: string): Ended {
   const env = { ...process.env, HOME: dir, XDG_CONFIG_HOME: join(dir, ".config") };
   const options = { cwd: join(dir, PLACE), env, timeout: 4 * STEP_TIMEOUT_MS };

@@ -1,6 +1,6 @@
 /**
- * Runs a private Docker daemon from Debian's package, with its data in the checkout's cache and its
- * own socket. It does not change any firewall rules.
+ * Runs a private Docker daemon from Debian's package. The daemon has its own socket, keeps its data
+ * in the checkout's cache, and changes no firewall rules.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { createWriteStream, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -21,7 +21,10 @@ export interface Engine {
 export interface EngineOptions {
   /** The directory for the daemon's socket, log and runtime files. */
   readonly dir: string;
-  /** If false, containers share this process's network, which builds need for downloads. */
+  /**
+   * If false, containers share this process's network instead of getting their own. Image builds
+   * need the shared network for downloads.
+   */
   readonly hasNetworks: boolean;
   /** The name of the cgroup for the containers. */
   readonly group: string;
@@ -38,7 +41,10 @@ const UNUSED_BRIDGE = ["--bip", "172.31.255.1/28"];
 const START_MS = 60_000;
 const STOP_MS = 30_000;
 const POLL_MS = 100;
-/** By default a cgroup has the CPU weight of one process, too little for three busy nodes. */
+/**
+ * The CPU weight of the containers' cgroup. By default a cgroup has the weight of one process,
+ * which is too little for three busy nodes.
+ */
 const SHARES = "8192";
 
 /** Removes the containers, networks and volumes that a killed run left behind, but not images. */
@@ -46,14 +52,20 @@ const FORGET =
   "docker ps --all --quiet | xargs --no-run-if-empty docker rm --force --volumes; " +
   "docker network prune --force; docker volume prune --force";
 
-/** Returns null if the programs are unavailable, and prints the reason to stderr. */
+/**
+ * Finds dockerd and docker-compose. If one is unavailable, prints the reason to stderr and returns
+ * null.
+ */
 export async function findEngine(): Promise<EnginePrograms | null> {
   const dockerd = await findDebianProgram({ package: "docker.io", name: "dockerd" });
   const compose = await findDebianProgram({ package: "docker-compose", name: "docker-compose" });
   return dockerd === null || compose === null ? null : { dockerd, compose };
 }
 
-/** @throws Error with the end of the daemon's log if it does not answer in time. */
+/**
+ * Starts the Docker daemon.
+ * @throws Error with the end of the daemon's log if the daemon does not answer in time.
+ */
 export async function startEngine(
   { dockerd, compose }: EnginePrograms,
   { dir, hasNetworks, group }: EngineOptions,
@@ -107,7 +119,8 @@ function shareProcessors(group: string): void {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, SHARES);
   } catch {
-    // cgroup v2, where each container has its own weight
+    // This host uses cgroup v2, where each container has its own CPU weight and none needs to be
+    // set
   }
 }
 

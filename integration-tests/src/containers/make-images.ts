@@ -14,7 +14,10 @@ import { findEngine, startEngine } from "./docker-daemon.ts";
 export const IMAGES_MADE = "QUORATE_CONTAINER_IMAGES";
 const LIMIT_MS = 30 * 60_000;
 
-/** If this machine cannot build images, prints the reason, and the tests are skipped. */
+/**
+ * Builds the images. If this machine cannot build images, prints the reason and leaves the
+ * container tests disabled.
+ */
 export async function makeContainerImages(dir: string, group: string): Promise<void> {
   const programs = await findEngine();
   if (programs === null) return;

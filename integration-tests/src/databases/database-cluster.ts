@@ -6,7 +6,8 @@ import { TEST_ADDRESS } from "../systemd/machines/network.ts";
 import { type Workstation, makeWorkstation } from "./workstation.ts";
 
 /**
- * The initial configuration. Fenced nodes stay off, because these machines would reboot too fast.
+ * The initial configuration. Fencing powers a node off instead of rebooting it, because these test
+ * machines would come back unrealistically fast.
  */
 const FENCING = `property stonith-enabled=true stonith-action=off
 rsc_defaults resource-stickiness=1

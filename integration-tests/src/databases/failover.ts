@@ -12,16 +12,16 @@ import type { Writer } from "./workstation.ts";
 export interface ReplicatedServer {
   /** The title of the server's section in docs/databases.md. */
   readonly section: string;
-  /** The ids of the primitive and of its promotable clone in that section. */
+  /** The ids of the primitive and of its promotable clone, as used in docs/databases.md. */
   readonly primitive: string;
   readonly clone: string;
   /** The number of nodes that have a promotion score in a healthy cluster. */
   readonly scores: number;
   /** Shell commands that run on the client. */
   readonly client: {
-    /** Runs once, before the first row is written. */
+    /** A command that runs once, before the first row is written. */
     readonly prepare: string;
-    /** Writes `$row`, and succeeds once the server has acknowledged it. */
+    /** A command that writes `$row`, and succeeds once the server has acknowledged the write. */
     readonly write: string;
     /** Prints all rows, one per line. */
     readonly read: string;
@@ -30,7 +30,7 @@ export interface ReplicatedServer {
   readonly readCopy: string;
 }
 
-/** The timeout per test. It includes booting machines, which is slow on a busy host. */
+/** The timeout per test, including the time to boot the machines, which is long on a busy host. */
 export const LIMIT_MS = 15 * 60_000;
 export const WAIT = { timeout: 5 * 60_000, interval: 250 };
 /** The client counts as working once it has written this many rows. */
@@ -43,8 +43,8 @@ export function testFailover(server: ReplicatedServer): void {
   let primary = "";
 
   /**
-   * Returns the nodes whose database instance has this role (or "failed"), according to the node
-   * `observer`.
+   * Returns the nodes whose database instance has `role`, which may also be "failed". The status is
+   * read from the node `observer`.
    */
   const nodesOf = async (role: string, observer: string): Promise<readonly string[]> => {
     const status = await site.cluster.status(observer).catch(() => null);
@@ -92,7 +92,7 @@ export function testFailover(server: ReplicatedServer): void {
       const next = writer.written().find(({ atMs }) => atMs > lostMs)!;
       measured(`from the power cut to the promotion on ${promoted!.node}`, promoted!.atMs - lostMs);
       measured("from the power cut to the next row of the client", next.atMs - lostMs);
-      // Take this list before reading the rows, because the client keeps writing
+      // List the acknowledged rows before reading the database, because the client keeps writing
       const acknowledged = writer.written();
       const kept = linesOf(workstation.must(client.read));
       expect(acknowledged.filter(({ row }) => !kept.has(row))).toEqual([]);

@@ -1,7 +1,8 @@
 /**
- * Tests NFS failover with Debian's agents `nfsserver`, `exportfs` and `nfsnotify`. The test kernel
- * may have no NFS server, so a user-space server replaces it, with a fake of the kernel file that
- * the agent reads. rpcbind, statd, sm-notify and the export table are real.
+ * Tests NFS failover with Debian's agents `nfsserver`, `exportfs` and `nfsnotify`. The host's
+ * kernel may have no NFS server, so the test runs a user-space server and fakes
+ * /proc/fs/nfsd/threads, which the agent reads. rpcbind, statd, sm-notify and the export table are
+ * real.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -82,7 +83,7 @@ describe.runIf(HAS_MACHINES)("Files over NFS", { timeout: LIMIT_MS }, () => {
     await expect.poll(() => since(lostMs), WAIT).toBeGreaterThan(ROWS);
     const next = writer.written().find(({ atMs }) => atMs > lostMs)!;
     measured("from the power cut to the next file of the client", next.atMs - lostMs);
-    // Take this list before listing the files, because the client keeps writing
+    // List the acknowledged writes before listing the files, because the client keeps writing
     const written = writer.written();
     const names = new Set(
       workstation

@@ -1,4 +1,7 @@
-/** Tests Redis failover with Debian's agent `redis`. A write counts once all replicas have it. */
+/**
+ * Tests Redis failover with Debian's agent `redis`. A write counts as acknowledged once all
+ * replicas have received it.
+ */
 import { testFailover } from "./failover.ts";
 
 const REDIS = "REDISCLI_AUTH=secret redis-cli";

@@ -14,7 +14,10 @@ import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts"
 import { SUITES, debianServer, enableLoopback } from "./packages.ts";
 
 const WAIT = { timeout: 60_000 };
-/** Debian's build reads its templates from /usr/share, so it runs in a private mount namespace. */
+/**
+ * Debian's Alertmanager reads its templates from /usr/share, so this script bind-mounts the
+ * unpacked copy there, in a private mount namespace.
+ */
 const START =
   'mount --bind "$0/usr/share" /usr/share && exec "$0/usr/bin/prometheus-alertmanager" "$@"';
 
@@ -24,7 +27,7 @@ interface Alert {
 }
 
 let directory: string;
-/** `pager` receives critical alerts, and `chat` all others. */
+/** The receiver `pager` gets critical alerts, and the receiver `chat` gets all other alerts. */
 let pager: WebhookSink;
 let chat: WebhookSink;
 let manager: ChildProcess;

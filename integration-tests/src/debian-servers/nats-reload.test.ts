@@ -42,7 +42,10 @@ let server: NatsServerHandle | null;
 let nowMs: number;
 let clockStepMs: number;
 let changes: BusChange[];
-/** If false, the server was started by hand, so a restart request only reloads it. */
+/**
+ * If false, the test simulates a nats-server that was started by hand, for which a restart request
+ * only causes a reload.
+ */
 let isSupervised: boolean;
 let oldAuthority: string;
 const keys: { ring: KeyRing } = { ring: { key: OLD, former: null } };
@@ -65,7 +68,7 @@ async function reload(): Promise<void> {
 
 async function pass(seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
-    await configSync.poll(); // may join a poll that a timer already started
+    await configSync.poll(); // this call may only wait for a poll that a timer already started
     nowMs += 1_000;
     await configSync.poll();
   }

@@ -8,7 +8,10 @@ export const SUITES: readonly string[] = ["bookworm", "trixie"];
 const PACKAGES = ["nats-server", "prometheus-alertmanager"] as const;
 const CACHE = join(import.meta.dirname, "..", "..", "..", ".cache", "debian");
 
-/** Returns the root of the unpacked package. Rejects if it is not cached and the download fails. */
+/**
+ * Returns the root directory of the unpacked package. Rejects if the package is not cached and the
+ * download fails.
+ */
 export async function debianServer(
   name: (typeof PACKAGES)[number],
   suite: string,

@@ -3,7 +3,10 @@ import type { ClusterEvent } from "@quorate/core";
 
 export interface SeenEvent {
   readonly event: ClusterEvent;
-  /** The wall-clock time at which the demo received the event, which was committed by then. */
+  /**
+   * The wall-clock time at which the demo received the event. Events are committed before they are
+   * delivered.
+   */
   readonly seenMs: number;
 }
 

@@ -1,5 +1,6 @@
 /**
- * The demo: a five-node cluster starts, loses node2, fences it and starts its group on the spare.
+ * The demo: a five-node cluster starts, loses node2, fences node2, and starts node2's resource
+ * group on the spare node.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -37,7 +38,10 @@ const PAUSE_TOLERANCE = "10s";
 /** The SNMP command of an APC PDU that switches an outlet off. */
 const OUTLET_OFF = 2;
 const SECRET = "demo-webhook-secret";
-/** A generous timeout for busy machines. It does not slow down the demo. */
+/**
+ * The timeout for one step, generous enough for busy machines. Steps end as soon as they are done,
+ * so a long timeout does not slow down the demo.
+ */
 const STEP_TIMEOUT_MS = 180_000;
 const startedMs = performance.now();
 const cleanups: Cleanups = [];
@@ -206,8 +210,8 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
     `${VICTIM} loses its power now${dc === VICTIM ? " (it is the DC: an election is part of the failover)" : ""}.`,
   );
   const crashedMs = Date.now();
-  // Cut the power at the PDU. Unless the PDU reports the node as off, the DC waits for the whole
-  // pause tolerance.
+  // Cut the power at the PDU, so that the PDU reports the node as off. Otherwise the DC would wait
+  // for the whole `pause-tolerance` before fencing.
   const outlet = cluster.layout.nodes.findIndex(({ name }) => name === VICTIM) + 1;
   await cluster.pdu.command(outlet, OUTLET_OFF);
   if (cluster.pdu.state()[outlet] !== false) throw new Error(`the PDU did not cut ${VICTIM} off`);
@@ -220,8 +224,8 @@ async function failOver(cluster: Cluster): Promise<{ crashedMs: number; failover
     );
   const observer = "node1";
   await cluster.until(`${GROUP} to run again`, () => Promise.resolve(done()), STEP_TIMEOUT_MS);
-  // The group's last start completes only when its server answers, so count only the client's
-  // replies after that
+  // The start of the group's last resource completes only when the server answers, so count only
+  // the replies that the client gets after that start
   const startedAtMs =
     events.findLast(
       ({ event }) =>

@@ -10,8 +10,8 @@ export interface StorageClient {
    */
   firstFailureAfter(sinceMs: number): number | null;
   /**
-   * Returns the wall-clock time of the first success that follows the last failure since `sinceMs`
-   * and is not before `notBeforeMs`.
+   * Returns the wall-clock time at which the client recovered: the first success after the last
+   * failure. Failures before `sinceMs` and successes before `notBeforeMs` are ignored.
    */
   recoveredAfter(sinceMs: number, notBeforeMs?: number): number | null;
   stop(): void;

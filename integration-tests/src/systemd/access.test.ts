@@ -86,7 +86,8 @@ describe.runIf(HAS_MACHINES)("access control", { timeout: 20 * MINUTES }, () => 
     );
     const change = async (): Promise<number> =>
       (await as("alice", "quorate node standby node3")).code;
-    await expect.poll(change, { timeout: MINUTES }).toBe(0); // as soon as there is a DC again
+    // the change succeeds as soon as there is a DC again
+    await expect.poll(change, { timeout: MINUTES }).toBe(0);
     expect((await as("alice", "quorate node online node3")).code).toBe(0);
     await cluster.machine("node1").powerOn();
     await cluster.settled(2 * MINUTES, NODES);
@@ -154,7 +155,7 @@ function commandIn(output: string, name: "join" | "login"): string {
 
 const withoutTokens = (text: string): string => text.replaceAll(/--token \S+/g, "--token ...");
 
-/** Prints text, and appends it to the file in QUORATE_FIGURES if that is set. */
+/** Prints text. If QUORATE_FIGURES is set, also appends the text to the file named there. */
 function print(text: string): void {
   process.stdout.write(`${text}\n`);
   const file = process.env["QUORATE_FIGURES"];

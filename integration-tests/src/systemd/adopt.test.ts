@@ -1,4 +1,7 @@
-/** Runs `quorate init --adopt` on a cluster that was configured in files, under client load. */
+/**
+ * Runs `quorate init --adopt` on a cluster that was set up with hand-written configuration files,
+ * while a client sends requests.
+ */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";

@@ -25,7 +25,10 @@ const RESTART = commandsOf(OPERATION, "Upgrading a running cluster").join("\n");
 const [LEAVE = "", REMOVE = "", PURGE = "", FORGET = ""] = commandsOf(PAGE, "Remove");
 /** Version of the package that the cluster is upgraded to. */
 const NEWER = "99.0.0";
-/** Runs a command, checks every 100 ms that the agents exist, and prints the number of misses. */
+/**
+ * Returns a script that runs `command`, checks every 100 ms meanwhile that the resource agents
+ * exist, and prints how many checks failed.
+ */
 const WATCHED = (command: string): string => `agent=/usr/share/quorate/ocf/quorate/IPaddr2
 rm -f /tmp/done
 (${command}; echo $? >/tmp/done) >/tmp/said 2>&1 &
@@ -36,7 +39,9 @@ while [ ! -s /tmp/done ]; do
 done
 [ "$(cat /tmp/done)" = 0 ] || { cat /tmp/said >&2; exit 1; }
 echo $missing`;
-/** Delays a service's stop, so that it still runs after the node has left the cluster. */
+/**
+ * Delays the notifier's stop, so that the notifier still runs after the node has left the cluster.
+ */
 const SLOW_STOP = `dir=/etc/systemd/system/quorate-notifier.service.d
 mkdir -p $dir
 printf '[Service]\\nExecStop=/bin/sleep 8\\n' >$dir/override.conf
@@ -177,7 +182,7 @@ function versionOf(file: string): string {
   return basename(file).split("_")[1] ?? "";
 }
 
-/** Returns the node that runs the address. */
+/** Returns the node that runs the virtual IP address. */
 async function holder(): Promise<string> {
   const { resources } = await cluster.status();
   return resources.find(({ id }) => id === "web")?.children[0]?.nodes[0] ?? "";

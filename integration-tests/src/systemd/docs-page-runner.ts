@@ -15,11 +15,11 @@ import {
 import { installation } from "../testbed/installation.ts";
 import type { SystemdMachine } from "./machines/machine.ts";
 
-/** The timeout for one step. The slowest installs 200 packages on three machines at once. */
+/** The timeout for one step. The slowest step installs 200 packages on three machines at once. */
 export const STEP_MS: number = 20 * 60_000;
 /** The timeout for the cluster to reach the state that the docs page shows. */
 export const WAIT_MS: number = 5 * 60_000;
-/** Commands that change nothing. They are repeated until the cluster is in the state shown. */
+/** Matches read-only commands, which are repeated until their output matches the docs page. */
 const READ_ONLY = /^(quorate (status|why)|curl)\b/;
 const RETRY_MS = 1_000;
 /** Matches the join token, which the docs abbreviate as `...`. */
@@ -27,15 +27,18 @@ const TOKEN = /--token (\w{20,})/;
 
 export interface PageReader {
   /**
-   * Runs a command. `on` is a node name or `each`. `want` is the output shown in the docs; ""
-   * matches any output.
+   * Runs a command. `on` is a node name, or "each" for all nodes. `want` is the output shown in the
+   * docs; "" matches any output.
    */
   run(on: string, command: string, want: string): Promise<void>;
 }
 
 export function makePageReader(machines: ReadonlyMap<string, SystemdMachine>): PageReader {
   let token = "";
-  /** After a failed step, later steps do not wait, because their state may never be reached. */
+  /**
+   * True once a step has failed. Later steps then do not wait for their expected output, which may
+   * never appear.
+   */
   let hasFailed = false;
 
   async function typeOn(machine: SystemdMachine, command: string, want: string): Promise<void> {

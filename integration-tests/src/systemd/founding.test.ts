@@ -10,11 +10,16 @@ import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
 const MINUTES = 60_000;
 /** A longer gap between the client's replies counts as an outage. */
 const GAP_MS_MAX = 1_000;
-/** Long enough for a wrongly suspected node to be declared lost. */
+/**
+ * A wait that is long enough for the cluster to declare a node lost, if it wrongly suspects one.
+ */
 const LATE_MS = 8_000;
 const FIRST = ["node1", "node2", "node3"];
 const ALL = [...FIRST, "node4"];
-/** From the installed package to a running group: at most six commands. */
+/**
+ * The commands that lead from the installed package to a running resource group. There must be at
+ * most six.
+ */
 const COMMANDS = [
   "quorate init --cluster web",
   `quorate fence create power fence_test_power ip=${TEST_ADDRESS}`,
@@ -229,7 +234,7 @@ function seconds(ms: number): string {
   return (ms / 1_000).toFixed(1);
 }
 
-/** Prints a line, and appends it to the file in QUORATE_FIGURES if that is set. */
+/** Prints a line. If QUORATE_FIGURES is set, also appends the line to the file named there. */
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
   const file = process.env["QUORATE_FIGURES"];

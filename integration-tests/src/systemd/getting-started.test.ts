@@ -1,6 +1,6 @@
 /**
- * Runs docs/getting-started.md word for word on three fresh Debian machines. They are plugged into
- * an emulated APC PDU, which the cluster drives over SNMP.
+ * Runs docs/getting-started.md word for word on three fresh Debian machines. The machines are
+ * plugged into an emulated APC PDU, which the cluster controls over SNMP.
  */
 import type { EventPosition } from "@quorate/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -29,7 +29,9 @@ let pdu: PduEmulator;
 let reader: PageReader;
 /** Every change of an outlet, in order, such as `node2 off`. */
 const switched: string[] = [];
-/** Machines whose power cord is pulled: their outlet does not start them. */
+/**
+ * The machines whose power cord is pulled. Switching the outlet on does not boot such a machine.
+ */
 const unplugged = new Set<string>();
 /** The last event before the power cut. */
 let beforeCut: EventPosition;
@@ -109,6 +111,7 @@ async function switchOutlet(node: string, powered: boolean): Promise<void> {
   switched.push(`${node} ${powered ? "on" : "off"}`);
   const machine = cluster.machine(node);
   if (!powered) await machine.powerCut();
-  // A PDU does not wait for the boot. A failed boot shows up in the machine's next command.
+  // Like a real PDU, do not wait for the machine to boot. If the boot fails, the next command on
+  // that machine fails.
   else if (!unplugged.has(node)) void machine.powerOn().catch(() => undefined);
 }

@@ -1,6 +1,7 @@
 /**
- * Runs docs/install-npm.md and deploy/README.md line by line on three fresh Debian machines.
- * Resources are added between the sections, so that later sections could cause an outage.
+ * Runs docs/install-npm.md and deploy/README.md line by line on three fresh Debian machines. The
+ * test adds resources between the sections, so that it can detect an outage caused by a later
+ * section.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

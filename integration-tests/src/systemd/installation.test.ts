@@ -6,7 +6,10 @@ import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
 import { SITE } from "./machines/node-config-files.ts";
 
-/** The web server is a systemd unit, and the next resource in its group is slow to stop. */
+/**
+ * A configuration in which the web server is a systemd unit, and the next resource in the group is
+ * slow to stop.
+ */
 const UNITS = `${SITE.slice(0, SITE.indexOf("primitive server"))}
 primitive server systemd:nginx op monitor interval=2s timeout=60s op stop timeout=90s interval=0
 primitive slow Delay params startdelay=0 stopdelay=10 mondelay=0 op monitor interval=30s

@@ -1,4 +1,6 @@
-/** Routine events on three machines: one loses power, and one gets a new disk. */
+/**
+ * Tests two routine events on three machines: a machine loses power, and a machine gets a new disk.
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "./machines/systemd-machines.ts";
 import { measured } from "../testbed/test-cluster.ts";
@@ -35,7 +37,7 @@ describe.runIf(HAS_MACHINES)("machines under systemd", { timeout: 15 * 60_000 },
   });
 });
 
-/** Returns the node that has the clustered address. */
+/** Returns the node that has the virtual IP address. */
 async function holder(): Promise<string> {
   const { resources } = await cluster.status();
   const web = resources.find(({ id }) => id === "web");

@@ -1,4 +1,7 @@
-/** A node leaves and rejoins cleanly, in whatever order its units are stopped and started. */
+/**
+ * Tests that a node leaves and rejoins cleanly, in whatever order its systemd units are stopped and
+ * started.
+ */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { HAS_MACHINES, makeSystemdMachines } from "./machines/systemd-machines.ts";
 import { type SystemdCluster, startSystemdCluster } from "./machines/cluster.ts";
@@ -11,7 +14,7 @@ const UNITS = [...BUS, ...SERVICES.map((name) => `quorate-${name}`)];
 const NODE = "node1";
 
 const stop = (units: readonly string[]): string => `systemctl stop ${units.join(" ")}`;
-/** Returns all units, with the named one first. */
+/** Returns all systemd units, starting with `quorate-NAME`. */
 const first = (name: string): readonly string[] => [
   `quorate-${name}`,
   ...UNITS.filter((unit) => unit !== `quorate-${name}`),
@@ -107,7 +110,7 @@ describe.runIf(HAS_MACHINES)("the first node of a new cluster", { timeout: LIMIT
       const awaited = "first start: waiting for node2, node3";
       const status = async (): Promise<string> =>
         (await machine.must("systemctl show -P StatusText quorate-policy-engine")).trim();
-      // The bus may connect after the service has reported that it is ready
+      // Poll, because a service may report that it is ready before it has connected to the bus
       await expect.poll(status, { timeout: 60_000 }).toBe(`Waiting: ${awaited}`);
       expect(await machine.must("quorate status")).toContain(awaited);
     } finally {

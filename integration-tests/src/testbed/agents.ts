@@ -1,6 +1,6 @@
 /**
- * The resource agents for the PVFS2 server groups (see "2007 document" in docs/glossary.md), with
- * and without root.
+ * Defines the resources of the PVFS2 server groups (see "2007 document" in docs/glossary.md), for
+ * tests with root and for tests without root.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -14,7 +14,10 @@ const run = promisify(execFile);
 export const PVFS2_PORT = 3334;
 const DISK_SIZE = "16M";
 
-/** The provider of the IPaddr2 and Filesystem agents on namespace machines: ours or Debian's. */
+/**
+ * The providers of the IPaddr2 and Filesystem agents for tests with root: "quorate" for our agents,
+ * "heartbeat" for Debian's.
+ */
 export const AGENT_PROVIDERS = ["quorate", "heartbeat"] as const;
 export type AgentProvider = (typeof AGENT_PROVIDERS)[number];
 

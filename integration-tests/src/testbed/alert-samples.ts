@@ -17,8 +17,8 @@ export interface AlertSamples {
 }
 
 /**
- * Returns null if they are unavailable. Call it before entering the private network, where nothing
- * can be downloaded.
+ * Returns null if the sample agents or their programs are unavailable. Call this function before
+ * entering the private network, where nothing can be downloaded.
  */
 export async function findAlertSamples(): Promise<AlertSamples | null> {
   const home = join(installation.cacheDir, "debian", "pacemaker-common");

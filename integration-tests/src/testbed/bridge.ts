@@ -1,6 +1,6 @@
 /**
- * The switch that connects namespace machines and systemd machines: a Linux bridge with one veth
- * port per machine. Needs root. The caller must be in a private network namespace.
+ * The network switch that connects the test machines: a Linux bridge with one veth interface (a
+ * "port") per machine. Needs root. The caller must be in a private network namespace.
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
@@ -11,8 +11,9 @@ const run = promisify(execFile);
 
 export const BRIDGE = "quorate0";
 /**
- * A bridge without a fixed MAC address borrows one from a port and changes it as ports come and go.
- * Machines with the old address in their ARP cache then cannot reach the power switch.
+ * The bridge's fixed MAC address. Without a fixed address, a bridge uses the address of one of its
+ * interfaces, which changes as machines boot and stop. Machines with the old address in their ARP
+ * cache then cannot reach the power switch.
  */
 const BRIDGE_MAC = "02:51:55:4f:52:41";
 
@@ -38,7 +39,7 @@ export async function makeBridge(cidr: string): Promise<void> {
   await ip("link", "set", BRIDGE, "up");
 }
 
-/** All machines must be off. */
+/** Removes the bridge. All machines must be off. */
 export async function removeBridge(): Promise<void> {
   await ip("link", "del", BRIDGE);
 }
@@ -49,19 +50,25 @@ export async function plugIn({ port, pid, card = "eth0", bridge = BRIDGE }: Cabl
   await ip("link", "set", port, "master", bridge, "up");
 }
 
-/** Removes a port, if it exists. The kernel does so too, but only some time after a power cut. */
+/**
+ * Removes a machine's interface from the bridge, if the interface exists. After a power cut the
+ * kernel removes the interface too, but only with a delay.
+ */
 export async function unplug(port: string): Promise<void> {
   await ip("link", "del", port).catch(() => undefined);
 }
 
-/** A blocked port keeps its carrier and forwards nothing, as during a spanning tree change. */
+/**
+ * Blocks or unblocks a bridge port. A blocked port keeps its carrier but forwards nothing, as
+ * during a spanning tree change.
+ */
 export async function setPortForwarding(port: string, isForwarding: boolean): Promise<void> {
   await ip("link", "set", port, ...(isForwarding ? ["master", BRIDGE] : ["nomaster"]));
 }
 
 /**
- * Replaces the packet loss of a port in both directions at once. Directions are seen from the
- * machine, so its outgoing packets are the port's ingress.
+ * Replaces the packet loss rules of a bridge port, for both directions at once. A rule's direction
+ * is from the machine's point of view, so "out" applies to the port's ingress.
  */
 export async function setPortLosses(port: string, losses: readonly PacketLoss[]): Promise<void> {
   const filter = (hook: string, direction: PacketLoss["direction"]): string => {

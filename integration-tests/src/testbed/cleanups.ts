@@ -3,7 +3,10 @@ import { reasonOf } from "@quorate/core";
 
 export type Cleanups = (() => Promise<void> | void)[];
 
-/** Empties the list and runs its steps in reverse order. A failed step is logged and skipped. */
+/**
+ * Empties the list and runs its steps in reverse order. If a step fails, the error is logged and
+ * the remaining steps still run.
+ */
 export async function runCleanups(cleanups: Cleanups): Promise<void> {
   for (const cleanup of cleanups.splice(0).toReversed()) {
     try {

@@ -28,8 +28,9 @@ export interface ClusterCib {
 }
 
 /**
- * Uses the constraints of the 2007 PVFS2 guide: `run_serverN` prefers node N+1, and the disk and
- * the address start before the daemon.
+ * Returns the CIB, with the constraints of the 2007 PVFS2 guide: the location constraint
+ * `run_serverN` makes group N prefer node N+1, and the disk and the address start before the
+ * daemon.
  */
 export function clusterCib({ layout, groups, agents, pdu, properties }: ClusterCib): string {
   const numbers = Array.from({ length: groups }, (_, group) => group);

@@ -1,4 +1,7 @@
-/** A testbed: loopback or namespace machines, their power switch, and a client for each node. */
+/**
+ * A testbed: the test machines (process groups on loopback addresses, or Linux namespaces), their
+ * power switch, and a client for each node.
+ */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +25,10 @@ export interface TestbedOptions {
   readonly initialCib: (pdu: { readonly address: string; readonly port: number }) => string | null;
   /** The port of the power switch. Default: 1161. */
   readonly pduPort?: number;
-  /** Private root file systems (namespaces only). Default: all machines share the host's. */
+  /**
+   * Gives each machine a private root file system (namespace machines only). By default all
+   * machines share the host's root file system.
+   */
   readonly disks?: OwnDisks;
 }
 
@@ -54,7 +60,10 @@ export interface Cluster {
 
 const UNTIL_MS_DEFAULT = 30_000;
 
-/** Creates the machines' network. Call it before anything binds to the layout's addresses. */
+/**
+ * Creates the machines' network. Call this function before anything binds to the layout's
+ * addresses.
+ */
 export async function makeNetwork(layout: Layout, kind: TestbedOptions["kind"]): Promise<void> {
   if (kind === "namespaces") await makeBridge(`${layout.hostAddress}/${layout.networkBits}`);
 }

@@ -12,7 +12,10 @@ export function dataDir(place: TestNode): string {
   return join(place.dir, "data");
 }
 
-/** Call this before the first boot. The contents survive a machine's power cut. */
+/**
+ * Mounts the data disks, which must happen before the first boot. The disks' contents survive a
+ * machine's power cut.
+ */
 export async function mountDataDisks({ nodes }: Layout, megabytes: number): Promise<void> {
   for (const place of nodes) {
     mkdirSync(dataDir(place), { recursive: true });
@@ -21,7 +24,10 @@ export async function mountDataDisks({ nodes }: Layout, megabytes: number): Prom
   }
 }
 
-/** Every machine must be off. With `keep`, the contents remain as ordinary directories. */
+/**
+ * Unmounts the data disks. Every machine must be off. If `keep` is true, the contents remain as
+ * ordinary directories.
+ */
 export async function removeDataDisks({ nodes }: Layout, keep: boolean): Promise<void> {
   for (const place of nodes) {
     const saved = `${dataDir(place)}-saved`;

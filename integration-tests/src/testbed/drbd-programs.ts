@@ -15,8 +15,8 @@ export interface DrbdFiles {
 }
 
 /**
- * Returns null if they are unavailable. Call it before entering the private network, where nothing
- * can be downloaded.
+ * Returns null if DRBD's files are unavailable. Call this function before entering the private
+ * network, where nothing can be downloaded.
  */
 export async function findDrbdFiles(): Promise<DrbdFiles | null> {
   const home = join(installation.cacheDir, "debian", "drbd-utils");

@@ -1,4 +1,7 @@
-/** Merges the event streams of all nodes into one log, and checks that the nodes agree. */
+/**
+ * Merges the event streams of all nodes into one log, and checks that all nodes report the same
+ * events.
+ */
 import { type ClusterEvent, compareEvents, eventId } from "@quorate/core";
 import type { EventPosition, QuorateClient } from "@quorate/client";
 
@@ -11,7 +14,7 @@ export interface EventFilter {
 }
 
 export interface EventLog {
-  /** Returns the current end of the log, for use as `after`. */
+  /** Returns the position of the end of the log, for use as a filter's `after`. */
   mark(): EventPosition;
   /** Returns the matching events, in the order in which they were committed. */
   find(filter: EventFilter): ClusterEvent[];
@@ -20,7 +23,10 @@ export interface EventLog {
   close(): void;
 }
 
-/** The cluster whose events are collected. Its machines may be of any kind. */
+/**
+ * The cluster whose events are collected. Only the names of its machines are used, so any kind of
+ * test machine works.
+ */
 export interface EventSource {
   readonly machines: ReadonlyMap<string, unknown>;
   client(node: string): QuorateClient;

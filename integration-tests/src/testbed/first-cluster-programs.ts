@@ -16,8 +16,8 @@ export interface FirstClusterPrograms {
 }
 
 /**
- * Returns null if the test must be skipped. Call it before entering the private network, where
- * nothing can be downloaded.
+ * Returns null if the CIB or a program is unavailable, and the test must be skipped. Call this
+ * function before entering the private network, where nothing can be downloaded.
  */
 export async function findFirstClusterPrograms(): Promise<FirstClusterPrograms | null> {
   if (!existsSync(DOCUMENT)) return null;
@@ -27,7 +27,7 @@ export async function findFirstClusterPrograms(): Promise<FirstClusterPrograms |
   const installed = {
     "usr/bin/ipmitool": await find("ipmitool", "ipmitool"),
     "usr/lib/stonith/plugins/external/ipmi": await find("external/ipmi", "cluster-glue"),
-    // IPaddr needs these
+    // The IPaddr agent needs these programs
     "usr/bin/gawk": await find("gawk", "gawk"),
     "usr/sbin/ifconfig": await find("ifconfig", "net-tools"),
     "usr/bin/ping": await find("ping", "iputils-ping"),

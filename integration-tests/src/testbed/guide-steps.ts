@@ -2,7 +2,7 @@
 
 export type GuideStep =
   | { readonly kind: "file"; readonly path: string; readonly text: string }
-  /** `on` is a node, or `each`. */
+  /** A command to run. `on` is a node name, or "each" for all nodes. */
   | {
       readonly kind: "command";
       readonly on: string;
@@ -21,8 +21,9 @@ const NOTE = /<!-- test: (crash|boot|copy) (\w+)(?: (\S+))? -->/;
 const PARTS = new RegExp(`${BLOCK.source}|${NOTE.source}`, "gm");
 
 /**
- * Returns the steps of a docs page. A code block with a file's content is written to the last
- * absolute path quoted before the block. Blocks may be inside lists.
+ * Returns the steps of a docs page. A code block that shows a file's content becomes a step that
+ * writes the file; the file's path is the last absolute path quoted before the block. Code blocks
+ * may be indented inside lists.
  */
 export function guideSteps(page: string): readonly GuideStep[] {
   return [...page.matchAll(PARTS)].flatMap((part): readonly GuideStep[] => {
@@ -62,8 +63,8 @@ function commandsOf(text: string): readonly GuideStep[] {
 }
 
 /**
- * True if `printed` matches the output `want` that the docs show. In `want`, `...` matches any text
- * and spaces match any whitespace.
+ * True if the actual output (`printed`) matches the output shown in the docs (`want`). In `want`,
+ * `...` matches any text and spaces match any whitespace.
  */
 export function isAsShown(printed: string, want: string): boolean {
   const literal = (text: string): string =>

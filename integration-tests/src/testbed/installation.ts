@@ -35,8 +35,9 @@ const CHECKOUT: Installation = {
 };
 
 /**
- * The directory of a checkout's executables. They are bundled as in the npm package, so that they
- * start quickly. Next to it are `bin`, `deploy`, and a package.json with the version.
+ * Returns the directory of a checkout's executables. The executables are bundled as in the npm
+ * package, so that they start quickly. The parent directory also holds `bin`, `deploy`, and a
+ * package.json with the version.
  */
 function programsDir(): string {
   return join(CHECKOUT.cacheDir, "programs", "dist");

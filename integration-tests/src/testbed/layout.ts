@@ -6,7 +6,7 @@ export type NodeLayout = "node" | "services";
 export interface TestNode {
   readonly name: string;
   readonly address: string;
-  /** The directory with all files of the node. It survives power cuts. */
+  /** The directory with all files of the node. The directory survives power cuts. */
   readonly dir: string;
 }
 
@@ -14,7 +14,10 @@ export interface Layout {
   readonly cluster: string;
   /** The working directory of the cluster. */
   readonly dir: string;
-  /** The directory that all nodes share: disks and, without root, the address and disk locks. */
+  /**
+   * The directory that all nodes share. It holds the shared disks and, in tests without root, the
+   * lock files that simulate ownership of addresses and disks.
+   */
   readonly sharedDir: string;
   readonly nodes: readonly TestNode[];
   /** The address of everything outside the cluster: power switch, mail, webhook and clients. */
@@ -29,7 +32,10 @@ export const ROUTE_PORT = 6222;
 export const HEARTBEAT_PORT = 7694;
 export const CONTROL_PORT = 7421;
 
-/** `network` is the first three octets, for example `127.80.3` or `10.77.0`. */
+/**
+ * Returns a cluster's layout. `network` is the first three octets of the IP addresses, for example
+ * `127.80.3` or `10.77.0`.
+ */
 export function makeLayout(options: {
   cluster: string;
   dir: string;

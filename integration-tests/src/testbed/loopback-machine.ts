@@ -34,7 +34,7 @@ export function loopbackMachine(place: TestNode, options: MachineEnvironment): M
     async powerOff() {
       if (!on) return;
       on = false;
-      await cutPower(place.dir); // also releases its address and disk locks
+      await cutPower(place.dir); // killing the processes also releases their address and disk locks
       await Promise.all([...daemons.values()].map(({ exited }) => exited));
       daemons.clear();
     },

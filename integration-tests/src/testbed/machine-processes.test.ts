@@ -1,4 +1,7 @@
-/** A power cut kills every process that the machine started, and none of the user's own. */
+/**
+ * Tests that a power cut kills every process that the test machine started, and no other process of
+ * the user.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,7 @@
 /**
- * Finds and kills exactly the processes of a machine that has no namespace. A user's own tools may
- * also mention the machine's directory, and must not be killed.
+ * Finds and kills the processes of a test machine that has no PID namespace. Searching command
+ * lines is not enough: the user's own tools may also mention the machine's directory, and must not
+ * be killed.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,7 +17,8 @@ interface Found {
 
 /**
  * Simulates a power cut of the machine in `dir`, and resolves when no process is left. All
- * processes are stopped before any is killed, because orphans could not be traced to the machine.
+ * processes get SIGSTOP before any is killed, because the children of a killed process could no
+ * longer be traced to the machine.
  */
 export async function cutPower(dir: string): Promise<void> {
   const stopped = new Set<number>();
@@ -44,7 +46,10 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** Returns the processes that carry the machine's marker, and all their descendants. */
+/**
+ * Returns the processes whose environment identifies them as part of the machine in `dir`, and all
+ * their descendants.
+ */
 function processesOfMachine(dir: string): number[] {
   const all = readdirSync("/proc").flatMap((name) =>
     /^\d+$/.test(name) ? inspect(name, dir) : [],
@@ -67,8 +72,9 @@ function inspect(name: string, dir: string): Found[] {
 }
 
 /**
- * Returns a test for the environment variable that marks a machine's processes: HOME (services) or
- * HA_RSCTMP (agents), containing the machine's directory.
+ * Returns a predicate that is true for an environment variable that identifies a process of the
+ * machine in `dir`: HOME for services, or HA_RSCTMP for agents, pointing to the machine's
+ * directory.
  */
 function isMark(dir: string): (variable: string) => boolean {
   return (variable) => variable === `HOME=${dir}` || variable.startsWith(`HA_RSCTMP=${dir}/`);

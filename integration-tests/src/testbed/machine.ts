@@ -4,7 +4,10 @@ import type { RunResult } from "@quorate/runtime";
 import { installation } from "./installation.ts";
 import type { Layout, TestNode } from "./layout.ts";
 
-/** A process of a node: one of our services, `node` (all in one), or its nats-server. */
+/**
+ * The name of a process on a node: one of our services, "node" (all services in one process), or
+ * "nats-server".
+ */
 export type ProgramName =
   | "node"
   | "membership"
@@ -17,8 +20,8 @@ export type ProgramName =
 export interface Machine {
   readonly place: TestNode;
   /**
-   * Resolves when the processes have started, or the power was cut again. Does nothing if the
-   * machine is on or its outlet is off.
+   * Boots the machine. Resolves when the processes have started, or when the power was cut again.
+   * Does nothing if the machine is already on or its outlet is off.
    */
   powerOn(): Promise<void>;
   /** Simulates a power cut. Resolves when the machine has no process and no network left. */
@@ -28,7 +31,10 @@ export interface Machine {
   killProgram(name: ProgramName): Promise<void>;
   /** Sends SIGTERM, as systemd would. Resolves when the process has exited. */
   stopProgram(name: ProgramName): Promise<void>;
-  /** True if the process exists, even if it hangs. False if it exited or the machine is off. */
+  /**
+   * True if the process exists, even if the process hangs. False if the process has exited or the
+   * machine is off.
+   */
   isRunning(name: ProgramName): boolean;
   /** Restarts a process that was killed or stopped. */
   startProgram(name: ProgramName): void;
@@ -44,8 +50,8 @@ export interface Machine {
   /** Runs a shell script on the machine. Needs namespaces. */
   run(script: string): Promise<RunResult>;
   /**
-   * Returns the machine's current IP addresses and mounts, or none if it is off. Only reads files,
-   * so it is cheap.
+   * Returns the machine's current IP addresses and mounts, or empty lists if the machine is off.
+   * The call is cheap, because it only reads files.
    */
   holdings(): Holdings;
 }
@@ -65,7 +71,10 @@ export interface PacketLoss {
   readonly percent: number;
 }
 
-/** A machine's addresses and mount points, from its kernel or (without root) its agents' locks. */
+/**
+ * A machine's IP addresses and mount points. With root they are read from the kernel, and without
+ * root from the lock files of the fake agents.
+ */
 export interface Holdings {
   readonly addresses: readonly string[];
   readonly mounts: readonly string[];
@@ -85,7 +94,10 @@ export interface Release {
 export interface ProgramSettings {
   readonly nodeBinary: string;
   readonly natsServer: string;
-  /** With `none`, nothing is started at boot, and the test starts its own processes. */
+  /**
+   * Selects the processes to start at boot: "node" for all services in one process, "services" for
+   * one process per service, or "none" if the test starts its own processes.
+   */
   readonly layout: "node" | "services" | "none";
   /**
    * Returns the version that is installed on a node. Called at each process start. Default: the
@@ -103,8 +115,9 @@ export interface ProgramCommand {
 }
 
 /**
- * The nice values of the units in deploy/systemd, except that membership is real-time there.
- * Without root, the processes run at 0 and `nice` logs a warning.
+ * The nice value of each process, as in the units in deploy/systemd. The exception is membership,
+ * whose unit uses real-time scheduling. Without root, all processes run at nice value 0 and `nice`
+ * logs a warning.
  */
 const NICE: Partial<Record<ProgramName, number>> = {
   membership: -20,
@@ -114,15 +127,15 @@ const NICE: Partial<Record<ProgramName, number>> = {
   node: -10,
 };
 /**
- * A shell wrapper that applies the nice value to the session's autogroup and then execs. Our
- * services do this themselves (`honourNice`), but nats-server does not, and membership needs it
- * from the very start.
+ * A shell wrapper that copies the process's nice value to its scheduler autogroup, and then execs
+ * the program. Our services do the same in `honourNice`, but nats-server does not, and the
+ * membership service needs its priority from the very start.
  */
 const HONOUR_NICE = 'nice > /proc/self/autogroup; exec "$0" "$@"';
 
 /**
  * Returns the nats-server command. If Quorate generates the server's configuration, the server must
- * run in the data directory, next to its other files.
+ * run in the data directory, which holds the files that the configuration refers to.
  */
 function natsServer({ dir }: TestNode, { natsServer: program }: ProgramSettings): string[] {
   const own = `${dir}/data`;

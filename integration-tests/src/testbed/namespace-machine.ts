@@ -1,7 +1,7 @@
 /**
- * A test machine with its own network, PID and mount namespaces, connected to the others by a
- * bridge. Needs root. The caller already runs in a private network namespace, so everything created
- * here disappears with it.
+ * A test machine with its own network, PID and mount namespaces, connected to the other machines by
+ * a bridge. Needs root. The caller already runs in a private network namespace, so all interfaces
+ * created here disappear with that namespace.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, openSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
@@ -28,7 +28,7 @@ const RUN_MS = 60_000;
 
 export interface NamespaceOptions extends MachineEnvironment {
   readonly index: number;
-  /** Private root file systems. Default: all machines share the host's. */
+  /** Gives each machine a private root file system. By default all machines share the host's. */
   readonly disks?: OwnDisks;
 }
 
@@ -39,7 +39,10 @@ export function namespaceMachine(place: TestNode, options: NamespaceOptions): Ma
   let holder: ChildProcess | null = null;
   let init = -1;
   let losses: readonly PacketLoss[] = [];
-  /** Serializes power changes, because the power can be cut during a boot. */
+  /**
+   * The most recent power change. Each change waits for the previous change, because the power can
+   * be cut during a boot.
+   */
   let last: Promise<void> = Promise.resolve();
   const inTurn = (action: () => Promise<void>): Promise<void> => {
     const done = last.then(action);
@@ -89,7 +92,8 @@ export function namespaceMachine(place: TestNode, options: NamespaceOptions): Ma
     holder = null;
     const gone = new Promise<void>((resolve) => dying.once("exit", () => resolve()));
     process.kill(init, "SIGKILL"); // killing the namespace's init kills all its processes
-    // The kernel waits until all processes are reaped, so wake any nsenter that is stopped
+    // A PID namespace ends only when all its processes are reaped, so resume any stopped nsenter to
+    // let it reap its child
     const wake = setInterval(() => daemons.forEach((daemon) => daemon.signal("SIGCONT")), WAKE_MS);
     await Promise.all([gone, unplug(port)]);
     clearInterval(wake);
@@ -115,7 +119,8 @@ export function namespaceMachine(place: TestNode, options: NamespaceOptions): Ma
     signalProgram(name, signal) {
       const daemon = daemons.get(name)!;
       process.kill(innerPid(daemon.pid), signal);
-      // nsenter stops when its child does. Continue it too, or it would never reap the child.
+      // nsenter stops when its child stops. Send SIGCONT to nsenter too, or nsenter would never
+      // reap the child.
       if (signal === "SIGCONT") daemon.signal(signal);
     },
     disconnect: () => setPortForwarding(port, false),

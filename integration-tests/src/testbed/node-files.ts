@@ -28,13 +28,19 @@ export interface NodeSettings {
   /** A node that gets a shorter election timeout, so that it most likely becomes the first DC. */
   readonly firstLeader?: string | null;
   readonly logLevel: string;
-  /** The number of nodes that bootstrap the cluster and know only each other. Default: all. */
+  /**
+   * The number of nodes that bootstrap the cluster. The configuration of these nodes lists no other
+   * nodes. Default: all nodes.
+   */
   readonly bootstrapNodes?: number;
   /** Nodes that vote but run no resources. Default: none. */
   readonly witnesses?: readonly string[];
   /** If false, the nats-servers cannot reach each other. Default: true. */
   readonly routes?: boolean;
-  /** `membership.deadTimeMs`. The heartbeat interval is a sixth of it. Default: the product's. */
+  /**
+   * The value of `membership.deadTimeMs`. The heartbeat interval is set to a sixth of this value.
+   * By default, both keep Quorate's defaults.
+   */
   readonly deadTimeMs?: number;
   /** If true, all traffic is encrypted, as after `quorate init`. Default: false. */
   readonly secure?: boolean;
@@ -87,14 +93,20 @@ function networkOf(place: TestNode, settings: NodeSettings): ClusterNetwork {
   };
 }
 
-/** Writes a new boot id. Test machines share the host's kernel, so each keeps its own in a file. */
+/**
+ * Writes a new boot id. Test machines share the host's kernel, so each machine keeps a fake boot id
+ * in a file.
+ */
 export function writeBootId(place: TestNode): string {
   const bootId = randomUUID();
   writeFileSync(join(place.dir, "boot-id"), `${bootId}\n`);
   return bootId;
 }
 
-/** Bootstrap nodes list only each other. Nodes that are added later list all nodes. */
+/**
+ * Returns the nodes to list in a node's configuration. Bootstrap nodes list only each other, and
+ * nodes that are added later list all nodes.
+ */
 function knownNodes(
   place: TestNode,
   { layout: { nodes }, bootstrapNodes = nodes.length }: NodeSettings,
@@ -150,7 +162,10 @@ function nodeConfig(place: TestNode, settings: NodeSettings): object {
   };
 }
 
-/** Quorate's default. The testbed raises it if `deadTimeMs` is longer. */
+/**
+ * Quorate's default for `commandDeadTimeMs`. The testbed raises that setting to `deadTimeMs` if
+ * `deadTimeMs` is longer.
+ */
 const COMMAND_DEAD_TIME_MS = 5_000;
 
 function pace({ deadTimeMs }: NodeSettings): object {
@@ -161,9 +176,10 @@ function pace({ deadTimeMs }: NodeSettings): object {
 
 function natsConfig(place: TestNode, settings: NodeSettings): string {
   const { layout } = settings;
-  const isSingleNode = layout.nodes.length === 1; // JetStream would wait for peers forever
+  // A single node must not configure a NATS cluster, because JetStream would wait for peers forever
+  const isSingleNode = layout.nodes.length === 1;
   const peers = knownNodes(place, settings).map(({ address }) => `${address}:${ROUTE_PORT}`);
-  // JetStream requires a route, so `routes: false` uses one to a closed port
+  // JetStream requires at least one route, so `routes: false` configures a route to a closed port
   const routes = settings.routes === false ? [`${place.address}:1`] : peers;
   return natsServerConfig({
     name: `${layout.cluster}-${place.name}`,

@@ -1,7 +1,7 @@
 /**
- * Samples the real addresses, mounts and servers of every group on every machine, and records each
- * time that two nodes hold the same one. Fencing exists to prevent that, so every test watches for
- * it.
+ * Periodically checks which machines really have each group's IP address, mount and server process,
+ * and records every case in which two nodes have the same resource. Fencing exists to prevent such
+ * cases, so every test watches for them.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import type { Cluster } from "./cluster.ts";
@@ -26,21 +26,28 @@ export interface OwnershipWatch {
   conflicts(): readonly string[];
   /** The number of samples so far. */
   samples(): number;
-  /** Returns the nodes that held any part of the group since `sinceMs` (wall clock). */
+  /**
+   * Returns the nodes that held any of the group's resources since the wall-clock time `sinceMs`.
+   */
   heldSince(group: number, sinceMs: number): ReadonlySet<string>;
   /**
-   * Returns the wall-clock time at which the node last held part of the group, or null if never.
+   * Returns the wall-clock time at which the node last held one of the group's resources, or null
+   * if the node never held one.
    */
   lastHeldMs(group: number, node: string): number | null;
   stop(): void;
 }
 
 const ADDRESSES_EVERY_MS = 20;
-/** Servers are sampled less often, because finding them reads all of /proc. */
+/**
+ * Server processes are checked only in every Nth sample, because finding them reads all of /proc.
+ */
 const SERVERS_EVERY_SAMPLES = 6;
 const CONFLICTS_MAX = 20;
 
-/** Returns the nodes that currently hold each part of the group, without duplicates. */
+/**
+ * Returns, for each of the group's resources, the distinct nodes that currently hold the resource.
+ */
 export function ownersOf(cluster: Cluster, group: number): Owners {
   return ownersNow(cluster)(group);
 }
@@ -55,12 +62,15 @@ export function ownersNow(cluster: Cluster): (group: number) => Owners {
   };
 }
 
-/** True if no node holds any part of the group. */
+/** True if no node holds the group's address, disk or server. */
 export function isHeldByNobody({ address, disk, server }: Owners): boolean {
   return address.length + disk.length + server.length === 0;
 }
 
-/** Finds all running servers by their command line, and the node of each by its environment. */
+/**
+ * Finds all running PVFS2 servers by their command line. Each server's node is read from the
+ * server's environment.
+ */
 export function serversOf(cluster: Cluster): Server[] {
   const servers: Server[] = [];
   for (const name of readdirSync("/proc")) {
@@ -81,7 +91,7 @@ export function serversOf(cluster: Cluster): Server[] {
 
 export function watchOwnership(cluster: Cluster): OwnershipWatch {
   const conflicts: string[] = [];
-  /** For each group, the time at which each node last held part of it. */
+  /** For each group, the time at which each node last held one of the group's resources. */
   const heldMs = cluster.layout.virtualAddresses.map(() => new Map<string, number>());
   let samples = 0;
   const note = (group: number, what: string, nodes: readonly string[]): void => {

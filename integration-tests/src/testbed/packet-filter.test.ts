@@ -1,4 +1,7 @@
-/** Runs the BPF programs in a small interpreter. Every chaos run checks that `tc` accepts them. */
+/**
+ * Tests the BPF programs by running them in a small interpreter. The chaos tests check that `tc`
+ * accepts the programs.
+ */
 import { expect, test } from "vitest";
 import type { PacketLoss } from "./machine.ts";
 import { packetFilter } from "./packet-filter.ts";

@@ -4,7 +4,10 @@
  */
 import type { PacketLoss } from "./machine.ts";
 
-/** Opcode, jump if true, jump if false, operand. Jumps count the instructions to skip. */
+/**
+ * A BPF instruction: opcode, jump if true, jump if false, operand. A jump is the number of
+ * instructions to skip.
+ */
 type Instruction = readonly [code: number, jt: number, jf: number, k: number];
 
 const LOAD_HALF = 0x28;
@@ -17,13 +20,16 @@ const ETHER_TYPE = 12;
 const SOURCE = 26;
 const DESTINATION = 30;
 const IPV4 = 0x0800;
-/** Loading from this offset yields a random word. */
+/** Loading from this special offset yields a random 32-bit number. */
 const RANDOM = 0xfffff038;
-/** tc's verdicts. */
+/** The return values that tell `tc` to drop or to pass a packet. */
 const LOSE = 2;
 const PASS = 0xffffffff;
 
-/** Drops only IPv4 packets. ARP keeps working, as with an overloaded switch. */
+/**
+ * Returns the BPF program for these rules. The program drops only IPv4 packets, so ARP keeps
+ * working, as with an overloaded switch.
+ */
 export function packetFilter(losses: readonly PacketLoss[]): string {
   const rules = losses.flatMap(lose);
   const isIpv4: readonly Instruction[] = [

@@ -15,7 +15,10 @@ import { installation } from "./installation.ts";
 export interface Postgres {
   /** The directory of the PostgreSQL binaries on each machine. */
   readonly programs: string;
-  /** Adds the files that the machines lack to the directory `files` (see `OwnDisks`). */
+  /**
+   * Copies the files that the machines need for PostgreSQL into the directory `files`, whose
+   * contents appear on every machine (see `OwnDisks`).
+   */
   install(files: string): void;
 }
 
@@ -24,8 +27,8 @@ const USER = "postgres:x:5432:5432::/var/lib/postgresql:/bin/sh\n";
 const GROUP = "postgres:x:5432:\n";
 
 /**
- * Returns null if PostgreSQL is unavailable. Call it before entering the private network, where
- * nothing can be downloaded.
+ * Returns null if PostgreSQL is unavailable. Call this function before entering the private
+ * network, where nothing can be downloaded.
  */
 export async function findPostgres(): Promise<Postgres | null> {
   const [installed] = globSync(`/${PROGRAMS}/postgres`);

@@ -15,7 +15,10 @@ export function unshareArgs(...more: readonly ("--net" | "--uts")[]): readonly s
   return [...more, ...MOUNTS_AND_PROCESSES, "--"];
 }
 
-/** A private network, mounts and processes. Test machines are created inside these. */
+/**
+ * The command prefix for private network, mount and PID namespaces. Test machines are created
+ * inside these namespaces.
+ */
 export const PRIVATE_NAMESPACES: readonly [string, ...string[]] = [
   "unshare",
   ...unshareArgs("--net"),

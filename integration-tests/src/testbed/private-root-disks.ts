@@ -20,7 +20,8 @@ export interface OwnDisks {
 }
 
 /**
- * Changes are kept on a tmpfs, because an overlay's upper directory cannot be inside its lower one.
+ * Creates the overlays. Their changes are kept on a tmpfs, because an overlay's upper directory
+ * cannot be inside its lower directory, which is the host's root.
  */
 export async function makeOwnDisks(layout: Layout): Promise<OwnDisks> {
   const home = join(layout.dir, "disks");
@@ -41,7 +42,10 @@ export async function makeOwnDisks(layout: Layout): Promise<OwnDisks> {
   };
 }
 
-/** The new root also gets all of the host's other mounts, and the cluster's working directory. */
+/**
+ * Returns the commands that switch a machine to its overlay root. The host's other mounts and the
+ * cluster's working directory are bind-mounted into the new root.
+ */
 function script({ layout, files, own }: { layout: Layout; files: string; own: string }): string {
   return `mkdir -p ${own}/changes ${own}/work ${own}/root
 mount -t overlay -o lowerdir=${files}:/,upperdir=${own}/changes,workdir=${own}/work overlay ${own}/root || exit 1

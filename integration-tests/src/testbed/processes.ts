@@ -50,7 +50,10 @@ export function startDaemon({ name, command, args, env, logFile }: DaemonOptions
   };
 }
 
-/** Prints the end of the log after an unexpected exit, which a test would only see as a timeout. */
+/**
+ * Prints the end of a process's log after an unexpected exit. Without this output, the test would
+ * only report a timeout.
+ */
 function reportExit({
   name,
   code,
@@ -80,7 +83,10 @@ export function processesOf(marker: string): number[] {
   return found;
 }
 
-/** Sends SIGKILL to all processes with the marker. Throws if any survive 50 rounds. */
+/**
+ * Repeatedly sends SIGKILL to all processes whose environment or command line contains `marker`.
+ * Throws if a process is left after 50 rounds.
+ */
 export function killAllOf(marker: string): void {
   for (let round = 0; round < 50; round++) {
     const left = processesOf(marker).filter((pid) => !isZombie(pid));

@@ -7,8 +7,8 @@ import { unpackDebianPackage } from "../../peers/debian-package.ts";
 import { installation } from "./installation.ts";
 
 /**
- * Returns the environment variables that Python needs to import gRPC. Returns null if it is
- * unavailable, and prints the reason to stderr.
+ * Returns the environment variables that Python needs to import gRPC. If gRPC is unavailable,
+ * prints the reason to stderr and returns null.
  */
 export async function findPythonGrpc(): Promise<Readonly<Record<string, string>> | null> {
   const test = ["-c", "import grpc, google.protobuf"];

@@ -1,4 +1,7 @@
-/** Starts a cluster for one test file, with its event log, ownership watch and query helpers. */
+/**
+ * Starts a cluster for one test file. The cluster comes with an event log, query helpers, and a
+ * check that no resource runs on two nodes.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -28,23 +31,29 @@ export interface TestClusterOptions {
   readonly nodes: number;
   readonly groups: number;
   /**
-   * The number of nodes that bootstrap the cluster. The rest stay off and unknown. Default: all.
+   * The number of nodes that bootstrap the cluster. The other machines stay off and are not
+   * members. Default: all nodes.
    */
   readonly bootstrapNodes?: number;
   /** Nodes that vote but run no resources. Default: none. */
   readonly witnesses?: readonly string[];
   /** If false, the nats-servers cannot reach each other. Default: true. */
   readonly routes?: boolean;
-  /** See NodeSettings. Default: `QUORATE_TEST_DEAD_TIME_MS`, or else the product's default. */
+  /**
+   * The value of `membership.deadTimeMs`. Default: `QUORATE_TEST_DEAD_TIME_MS` if set, otherwise
+   * Quorate's default.
+   */
   readonly deadTimeMs?: number;
-  /** See NodeSettings. */
+  /** If true, all traffic is encrypted, as after `quorate init`. Default: false. */
   readonly secure?: boolean;
-  /** See NodeSettings. */
+  /** The port on which each node serves metrics. Default: none. */
   readonly metricsPort?: number;
   /** The timeout for all groups to run. Default: twice STEP_TIMEOUT_MS. */
   readonly settledMs?: number;
   readonly programs?: NodeLayout;
-  /** See ProgramSettings. */
+  /**
+   * Returns the version of Quorate that is installed on a node. Default: the version under test.
+   */
   readonly releaseOf?: (node: string) => Release;
   /** The provider of the resource agents. Default: `quorate`. */
   readonly agents?: AgentProvider;
@@ -56,7 +65,10 @@ export interface TestClusterOptions {
   readonly dataDiskMb?: number;
   /** The monitor interval of the PVFS2 servers. */
   readonly serverMonitorSeconds?: number;
-  /** Returns the notifier's sinks. Called once `layout.hostAddress` is up. */
+  /**
+   * Returns the entries of `notifier.sinks`. Called once servers can listen on
+   * `layout.hostAddress`.
+   */
   readonly sinks?: (layout: Layout) => Promise<readonly object[]>;
 }
 
@@ -68,8 +80,8 @@ export interface TestCluster extends Cluster {
   /** Returns the node that runs the whole group, or null if no node does. */
   nodeOf(group: number): Promise<string | null>;
   /**
-   * Waits until all groups run somewhere and the given nodes are online. Default: all full nodes
-   * that are on.
+   * Waits until all groups run somewhere and `nodes` are online. By default, `nodes` are all
+   * powered-on nodes except witnesses.
    */
   settled(nodes?: readonly string[]): Promise<ClusterStatus>;
   /** Kills the nodes without warning. Their outlets stay on. */
@@ -306,7 +318,10 @@ function placeOf({ resources }: ClusterStatus, group: number): string | null {
   return node !== undefined && nodes.size === 1 && members.every(isStarted) ? node : null;
 }
 
-/** True if the kernels confirm that `node` alone holds the group. The status may be stale. */
+/**
+ * True if the machines' kernels confirm that only `node` holds the group. The cluster status is not
+ * enough, because the status may be stale.
+ */
 function isHeldBy(node: string | null, owners: Owners): boolean {
   return (
     node !== null &&

@@ -6,7 +6,10 @@ export interface UntilOptions {
   readonly timeoutMs: number;
   /** Default: 50. */
   readonly pollMs?: number;
-  /** Treats an error thrown by the condition as "not yet". Default: the error ends the wait. */
+  /**
+   * If true, an error thrown by the condition counts as "not yet". By default, an error ends the
+   * wait.
+   */
   readonly retryOnError?: boolean;
 }
 

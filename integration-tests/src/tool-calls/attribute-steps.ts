@@ -1,6 +1,6 @@
 /**
- * Builds the steps that test an attribute call: a query needs the attribute set first, an update is
- * read back, and a deletion is checked with a query.
+ * Builds the steps that test a command line that accesses an attribute. Before a query, the
+ * attribute is set. After an update or a deletion, a query checks the result.
  */
 import { expandCall } from "./expand-call.ts";
 

@@ -1,4 +1,7 @@
-/** Expands a call from the list, replacing its upper-case placeholders with real values. */
+/**
+ * Expands a command line from the list of Pacemaker tool calls, replacing its upper-case
+ * placeholders with real values.
+ */
 
 const WORDS: Readonly<Record<string, string>> = {
   DURATION: "PT1H",

@@ -2,7 +2,10 @@
 
 export interface Answer {
   readonly before: readonly string[];
-  /** Null accepts any exit code, for calls that use it to report problems or differences. */
+  /**
+   * The expected exit code. Null accepts any code, for tools that report problems or differences
+   * through their exit code.
+   */
   readonly code: number | null;
   readonly output: RegExp;
   readonly env: Readonly<Record<string, string>>;
@@ -12,12 +15,15 @@ const CREATE = "cibadmin -C -o constraints -X XML";
 const REMOVE = "cibadmin -D -X XML";
 const CLEAR = "crm_resource --clear --resource ID";
 const WAIT = "crm_resource --wait";
-/** Removes the resource's utilization, for which no node would have enough capacity. */
+/**
+ * A command that removes the resource's utilization, because no node has enough capacity for that
+ * utilization.
+ */
 const NEEDS_NOTHING = "crm_resource --utilization --resource ID --delete-parameter NAME";
 const COPY = "crm_shadow -b -c NAME --force";
 const UNSAFE = 107;
 
-/** The first matching pattern applies. */
+/** The expected results, by pattern of the command line. The first matching pattern applies. */
 const ANSWERS: readonly (readonly [RegExp, Partial<Answer>])[] = [
   [/^cibadmin .*(?:--create|-C) /, { before: [REMOVE] }],
   [/^cibadmin .*(?:-D|--delete-all|--replace -o constraints) /, { before: [REMOVE, CREATE] }],
@@ -64,7 +70,7 @@ const ANSWERS: readonly (readonly [RegExp, Partial<Answer>])[] = [
   [/^crmadmin .*-S/, { output: /^Controller on node1 in state S_\w+: ok\n$/ }],
   [/^pacemakerd/, { output: /^Pacemaker 2\.1\.\d+\n/ }],
   [/^stonith_admin -L/, { output: /\d+ fence devices? found\n$/ }],
-  // These calls remove a node, so they run last, when that node is off
+  // These calls remove a node from the cluster, so they run last, when the node to remove is off
   [/^crm_node .*--remove/, {}],
   [/^crm_node .*-R/, { code: UNSAFE }],
 ];

@@ -1,13 +1,16 @@
-/** Freezes a machine that is a set of namespaces, by stopping all of its processes. */
+/** Freezes a test machine (a set of Linux namespaces) by stopping all of its processes. */
 import { readdirSync, readlinkSync } from "node:fs";
 
-/** The targets of a machine's `/proc/PID/ns/pid` and `/proc/PID/ns/net`. */
+/**
+ * The ids of a machine's namespaces, as read from the links `/proc/PID/ns/pid` and
+ * `/proc/PID/ns/net`.
+ */
 export interface Namespaces {
   readonly pid: string;
   readonly net: string;
 }
 
-/** Returns the wall-clock time at which the machine stopped. */
+/** Stops all processes of the machine. Returns the wall-clock time at which the machine stopped. */
 export function freeze({ pid: namespace }: Namespaces): number {
   const stopped = new Set<number>();
   let fresh = processesIn("pid", namespace);
@@ -25,8 +28,8 @@ export function freeze({ pid: namespace }: Namespaces): number {
 }
 
 /**
- * Resumes a frozen machine. Processes are selected by network namespace, so that the `nsenter`
- * wrappers are included: each stops when its child does.
+ * Resumes a frozen machine. Processes are selected by network namespace to include the `nsenter`
+ * wrappers, because a wrapper stops whenever its child stops.
  */
 export function thaw({ net }: Namespaces): void {
   for (const pid of processesIn("net", net)) signal(pid, "SIGCONT");
@@ -40,7 +43,7 @@ function processesIn(kind: keyof Namespaces, namespace: string): number[] {
     .map(Number);
 }
 
-/** Returns "" if the process has exited. */
+/** Returns the id of a process's namespace, or "" if the process has exited. */
 export function namespaceOf(pid: string, kind: keyof Namespaces): string {
   try {
     return readlinkSync(`/proc/${pid}/ns/${kind}`);

@@ -1,7 +1,8 @@
 /**
- * `npm run bench:failover`: the time from a fault of one node in five until its last resource has
- * started elsewhere, for Quorate and Pacemaker, both configured to survive the same pause.
- * Needs root. Exits with 1 if a measurement failed; a missed goal is only reported.
+ * `npm run bench:failover`: measures the time from the failure of one of five nodes until that
+ * node's last resource has started elsewhere. Quorate and Pacemaker are configured to tolerate a
+ * node pause of the same length. Needs root. Exits with 1 if a measurement failed; a missed goal is
+ * only reported.
  */
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -41,8 +42,8 @@ const SYSTEMS = ["quorate", "pacemaker"] as const;
 const CASES = [...FAULTS, "pause", "rest"] as const;
 const LONG_RUNS = 3;
 /**
- * The lowest pause tolerance. Below it, Corosync's consensus timeout would be too short for its
- * token timeout.
+ * The minimum pause tolerance. With a lower tolerance, Corosync's consensus timeout would be too
+ * short relative to its token timeout.
  */
 const TOLERANCE_S_MIN = 2;
 const TOLERANCE_S_MAX = 60;

@@ -17,7 +17,7 @@ const GROUP_NUMBERS = Array.from({ length: GROUPS }, (_, group) => group);
 const run = promisify(execFile);
 
 export interface PacemakerCluster extends ClusterUnderTest {
-  /** Resolves when Corosync uses this timeout on every node. */
+  /** Sets Corosync's consensus timeout, and resolves when every node uses the new value. */
   setConsensus(consensusMs: number): Promise<void>;
   /** Keeps resources where they are when a node returns, as in Quorate's cluster. */
   disableFailback(): Promise<void>;
@@ -57,11 +57,14 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
     return (await runOn(dc, "crmadmin", "-S", dc)).includes("S_IDLE") ? placement : null;
   }
 
-  // The tools fail while a node's daemons are starting
+  // Ignore errors, because Pacemaker's tools fail while a node's daemons are starting
   const settle = (): Promise<Placement> =>
     until("Pacemaker to be idle", () => idlePlacement().catch(() => null), WAIT);
 
-  /** Makes the next failover go to the empty node, as `placement-strategy` does for Quorate. */
+  /**
+   * Makes the next failover go to the node without resources, as `placement-strategy` does for
+   * Quorate.
+   */
   async function preferSpare({ dc, nodes }: Placement, spare: string): Promise<void> {
     if (nodes.includes(spare)) return;
     const locations = GROUP_NUMBERS.map(
@@ -145,7 +148,10 @@ function readPlacement(xml: string, powered: readonly string[]): Placement | nul
   return nodes.every((node) => node !== undefined) ? { dc, nodes } : null;
 }
 
-/** Log lines begin with a local time without a year, such as "Mar 07 09:41:02.123". */
+/**
+ * Reads the times of the failover steps from Pacemaker's log. Log lines begin with a local time
+ * without a year, such as "Mar 07 09:41:02.123".
+ */
 function readSteps(
   log: string,
   { victim, groups, year }: { victim: string; groups: readonly number[]; year: number },

@@ -12,11 +12,14 @@ import { runTrials } from "./trials.ts";
 
 const WATCHED_SECONDS = "20";
 /**
- * Corosync drops a silent node after `token` plus `consensus`, but survives only a shorter pause: an
- * idle ring saw its token up to 0.2 `token` before the pause, and the resumed node needs 0.5 `token`
- * to bring its links up. A short token with a long consensus therefore gives Pacemaker its fastest
- * failover for a given pause. With the default consensus of 1.2 `token` it would wait 1.47 times the
+ * Corosync's token timeout, chosen to give Pacemaker its fastest failover for a given pause
  * tolerance.
+ *
+ * Corosync drops a silent node after `token` + `consensus`. The longest pause that a node survives
+ * is 0.7 * `token` shorter than that: an idle ring last saw the token up to 0.2 * `token` before
+ * the pause, and the resumed node needs 0.5 * `token` to bring its links up. A short token timeout
+ * with a long consensus timeout keeps this difference small. With the default consensus timeout of
+ * 1.2 * `token`, Pacemaker would wait 1.47 times the tolerance.
  */
 const TOKEN_MS = 1_000;
 const UNUSABLE_MS = 0.7 * TOKEN_MS;
@@ -36,7 +39,8 @@ const peer = { dir: values.peer, nodes: NODES, tokenMs: TOKEN_MS };
 await withPeerCluster(peer, async (measure, runDir) => {
   const cluster = pacemakerCluster(runDir);
   await cluster.setConsensus(consensusMs);
-  // Measure cold starts and idle cost first: they expect each group on its initial node
+  // Measure cold starts and idle cost first, because these measurements expect each group to run on
+  // its initial node
   for (const record of plan.colds > 0 ? measure("cold", "-k", String(plan.colds)) : [])
     print({ kind: "cold", runningMs: numberOf(record, "all_running") });
   for (const record of plan.idleMeasurements.length > 0

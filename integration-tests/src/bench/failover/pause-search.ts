@@ -1,19 +1,22 @@
-/** A bounded search for the longest pause that a cluster survives. */
+/**
+ * Searches, in a limited number of trials, for the longest node pause that a cluster tolerates
+ * without fencing the node.
+ */
 import type { Pause } from "./samples.ts";
 
 /** The lengths of the first two pauses to try, as multiples of the configured tolerance. */
 export const JUST_BELOW = 0.95;
 export const JUST_ABOVE = 1.15;
 /**
- * The maximum number of times that the pause is halved or doubled, if the longest survivable pause
- * is not between the first two tries.
+ * The search needs one pause that the node survives and one that gets the node fenced. Until it has
+ * both, it halves or doubles the pause, at most this many times.
  */
 const WIDENINGS_MAX = 5;
 
 export interface PauseLimit {
-  /** The longest pause that was survived and is shorter than `fencedMs`. */
+  /** The longest pause that the node survived, among the pauses shorter than `fencedMs`. */
   readonly survivedMs: number | null;
-  /** The shortest pause that was not survived. */
+  /** The shortest pause that the node did not survive. */
   readonly fencedMs: number | null;
 }
 
@@ -27,8 +30,8 @@ export function pauseLimit(pauses: readonly Pause[]): PauseLimit {
 }
 
 /**
- * Finds one pause that is survived and one that is not, starting around `toleranceMs`. Then bisects
- * the interval between them `steps` times.
+ * Finds one pause length that the node survives and one that it does not, starting around
+ * `toleranceMs`. Then bisects the interval between the two lengths `steps` times.
  */
 export async function searchPauseLimit(
   { toleranceMs, steps }: { readonly toleranceMs: number; readonly steps: number },

@@ -18,9 +18,12 @@ import { processorShares } from "../process-cpu.ts";
 import { GROUPS, NODES, type Plan, print } from "./samples.ts";
 import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
 
-/** Lets the monitors and placement changes after a recovery finish before the next fault. */
+/**
+ * The wait between a recovery and the next fault, so that monitors and placement changes can
+ * finish.
+ */
 const REST_MS = 3_000;
-/** Long enough for the JIT warm-up that a policy-engine runs after it starts. */
+/** The wait before measuring, long enough for each policy-engine to finish its JIT warm-up. */
 const WARM_UP_MS = 20_000;
 const WATCHED_MS = 20_000;
 const STATUS_CALLS = 10;
@@ -54,7 +57,8 @@ const cluster = await startTestCluster({
   releaseOf: () => release,
 });
 try {
-  // Stop the resource ownership check, because it uses more CPU than the cluster does
+  // Stop the testbed's check for resources that run on two nodes, because the check uses more CPU
+  // than the cluster does
   cluster.owners.stop();
   if (plan.idleMeasurements.length > 0) await sleep(WARM_UP_MS);
   for (const kind of plan.idleMeasurements) await measurements[kind]();
@@ -95,7 +99,8 @@ function underTest(): ClusterUnderTest {
         lastMs: lastStart(groups, "daemon", startOf),
       });
     },
-    // Switch off the outlet; `crash` would leave it on
+    // Switch off the node's PDU outlet. `cluster.crash` would kill the node but leave the outlet
+    // on.
     powerOff: async (node) => void (await cluster.pdu.command(cluster.outletOf(node), OUTLET_OFF)),
     powerOn: (node) => cluster.powerOn(node),
     hasPower: async (node) => cluster.pdu.state()[cluster.outletOf(node)] === true,
@@ -127,7 +132,7 @@ async function callStatus(): Promise<void> {
     QUORATE_SOCKET: join(dir, "run", "policy-engine.sock"),
   };
   const command = join(values.programs, "..", "bin", "quorate");
-  // The first call may fill a cache
+  // The first call is not measured, because it may have to fill a cache
   for (let call = 0; call <= STATUS_CALLS; call++) {
     const startedMs = performance.now();
     await run(command, ["status", "-1"], { env, timeout: STATUS_MS_MAX });

@@ -20,11 +20,14 @@ export interface Spread {
   readonly count: number;
 }
 
-/** A system that was not measured is null. */
+/**
+ * One row of the report, with the results of each system, or null for a system that was not
+ * measured.
+ */
 export interface Row extends Readonly<Record<System, Spread | null>> {
   readonly title: string;
   readonly unit: "ms" | "%";
-  /** Quorate's median divided by the other system's. */
+  /** Quorate's median divided by the median of each other system. */
   readonly ratios: Readonly<Record<"against" | "pacemaker", number | null>>;
 }
 
@@ -33,15 +36,15 @@ export interface Goal {
   readonly unit: "ms" | "ratio";
   readonly value: number | null;
   readonly limit: number;
-  /** Null if a figure that the goal needs was not measured. */
+  /** True if the goal is met. Null if a figure that the goal needs was not measured. */
   readonly met: boolean | null;
 }
 
 export interface PauseRow extends PauseLimit {
   readonly system: System;
   /**
-   * True if the system survived a pause just below the tolerance, and fenced the node after a pause
-   * just above it.
+   * True if a node survived a pause just below the tolerance, and was fenced after a pause just
+   * above the tolerance.
    */
   readonly verified: boolean;
 }
@@ -63,8 +66,8 @@ export interface Report {
 }
 
 /**
- * The slow fence device adds the same delay whichever node fails, so it is not tried with a failure
- * of the DC.
+ * The failover scenarios. The slow fence device adds the same delay whichever node fails, so no
+ * scenario combines that device with a failure of the DC.
  */
 export const SCENARIOS: readonly Scenario[] = (["power-loss", "frozen"] as const).flatMap(
   (fault): Scenario[] => [

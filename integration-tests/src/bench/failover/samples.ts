@@ -1,4 +1,6 @@
-/** The measurement plan for one cluster, and the samples that it prints as JSON lines. */
+/**
+ * The measurement plan for one cluster, and the samples that the benchmark prints as JSON lines.
+ */
 
 export const NODES = 5;
 export const GROUPS = 4;
@@ -21,16 +23,22 @@ export const POWER_LOSS: Scenario = { fault: "power-loss", device: "quick", vict
 
 export interface Plan {
   readonly toleranceMs: number;
-  /** One failover for each entry, in this order. */
+  /** The failovers to measure, in order. */
   readonly failovers: readonly Scenario[];
-  /** Bisection steps of the search for the longest pause; null skips the search. */
+  /**
+   * The number of bisection steps in the search for the longest tolerated pause, or null to skip
+   * the search.
+   */
   readonly searchSteps: number | null;
   readonly colds: number;
   /** Measurements to take while the cluster is idle. */
   readonly idleMeasurements: readonly ("rest" | "memory" | "status")[];
 }
 
-/** Milliseconds since the fault; null if the system did not report that step. */
+/**
+ * The time of each failover step in ms since the fault, or null if the system did not report that
+ * step.
+ */
 export interface Phases {
   /** When the cluster declared the node lost. */
   readonly noticedMs: number | null;
@@ -51,13 +59,13 @@ export interface Pause {
 export type Sample =
   | ({ readonly kind: "failover" } & Scenario & Phases)
   | ({ readonly kind: "pause" } & Pause)
-  /** From powering on all nodes until every resource runs. */
+  /** The time from powering on all nodes until every resource runs. */
   | { readonly kind: "cold"; readonly runningMs: number }
   /** Percent of a core that the daemons of an idle node use. */
   | { readonly kind: "rest"; readonly daemonsPercent: number }
   /** Memory use of one node, including its nats-server. */
   | { readonly kind: "memory"; readonly megabytes: number }
-  /** One run of `quorate status -1`. */
+  /** The duration of one run of `quorate status -1`. */
   | { readonly kind: "status"; readonly tookMs: number }
   | { readonly kind: "error"; readonly message: string };
 

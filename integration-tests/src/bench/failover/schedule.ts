@@ -1,7 +1,7 @@
 /** Plans which cluster takes which measurements, and in which order. */
 import type { Plan, Scenario } from "./samples.ts";
 
-/** `against` is Quorate at the commit given with `--against`. */
+/** A system to measure. The value "against" means Quorate at the commit given with `--against`. */
 export type System = "quorate" | "against" | "pacemaker";
 
 export interface Selection {
@@ -9,13 +9,13 @@ export interface Selection {
   readonly scenarios: readonly Scenario[];
   readonly toleranceMs: number;
   /**
-   * The number of Quorate failovers after a power loss with the quick fence device. Each takes
-   * about a second.
+   * The number of times to measure Quorate's failover after a power loss with the quick fence
+   * device. Each such failover takes about a second.
    */
   readonly runs: number;
   /**
-   * The number of runs of each other kind of failover. These mostly wait for timers and vary
-   * little.
+   * The number of runs for every slow kind of failover. Slow failovers mostly wait for timers, so
+   * their duration varies little.
    */
   readonly longRuns: number;
   readonly searchSteps: number | null;
@@ -29,8 +29,9 @@ export interface Turn {
 }
 
 /**
- * The order is symmetric (against, quorate, pacemaker, quorate, against), so that a steady drift of
- * the machine's speed affects all systems equally. Pacemaker has one turn, because its start is slow.
+ * Returns the order in which the systems are measured: the `--against` commit, Quorate, Pacemaker,
+ * Quorate, the `--against` commit. The order is symmetric, so that a steady drift of the machine's
+ * speed affects all systems equally. Pacemaker is measured only once, because it starts slowly.
  */
 export function schedule(selection: Selection): readonly Turn[] {
   const { systems, scenarios, toleranceMs, runs, longRuns, searchSteps, colds } = selection;
@@ -51,8 +52,8 @@ export function schedule(selection: Selection): readonly Turn[] {
   };
   const early = repeat(short, Math.ceil(runs / 2));
   const late = repeat(short, Math.floor(runs / 2));
-  // The runs that are compared with the `--against` commit come first, so that both clusters have
-  // the same history
+  // Quorate's turn begins with the same failovers as the `--against` commit's turn, so that both
+  // clusters are equally fresh when they are compared
   const turns: readonly Turn[] = [
     { system: "against", plan: { ...nothing, failovers: early } },
     { system: "quorate", plan: { ...others, failovers: [...early, ...repeat(long, longRuns)] } },

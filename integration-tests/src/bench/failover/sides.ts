@@ -1,4 +1,4 @@
-/** Starts one cluster, runs a plan on it and removes it. */
+/** Starts one cluster, runs a measurement plan, and removes the cluster. */
 import { reasonOf } from "@quorate/core";
 import { runBenchmarkProgram } from "../run-in-namespaces.ts";
 import type { Plan, Sample } from "./samples.ts";
@@ -13,7 +13,10 @@ export type Side =
     }
   | { readonly system: "pacemaker"; readonly peer: string };
 
-/** Never rejects: a failure becomes a last sample of kind `error`. */
+/**
+ * Runs the plan on one system. Never rejects: a failure is reported as a final sample of kind
+ * `error`.
+ */
 export async function measureSide(
   { system, ...options }: Side,
   plan: Plan,

@@ -41,7 +41,7 @@ export function renderReport(report: Report): string {
     .join("\n\n");
 }
 
-/** Returns "" if there is nothing below the heading. */
+/** Formats a table whose first line is the heading. Returns "" if there are no other lines. */
 function table(widths: readonly number[], lines: readonly (readonly string[])[]): string {
   if (lines.length < 2) return "";
   const pad = (cell: string, column: number): string =>

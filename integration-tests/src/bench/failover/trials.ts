@@ -16,8 +16,8 @@ import {
 /** The timeout and poll interval for waiting on either cluster manager. */
 export const WAIT = { timeoutMs: 120_000, pollMs: 100 };
 /**
- * The wait after a pause. A cluster may decide to fence just before the node resumes, and fence it
- * a little later.
+ * How long to keep watching after a paused node resumes. A cluster may decide to fence the node
+ * just before the pause ends, and carry out the fencing a little later.
  */
 const AFTER_PAUSE_MS = 3_000;
 
@@ -31,7 +31,7 @@ export interface Placement {
 export type Steps = { readonly [Step in keyof Phases]: number | null };
 
 export interface ClusterUnderTest {
-  /** How long the cluster needs after a recovery until it is idle again. */
+  /** How long the cluster takes to become idle after a recovery. */
   readonly restMs: number;
   /** Waits until every node that has power is online and every group runs. */
   settle(): Promise<Placement>;
@@ -46,7 +46,10 @@ export interface ClusterUnderTest {
   namespaces(node: string): Promise<Namespaces>;
 }
 
-/** A failed trial is reported as a sample, and the next one runs if the cluster recovers. */
+/**
+ * Runs the plan's trials. A failed trial is reported as a sample, and the next trial runs if the
+ * cluster recovers.
+ */
 export async function runTrials(cluster: ClusterUnderTest, plan: Plan): Promise<void> {
   const { toleranceMs, searchSteps } = plan;
   let round = 0;
@@ -133,7 +136,7 @@ async function survivesPause(
   return false;
 }
 
-/** Returns a node that runs resources, once the cluster is idle. */
+/** Waits until the cluster is idle, and returns the node to fail. That node runs resources. */
 async function chooseVictim(
   cluster: ClusterUnderTest,
   role: Scenario["victim"],
@@ -141,7 +144,7 @@ async function chooseVictim(
 ): Promise<{ victim: string; groups: readonly number[] }> {
   const before = await cluster.settle();
   if (role === "dc" && !before.nodes.includes(before.dc)) {
-    // The DC is the spare node, so force the election of a DC that runs a group
+    // The DC runs no group, so power-cycle the DC to force the election of a node that does
     await powerCycle(cluster, before.dc);
     await cluster.settle();
   }
@@ -163,8 +166,8 @@ async function powerCycle(cluster: ClusterUnderTest, node: string): Promise<void
 }
 
 /**
- * Returns the time by which all the groups had started their resource `member`, or null if some
- * group has not yet.
+ * Returns the time at which the last of the groups started its address, file system or daemon, as
+ * selected by `member`. Returns null if some group has not started that resource yet.
  */
 export function lastStart(
   groups: readonly number[],

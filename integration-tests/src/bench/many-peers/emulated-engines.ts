@@ -1,7 +1,8 @@
 /**
- * Emulates the policy-engines and executors of all nodes except the real one, as far as a healthy
- * cluster needs. They bootstrap with the real node, vote for it, acknowledge its log entries and
- * run no resources. One of them can later take over as leader.
+ * Emulates the policy-engines and executors of all nodes except the one real node, as far as a
+ * healthy cluster needs. The emulated nodes bootstrap the cluster with the real node, vote for the
+ * real node, acknowledge its log entries and run no resources. An emulated node can later take over
+ * as leader.
  */
 import { type NodeName, busSubjects } from "@quorate/core";
 import type { Packet } from "@quorate/policy-engine";
@@ -24,12 +25,12 @@ export interface EnginesOptions {
 
 type Append = Extract<Message, { kind: "append" }>;
 
-/** The policy-engine's default: two ticks of 50 ms. */
+/** The Raft heartbeat interval. This is the policy-engine's default: two ticks of 50 ms. */
 const HEARTBEAT_MS = 100;
 
 export class EmulatedEngines {
   readonly #options: EnginesOptions;
-  /** The last append that the real node sent as leader. */
+  /** The last Raft append message that the real node sent as leader. */
   #last: { readonly packet: Packet; readonly append: Append } | null = null;
   #leading: NodeJS.Timeout | undefined;
 

@@ -1,7 +1,7 @@
 /**
- * Emulates, in one process, the membership services of all nodes except the real one. Each sends
- * signed heartbeats on every link, as a healthy node would. When one is switched off, the others
- * suspect it after the dead time.
+ * Emulates, in one process, the membership services of all nodes except the one real node. Each
+ * emulated node sends signed heartbeats on every link, as a healthy node would. When an emulated
+ * node is switched off, the other emulated nodes report it as suspect after the dead time.
  */
 import type { NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName } from "@quorate/membership";
@@ -35,7 +35,7 @@ export class EmulatedMembers {
   readonly #options: MembersOptions;
   readonly #sockets = new Map<NodeName, UdpSocket>();
   readonly #offAtMs = new Map<NodeName, number>();
-  /** The real node's session, known after its first heartbeat. */
+  /** The real node's session id, or null until the real node's first heartbeat arrives. */
   #session: SessionId | null = null;
   #sequence = 0;
   #heartbeatTimer: NodeJS.Timeout | undefined;
@@ -71,8 +71,8 @@ export class EmulatedMembers {
   }
 
   /**
-   * Sends the first heartbeat over NATS. Otherwise the real node would open a fallback route to
-   * this node's nats-server.
+   * Simulates a boot. The first heartbeat goes over NATS, because otherwise the real node would
+   * open a fallback route to the emulated node's nats-server.
    */
   switchOn(node: NodeName): void {
     this.#sendHeartbeat(node, [NATS]);
@@ -91,7 +91,10 @@ export class EmulatedMembers {
     if (from === this.#options.real.name) this.#session = session;
   }
 
-  /** Sends a heartbeat of `node`. By default only every second heartbeat is also sent over NATS. */
+  /**
+   * Sends a heartbeat from `node`. By default every heartbeat goes over UDP, and every second
+   * heartbeat also goes over NATS.
+   */
   #sendHeartbeat(
     node: NodeName,
     links: readonly LinkName[] = this.#round % 2 === 0 ? [UDP, NATS] : [UDP],

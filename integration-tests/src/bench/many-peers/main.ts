@@ -1,8 +1,8 @@
 /**
- * Measures one real node among many emulated ones. `runBenchmarkProgram` starts this program in its
- * own namespaces: `node main.ts --nodes 64 --seconds 20`. It measures the real node's idle CPU use
- * as DC and as follower, and how soon the DC reports a lost node. Prints one JSON line per
- * measurement.
+ * Measures one real node among many emulated nodes. `runBenchmarkProgram` starts this program in
+ * private namespaces: `node main.ts --nodes 64 --seconds 20`. The measurements are the real node's
+ * idle CPU use as DC and as follower, and how soon the DC reports a lost node. Prints one JSON line
+ * per measurement.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +21,9 @@ export type ManyPeersSample =
   /** The time from the node's last heartbeat until its loss is reported. */
   | { readonly kind: "lost"; readonly noticedMs: number };
 
-/** Long enough for the first transitions and the JIT warm-up to finish. */
+/**
+ * The wait before measuring, long enough for the first transitions and the JIT warm-up to finish.
+ */
 const WARM_UP_MS = 20_000;
 const START_MS = 120_000;
 /** The number of nodes that are lost, one at a time. */

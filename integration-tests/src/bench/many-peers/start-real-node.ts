@@ -87,8 +87,8 @@ async function addAddresses(peers: readonly TestNode[], { networkBits }: Layout)
 }
 
 /**
- * Configures the real node's nats-server and starts two more, so that JetStream has a majority. The
- * emulated nodes connect to the first of the two.
+ * Configures the real node's nats-server and starts two extra servers, so that JetStream has a
+ * majority. The emulated nodes connect to the first extra server.
  */
 async function startBuses(layout: Layout, binary: string): Promise<readonly NatsServerHandle[]> {
   const places = layout.nodes.slice(0, SERVERS);

@@ -1,4 +1,4 @@
-/** Short disturbances of a cluster with default settings. */
+/** Tests how a cluster with default settings reacts to short disturbances. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
@@ -70,8 +70,8 @@ describe.runIf(HAS_MACHINES)("short disturbances", { timeout: LIMIT_MS }, () => 
   test("a machine loses power: it is fenced without waiting for the tolerance", async () => {
     const cluster = shared();
     const { dc, active } = await separateRoles(cluster);
-    // The pause tolerance is longer than the test, so any fencing shows that the DC did not wait
-    // for it to expire
+    // Set a pause tolerance that is longer than the test. If the node is fenced at all, the DC
+    // cannot have waited for the tolerance to expire.
     await cluster.machine(dc).must("quorate property set pause-tolerance=5min");
     try {
       const trial = await beginTrial(cluster);
@@ -90,8 +90,8 @@ describe.runIf(HAS_MACHINES)("short disturbances", { timeout: LIMIT_MS }, () => 
   test("the fence device fails for 15 s: it is retried without an administrator", async () => {
     const cluster = shared();
     const { dc, active, spare } = await separateRoles(cluster);
-    // Put the fence device on the node that will be lost. The device must then start on other
-    // nodes, where it fails and is banned.
+    // Move the fence device resource to the node that will be lost. After the loss, the resource
+    // must start on other nodes, where it fails and is banned.
     await cluster.machine(dc).must(`quorate resource move power ${active} --keep`);
     await cluster.machine(dc).must("quorate wait healthy");
     const trial = await beginTrial(cluster);

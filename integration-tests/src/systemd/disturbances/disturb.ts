@@ -1,7 +1,7 @@
 /**
- * Injects network and CPU disturbances. Each lasts as long as `work` does, and ends even if `work`
- * fails. Pauses and disk stalls are methods of the machines, and failures of the power switch are a
- * method of the switch.
+ * Injects network and CPU disturbances. A disturbance lasts while the callback `work` runs, and
+ * ends even if `work` fails. For other disturbances, see the methods of the machines (pauses and
+ * disk stalls) and of the power switch (failures).
  */
 import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -22,7 +22,10 @@ export async function blockPortsDuring(nodes: readonly string[], work: Work): Pr
   }
 }
 
-/** Blocks the switch ports of all these nodes at once, each for its own duration in ms. */
+/**
+ * Blocks the network switch ports of several nodes at once. `durationsMs` gives the duration for
+ * each node.
+ */
 export async function blockPortsFor(durationsMs: Readonly<Record<string, number>>): Promise<void> {
   await Promise.all(
     Object.entries(durationsMs).map(([node, ms]) => blockPortsDuring([node], () => sleep(ms))),

@@ -8,7 +8,9 @@ import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
 import { EVENTUALLY, beginTrial, harmlessChange } from "./trial.ts";
 import { installAdjustableClock, setClockOffset } from "./wall-clock.ts";
 
-/** Long enough that a node whose heartbeats stopped at the start would be fenced. */
+/**
+ * The duration of each disturbance. A node that sent no heartbeats for this long would be fenced.
+ */
 const DURATION_MS = TOLERANCE_MS + 5_000;
 const HOUR_S = 3_600;
 

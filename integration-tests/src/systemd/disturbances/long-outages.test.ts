@@ -12,13 +12,14 @@ import { beginTrial, harmlessChange } from "./trial.ts";
 const OUTAGE_MS = 30_000;
 const STALLED_DISK = /node\d: the data disk has not completed a write for \d+ s/;
 /**
- * Ticks ten times as often as by default, with the same timeouts. If each tick were queued, the
- * policy-engine would reach its limit of 20,000 waiting inputs in 100 s instead of 17 minutes.
+ * Makes the policy-engine tick ten times as often as by default, with unchanged timeouts. This
+ * shortens the test: if ticks piled up in the input queue, the queue would reach its limit of
+ * 20,000 inputs in 100 s instead of 17 minutes.
  */
 const FAST_TICKS = "policyEngine: { tickMs: 5, electionTicks: 200, heartbeatTicks: 20 }";
 /**
- * Long enough to fill the policy-engine's input queue, but within the 120 s that a daemon may wait
- * for its disk.
+ * The duration of the disk stall: long enough to fill the policy-engine's input queue, but shorter
+ * than the 120 s that a daemon may wait for its disk.
  */
 const QUEUE_FILLED_MS = 112_000;
 
@@ -57,8 +58,8 @@ describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
     const answers: string[] = [];
     await stallAllDisks(cluster, async (change) => {
       const stall = sleep(60_000);
-      // Until the change the DC has nothing to write, so its stalled disk does not keep it from
-      // declaring a node lost
+      // Before `change()` the DC has nothing to write, so the DC could still declare a node lost
+      // despite its stalled disk
       await sleep(30_000);
       change();
       await sleep(15_000);
@@ -95,14 +96,17 @@ describe.runIf(HAS_MACHINES)("long outages", { timeout: LIMIT_MS }, () => {
   });
 });
 
-/** `work` calls `change` to change the CIB, so that a write waits for the disk. */
+/**
+ * Stalls the data disks of all nodes while `work` runs. `work` gets a function `change` that
+ * changes the CIB, which makes a write wait for the disk.
+ */
 async function stallAllDisks(
   cluster: ObservedCluster,
   work: (change: () => void) => Promise<void>,
 ): Promise<void> {
   let command: Promise<unknown> = Promise.resolve();
   const change = (): void => {
-    command = cluster.machine("node1").run(harmlessChange()); // it may time out
+    command = cluster.machine("node1").run(harmlessChange()); // the command may time out
   };
   await stallDisksDuring([...cluster.machines.values()], () => work(change));
   await command;

@@ -1,10 +1,11 @@
 /**
- * Applies memory pressure to one machine whose executables are on a slow disk. Machines keep their
- * disks in tmpfs, from which nothing is evicted, so Quorate is moved to a block device first. Needs
- * the memory and blkio controllers of cgroup v1.
+ * Applies memory pressure to one machine whose executables are on a slow disk. Test machines keep
+ * their files in tmpfs, from which the kernel evicts nothing, so Quorate is first moved to a block
+ * device. Needs the memory and blkio controllers of cgroup v1.
  *
- * A memory limit alone evicts running code only when the machine is almost out of memory. So the
- * limit leaves a margin, and the test forces the kernel to reclaim memory at intervals.
+ * Under a memory limit, the kernel evicts running code only when the machine is almost out of
+ * memory. The test therefore sets a limit that leaves some memory free, and forces the kernel to
+ * reclaim memory at intervals.
  */
 import { execFile, execFileSync } from "node:child_process";
 import { accessSync, constants, mkdirSync, readFileSync, readlinkSync } from "node:fs";
@@ -21,7 +22,10 @@ const READS_PER_SECOND = 150;
 const FREE_BYTES = 80 * 1_048_576;
 const RECLAIM_INTERVAL_MS = 1_000;
 const RECLAIM_LIMIT_MS = 2_000;
-/** Reads a file that is larger than the free memory, and writes another. */
+/**
+ * A script that simulates a backup: it keeps reading a file that is larger than the free memory,
+ * and writing a second file.
+ */
 const BACKUP = `while :; do for part in 0 1 2; do
   dd if=/slow/large of=/dev/null bs=1M skip=\${part}00 count=100
   dd if=/dev/zero of=/slow/copy bs=1M count=20 conv=notrunc
@@ -35,7 +39,7 @@ export const HAS_CONTROLLERS: boolean = [
 export interface SmallMachine {
   /**
    * Limits the memory, throttles the disk, runs a backup, and reclaims memory `rounds` times. Calls
-   * `afterRound` after each.
+   * `afterRound` after each reclaim.
    */
   applyPressure(rounds: number, afterRound: () => void): Promise<void>;
   /** Cuts the machine's power, and removes the disk and the control groups. */
@@ -43,8 +47,9 @@ export interface SmallMachine {
 }
 
 /**
- * Stops Quorate on the machine and moves it to /slow. Services that are started afterwards have
- * their memory charged to the machine. `dir` is for the disk's image.
+ * Stops Quorate on the machine and moves Quorate's files to the slow disk at /slow. The memory of
+ * services that start afterwards is charged to the machine's cgroup. The disk's image is created in
+ * `dir`.
  */
 export async function makeSmallMachine(
   machine: SystemdMachine,
@@ -106,7 +111,10 @@ export async function makeSmallMachine(
   };
 }
 
-/** Evicts the group's unlocked file pages. The write blocks while the kernel finds more pages. */
+/**
+ * Evicts the cgroup's file pages that are not locked in memory. The write to `memory.force_empty`
+ * blocks for as long as the kernel finds more pages to evict.
+ */
 async function reclaim(group: string): Promise<void> {
   const args = ["-c", 'echo 0 > "$0"', join(group, "memory.force_empty")];
   try {

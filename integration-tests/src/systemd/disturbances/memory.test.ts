@@ -15,8 +15,8 @@ const NODE = "node3";
 const ROUNDS = 30;
 const REPEATS_MAX = 4;
 /**
- * Code is locked in memory when it is first used, so code that never ran before still causes one
- * page fault.
+ * The maximum number of major page faults with memory locking. A few are allowed, because a page of
+ * code is locked only after its first use, which causes one fault.
  */
 const LOCKED_FAULTS_MAX = 10;
 const UNLOCKED_FAULTS_MIN = 50;
@@ -61,7 +61,8 @@ describe.runIf(HAS_MACHINES && HAS_CONTROLLERS)("memory pressure", { timeout: LI
     expect(await machine.must("journalctl --unit 'quorate-*'")).not.toContain(WARNING);
   });
 
-  // Proves that the pressure is real. It comes last, because the node may be fenced.
+  // This control test shows that the pressure really evicts code. The test comes last, because the
+  // node may be fenced.
   test("without the lock, membership warns once and the same pressure evicts it", async () => {
     const machine = cluster!.machine(NODE);
     await machine.must(`set -e
@@ -77,9 +78,10 @@ describe.runIf(HAS_MACHINES && HAS_CONTROLLERS)("memory pressure", { timeout: LI
 });
 
 /**
- * Counts the major faults of membership's main thread, which sends the heartbeats. If the node is
- * fenced, the last reading counts. A busy host reclaims less in each round, so the rounds are
- * repeated until there are `expected` faults.
+ * Applies memory pressure, and counts the major page faults of the membership service's main
+ * thread, which sends the heartbeats. If the node is fenced, the last count before the fencing is
+ * used. A busy host reclaims less memory in each round, so the rounds are repeated until the count
+ * reaches `expected`.
  */
 async function faultsUnderPressure(
   machine: SystemdMachine,

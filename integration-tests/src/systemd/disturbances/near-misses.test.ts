@@ -1,6 +1,6 @@
 /**
- * Tests near misses (a node is unresponsive, but returns before it is declared lost): their causes,
- * the warning, and `quorate report`.
+ * Tests near misses, in which a node is unresponsive but returns before it is declared lost. Checks
+ * the diagnosed cause, the warning and the output of `quorate report`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
@@ -32,7 +32,8 @@ describe.runIf(HAS_MACHINES)("near misses", { timeout: LIMIT_MS }, () => {
     const report = await cluster.machine(active).must(`quorate report /tmp/report.tgz >&2
       tar --extract --to-stdout --wildcards --file /tmp/report.tgz '*/near-misses.txt'`);
     expect(report).toMatch(new RegExp(`${active} did not run for \\d{4,} ms`));
-    // Cancel the announced pause, or it would also cover the pauses of the next test
+    // Cancel the pause announcement, because it would otherwise also apply to the pauses of the
+    // next test
     await cluster.machine(dc).must(`quorate node expect-pause ${spare} --cancel`);
   });
 

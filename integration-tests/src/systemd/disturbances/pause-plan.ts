@@ -6,8 +6,8 @@ const TARGETS = ["dc", "active", "any"] as const;
 const DURATION_MS_MIN = 500;
 const DURATION_MS_MAX = 8_000;
 /**
- * The shortest gap between interruptions. It allows a few heartbeats, so that two interruptions do
- * not look like one.
+ * The minimum gap between interruptions. The gap leaves time for a few heartbeats, so that the
+ * cluster sees two separate interruptions.
  */
 const GAP_MS_MIN = 500;
 const GAP_MS_MAX = 2_000;
@@ -26,8 +26,8 @@ export interface Interruption {
 }
 
 /**
- * About one in three interruptions is followed closely by the next. A shorter plan is a prefix of a
- * longer one with the same seed.
+ * Returns a random plan in which about one in three interruptions is followed closely by the next.
+ * For a given seed, a shorter plan is a prefix of a longer plan.
  */
 export function planInterruptions(options: {
   readonly seed: number;

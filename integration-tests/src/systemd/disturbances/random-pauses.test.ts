@@ -1,6 +1,6 @@
 /**
- * Random pauses and network outages below the tolerance cause no fencing and no restart.
- * `npm run endurance -- --pauses` sets their number and the seed.
+ * Tests that random pauses and network outages shorter than `pause-tolerance` cause no fencing and
+ * no restart. `npm run endurance -- --pauses` sets the number of interruptions and the seed.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";

@@ -6,13 +6,16 @@ const MOVE_MS = 2 * 60_000;
 
 export interface Roles {
   readonly dc: string;
-  /** The node that runs the group. It is not the DC. */
+  /** The node that runs the group `web`. This node is never the DC. */
   readonly active: string;
-  /** The third node. */
+  /** The node that is not the DC and does not run the group. */
   readonly spare: string;
 }
 
-/** Gives each of the three nodes one role, moving the group off the DC if necessary. */
+/**
+ * Returns a different node for each role (DC, active, spare). Moves the group off the DC if
+ * necessary.
+ */
 export async function separateRoles(cluster: ObservedCluster): Promise<Roles> {
   await cluster.settled();
   const dc = await dcNode(cluster);
@@ -31,13 +34,13 @@ export async function moveGroup(cluster: ObservedCluster, node: string): Promise
   await cluster.settled();
 }
 
-/** The node that runs nginx according to the node `asked`, or "nowhere" if no node does. */
+/** Returns the node that runs nginx, or "nowhere" if no node does. `asked` is the node to query. */
 export async function activeNode(cluster: ObservedCluster, asked?: string): Promise<string> {
   const { resources } = await cluster.status(asked);
   return resources.find(({ id }) => id === "web")?.children.at(-1)?.nodes[0] ?? "nowhere";
 }
 
-/** The DC according to the node `asked`, or "none" during an election. */
+/** Returns the DC, or "none" during an election. `asked` is the node to query. */
 export async function dcNode(cluster: ObservedCluster, asked?: string): Promise<string> {
   return (await cluster.status(asked)).dc ?? "none";
 }

@@ -11,8 +11,9 @@ export const TOLERANCE_MS = 10_000;
 const RECOVERY_MS = 30_000;
 
 /**
- * Registers the hooks, and returns a getter for use inside tests. A failed test leaves its logs in
- * the temporary directory; if it also leaves the cluster broken, the next test gets a new one.
+ * Registers the test hooks that start and stop the cluster, and returns a getter for use inside
+ * tests. After a failed test, the logs are saved in the temporary directory. If the failed test
+ * broke the cluster, the next test gets a new cluster.
  */
 export function shareCluster(options: DefaultClusterOptions = {}): () => ObservedCluster {
   let cluster: ObservedCluster | null = null;

@@ -1,6 +1,6 @@
 import type { SystemdMachine } from "../machines/machine.ts";
 
-/** `quorate status` must answer within this time, whatever else hangs. */
+/** `quorate status` must answer within this time, even if parts of the cluster hang. */
 const ANSWER_MS = 10_000;
 
 /** The output of `quorate status` on the machine, or the reason why there is none. */

@@ -1,4 +1,7 @@
-/** Cluster behaviour while a node is suspect, and the length of the wait. */
+/**
+ * Tests how the cluster behaves while a node is suspect (silent but not yet declared lost), and how
+ * long the cluster waits for such a node.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";

@@ -7,7 +7,10 @@ import type { ObservedCluster } from "../machines/observed-cluster.ts";
 
 /** Options for `expect.poll`, generous enough that only a stuck cluster fails. */
 export const EVENTUALLY = { timeout: 90_000, interval: 100 } as const;
-/** How long to wait after a disturbance for a delayed overreaction. */
+/**
+ * How long to keep watching after a disturbance, in case the cluster fences or restarts something
+ * late.
+ */
 const AFTERMATH_MS = 3_000;
 const SETTLE_MS = 2 * 60_000;
 const UNITS = [
@@ -29,7 +32,7 @@ const HARM =
 export interface Trial {
   /** Events since the trial began, in order. */
   events(filter?: EventFilter): readonly ClusterEvent[];
-  /** Resolves with the first such event. */
+  /** Resolves with the first event of the trial that matches the filter. */
   waitFor(filter: EventFilter): Promise<ClusterEvent>;
   /** The nodes for which the power switch received an `off` command, in order. */
   switchedOff(): readonly string[];
@@ -37,7 +40,10 @@ export interface Trial {
   recover(): Promise<void>;
   /** The daemons and web servers whose process id has changed, as "node1 nginx". */
   changedProcesses(): Promise<readonly string[]>;
-  /** Recovers, then lists every fencing, loss, start, stop, failure and replaced process. */
+  /**
+   * Waits for the cluster to recover. Then lists every fencing, node loss, resource start, stop or
+   * failure, and restarted process since the trial began.
+   */
   harm(): Promise<readonly string[]>;
 }
 
@@ -88,7 +94,8 @@ export function harmlessChange(): string {
 }
 
 /**
- * Waits for the event of a new change. Events arrive in order, so this flushes all earlier ones.
+ * Changes the CIB and waits for the resulting event. Events arrive in order, so all earlier events
+ * have arrived by then.
  */
 async function flushEvents(cluster: ObservedCluster): Promise<void> {
   const filter = { type: "cib.changed", after: cluster.events.mark() };

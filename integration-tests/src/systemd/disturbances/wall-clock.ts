@@ -29,12 +29,15 @@ export async function installAdjustableClock(machine: SystemdMachine): Promise<v
   await machine.must(`mkdir -p /etc/quorate; echo '${ENVIRONMENT}' > ${ENVIRONMENT_FILE}`);
 }
 
-/** Services that start from now on use the kernel's clock again. */
+/** Removes the adjustable clock. Services that start from now on use the kernel's clock again. */
 export async function removeAdjustableClock(machine: SystemdMachine): Promise<void> {
   await machine.must(`rm ${ENVIRONMENT_FILE}`);
 }
 
-/** Sets the difference from the real time. The services notice it within two seconds. */
+/**
+ * Sets the offset of the machine's clock from the real time. The services pick up the new offset
+ * within two seconds.
+ */
 export async function setClockOffset(machine: SystemdMachine, seconds: number): Promise<void> {
   const offset = seconds < 0 ? String(seconds) : `+${seconds}`;
   await machine.must(`echo ${offset} > ${OFFSET_FILE}.new; mv ${OFFSET_FILE}.new ${OFFSET_FILE}`);

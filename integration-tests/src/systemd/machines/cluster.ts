@@ -1,6 +1,6 @@
 /**
- * A cluster on Debian machines: an address, a disk and a web server, set up as deploy/README.md
- * says.
+ * A cluster on Debian machines, set up as in deploy/README.md. Its resources are an IP address, a
+ * disk and a web server.
  */
 import { bootCluster } from "./boot-cluster.ts";
 import { SITE, clusterFiles, secureFiles } from "./node-config-files.ts";
@@ -11,16 +11,19 @@ const SERVICES = ["membership", "policy-engine", "executor", "fencing-gateway", 
 const BUS = ["nats-server", "leave"];
 
 export interface SystemdClusterOptions extends SystemdMachinesOptions {
-  /** `node` runs all services in one process. Default: five separate services. */
+  /** The value "node" runs all services in one process. Default: five separate processes. */
   readonly programs?: "services" | "node";
-  /** Resources and properties in crmsh's syntax, instead of SITE. */
+  /** The resources and properties in crmsh's syntax. Default: the constant `SITE`. */
   readonly site?: string;
   /** If true, the cluster has `secure: true`. Default: false. */
   readonly secure?: boolean;
 }
 
 export interface SystemdCluster extends ObservedCluster {
-  /** Writes the files of the node, and enables and starts its units, as on a new machine. */
+  /**
+   * Writes the node's configuration files, and enables and starts its systemd units, as on a new
+   * machine.
+   */
   setUp(node: string): Promise<void>;
 }
 

@@ -19,7 +19,9 @@ export interface DataDisk {
   remove(): Promise<void>;
 }
 
-/** `base` is the path of the image file and of the mount point, without their suffixes. */
+/**
+ * Creates the disk. The paths of the image file and of the mount point are `base` plus a suffix.
+ */
 export async function makeDataDisk(base: string): Promise<DataDisk> {
   const [image, path] = [`${base}${IMAGE_SUFFIX}`, `${base}.data`];
   await run("truncate", ["-s", SIZE, image]);
@@ -50,8 +52,8 @@ export async function makeDataDisk(base: string): Promise<DataDisk> {
 }
 
 /**
- * Thaws the data disks that a killed run left in `dir`. A frozen file system outlives its last
- * mount, and a process that waits for it cannot be killed.
+ * Thaws the data disks that a killed test run left in `dir`. A frozen file system stays frozen even
+ * when it is unmounted, and a process that is blocked on it cannot be killed.
  */
 export function thawDataDisks(dir: string): void {
   const script = 'mount "$1" "$2" && fsfreeze --unfreeze "$2"';

@@ -1,6 +1,6 @@
 /**
- * The disk of one machine: its writable overlay on the shared image layers. It is a tmpfs, survives
- * power cuts, and can fill up.
+ * The disk of one machine: a writable overlay on the shared image layers. The disk is a tmpfs on
+ * the host, survives the machine's power cuts, and can fill up.
  */
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -31,7 +31,7 @@ export interface Disk {
 }
 
 export interface DiskOptions {
-  /** The machine that owns the disk. Its address may change. */
+  /** The machine that owns the disk. The machine's IP address may change. */
   readonly host: Host;
   readonly path: string;
   readonly sizeMb: number;

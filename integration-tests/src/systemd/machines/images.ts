@@ -1,6 +1,6 @@
 /**
- * Builds and caches the disk images for systemd machines. This needs downloads, so it runs before
- * the tests enter their private network.
+ * Builds and caches the disk images for systemd machines. Building needs downloads, so the images
+ * are built before the tests enter their private network.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -25,21 +25,27 @@ const LINTIAN = join(import.meta.dirname, "lintian.ts");
 export interface Images {
   /** The root directory of a fresh Debian with systemd. */
   readonly bare: string;
-  /** Like `bare`, plus the Debian packages that a cluster needs. */
+  /** Like the image `bare`, plus the Debian packages that a cluster needs. */
   readonly debian: string;
-  /** A layer on top of `debian`, with databases and file servers. */
+  /** A layer on top of the image `debian`, with databases and file servers. */
   readonly servers: string;
-  /** A layer on top of `bare`, with lintian. */
+  /** A layer on top of the image `bare`, with lintian. */
   readonly lintian: string;
-  /** A layer on top of `bare`, with libfaketime. */
+  /** A layer on top of the image `bare`, with libfaketime. */
   readonly faketime: string;
-  /** An archive of the changes that installing the npm package made to `debian`. */
+  /**
+   * An archive of the files that installing the npm package adds to or changes in the image
+   * `debian`.
+   */
   readonly installed: string;
   /** The path of our Debian package. */
   readonly debianPackage: string;
 }
 
-/** Image names contain a hash of the files that build them, so any edit forces a rebuild. */
+/**
+ * Returns the image paths. Each name contains a hash of the source files that build the image, so
+ * editing such a file forces a rebuild.
+ */
 function imagesFor(tarball: string, debianPackage: string): Images {
   const cacheDir = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "quorate");
   const release = selectedDebian();
@@ -103,7 +109,7 @@ export function makeImages(options: ImageOptions): void {
   const node = [process.execPath, "--conditions=@quorate/source", PROGRAM, JSON.stringify(recipe)];
   const { status } = spawnSync("unshare", [...unshareArgs(), ...node], { stdio: "inherit" });
   if (status !== 0) throw new Error("cannot build the disk images for the test machines");
-  // Copy the archive, because another run in this checkout may replace the cached one
+  // Copy the archive, because another run in this checkout may replace the cached archive
   const installed = join(dir, "installed.tar");
   if (withNpmPackage) copyFileSync(made.installed, installed);
   process.env[IMAGES] = JSON.stringify({ ...made, installed });

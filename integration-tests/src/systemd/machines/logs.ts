@@ -7,7 +7,8 @@ import type { ObservedCluster } from "./observed-cluster.ts";
 const LIMIT_MS = 30_000;
 
 /**
- * Returns the new directory, whose name starts with `prefix`. It also gets the cluster's events.
+ * Saves the journals and the cluster's events in a new directory whose name starts with `prefix`.
+ * Returns that directory.
  */
 export async function saveLogs(cluster: ObservedCluster, prefix: string): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), prefix));

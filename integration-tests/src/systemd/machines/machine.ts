@@ -7,17 +7,23 @@ import { type PowerSupplyOptions, makePowerSupply } from "./power-supply.ts";
 import { type Result, runInside } from "./shell.ts";
 
 const COMMAND_MS = 5 * 60_000;
-/** Generous, because a clean shutdown of the services can be slow. */
+/**
+ * The timeout for a boot or shutdown is generous, because stopping the services cleanly can be
+ * slow.
+ */
 const BOOT_WAIT = { timeoutMs: 12 * 60_000 };
 
-/** A host whose address may change. */
+/** A host whose IP address may change. */
 export interface MovableHost {
   readonly name: string;
   address: string;
 }
 
 export interface SystemdMachine extends Host {
-  /** The host path of the machine's root file system. Valid while the machine is on. */
+  /**
+   * The path on the host of the machine's root file system. The path is valid only while the
+   * machine is on.
+   */
   readonly root: string;
   isOn(): boolean;
   /** The number of boots so far. */
@@ -40,10 +46,13 @@ export interface SystemdMachine extends Host {
   run(command: string, limitMs?: number): Promise<Result>;
   /** Like `run`, but returns stdout, and throws if the command fails. */
   must(command: string, limitMs?: number): Promise<string>;
-  /** Records the new address, after the test has changed it on the machine. */
+  /**
+   * Records the machine's new IP address, after the test has changed the address on the machine.
+   */
   hasMoved(address: string): void;
   /**
-   * Replaces the disk with a freshly installed one, without keys or data. The machine must be off.
+   * Replaces the disk with a freshly installed disk that has no keys or data. The machine must be
+   * off.
    */
   replaceDisk(): Promise<void>;
   /** Backs up /var/lib/quorate while the machine is frozen. Returns the path of the backup. */

@@ -46,7 +46,8 @@ if (tarball !== "") {
 }
 
 /**
- * Builds an image unless it exists. Concurrent builds are safe, because they give the same result.
+ * Builds an image unless the image exists. Concurrent builds of one image are safe, because they
+ * give the same result.
  */
 async function once(
   place: string,

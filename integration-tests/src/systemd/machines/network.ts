@@ -1,4 +1,7 @@
-/** The network of the systemd machines, by machine name. The test process is on it as a client. */
+/**
+ * The network of the systemd machines. The functions here identify machines by name. The test
+ * process is connected to the same network, as a client.
+ */
 import { readlinkSync } from "node:fs";
 import {
   ip,
@@ -22,22 +25,26 @@ export async function makeLan(): Promise<void> {
 
 export async function removeLan(): Promise<void> {
   await removeBridge();
-  await ip("link", "del", SECOND_BRIDGE).catch(() => undefined); // most tests never create it
+  // most tests never create this bridge
+  await ip("link", "del", SECOND_BRIDGE).catch(() => undefined);
 }
 
 /** Connects a booting machine. `pid` is its init process. */
 export async function plugIntoLan(machine: string, pid: number): Promise<void> {
   const port = portOf(machine);
-  await unplug(port); // may be left from the previous boot
+  await unplug(port); // the previous boot may have left this port behind
   await plugIn({ port, pid });
 }
 
-/** Name of the switch port that a machine is plugged into. */
+/**
+ * Returns the name of the bridge interface (the network switch port) that a machine is plugged
+ * into.
+ */
 function portOf(machine: string): string {
   return `to-${machine}`;
 }
 
-/** Blocks or unblocks the machine's switch port. */
+/** Blocks or unblocks the machine's port on the network switch. */
 export async function setForwarding(machine: string, isForwarding: boolean): Promise<void> {
   await ifPlugged(setPortForwarding(portOf(machine), isForwarding));
 }
@@ -48,8 +55,8 @@ export async function setPacketLoss(machine: string, percent: number): Promise<v
 }
 
 /**
- * Ignores the error for a missing switch port. A machine that is off has no port, and gets a new
- * one when it boots.
+ * Waits for a change to a network switch port, and ignores the error if the port does not exist. A
+ * machine that is off has no port, and gets a new port when it boots.
  */
 async function ifPlugged(change: Promise<unknown>): Promise<void> {
   await change.catch((error: unknown) => {
@@ -58,8 +65,9 @@ async function ifPlugged(change: Promise<unknown>): Promise<void> {
 }
 
 /**
- * Connects a machine to a second network until it is switched off. `root` is the machine's `root`,
- * a link into /proc that identifies its init process.
+ * Connects a machine to a second network until the machine is switched off. `root` is the path of
+ * the machine's root file system. That path is a link into /proc, which reveals the pid of the
+ * machine's init process.
  */
 export async function plugIntoSecond(name: string, root: string, address: string): Promise<void> {
   const pid = /\/proc\/(\d+)\//.exec(readlinkSync(root))?.[1];

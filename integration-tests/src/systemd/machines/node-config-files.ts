@@ -8,7 +8,7 @@ import type { Host } from "./disk.ts";
 import type { SystemdMachine } from "./machine.ts";
 import { TEST_ADDRESS } from "./network.ts";
 
-/** The clustered address of the web server. */
+/** The virtual IP address of the web server. */
 export const ADDRESS = "10.77.0.100";
 /**
  * The default configuration, in crmsh syntax. Stickiness is set, as pcs does for new clusters, so
@@ -47,8 +47,8 @@ export function clusterFiles(site: string): WriteFiles {
 }
 
 /**
- * Returns a function that writes the minimal files for `secure: true`. The policy-engine creates
- * the rest.
+ * Returns a function that writes a node's minimal files for `secure: true`. The policy-engine
+ * generates the remaining files.
  */
 export function secureFiles(site: string): WriteFiles {
   const key = randomBytes(32).toString("hex");

@@ -13,7 +13,7 @@ import { missingRedundancy } from "./redundancy.ts";
 import { PAGE } from "./shared-disk.ts";
 import { type PollingClient, startPollingClient } from "./polling-client.ts";
 
-/** Generous: a busy host needs two minutes to boot three machines. */
+/** The timeout for one step. A busy host needs two minutes to boot three machines. */
 const STEP_TIMEOUT_MS = 5 * 60_000;
 const POLL_MS = 250;
 
@@ -24,11 +24,14 @@ export interface ObservedCluster extends SystemdMachines {
   /** Returns the status as `node` sees it. Default: any node that is on. */
   status(node?: string): Promise<ClusterStatus>;
   /**
-   * Waits until every machine is online and votes, and each resource runs exactly once. `among`
-   * lists the cluster's members. Default: all machines.
+   * Waits until every member is online and votes, and each resource runs on exactly one node.
+   * `among` lists the members; by default all machines are members.
    */
   settled(limitMs?: number, among?: readonly string[]): Promise<void>;
-  /** Returns one line for each fencing of a running node, with the sender and the reason. */
+  /**
+   * Returns one line for each fencing of a running node, with the node that sent the power command
+   * and the reason.
+   */
   fencings(): readonly string[];
 }
 
@@ -80,7 +83,7 @@ export function observe(rack: SystemdMachines): ObservedCluster {
   };
 }
 
-/** Returns the cluster's last messages about the node before it was switched off. */
+/** Returns the cluster's last messages about `node` before the node was switched off. */
 function reasons(events: EventLog, node: string, untilMs: number): string {
   const causes = events
     .find({ node })

@@ -15,7 +15,10 @@ export function mountWritableRoot(base: string, dir: string): string {
   return root;
 }
 
-/** Creates `root` and mounts the layers there, top one first, for chroot. Only /tmp is writable. */
+/**
+ * Creates the directory `root` and mounts the layers there, for use with chroot. `layers` lists the
+ * topmost layer first. Only /tmp is writable.
+ */
 export function mountReadOnlyRoot(layers: readonly string[], root: string): void {
   mkdirSync(root);
   mustRun("mount", ["-t", "overlay", "-o", `lowerdir=${layers.join(":")}`, "overlay", root]);

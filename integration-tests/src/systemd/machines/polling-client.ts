@@ -21,7 +21,7 @@ export interface PollingClient {
   stop(): Promise<void>;
 }
 
-/** A reply counts as successful only if it contains `want`. */
+/** Starts polling `url`. A reply counts as successful only if its body contains the text `want`. */
 export function startPollingClient(url: string, want: string): PollingClient {
   let gaps: Gap[] = [];
   let lastMs: number | null = null;

@@ -1,6 +1,6 @@
 /**
- * The power supply of a machine: starts its init process, restarts it after a reboot, and kills all
- * its processes at a power cut.
+ * The power supply of a test machine. Starts the machine's init process, starts init again after a
+ * reboot, and kills all of the machine's processes at a power cut.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { openSync, writeFileSync } from "node:fs";
@@ -95,7 +95,7 @@ export function makePowerSupply(options: PowerSupplyOptions, disk: Disk): PowerS
     async cut() {
       powered = false;
       parent?.kill("SIGKILL"); // early in the boot, the machine is not in its cgroup yet
-      // A process that waits for a frozen disk can only exit after the thaw
+      // Thaw the disk while killing, because a process that is blocked on a frozen disk cannot exit
       await Promise.all([group.kill(), disk.dataDisk()?.thaw()]);
       writeFileSync(freeze, "0");
       await running;

@@ -1,10 +1,10 @@
-/** Checks whether a cluster has its full redundancy. */
+/** Checks whether a cluster has full redundancy: all nodes vote and all resources run. */
 import type { ClusterStatus, ResourceStatus } from "@quorate/wire";
 import type { SystemdMachine } from "./machine.ts";
 
 /**
- * Returns null if every machine reports that all nodes vote and that each resource runs once.
- * Otherwise describes the first problem.
+ * Returns null if every machine reports that all nodes vote and that each resource runs on exactly
+ * one node. Otherwise returns a description of the first problem.
  */
 export async function missingRedundancy(
   machines: readonly SystemdMachine[],

@@ -17,13 +17,13 @@ export interface Result {
   readonly stderr: string;
 }
 
-/** `pid` is the machine's init process. */
+/** Runs a shell command in the machine whose init process is `pid`. */
 export function runInside(pid: number, command: string, limitMs: number): Promise<Result> {
   const limit = ["timeout", "--kill-after=5", String(Math.ceil(limitMs / 1000))];
   const shell = ["env", "-i", "-C", "/root", ...ENVIRONMENT, ...limit, "bash", "-c", command];
   const child = spawn("nsenter", ["-t", String(pid), ...ALL_NAMESPACES, "--", ...shell], {
     stdio: ["ignore", "pipe", "pipe"],
-    detached: true, // like a login, it gets its own session and CPU share
+    detached: true, // Like a login shell, the command gets its own process session and CPU share
   });
   const output = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const) {

@@ -1,7 +1,7 @@
 /**
  * Creates realistic Debian machines, each with systemd, a network interface, a disk and a power
- * supply, plus a power switch and a shared disk. They disappear when this process exits, however it
- * exits.
+ * supply. Also creates a power switch and a shared disk. All of these disappear when this process
+ * exits, even if it is killed.
  */
 import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -19,7 +19,9 @@ const DISK_MB = 1_500;
 const FENCE_AGENT = "usr/sbin/fence_test_power";
 const FENCE_AGENT_SOURCE = join(import.meta.dirname, "fence-agent.pl");
 
-/** False if this host cannot run test machines. The runner has then printed the reason. */
+/**
+ * False if this host cannot run test machines. In that case run-tests.ts has printed the reason.
+ */
 export const HAS_MACHINES: boolean = images() !== null;
 
 export interface SystemdMachinesOptions {
@@ -101,7 +103,10 @@ function find(machines: ReadonlyMap<string, SystemdMachine>, name: string): Syst
   return found;
 }
 
-/** Mounts the layer that all machines share on top of Debian: Quorate and the fence agent. */
+/**
+ * Mounts the file system layer that contains Quorate and the fence agent. All machines share this
+ * layer on top of the Debian image.
+ */
 function mountLayer(dir: string, made: Images, quorate: SystemdMachinesOptions["quorate"]): string {
   const layer = join(dir, "installed");
   const home = join(layer, "root");

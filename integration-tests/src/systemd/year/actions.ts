@@ -1,4 +1,7 @@
-/** The administrative actions of the simulated year. Each runs to completion. */
+/**
+ * The administrative actions of the endurance test that simulates a year of operation. Each action
+ * resolves when it is complete.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@quorate/core";
 import { until } from "../../testbed/until.ts";
@@ -10,10 +13,13 @@ import { type Action, shuffled } from "./plan.ts";
 export interface ActionContext {
   readonly cluster: SystemdCluster;
   readonly machine: SystemdMachine;
-  /** Another machine, for commands that must run elsewhere. */
+  /** A second machine, for commands that must not run on `machine`. */
   readonly other: SystemdMachine;
   readonly prng: Prng;
-  /** A backup of the machine's data directory from its current disk, or null if there is none. */
+  /**
+   * A backup of the machine's data directory, taken since the disk was last replaced, or null if
+   * there is no such backup.
+   */
   readonly backup: string | null;
 }
 
@@ -106,7 +112,7 @@ export const ACTIONS: Readonly<Record<Action, (context: ActionContext) => Promis
   },
 };
 
-/** Resolves when the cluster has fenced the machine, and it has booted again. */
+/** Resolves when the cluster has fenced the machine and the machine has booted again. */
 export async function waitForPower(machine: SystemdMachine): Promise<void> {
   await until(`the cluster to power ${machine.name} on again`, () => machine.isOn(), WAIT);
   await machine.powerOn();

@@ -1,4 +1,7 @@
-/** The disturbances of the simulated year: faults that occur without any administrator's action. */
+/**
+ * The disturbances of the endurance test that simulates a year of operation: faults that occur
+ * without any administrator's action.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Prng } from "@quorate/core";
 import { blockPortsFor, hogCpuDuring, losePacketsDuring } from "../disturbances/disturb.ts";
@@ -19,8 +22,8 @@ const LONG_MS = { min: 12_000, max: 30_000 };
 /** After a long outage, the switch ports come back up at different times within this range. */
 const STAGGER_MS = { min: 0, max: 5_000 };
 /**
- * The allowance for TCP retransmissions: a lost SYN costs the client a second, and several may be
- * lost in a row.
+ * The extra client outage that is allowed for TCP retransmissions. A lost SYN costs the client a
+ * second, and several SYNs may be lost in a row.
  */
 const RETRANSMISSIONS_MS = 3_000;
 const HOUR_S = 3_600;
@@ -28,7 +31,7 @@ const HOUR_S = 3_600;
 export interface Impact {
   /** The client outage that the disturbance itself causes. */
   readonly outageMs: number;
-  /** True if the group may have to restart afterwards. */
+  /** True if the resource group is allowed to restart as a result of the disturbance. */
   readonly mayRestart: boolean;
   /** Fencings, restarts and other reactions that should not have happened. */
   readonly harm: readonly string[];
@@ -63,7 +66,8 @@ export const DISTURBANCES: Readonly<
     rideOut(cluster, 0, async () => {
       let change: Promise<unknown> = Promise.resolve();
       await machine.stallDiskDuring(async () => {
-        change = other.run(harmlessChange()); // forces a write; may fail if the DC steps down
+        // Change the CIB to force a disk write. The command may fail if the DC steps down.
+        change = other.run(harmlessChange());
         await sleep(draw(prng, LONG_MS));
       });
       await change;
@@ -92,7 +96,7 @@ export const DISTURBANCES: Readonly<
     return impact;
   },
 
-  /** A machine loses power just while the fence device is failing. */
+  /** A machine loses power while the fence device is failing. */
   async "failing fence device"({ cluster, machine, prng, isServing }) {
     const ms = draw(prng, LONG_MS);
     await cluster.power.failDuring(async () => {

@@ -28,8 +28,8 @@ export type Action = keyof typeof ACTION_SHARES;
 export type Disturbance = keyof typeof DISTURBANCE_SHARES;
 export type StepKind = Action | Disturbance;
 /**
- * The machine that a step acts on. `server` is the one that serves the client at the time; `other`
- * and `last` are the remaining two.
+ * The machine that a step acts on. "server" is the machine that runs the web server at that time;
+ * "other" and "last" are the remaining two machines.
  */
 export type Target = "server" | "other" | "last";
 
@@ -43,8 +43,8 @@ export interface Step {
 const TARGETS: readonly Target[] = ["server", "other", "last"];
 
 /**
- * A shorter plan is a prefix of a longer one with the same seed. `only` restricts the kinds of
- * step.
+ * Returns a random plan. For a given seed, a shorter plan is a prefix of a longer plan. The option
+ * `only` restricts the kinds of step.
  */
 export function planYear(options: {
   readonly seed: number;

@@ -1,4 +1,6 @@
-/** Runs one step of the year, waits for the cluster to settle, and reports any violations. */
+/**
+ * Runs one step of the simulated year, waits for the cluster to settle, and reports any violations.
+ */
 import { Prng, reasonOf } from "@quorate/core";
 import type { SystemdCluster } from "../machines/cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
@@ -15,8 +17,8 @@ const NOTICED_MS = 1_000;
  */
 const RECONNECT_MS = 3_000;
 /**
- * The allowed impact of an administrative action: it causes no outage itself, but may move the
- * group.
+ * The allowed impact of an administrative action: the action itself causes no outage, but the
+ * resource group may restart or move.
  */
 const ADMINISTRATION: Impact = { outageMs: 0, mayRestart: true, harm: [] };
 
@@ -33,7 +35,7 @@ export interface Outcome {
   readonly tookMs: number;
   /** The client's longest outage during the step. */
   readonly gapMs: number;
-  /** The cluster's events during that outage. Empty if the outage was short. */
+  /** The cluster's events during the client's longest outage. Empty if that outage was short. */
   readonly reasons: readonly string[];
   readonly faults: readonly string[];
   /** False if the cluster did not recover, so that no further step can run. */

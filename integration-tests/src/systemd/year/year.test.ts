@@ -17,7 +17,9 @@ const STEPS = Number(process.env["QUORATE_YEAR_STEPS"] ?? "0");
 const ONLY = process.env["QUORATE_YEAR_ONLY"]?.split(",").filter(isStepKind);
 /** The longest allowed client outage. The default is generous, for busy machines. */
 const GAP_MS_MAX = Number(process.env["QUORATE_YEAR_GAP_MS"] ?? "120000");
-/** For longer client outages, the cluster's events are printed. */
+/**
+ * If a client outage is longer than this, the test prints the cluster's events during the outage.
+ */
 const GAP_MS_SHOWN = Number(process.env["QUORATE_YEAR_SHOWN_MS"] ?? "10000");
 const STEP_MS = 15 * 60_000;
 
