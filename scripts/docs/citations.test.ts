@@ -41,10 +41,13 @@ const SOURCES: readonly Source[] = [
 /** Matches whitespace, including a line break inside a comment. */
 const GAP = String.raw`\s+(?:(?:\*|//|#)\s+)?`;
 
-/** Matches citations such as `3-actions N18 to N20, I23`. A remark in brackets may follow an id. */
+/**
+ * Matches citations such as `3-actions.md N18 to N20, I23`. The `.md` is optional, and a remark in
+ * brackets may follow an id.
+ */
 function citationsOf({ name, id }: Source): RegExp {
   const next = String.raw`(?:${GAP}\([^()]*\))?(?:,|${GAP}(?:and|or|to))${GAP}${id}\b`;
-  return new RegExp(String.raw`\b${name}${GAP}(${id}\b(?:${next})*)`, "g");
+  return new RegExp(String.raw`\b${name}(?:\.md)?${GAP}(${id}\b(?:${next})*)`, "g");
 }
 
 function definedIn({ page, definition }: Source): ReadonlySet<string> {

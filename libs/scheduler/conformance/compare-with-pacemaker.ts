@@ -8,7 +8,10 @@ import type { OracleAnswer } from "./crm-simulate-oracle.ts";
 
 export interface Verdict {
   readonly same: Readonly<Record<Level, boolean>>;
-  /** The comparison levels (see `LEVELS`) at which the decisions differ; empty if they match. */
+  /**
+   * The parts of the decision (see `LEVELS`) in which the scheduler and Pacemaker differ. Empty if
+   * the two agree.
+   */
   readonly wrong: readonly Level[];
   readonly graphProblem: OracleAnswer["graphProblem"];
   /** The diff: `-` marks lines only in Pacemaker's decision, `+` only in the scheduler's. */

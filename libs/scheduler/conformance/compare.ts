@@ -50,7 +50,7 @@ export function linesOf(decision: KitDecision): string[] {
   return LEVELS.flatMap((level) => (views[level] ?? []).map((line) => `${level} ${line}`));
 }
 
-/** Returns the data that each level compares, as sorted lines. */
+/** Returns each compared part of the decision (see `LEVELS`) as sorted lines. */
 function viewsOf(decision: KitDecision): Record<Level, readonly string[] | null> {
   const actions = decision.graph.actions;
   const names = actions.map((action) =>

@@ -31,7 +31,10 @@ export interface KitDecision {
 export interface KitView {
   /** The node that the CIB names as DC. */
   readonly dc: string | null;
-  /** Configured ids of anonymous resources whose last instance is shown with its number. */
+  /**
+   * The configured ids of anonymous cloned resources for which Pacemaker's status shows the number
+   * of the last instance.
+   */
   readonly numbered: ReadonlySet<string>;
 }
 
@@ -105,8 +108,8 @@ function toKitStatus(
 }
 
 /**
- * Returns the id of the last instance of each resource in `numbered`. Surplus instances count too,
- * although they are not shown anywhere else.
+ * Returns the id of the last instance of each resource in `numbered`. Surplus (orphaned) instances
+ * are included, although the status shows them nowhere else.
  */
 function lastInstances(state: ClusterState, numbered: ReadonlySet<string>): ReadonlySet<string> {
   const configId = (id: string): string => id.replace(/:\d+$/, "");
@@ -131,8 +134,8 @@ function hiddenMembers(state: ClusterState): ReadonlySet<string> {
   for (const { id, runningOn, managed, blocked } of state.resources) {
     if (runningOn.length === 0) continue;
     active.add(id);
-    // A resource that multiple-active has blocked counts as managed, because it was still managed
-    // when it was found on the first node.
+    // A resource blocked by multiple-active=block counts as managed here, because the resource was
+    // still managed when Pacemaker found it on the first node.
     if (managed || (blocked && runningOn.length > 1) || runningOn.some((node) => online.has(node)))
       seen.add(id);
   }
@@ -189,8 +192,8 @@ function comparePairs(a: readonly [number, number], b: readonly [number, number]
 }
 
 /**
- * Returns the transitive reduction of the order among non-pseudo actions. Actions that are in a
- * cycle, or wait for one, are omitted.
+ * Returns the orderings among non-pseudo actions, without those that other orderings imply (the
+ * transitive reduction). Actions that are in a cycle, or wait for a cycle, are omitted.
  */
 export function reduceOrder(
   actions: readonly Pick<Action, "id" | "kind" | "after">[],
@@ -217,7 +220,9 @@ export function reduceOrder(
   return order.toSorted(comparePairs);
 }
 
-/** Sorts the actions topologically. Actions that are in a cycle, or wait for one, are omitted. */
+/**
+ * Sorts the actions topologically. Actions that are in a cycle, or wait for a cycle, are omitted.
+ */
 export function sortActions(actions: readonly Pick<Action, "id" | "after">[]): {
   readonly sorted: readonly number[];
   readonly successors: readonly (readonly number[])[];

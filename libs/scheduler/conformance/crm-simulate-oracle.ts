@@ -1,7 +1,7 @@
 /**
- * Runs Pacemaker's `crm_simulate` (package pacemaker-cli-utils) on a CIB and converts its decision
- * to the format of the conformance kit. Throws if crm_simulate is not installed, and returns null
- * if it rejects the CIB.
+ * Runs Pacemaker's `crm_simulate` (package pacemaker-cli-utils) on a CIB and converts Pacemaker's
+ * decision to the format of the conformance kit. Throws if crm_simulate is not installed, and
+ * returns null if crm_simulate rejects the CIB.
  */
 // oxlint-disable-next-line no-restricted-imports -- this test tool must run crm_simulate
 import { execFile, execFileSync } from "node:child_process";
@@ -17,7 +17,9 @@ export interface OracleAnswer {
   readonly decision: KitDecision;
   /** The CIB after the simulated transition; "" if crm_simulate did not write one. */
   readonly cibAfter: string;
-  /** The reason why the graph cannot complete, or null if it can. */
+  /**
+   * The reason why Pacemaker's transition graph cannot complete, or null if the graph can complete.
+   */
   readonly graphProblem: "circle" | "stuck" | "failed" | null;
 }
 
@@ -104,8 +106,8 @@ function readAnswer(
     actions = child(output, "actions");
   if (before === null || after === null || actions === null) return null;
   const { actions: graphActions, edges, stuck } = readGraph(graphRoot);
-  // Leave actions that can never run (`stuck`) out of the order, by treating them as pseudo
-  // actions.
+  // Treat actions that can never run (`stuck`) as pseudo actions, so that the computed order omits
+  // them.
   const links = graphActions.map((action, id) => ({
     id,
     kind: stuck.has(id) ? ("pseudo" as const) : (action["kind"] as "rsc"),
@@ -215,7 +217,8 @@ function readGraph(root: XmlElement): {
   synapses.forEach(({ triggers }, index) => {
     if (triggers.some((id) => !ids.has(id))) stuck.add(index);
   });
-  // Iterating over a Set also visits items added during the loop, so this is transitive.
+  // Iterating over a Set also visits items added during the loop, so indirect successors of a stuck
+  // action are marked as stuck too.
   for (const first of stuck)
     for (const [before, next] of edges) if (before === first) stuck.add(next);
   return { actions, edges: edges.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]), stuck };

@@ -30,9 +30,9 @@ const CANNOT_BE_NUMBERED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the ids of cloned group members that Pacemaker prints with an instance number for the
- * last instance only. This happens if the clone asks for globally-unique, but another member's
- * agent class does not support unique instances.
+ * Returns the ids of cloned group members for which Pacemaker's status prints an instance number
+ * only on the last instance. Pacemaker does so if the clone has globally-unique=true but the agent
+ * class of another group member does not support unique instances.
  */
 function halfNumbered(root: XmlElement): ReadonlySet<string> {
   const found = new Set<string>();
@@ -56,8 +56,8 @@ function halfNumbered(root: XmlElement): ReadonlySet<string> {
 }
 
 /**
- * Parses `@seconds`, or a date in rule syntax, into epoch milliseconds (scheduler rule 1-state
- * A11).
+ * Parses `@seconds`, or a date in the syntax of CIB rules, into epoch milliseconds (see
+ * docs/scheduler-rules/1-state.md A11).
  */
 function caseTime(now: string): number {
   if (now.startsWith("@")) return Number(now.slice(1)) * 1000;

@@ -50,7 +50,7 @@ const features = orUsage(() => parseFeatures(values.features));
 interface Case {
   readonly name: string;
   readonly xml: string;
-  /** Number of rounds that remain after this one. */
+  /** The number of fault injection rounds that remain after the current round. */
   readonly left: number;
   readonly seed: number;
 }
@@ -90,7 +90,10 @@ async function work(open: Generator<Case>): Promise<void> {
   }
 }
 
-/** Compares one case. Returns the case for the next round, or null if there is none. */
+/**
+ * Compares the scheduler with Pacemaker on one CIB. Returns the case for the next round of fault
+ * injection, or null if no round follows.
+ */
 async function compare({ name, xml, left, seed }: Case): Promise<Case | null> {
   let verdict: Verdict | null;
   try {
@@ -134,7 +137,10 @@ function report(list: string[], { name, xml }: Pick<Case, "name" | "xml">, what:
     writeFileSync(join(values.out, `${name.replaceAll(" ", "-")}.xml`), xml);
 }
 
-/** Shrinks the CIB to a minimal one that still differs, and prints it with the diff. */
+/**
+ * Shrinks the CIB to a minimal CIB on which the scheduler and Pacemaker still differ, and prints
+ * that CIB with the diff.
+ */
 async function showSmallest(name: string, xml: string, verdict: Verdict): Promise<void> {
   const lines = new Set(verdict.lines);
   const small = await shrink(xml, async (smaller) => {
@@ -181,7 +187,7 @@ for (const [title, list] of [
 ] as const) {
   if (list.length > 0) console.log(`${title}:\n  ${list.toSorted(byNumber).join("\n  ")}`);
 }
-// `differing` includes crashes
+// The `differing` list also contains the cases that crashed.
 process.exitCode = tally.compared === 0 || differing.length > 0 ? 1 : 0;
 
 function byNumber(a: string, b: string): number {

@@ -8,7 +8,10 @@ import { NOW, uniqueId, xml } from "./generator-state.ts";
 import { addTag } from "./generate-rare-features.ts";
 
 interface Field {
-  /** Ids of the top-level resources. Fence devices are included only if there are no others. */
+  /**
+   * Ids of the top-level resources. Fence devices are included only if there are no other
+   * resources.
+   */
   readonly tops: readonly string[];
   readonly members: readonly string[];
   readonly rank: ReadonlyMap<string, number>;
@@ -26,8 +29,8 @@ export function generateConstraints(draft: Draft): XmlElement {
     for (const member of top.primitives) if (!rank.has(member)) rank.set(member, rank.size);
   }
   const field: Field = { tops: ids, members, rank };
-  // In half of the CIBs, allow very few constraints. With many mandatory ones, one stopped resource
-  // would stop nearly all others.
+  // Half of the CIBs get very few constraints. With many mandatory constraints, one stopped
+  // resource would stop nearly all other resources.
   const several = dice.chance(50) ? 1 : Math.max(1, Math.floor((ids.length * 2) / 3));
   const elements: (XmlElement | null)[] = [];
   for (let n = dice.between(0, ids.length + 1); n > 0; n--) elements.push(location(draft, field));
@@ -62,7 +65,10 @@ function isPromotable(draft: Draft, id: string): boolean {
   return draft.tops.some((top) => top.id === id && top.promotable);
 }
 
-/** Picks two unrelated resources, lower rank first. Returns null if 20 attempts find none. */
+/**
+ * Picks two unrelated resources, sorted by `field.rank`. Returns null if 20 attempts find no such
+ * pair.
+ */
 function pair(draft: Draft, field: Field): readonly [string, string] | null {
   for (let attempt = 0; attempt < 20; attempt++) {
     const a = pick(draft, field),
@@ -255,7 +261,10 @@ function colocation(draft: Draft, field: Field): XmlElement | null {
   });
 }
 
-/** Picks several top-level resources, sorted by rank. Returns [] if there are too few. */
+/**
+ * Picks several top-level resources, sorted by `field.rank`. Returns [] if there are fewer than
+ * two.
+ */
 function ranked(draft: Draft, field: Field): string[] {
   const chosen = draft.dice.sample(
     field.tops,
@@ -321,7 +330,8 @@ function colocationSets(draft: Draft, field: Field): XmlElement | null {
   const { dice } = draft;
   const list = ranked(draft, field);
   if (list.length === 0) return null;
-  // Reverse the sets: a member is colocated with the previous member, but a set with the next set.
+  // Reverse the sets, because colocation runs in opposite directions: within a set, each member
+  // depends on the previous member, but each set depends on the next set.
   const sets = split(draft, list)
     .toReversed()
     .map((ids) =>

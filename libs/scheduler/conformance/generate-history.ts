@@ -211,7 +211,7 @@ interface Place {
   readonly call: number;
   /** True if the operation ran with parameters that differ from the configured ones. */
   readonly changed: boolean;
-  /** True if this is the `_last_failure_0` entry. */
+  /** True if the history entry records the last failure (its id ends in `_last_failure_0`). */
   readonly kept: boolean;
 }
 

@@ -31,8 +31,8 @@ export function rareOptions({ dice, features }: Draft): Record<string, string> {
 }
 
 /**
- * Sometimes moves the primitive's definition into a template and returns a primitive that refers to
- * it. Otherwise returns the primitive unchanged.
+ * At random, either moves the primitive's definition into a template and returns a primitive that
+ * refers to the template, or returns the primitive unchanged.
  */
 export function viaTemplate(draft: Draft, primitive: XmlElement): XmlElement {
   if (!draft.features.has("templates") || !draft.dice.chance(15)) return primitive;
@@ -64,7 +64,10 @@ export function addTag(draft: Draft, members: readonly string[]): string {
   return id;
 }
 
-/** Sometimes generates a fencing topology. It must not affect any scheduler decision. */
+/**
+ * Generates a fencing topology for some of the CIBs. The topology must not affect any scheduler
+ * decision.
+ */
 export function fencingTopology(draft: Draft): XmlElement | null {
   const { dice, nodes, tops } = draft;
   const device = tops.find((top) => top.id.startsWith("fence"));

@@ -61,7 +61,10 @@ export function generateStatus(draft: Draft): XmlElement {
   ]);
 }
 
-/** Chooses where each resource runs. A remote or guest node is used only if its connection runs. */
+/**
+ * Chooses where each resource runs. A remote or guest node gets resources only if the node's
+ * connection resource is running.
+ */
 function placeAll(draft: Draft): Placement[] {
   const { dice, nodes, tops } = draft;
   const members = nodes.filter((node) => node.kind === "member" && MAY_RUN.has(node.condition));

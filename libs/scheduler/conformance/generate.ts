@@ -31,8 +31,8 @@ export function parseFeatures(text: string): ReadonlySet<Feature> {
 const PLAIN: ReadonlySet<Feature> = new Set(["primitives", "groups", "clones"]);
 
 /**
- * Generates a CIB. If all features are wanted, it uses the basic features plus a random subset of
- * the others, because hardly any resource can run when all are combined.
+ * Generates a CIB. If `wanted` contains all features, the CIB uses only the basic features plus a
+ * random subset of the rest, because hardly any resource can run when all features are combined.
  */
 export function generateCib(seed: number, wanted: ReadonlySet<Feature>): string {
   const dice = new Dice(seed);
@@ -95,7 +95,7 @@ export function generateCib(seed: number, wanted: ReadonlySet<Feature>): string 
   return serializeXml(root);
 }
 
-/** Picks random cluster options. The others keep their defaults. */
+/** Picks random values for some cluster options. All other options keep their defaults. */
 function clusterOptions(draft: Draft): Record<string, string> {
   const { dice, features, fencing } = draft;
   const options: Record<string, string> = {

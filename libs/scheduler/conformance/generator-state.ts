@@ -59,7 +59,8 @@ export interface OperationDraft {
 export interface PrimitiveDraft {
   readonly id: string;
   /**
-   * Class, provider and type. For a guest connection it also has `container`, as in the history.
+   * The agent's class, provider and type. The connection resource of a guest node also has a
+   * `container` key, as in the operation history.
    */
   readonly agent: Readonly<Record<string, string>>;
   readonly parameters: Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 /**
- * Injects random changes into the CIB of a settled cluster: node loss, standby or return, a failed
- * operation, or a changed location score or target-role.
+ * Injects random changes into the CIB of an idle cluster: a node is lost, goes into standby or
+ * returns; an operation fails; or a location score or target-role changes.
  */
 import type { XmlElement } from "@quorate/cib";
 import { children, makeElement, parseXml, serializeXml, withAttributes } from "@quorate/cib";

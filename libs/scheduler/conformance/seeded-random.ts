@@ -17,7 +17,7 @@ export class Dice {
     return low + this.#prng.below(high - low + 1);
   }
 
-  /** `items` must not be empty. */
+  /** Returns a random item. `items` must not be empty. */
   pick<T>(items: readonly T[]): T {
     return items[this.#prng.below(items.length)] as T;
   }

@@ -6,7 +6,8 @@ import type { XmlElement } from "@quorate/cib";
 import { parseXml, serializeXml, withAttribute, withChildren } from "@quorate/cib";
 
 /**
- * Elements that keep all attributes, because removing one would change their meaning for Pacemaker.
+ * Elements whose attributes are never removed while shrinking, because a missing attribute would
+ * change what the element means to Pacemaker.
  */
 const WHOLE: ReadonlySet<string> = new Set([
   "cib",
@@ -40,7 +41,10 @@ export async function shrink(
 
 type Path = readonly number[];
 
-/** Tries to remove children, largest chunks first, then attributes, then recurses into the rest. */
+/**
+ * Shrinks the element at `path`. First tries to remove its children (largest chunks first), then
+ * its attributes, and then shrinks each remaining child.
+ */
 async function shrinkBelow(
   path: Path,
   accept: (root: XmlElement) => Promise<boolean>,

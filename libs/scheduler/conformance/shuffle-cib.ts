@@ -71,7 +71,10 @@ export function rearrange(
   return { ...element, attributes, children };
 }
 
-/** Returns the element's key, or null for an id-ref, which may duplicate another element. */
+/**
+ * Returns the values of the attributes `names` as one key. Returns null for an element with an
+ * id-ref, because the referenced element could have any key.
+ */
 function keyOf({ attributes }: XmlElement, names: readonly string[]): string | null {
   if (attributes["id-ref"] !== undefined) return null;
   return JSON.stringify(

@@ -13,7 +13,9 @@ export interface FuzzJob {
 
 export interface FuzzReply {
   readonly answer: FuzzAnswer;
-  /** CPU time used. Unlike wall-clock time, it does not grow on a busy machine. */
+  /**
+   * The CPU time used by the job. Unlike wall-clock time, CPU time does not grow on a busy machine.
+   */
   readonly cpuMs: number;
 }
 

@@ -107,8 +107,8 @@ function withValue(element: XmlElement, name: string, value: string): XmlElement
 }
 
 /**
- * Points a reference attribute at `other` or at the element itself. Prefers a reference attribute
- * that the element already has.
+ * Sets a reference attribute of `element` (such as `id-ref` or `rsc`) to the id of `other` or to
+ * the element's own id. Prefers an attribute that the element already has.
  */
 function pointAt(element: XmlElement, other: XmlElement, prng: Prng): XmlElement {
   const kinds = [

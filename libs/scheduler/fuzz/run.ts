@@ -1,9 +1,9 @@
 /**
  * Scheduler fuzzer: `npm run fuzz -- --dir FOLDER [--count N] [--start SEED] [--keep FOLDER]`.
  *
- * For each seed it mutates a CIB from the directory and schedules it. A case passes if it gives a
- * decision or an error message. It fails on an exception, more than 5 s of CPU time, or more than
- * 500 MB of heap.
+ * For each seed, the fuzzer mutates a CIB from the directory and runs the scheduler on the result.
+ * A case passes if it produces a decision or an error message. A case fails on an exception, more
+ * than 5 s of CPU time, or more than 500 MB of heap.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

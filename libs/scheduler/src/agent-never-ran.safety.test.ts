@@ -1,6 +1,6 @@
 /**
- * If the agent for a stop could not be executed, the node must not be fenced and the resource must
- * not start elsewhere.
+ * If the executor could not run the agent for a stop operation, the node must not be fenced and the
+ * resource must not start elsewhere.
  */
 import { parseCib } from "@quorate/cib";
 import { expect, test } from "vitest";

@@ -114,7 +114,10 @@ function summary(decision: Decision): string[] {
   );
 }
 
-/** True if `next` waits for `first`, directly or indirectly. Both are given as `key@node`. */
+/**
+ * True if action `next` waits for action `first`, directly or indirectly. Both actions are given as
+ * `key@node`.
+ */
 function comesBefore(decision: Decision, first: string, next: string): boolean {
   const { actions } = decision.graph;
   const named = (name: string): number =>

@@ -10,7 +10,8 @@ export interface DecisionOutline {
   readonly actions: readonly string[];
   readonly places: readonly string[];
   /**
-   * One line per graph action, with its predecessors. Parameters are omitted: they may be secret.
+   * One line per graph action, with the action's predecessors. Parameters are omitted because they
+   * may contain secrets.
    */
   readonly graph: readonly string[];
   readonly warnings: readonly string[];
@@ -59,7 +60,10 @@ export interface OutlineDifference {
   readonly come: readonly string[];
 }
 
-/** Returns the parts that differ, ignoring the order of lines. Empty if the outlines are equal. */
+/**
+ * Compares two decision outlines, ignoring the order of lines, and returns the sections that
+ * differ. Returns [] if the outlines are equal.
+ */
 export function compareOutlines(
   first: DecisionOutline,
   second: DecisionOutline,

@@ -199,7 +199,7 @@ test(
         },
       ),
     ) as [number, string, ...string[]];
-    // Verify that the child process really used that time zone and locale.
+    // Verify that the child process really used the requested time zone and locale.
     expect([hour, locale]).toEqual([new Date(NOW_MS + 5.5 * 3_600_000).getUTCHours(), "tr-TR"]);
     expect(decisions.map((decision, at) => decision === decide(some[at]!))).toEqual(
       some.map(() => true),

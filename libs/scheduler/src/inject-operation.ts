@@ -25,8 +25,8 @@ import { didYouMean } from "./why/did-you-mean.ts";
 
 export interface PretendedResult {
   /**
-   * The resource id. For an anonymous clone, the instance number may be omitted, and any number is
-   * accepted.
+   * The resource id. For an anonymous clone, the instance number is optional and may have any
+   * value.
    */
   readonly resource: string;
   readonly task: string;
@@ -97,8 +97,8 @@ export function injectOperation(
 }
 
 /**
- * Returns the ids of the history entries to write. A failure gets a separate last-failure entry,
- * because a later success overwrites the last-operation entry.
+ * Returns the ids of the history entries to write. A failure also gets a `_last_failure_0` entry,
+ * because a later success overwrites the entry for the last operation.
  */
 function entryIds(
   history: XmlElement,
@@ -169,7 +169,7 @@ function digestOf(
 
 /**
  * Returns the node's `node_state` element. Returns an empty element if the node is configured but
- * has none, and null if the node does not exist.
+ * has no status entry, and null if the node does not exist.
  */
 function findNodeState(root: XmlElement, name: string): XmlElement | null {
   const status = child(root, "status");

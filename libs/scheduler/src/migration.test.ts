@@ -7,8 +7,9 @@ import { readState, schedule, simulateGraph } from "./index.ts";
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
 /**
- * Builds one history entry from `start`, `stop!1` (failed with rc 1), `migrate_to>n2` or
- * `migrate_from<n1?` (pending).
+ * Builds one history entry from a short notation: `start`, `stop!1` (failed with rc 1),
+ * `migrate_to>n2` (n2 is the target) or `migrate_from<n1?` (n1 is the source, and `?` means
+ * pending).
  */
 function operation(text: string, id: string, node: string, call: number): string {
   const [, task = "", direction = "", other = "", rc = "", pending = ""] =

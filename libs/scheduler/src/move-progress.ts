@@ -10,10 +10,11 @@ export type MoveGoal = Omit<MoveSpec, "endMs">;
 
 export interface MoveOutlook {
   /**
+   * The state of the move:
    * - `there`: the resource runs where requested and has no actions left.
-   * - `coming`: the cluster is moving it there.
-   * - `refused`: the cluster will not move it there.
-   * - `disabled`: it is stopped and disabled.
+   * - `coming`: the cluster is moving the resource to the requested location.
+   * - `refused`: the cluster will not move the resource there.
+   * - `disabled`: the resource is stopped and disabled.
    */
   readonly kind: "coming" | "disabled" | "refused" | "there";
   /** The nodes that the resource is assigned to; empty if it will not run. */
@@ -65,7 +66,10 @@ export function moveSubject(
   return { role: isPromotable ? "Promoted" : "Started", nodes };
 }
 
-/** Restricts the `from` and `to` nodes of the assignments to the Promoted role. */
+/**
+ * Returns the assignments with `from` kept only for instances that are promoted now, and `to` only
+ * for instances that will be promoted.
+ */
 function promotedOf(all: readonly Assignment[], { resources }: ClusterState): Assignment[] {
   const promoted = new Set(resources.flatMap(({ id, role }) => (role === "Promoted" ? [id] : [])));
   return all.map((one) => ({
@@ -75,7 +79,10 @@ function promotedOf(all: readonly Assignment[], { resources }: ClusterState): As
   }));
 }
 
-/** True if the assigned nodes satisfy the goal. For a clone, one instance on the node is enough. */
+/**
+ * True if the assigned nodes satisfy the requested move or ban. A move of a clone is satisfied by
+ * one instance on the target node.
+ */
 function isReached(
   { kind, node }: MoveGoal,
   own: readonly Assignment[],

@@ -23,7 +23,7 @@ interface Sketch {
   readonly constraints?: string;
   readonly options?: string;
   readonly noQuorum?: boolean;
-  /** Attributes of the monitor of the promoted role. */
+  /** Extra XML attributes for the monitor operation of the Promoted role. */
   readonly monitor?: string;
   /** Meta attributes of `r`. */
   readonly second?: string;

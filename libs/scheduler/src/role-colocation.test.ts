@@ -6,7 +6,10 @@ import { readState, schedule, simulateGraph } from "./index.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1, 0, 1);
 
-/** Each node with the promotion scores of `p` and `q`. Both run everywhere, except `q` on n3. */
+/**
+ * Each node with the promotion scores of `p` and `q`. `p` runs on all three nodes, and `q` runs on
+ * n1 and n2.
+ */
 const NODES = [
   ["n1", 10, 5],
   ["n2", 5, 10],

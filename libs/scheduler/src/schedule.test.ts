@@ -82,7 +82,7 @@ describe("golden decisions", () => {
 interface Sketch {
   readonly nodes: string;
   /**
-   * Primitives with their current nodes, such as `a b@n1`. `g(a b@n1)` is a group. Order matters.
+   * Primitives with their current nodes, in CIB order, such as `a b@n1`. `g(a b@n1)` is a group.
    */
   readonly resources: string;
   readonly options?: string;

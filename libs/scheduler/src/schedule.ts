@@ -42,8 +42,8 @@ export function readState(cib: Cib, nowMs: number): ClusterState {
  * Computes a decision.
  *
  * @param nowMs Wall-clock time, used for date rules and failure timeouts.
- * @param ranked Which resources get a list of candidate nodes. `acted` limits it to resources that
- *   have actions, which in a large cluster are very few.
+ * @param ranked Selects the resources that get a list of candidate nodes. `acted` selects only the
+ *   resources that have actions, which in a large cluster are very few.
  */
 export function schedule(cib: Cib, nowMs: number, ranked: "all" | "acted" = "all"): Decision {
   const { cluster, histories } = readCluster(cib, nowMs);

@@ -14,8 +14,8 @@ export interface Simulation {
   readonly executed: readonly string[];
   readonly after: Cib;
   /**
-   * The action that was made to fail, and the attributes that changed; null if none failed. No
-   * action ran after it.
+   * The action that the simulation was told to fail, and the node attributes that the failure
+   * changed. The simulation ends at this action. Null if no action failed.
    */
   readonly failure: {
     readonly action: Action;
@@ -46,9 +46,10 @@ const WITHOUT_HISTORY: ReadonlySet<string> = new Set([
 /**
  * Simulates the execution of a graph.
  *
- * @param nowMs Wall-clock time of the results. If null, they have no timestamp and cannot be
+ * @param nowMs Wall-clock time of the results. If null, the results have no timestamp and cannot be
  *   ordered by time.
- * @param failures The first action that matches one of these fails, which ends the simulation.
+ * @param failures Failures to inject. The first action that matches an item of this list fails,
+ *   which ends the simulation.
  */
 export function simulateGraph(
   cib: Cib,
@@ -107,8 +108,9 @@ function failAt(
 }
 
 /**
- * Returns the actions in execution order: each after its predecessors, otherwise by resource, with
- * a resource's newest action first. Actions in a cycle are omitted.
+ * Returns the actions in execution order, in which each action follows its predecessors.
+ * Independent actions are grouped by resource, with a resource's newest action first. Actions in a
+ * cycle are omitted.
  */
 function inOrder(cib: Cib, graph: Graph): Action[] {
   const actions = parentsFirst(cib, newestFirst(graph.actions));
@@ -263,8 +265,8 @@ function nodeState(root: Draft, name: string): Draft | undefined {
 function recordResult(state: Draft, action: Action, resource: string, nowMs: number | null): void {
   const lrm = childOf(state, "lrm", { id: state.attributes["id"] ?? "" });
   const list = childOf(lrm, "lrm_resources");
-  // A cancel's key names the cancelled operation. As in Pacemaker, it is recorded like any other
-  // result.
+  // The key of a cancel action names the cancelled operation. As in Pacemaker, a cancellation is
+  // recorded in the history like any other result.
   const cancelled = action.task === "cancel" ? action.meta["operation"] : undefined;
   const intervalMs =
     cancelled === undefined ? action.intervalMs : Number(action.meta["interval"] ?? 0);
@@ -311,8 +313,8 @@ function recordResult(state: Draft, action: Action, resource: string, nowMs: num
 }
 
 /**
- * Returns the history entry with this id, or undefined if there are none or several. Like other id
- * lookups, this ignores duplicate ids, so the caller then adds a new entry.
+ * Returns the history entry with this id, or undefined if the id is missing or duplicated. In both
+ * cases the caller adds a new entry.
  */
 function onlyOne(list: Draft, id: string): Draft | undefined {
   const found = list.children.filter((one) => one.attributes["id"] === id);

@@ -16,7 +16,7 @@ export interface NodeState {
   readonly unclean: boolean;
   readonly pending: boolean;
   readonly standby: boolean;
-  /** Standby because of a failure with on-fail=standby. */
+  /** True if the node is in standby because an operation with on-fail=standby failed. */
   readonly standbyOnFail: boolean;
   readonly maintenance: boolean;
   readonly shutdown: boolean;
@@ -79,11 +79,16 @@ export interface FailCount {
   readonly count: number;
   readonly migrationThreshold: number;
   readonly lastFailureMs: number | null;
-  /** When failure-timeout clears the count; null if it remains until a cleanup. */
+  /**
+   * The time at which failure-timeout clears the fail count. Null if the count remains until a
+   * cleanup.
+   */
   readonly expiresAtMs: number | null;
 }
 
-/** The current cluster state. It is the input of every decision, and `quorate status` shows it. */
+/**
+ * The current cluster state, which is the input of every decision and is shown by `quorate status`.
+ */
 export interface ClusterState {
   readonly haveQuorum: boolean;
   readonly options: Readonly<Record<string, string>>;
@@ -94,11 +99,11 @@ export interface ClusterState {
   readonly failCounts: readonly FailCount[];
 }
 
-/** One term of a score: where it comes from and how much it adds. */
+/** One contribution to a resource's score on a node: its source and the amount that it adds. */
 export interface ScoreTerm {
   /**
-   * `location`, `stickiness`, `colocation`, `failcount`, `utilization`, `node-state`, `symmetric`,
-   * `tie-break`, ...
+   * The kind of contribution, such as `location`, `stickiness`, `colocation`, `failcount`,
+   * `utilization`, `node-state`, `symmetric` or `tie-break`.
    */
   readonly source: string;
   /** The constraint id, attribute or setting that caused the term; "" if there is none. */
@@ -133,11 +138,17 @@ export interface Assignment {
   /** The assigned node, or null if the resource will not run. */
   readonly to: NodeName | null;
   readonly role: Role;
-  /** Empty if candidates were not requested for this resource. */
+  /**
+   * The nodes that were considered, best first. Empty if the caller did not request candidates for
+   * this resource.
+   */
   readonly candidates: readonly Candidate[];
   /** One sentence that explains why this node, or no node, was chosen. */
   readonly reason: string;
-  /** Set only in promotable clones. The members of a cloned group share the group's value. */
+  /**
+   * The instance's promotion ranking. Set only in promotable clones. The members of a cloned group
+   * share the group's ranking.
+   */
   readonly promotion?: Promotion;
 }
 
@@ -159,7 +170,9 @@ export interface SummaryAction {
 
 export interface FencingDecision {
   readonly node: NodeName;
-  /** A guest node is fenced by restarting this resource; null for other nodes. */
+  /**
+   * For a guest node, the container resource whose restart fences the guest. Null for other nodes.
+   */
   readonly container: ResourceId | null;
   readonly op: "off" | "reboot" | "on";
   /** Why the node must be fenced, in Pacemaker's wording. */
@@ -170,14 +183,14 @@ export interface FencingDecision {
   readonly cause: string;
 }
 
-/** Amounts by name (cpu, memory ...), sorted by name. */
+/** Utilization values by attribute name (such as cpu or memory), sorted by name. */
 export type Amounts = Readonly<Record<string, number>>;
 
 /** Node capacity and resource utilization. Both lists are empty if no utilization is configured. */
 export interface UtilizationReport {
   /**
-   * Sorted by name. `left` is the capacity that remains after the decision; negative if
-   * overcommitted.
+   * The capacity of each node, sorted by node name. `left` is the capacity that remains after the
+   * decision, and is negative if the node is overcommitted.
    */
   readonly nodes: readonly {
     readonly node: NodeName;
@@ -196,8 +209,8 @@ export interface Decision {
   readonly state: ClusterState;
   readonly graph: Graph;
   /**
-   * Required actions that wait for an action that will never run. They are omitted from the graph,
-   * which otherwise could not complete.
+   * Required actions that wait for an action that will never run. These actions are omitted from
+   * the graph, because the graph could not complete with them.
    */
   readonly stuck?: readonly Action[];
   readonly assignments: readonly Assignment[];

@@ -1,6 +1,6 @@
 /**
- * The transition graph, which the scheduler produces and the DC executes. It is modelled on
- * Pacemaker's graph (Pacemaker Administration, "How transitions work"), but does not use XML.
+ * The transition graph, which the scheduler produces and the DC executes. The graph is modelled on
+ * Pacemaker's (Pacemaker Administration, "How transitions work"), but does not use XML.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 
@@ -22,15 +22,15 @@ export interface Action {
    */
   readonly task: string;
   /**
-   * `<resource>_<task>_<interval ms>`, such as `server1_fs_monitor_2000`. For `fence` it is
-   * `stonith-<node>-<op>`.
+   * The operation key `<resource>_<task>_<interval ms>`, such as `server1_fs_monitor_2000`. A fence
+   * action has the key `stonith-<node>-<op>`.
    */
   readonly key: string;
   /** The node where the action runs, or the target of a `fence`. Null for most pseudo actions. */
   readonly node: NodeName | null;
   /**
-   * For an action on a remote or guest node, the cluster node that executes it over the connection.
-   * Absent if `node` has its own executor.
+   * For an action on a remote or guest node, the cluster node that executes the action over the
+   * remote connection. Absent if `node` has its own executor.
    */
   readonly router?: NodeName;
   /**
@@ -54,7 +54,7 @@ export interface Action {
    * notify variables. `start_delay` is the delay before the operation, in whole milliseconds.
    */
   readonly meta: Readonly<Record<string, string>>;
-  /** Agent of a `rsc` action. */
+  /** The resource agent of a resource action (kind `rsc`). Null for other kinds of action. */
   readonly agent: {
     readonly class: string;
     readonly provider: string | null;
@@ -64,7 +64,10 @@ export interface Action {
    * The ids of the actions that must have succeeded before this one may start, in ascending order.
    */
   readonly after: readonly ActionId[];
-  /** Why the action is needed, worded for administrators. Never empty for `rsc` and `fence`. */
+  /**
+   * Why the action is needed, worded for administrators. Never empty for resource actions and fence
+   * actions.
+   */
   readonly reason: string;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Executes one transition graph: given the finished actions, it returns those that may start. Pure.
- * The DC reports each result and performs the returned effects in order. Pseudo actions complete
- * immediately.
+ * Tracks the execution of one transition graph and determines which actions may start next. Pure.
+ * The DC reports each action's result and performs the returned effects in order. Pseudo actions
+ * complete immediately.
  *
  * Invariants:
  * - An action starts only after all actions in its `after` have succeeded.
@@ -57,8 +57,9 @@ export class Walk {
   }
 
   /**
-   * Marks actions that are already running as in flight, regardless of their predecessors. Call it
-   * before `begin`. Their results are reported like any others.
+   * Marks actions that are already running as in flight, regardless of their predecessors. Call
+   * this method before `begin`. The caller reports the results of these actions like any other
+   * results.
    */
   adopt(ids: readonly ActionId[]): void {
     for (const id of ids) {
@@ -74,8 +75,8 @@ export class Walk {
   }
 
   /**
-   * Reports a success. The bus may deliver results twice or late, so a result for an action that is
-   * not in flight is ignored.
+   * Records that an action succeeded. The message bus may deliver results twice or late, so a
+   * result for an action that is not in flight is ignored.
    */
   succeeded(id: ActionId): readonly WalkEffect[] {
     if (this.#state[id] !== "inFlight") return [];
@@ -101,9 +102,9 @@ export class Walk {
   }
 
   /**
-   * Defers an action that was just started, until `resume`. Meanwhile it does not count towards the
-   * limits and blocks only its successors. If another action fails, the transition ends without
-   * waiting for it.
+   * Postpones an action that was just started, until `resume` is called. A postponed action does
+   * not count towards the batch and node limits, and blocks only its successors. If another action
+   * fails, the transition ends without waiting for the postponed action.
    */
   postpone(id: ActionId): readonly WalkEffect[] {
     if (this.#state[id] !== "inFlight") return [];
@@ -113,7 +114,10 @@ export class Walk {
     return this.#advance();
   }
 
-  /** Makes a postponed action ready again. It starts as soon as the limits allow. */
+  /**
+   * Makes a postponed action ready again. The action starts as soon as the batch and node limits
+   * allow.
+   */
   resume(id: ActionId): readonly WalkEffect[] {
     if (this.#state[id] !== "postponed") return [];
     this.#state[id] = "waiting";
@@ -152,7 +156,10 @@ export class Walk {
     if (executor !== null) this.#busy.set(executor, (this.#busy.get(executor) ?? 0) + change);
   }
 
-  /** Removes and returns the first ready action, in id order, that the limits allow to start. */
+  /**
+   * Removes and returns the ready action with the lowest id that the batch and node limits allow to
+   * start.
+   */
   #takeReady(): Action | null {
     if (this.#stopped !== null || this.#inFlight >= this.#batchLimit) return null;
     const at = this.#ready.findIndex((id) => {
@@ -194,7 +201,9 @@ export class Walk {
   }
 }
 
-/** Returns the node whose executor runs the action, or null if it is not a resource action. */
+/**
+ * Returns the node whose executor runs the action, or null if the action is not a resource action.
+ */
 function executorOf({ kind, router, node }: Action): NodeName | null {
   return kind === "rsc" ? (router ?? node) : null;
 }

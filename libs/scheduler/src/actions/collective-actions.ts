@@ -1,6 +1,6 @@
 /**
- * Plans the pseudo actions of groups, clones and bundles. They are ordering points that represent
- * all members (scheduler rules 3-actions I25, I26).
+ * Plans the pseudo actions of groups, clones and bundles. A pseudo action is an ordering point that
+ * represents all members of the resource (see docs/scheduler-rules/3-actions.md I25, I26).
  */
 import { ORDER } from "../model/action.ts";
 import { partsOf } from "../model/bundle.ts";
@@ -60,8 +60,8 @@ function planClone(cluster: Cluster, clone: Resource): void {
 }
 
 /**
- * Plans the actions of a bundle. Its start and stop depend on its containers. The inner clone is
- * planned after the containers.
+ * Plans the actions of a bundle. The bundle's start and stop pseudo actions depend on the actions
+ * of its containers. The clone that runs inside the containers is planned last.
  */
 function planBundle(cluster: Cluster, bundle: Resource, { inner, replicas }: BundleSettings): void {
   for (const { address, container, connection } of replicas) {

@@ -15,8 +15,8 @@ interface Past {
 }
 
 /**
- * Schedules a CIB in which the start of `db` on n1 had the given result. Other nodes have no
- * history.
+ * Schedules a CIB in which the start of `db` on n1 had the given result. The other nodes have no
+ * operation history.
  */
 function decide({ rc, digest, failCount, more = "" }: Past, nodes: readonly string[]): Decision {
   const count =

@@ -1,6 +1,6 @@
 /**
  * Compares the operation history with the configuration, and plans actions for resources and
- * operations that were removed or changed (scheduler rules 3-actions C).
+ * operations that were removed or changed (see docs/scheduler-rules/3-actions.md C).
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import { isAddressedByHost } from "../model/bundle.ts";
@@ -51,8 +51,9 @@ function runningByNode(cluster: Cluster): ReadonlyMap<Node, ReadonlySet<number>>
 }
 
 /**
- * Indexes anonymous clone instances by their id, history name and configured id. A history entry
- * applies to every instance that has its name (scheduler rule 1-state G1).
+ * Indexes anonymous clone instances by their id, their configured id, and their name in the
+ * operation history. A history entry applies to every instance that is indexed under the entry's
+ * name (see docs/scheduler-rules/1-state.md G1).
  */
 function instancesByName(cluster: Cluster): ReadonlyMap<string, readonly Resource[]> {
   const named = new Map<string, Resource[]>();
@@ -97,9 +98,9 @@ function compareHistory(
 }
 
 /**
- * Plans the deletion of a resource's history on a node, between its stop and its next start. If
- * `optional` is true, the deletion happens only if the resource is stopped (scheduler rule
- * 3-actions C7).
+ * Plans the deletion of a resource's operation history on a node, between the resource's stop and
+ * its next start. If `optional` is true, the history is deleted only if the resource is being
+ * stopped anyway (see docs/scheduler-rules/3-actions.md C7).
  */
 export function planCleanup(
   cluster: Cluster,
@@ -134,7 +135,10 @@ function compareOperations(
 
 interface Compared {
   readonly entry: HistoryEntry;
-  /** True if an entry with the same key was already compared. */
+  /**
+   * True if a history entry with the same operation key was already compared with the
+   * configuration.
+   */
   readonly again: boolean;
 }
 
@@ -228,7 +232,10 @@ function planReload(cluster: Cluster, resource: Resource, node: Node): void {
   }
 }
 
-/** Plans the cancellation of a recurring operation, ordered after the resource's stop, if any. */
+/**
+ * Plans the cancellation of a recurring operation. If the resource has a stop action, the
+ * cancellation is ordered after that stop.
+ */
 function planCancel(
   cluster: Cluster,
   resource: Resource,
@@ -253,7 +260,10 @@ export function turnIntoCancel(action: PlannedAction, callId: number | null): vo
   if (callId !== null) setExtraMeta(action, "call_id", String(callId));
 }
 
-/** Clears the fail counts of orphans, so that they start from zero if they are configured again. */
+/**
+ * Clears the fail counts of orphans (resources removed from the configuration), so that a resource
+ * that is configured again starts with a count of zero.
+ */
 export function clearOrphanFailCounts(cluster: Cluster): void {
   if (!cluster.options.stopOrphanResources) return;
   for (const resource of cluster.resources) {

@@ -1,6 +1,6 @@
 /**
- * Plans the fencing and shutdown of nodes, and orders resource actions around them (scheduler rules
- * 3-actions N, S).
+ * Plans the fencing and shutdown of nodes, and orders resource actions around them (see
+ * docs/scheduler-rules/3-actions.md N, S).
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import { runsInBundle } from "../model/bundle.ts";
@@ -44,8 +44,8 @@ export function planFencingAndShutdown(cluster: Cluster): void {
 }
 
 /**
- * Orders the fencing or shutdown of the DC after that of all other nodes, because the DC must carry
- * those out.
+ * Orders the fencing or shutdown of the DC last, because the DC must first carry out the fencing
+ * and shutdown of the other nodes.
  */
 function orderDcLast(
   cluster: Cluster,
@@ -72,8 +72,8 @@ function planFence(cluster: Cluster, node: Node): PlannedAction {
 }
 
 /**
- * Plans the fencing of a guest node. Stopping its container fences it, so this is only a pseudo
- * action (scheduler rule 3-actions N16).
+ * Plans the fencing of a guest node. Stopping the guest's container is what fences the guest, so
+ * the fence action is only a pseudo action (see docs/scheduler-rules/3-actions.md N16).
  */
 function planGuestFence(cluster: Cluster, node: Node): void {
   const container = node.connection?.container ?? null;
@@ -137,13 +137,16 @@ function orderStarts(cluster: Cluster, resource: Resource, fence: PlannedAction,
 
 function isKnown(cluster: Cluster, resource: Resource, node: Node): boolean {
   if (cluster.known.has(resource, node)) return true;
-  // A probe of another instance counts only if the direct parent is the clone, because a cloned
-  // group may be only partly probed.
+  // In an anonymous clone, the probe result of any instance on the node applies to all instances.
+  // Members of a cloned group are excluded, because a group may be only partly probed.
   const { parent } = resource;
   return parent?.kind === "clone" && !parent.unique && cluster.known.has(parent, node);
 }
 
-/** Turns the resource's stops on a fenced node into pseudo actions, since fencing implies them. */
+/**
+ * Turns the resource's stop actions on a fenced node into pseudo actions, because fencing the node
+ * already stops the resource.
+ */
 function implyStops(cluster: Cluster, resource: Resource, fence: PlannedAction, node: Node): void {
   const topStop = findAction(topOf(resource), "stop", null);
   for (const stop of resource.actions) {

@@ -1,6 +1,6 @@
 /**
- * Live migration of a running resource to another node (scheduler rules 3-actions R3, R4, V1 to
- * V4).
+ * Live migration of a running resource to another node (see docs/scheduler-rules/3-actions.md R3,
+ * R4, V1 to V4).
  */
 import { ORDER, setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -10,8 +10,8 @@ import { planCleanup } from "./definition-changes.ts";
 import { requestAction } from "./request-action.ts";
 
 /**
- * True if a move from `current` may be a live migration. Orderings can still force a stop and
- * start.
+ * True if the resource may leave the node `current` by live migration. Ordering constraints can
+ * still force a stop and start instead.
  */
 export function mayMigrate(resource: Resource, current: Node | null): boolean {
   if (!resource.mayMigrate || !resource.managed || resource.failed || resource.startPending)
@@ -22,8 +22,9 @@ export function mayMigrate(resource: Resource, current: Node | null): boolean {
 }
 
 /**
- * True if a partial migration can continue, which requires that nothing has changed since it began.
- * Otherwise discards the partial migration (scheduler rule 3-actions R4).
+ * Returns true if a half-completed live migration can continue, which requires that nothing has
+ * changed since the migration began. Otherwise discards the migration and returns false (see
+ * docs/scheduler-rules/3-actions.md R4).
  */
 export function continuePartialMigration(resource: Resource, current: Node | null): boolean {
   const partial = resource.partialMigration;
@@ -38,8 +39,8 @@ export function continuePartialMigration(resource: Resource, current: Node | nul
 }
 
 /**
- * Plans a stop on each node that the resource migrated away from without a stop (scheduler rule
- * 3-actions R2).
+ * Plans a stop on each source node of a live migration where the resource has not been stopped yet
+ * (see docs/scheduler-rules/3-actions.md R2).
  */
 export function planDanglingStops(cluster: Cluster, resource: Resource): void {
   for (const node of resource.danglingSources) {

@@ -1,6 +1,6 @@
 /**
- * Clone notifications: the pseudo actions before and after each clone task (scheduler rules
- * 3-actions T1 to T3).
+ * Clone notifications: the pseudo actions before and after each clone task (see
+ * docs/scheduler-rules/3-actions.md T1 to T3).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -14,7 +14,10 @@ import { INFINITY } from "../model/score.ts";
 import { attach } from "../order/add-ordering.ts";
 import { actionKey, blankAction } from "./request-action.ts";
 
-/** Pairs of tasks: the notifications for `first` complete before those for `next` begin. */
+/**
+ * Pairs of clone operations. The notifications for the `first` operation complete before the
+ * notifications for the `next` operation begin.
+ */
 const ROUNDS: readonly (readonly [first: string, next: string])[] = [
   ["stop", "start"],
   ["stop", "promote"],
@@ -36,7 +39,8 @@ export function planNotificationPoints(
 }
 
 /**
- * Orders the notifications of different tasks. Call it after all tasks of the clone are planned.
+ * Orders the notifications of a clone's different tasks (start, stop, promote, demote) relative to
+ * each other. Call this after all tasks of the clone are planned.
  */
 export function orderNotificationRounds({ notifiedTasks }: Resource): void {
   for (const [firstTask, nextTask] of ROUNDS) {
@@ -78,8 +82,8 @@ function planPoints(
 }
 
 /**
- * Adds a notification pseudo action. It copies its `optional` flag from the action `like`, and a
- * post-notification also copies the `runnable` flag.
+ * Adds a notification pseudo action. The new action copies the `optional` flag of the action
+ * `like`. A post-notification also copies the `runnable` flag.
  */
 function addPoint(
   cluster: Cluster,

@@ -1,6 +1,6 @@
 /**
- * Plans the notify actions of clone instances: which are notified, and when (scheduler rules
- * 3-actions T4 to T9).
+ * Plans the notify actions of clones: decides which instances are notified, and when (see
+ * docs/scheduler-rules/3-actions.md T4 to T9).
  */
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
@@ -52,15 +52,16 @@ function planNotificationsOf(cluster: Cluster, clone: Resource, notified: Notifi
 }
 
 /**
- * True if the action will be executed. A stop on an unclean node counts, since fencing implies it.
+ * True if the action will take effect. A stop on an unclean node counts, because fencing the node
+ * stops the resource.
  */
 export function willExecute({ task, node, optional, runnable }: PlannedAction): boolean {
   return !optional && node !== null && (runnable || (task === "stop" && node.unclean));
 }
 
 /**
- * Notifies an active instance before a stop or demote in its clone. Also notifies it afterwards,
- * unless it is itself stopping.
+ * Plans the notifications that an active instance receives when its clone stops or demotes
+ * instances. An instance that is itself stopping gets no post-stop notification.
  */
 function notifyOfStopOrDemote(cluster: Cluster, instance: Resource, notified: NotifiedTask): void {
   if (instance.role === "Stopped" || instance.role === "Unknown") return;
@@ -142,7 +143,10 @@ function planNotify(
   attach(action, confirmed, ORDER.optional);
 }
 
-/** Plans a post-notification. The instance's monitors start after all instances were notified. */
+/**
+ * Plans a post-notification for the instance, and delays the instance's recurring monitors until
+ * all instances have been notified.
+ */
 function planPostNotify(cluster: Cluster, instance: Resource, node: Node, round: Round): void {
   planNotify(cluster, instance, node, round);
   for (const monitor of instance.actions) {
@@ -152,8 +156,8 @@ function planPostNotify(cluster: Cluster, instance: Resource, node: Node, round:
 }
 
 /**
- * Notifies the surviving instances that fencing has stopped `instance`, as for any other stop
- * (scheduler rule 3-actions T9).
+ * Notifies the surviving instances that fencing has stopped `instance`, as for any other stop (see
+ * docs/scheduler-rules/3-actions.md T9).
  */
 export function planFencingNotification(
   cluster: Cluster,
@@ -161,7 +165,7 @@ export function planFencingNotification(
   fence: PlannedAction,
 ): void {
   const clone = cloneOf(instance);
-  // The instance's own notify setting applies; it may differ from the clone's.
+  // Use the `notify` meta attribute of the instance, which may differ from that of the clone.
   if (clone === null || !readMeta("notify", instance.meta.get("notify"))) return;
   const about: Pick<Notification, "task" | "operation"> = { task: "stop", operation: "stonith" };
   const point = addNotificationPseudo(cluster, instance, { type: "post", ...about }, false);

@@ -1,6 +1,6 @@
 /**
- * Plans probes: a resource's state on a node must be known before it is started (scheduler rules
- * 3-actions B).
+ * Plans probes: a resource's state on a node must be known before it is started (see
+ * docs/scheduler-rules/3-actions.md B).
  */
 import { isTrue } from "@quorate/cib";
 import { singleAssignedNode } from "../assign/colocation-scores.ts";
@@ -31,8 +31,8 @@ export function planProbes(cluster: Cluster): void {
 }
 
 /**
- * True if the node can be probed. Also marks a remote node for fencing if its connection is
- * unrecoverable, because its state can never be probed.
+ * True if the node can be probed. As a side effect, marks a remote node for fencing if its
+ * connection is unrecoverable, because such a node can never be probed.
  */
 function isProbed(node: Node): boolean {
   if (
@@ -130,8 +130,9 @@ function probePrimitive(cluster: Cluster, resource: Resource, node: Node): Plann
 }
 
 /**
- * Plans the probes of one bundle replica. Containers that cannot share a node wait for each other's
- * probes, because one may already run where another is to start (scheduler rule 3-actions B8).
+ * Plans the probes of one bundle replica. If containers cannot share a node, each container's start
+ * waits for the probes of the other containers, because a probe may find another container already
+ * running on the target node (see docs/scheduler-rules/3-actions.md B8).
  */
 function probeReplica(
   cluster: Cluster,
@@ -156,8 +157,9 @@ function probeReplica(
 }
 
 /**
- * True if the resource can never run on this remote or guest node. That applies to fence devices
- * and remote connections, and on a guest node also to resources that host a guest themselves.
+ * True if the resource can never run on this remote or guest node. Fence devices and remote
+ * connections can run on neither kind of node. A resource that hosts a guest node cannot run on a
+ * guest node.
  */
 function isKeptOffRemotes(resource: Resource, node: Node): boolean {
   return (
@@ -168,8 +170,9 @@ function isKeptOffRemotes(resource: Resource, node: Node): boolean {
 }
 
 /**
- * True if the guest node can be probed. If it is down or going down, returns false and orders the
- * container's probe or stop before the resource's start instead (scheduler rule 3-actions B3).
+ * True if the guest node can be probed. If the guest is down or going down, returns false and
+ * instead orders the start of `starter` after the probe or stop of the guest's container (see
+ * docs/scheduler-rules/3-actions.md B3).
  */
 function canProbeGuest(cluster: Cluster, starter: Resource, node: Node): boolean {
   const container = node.connection?.container ?? null;

@@ -1,4 +1,6 @@
-/** Plans the start and cancellation of recurring monitors (scheduler rules 3-actions M). */
+/**
+ * Plans the start and cancellation of recurring monitors (see docs/scheduler-rules/3-actions.md M).
+ */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { OperationConfig } from "../model/definition.ts";
@@ -37,7 +39,8 @@ export function planRecurring(cluster: Cluster, resource: Resource): void {
 }
 
 /**
- * True for a valid recurring operation. If two have the same name and interval, both are ignored.
+ * True for a valid recurring operation. Two operations with the same name and interval both count
+ * as invalid.
  */
 function isRecurring(resource: Resource, operation: OperationConfig): boolean {
   if (operation.intervalMs === 0 || !operation.enabled || NOT_RECURRING.has(operation.name))
@@ -136,7 +139,7 @@ function endMonitor(
   if (next !== null) storeOrdering(cluster, cancel, [resource, next], ORDER.runnableLeft);
 }
 
-/** Plans a role=Stopped monitor on every node except the one the resource is assigned to. */
+/** Plans a role=Stopped monitor on every node except the resource's assigned node. */
 function planWhileStopped(cluster: Cluster, resource: Resource, operation: OperationConfig): void {
   const own = resource.assigned;
   if (own !== null && exists(resource, operation, own) !== null) {

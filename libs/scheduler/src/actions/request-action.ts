@@ -1,6 +1,6 @@
 /**
- * Creates and looks up planned actions. There is one action per key and node (scheduler rules
- * 3-actions F1 to F6).
+ * Creates and looks up planned actions. There is one action per key and node (see
+ * docs/scheduler-rules/3-actions.md F1 to F6).
  */
 import type { Cluster } from "../model/cluster.ts";
 import { canFence, markForFencing } from "../model/cluster.ts";
@@ -16,7 +16,9 @@ export interface ActionRequest {
   readonly intervalMs?: number;
   readonly node: Node | null;
   readonly optional: boolean;
-  /** Set only for notifications, whose keys include the notification type and task. */
+  /**
+   * The action key. Set only for notifications, whose keys include the notification type and task.
+   */
   readonly key?: string;
   readonly notification?: Notification | null;
 }
@@ -24,8 +26,8 @@ export interface ActionRequest {
 const NONE: readonly PlannedAction[] = [];
 
 /**
- * Returns the resource's non-recurring actions for a task, oldest first. Includes actions that were
- * turned into a cancel; excludes notifications.
+ * Returns the resource's non-recurring actions for a task, oldest first. An action that was later
+ * turned into a `cancel` still matches its original task. Notifications never match.
  */
 export function actionsOf(resource: Resource, task: string): readonly PlannedAction[] {
   let found: PlannedAction[] | null = null;
@@ -55,8 +57,8 @@ export function actionKey(resource: Resource, task: string, intervalMs: number):
 }
 
 /**
- * Returns the requested action. Reuses a matching action that is on that node or has no node yet,
- * and creates one otherwise.
+ * Returns the requested action. Reuses a matching action that is on the requested node or has no
+ * node yet. Otherwise creates a new action.
  */
 export function requestAction(
   cluster: Cluster,
@@ -161,8 +163,8 @@ export function requestPseudo(
 }
 
 /**
- * Sets `action.runnable`; the first matching rule wins. Only starts and promotions need quorum
- * (scheduler rule 3-actions F5).
+ * Decides whether the action can run, and sets `action.runnable`. The first matching condition
+ * below decides. Only starts and promotions need quorum (see docs/scheduler-rules/3-actions.md F5).
  */
 function updateRunnable(cluster: Cluster, action: PlannedAction, resource: Resource): void {
   const { node } = action;

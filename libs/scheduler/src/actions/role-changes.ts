@@ -1,6 +1,6 @@
 /**
  * Plans the actions that take a primitive from its current node and role to its assigned node and
- * next role (scheduler rules 3-actions R).
+ * next role (see docs/scheduler-rules/3-actions.md R).
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Resource } from "../model/working-types.ts";
@@ -94,8 +94,8 @@ function neededSteps(
 }
 
 /**
- * Plans a stop and start for an active resource. They are usually optional; orderings may make them
- * required later.
+ * Plans a stop and a start for an active resource. Both actions are usually optional at first, and
+ * an ordering may make them required later.
  */
 function bringDownAndUp(cluster: Cluster, resource: Resource, need: Need): void {
   let role = resource.role;
@@ -104,7 +104,8 @@ function bringDownAndUp(cluster: Cluster, resource: Resource, need: Need): void 
     step(cluster, resource, { from: role, to: next, optional: !need.stop });
     role = next;
   }
-  // Check nextRole on each pass: planning a start can lower it (no-quorum-policy=demote).
+  // Re-read `nextRole` in each iteration, because planning a start can lower the next role (with
+  // no-quorum-policy=demote).
   while (
     role !== resource.role &&
     rank(resource.role) <= rank(resource.nextRole) &&
@@ -132,8 +133,8 @@ function changeRole(cluster: Cluster, resource: Resource): void {
 }
 
 /**
- * Returns the next role on the way from `from` to `to`. For a non-promotable resource, reaching
- * Unpromoted only takes a start.
+ * Returns the next role on the way from role `from` to role `to`. For a resource that is not
+ * promotable, the step to Unpromoted is a plain start.
  */
 function nextStep(from: Role, to: Role): Role {
   if (from === to) return to;

@@ -12,7 +12,10 @@ const ONCE = { "#node-unfenced": "1700000000" };
 interface Storage {
   /** Transient attributes of n1. Node n2 is always unfenced already. */
   readonly n1?: Readonly<Record<string, string>>;
-  /** The digest and agent with which the device was started on n1; null if it is not running. */
+  /**
+   * The parameter digest and agent type with which the fence device was started on n1. Null if the
+   * device is not running.
+   */
   readonly device?: { readonly digest: string; readonly type?: string } | null;
   /** Whether `p` runs on n1. */
   readonly runs?: boolean;

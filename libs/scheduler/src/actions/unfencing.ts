@@ -1,7 +1,8 @@
 /**
- * Plans unfencing. A fence device that cuts off a node's access instead of its power must restore
- * that access (`on`) before a resource that requires unfencing starts on the node (scheduler rules
- * 1-state C3, G7, 3-actions N18 to N20, I23, R10, B10).
+ * Plans unfencing. Some fence devices cut off a node's access (to storage, for example) instead of
+ * its power. Such a device must restore the access with an `on` action before a resource that
+ * requires unfencing starts on the node (see docs/scheduler-rules/1-state.md C3, G7;
+ * docs/scheduler-rules/3-actions.md N18 to N20, I23, R10, B10).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -13,11 +14,14 @@ import { storeOrdering } from "../order/stored-orderings.ts";
 import { devicesDiffer } from "../read/history/device-digests.ts";
 import { fenceAction, findFence } from "./fence-action.ts";
 
-/** Returns the node's single unfencing (`on`) action, which is optional until it is needed. */
+/**
+ * Returns the node's unfencing (`on`) action. Each node has only one, and the action stays optional
+ * until unfencing turns out to be needed.
+ */
 function unfencingOf(cluster: Cluster, node: Node): PlannedAction {
   const isNew = findFence(cluster, node, "on") === undefined;
   const unfence = fenceAction(cluster, node, "on");
-  // No reason is set here, so this unfencing is not listed in the fencing summary.
+  // The action deliberately gets no `reason`, which keeps it out of the fencing summary.
   if (isNew && canFence(cluster, node) && devicesDiffer(cluster, node)) unfence.optional = false;
   return unfence;
 }
@@ -40,7 +44,8 @@ function concerns(cluster: Cluster, resource: Resource): boolean {
 }
 
 /**
- * Orders a start or probe after the node's unfencing. Unfencing the node again forces a restart.
+ * Orders a start or probe after the unfencing of its node. If the node is unfenced again, the
+ * ordering forces the resource to restart.
  */
 export function orderAfterUnfencing(cluster: Cluster, action: PlannedAction): void {
   const { resource, node } = action;

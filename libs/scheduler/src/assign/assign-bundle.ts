@@ -1,6 +1,6 @@
 /**
- * Assigns the replicas of a bundle, and the resources inside them, to nodes (scheduler rule
- * 2-assignment H5).
+ * Assigns the replicas of a bundle, and the resources inside them, to nodes (see
+ * docs/scheduler-rules/2-assignment.md H5).
  */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -61,8 +61,9 @@ function assignReplica(
 }
 
 /**
- * For a container on a remote node, colocates its connection with that node's connection. The
- * cluster node that reaches the remote node can also reach the container.
+ * For a container that runs on a remote node, colocates the container's connection resource with
+ * the remote node's connection resource. The cluster node that reaches the remote node can also
+ * reach the container.
  */
 function colocateWithHostConnection(connection: Resource, host: Node): void {
   if (host.connection === null) return;

@@ -1,4 +1,6 @@
-/** Assigns the instances of a clone to nodes (scheduler rules 2-assignment E3 to E9). */
+/**
+ * Assigns the instances of a clone to nodes (see docs/scheduler-rules/2-assignment.md E3 to E9).
+ */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
@@ -59,7 +61,8 @@ export function assignClone(cluster: Cluster, clone: Resource, assign: Assign): 
 }
 
 /**
- * Distributes instances over the nodes. `clone` is their clone or, for containers, their bundle.
+ * Distributes clone instances or bundle containers over the nodes. The `clone` parameter is the
+ * clone or bundle that they belong to.
  */
 export function distribute(
   cluster: Cluster,
@@ -125,8 +128,9 @@ function keepInPlace(
 }
 
 /**
- * Tries to assign an instance and returns true on success. If it ends up on a node other than
- * `preferred`, returns false and, for a primitive, undoes the assignment.
+ * Tries to assign a clone instance to a node, and returns true on success. If the instance ends up
+ * on a node other than `preferred`, returns false, and also undoes the assignment if the instance
+ * is a primitive.
  */
 function tryInstance(
   cluster: Cluster,
@@ -156,8 +160,9 @@ function tryInstance(
 }
 
 /**
- * Copies the clone's colocations to an instance. Finite positive colocations are copied only if
- * some nodes get no instance.
+ * Copies the clone's colocations to an instance. Colocations with a finite positive score are
+ * copied only if the clone has fewer instances than usable nodes, because otherwise they cannot
+ * affect the placement.
  */
 function addCloneColocations(plan: Distribution, instance: Resource): void {
   for (const colocation of plan.clone.thisWith) {
@@ -204,8 +209,8 @@ function limitReason(
 }
 
 /**
- * Returns a message suffix that describes the clone's most negative score term on a node, starting
- * with ": ". Returns "" if there is no negative term.
+ * Describes the clone's most negative score contribution on a node, as a message suffix that starts
+ * with ": ". Returns "" if no contribution is negative.
  */
 function whyAgainst(clone: Resource, index: number): string {
   const against = clone.terms.flatMap(({ node, term }) =>

@@ -1,7 +1,8 @@
 /**
- * Assigns each resource to a node (or to none), one at a time (scheduler rules 2-assignment B). In
- * a colocation, the primary (`with-rsc`) is assigned before the dependent. The order matches
- * Pacemaker's, because later choices depend on earlier ones.
+ * Assigns each resource to a node (or to no node), one resource at a time (see
+ * docs/scheduler-rules/2-assignment.md B). In a colocation, the primary (`with-rsc`) is assigned
+ * before the dependent. The order matches Pacemaker's, because later choices depend on earlier
+ * choices.
  */
 import { addThisWith, addWithThis } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -79,7 +80,8 @@ function assignPrimitive(
     resource.nextRole = resource.role;
   }
   if (cluster.options.fencingEnabled && !cluster.haveFenceDevice) resource.managed = false;
-  // An unmanaged resource stays on its node, even if a colocation has just left it without one.
+  // An unmanaged resource stays on its current node, even if a colocation has just cancelled the
+  // resource's assignment.
   if (resource.provisional || !resource.managed) choose(cluster, resource, preferred);
   applyConnectionAssignment(resource);
   resource.assigning = false;
@@ -87,8 +89,8 @@ function assignPrimitive(
 }
 
 /**
- * Assigns the resources that this one is colocated with (its primaries), then adjusts its node
- * scores according to where they were placed.
+ * Assigns the resource's colocation primaries (the `with-rsc` resources), then adjusts the
+ * resource's node scores according to where the primaries were placed.
  */
 function followPrimaries(cluster: Cluster, resource: Resource): void {
   for (const colocation of resource.thisWith.slice()) {
@@ -107,7 +109,9 @@ function followPrimaries(cluster: Cluster, resource: Resource): void {
   }
 }
 
-/** Adds the node preferences of the resource's colocation dependents to its scores. */
+/**
+ * Adds the node scores of the resource's colocation dependents to the resource's own node scores.
+ */
 function considerDependents(cluster: Cluster, resource: Resource): void {
   for (const colocation of resource.withThis) {
     if (!hasInfluence(colocation, resource)) continue;
@@ -182,7 +186,10 @@ function pick(resource: Resource, sorted: readonly Node[], preferred: Node | nul
   return sorted.find((node) => node === current && score(node) === score(best)) ?? best;
 }
 
-/** Assigns the members in order. The group's colocations are moved to its first and last member. */
+/**
+ * Assigns a group's members in order. The group's colocations are moved to the first and the last
+ * member.
+ */
 function assignGroup(cluster: Cluster, group: Resource, preferred: Node | null): Node | null {
   if (!group.provisional) return group.assigned;
   if (group.assigning) return null;
@@ -209,8 +216,8 @@ function assignGroup(cluster: Cluster, group: Resource, preferred: Node | null):
 }
 
 /**
- * Adds the group's colocation to each member that follows an unmanaged member, because it cannot
- * reach them through the unmanaged member.
+ * Adds the group's colocation directly to each member that comes after an unmanaged member. The
+ * colocation normally passes from member to member, but an unmanaged member breaks that chain.
  */
 function addBehindUnmanaged(group: Resource, colocation: Resource["thisWith"][number]): void {
   const unmanaged = group.children.findIndex((member) => !member.managed);

@@ -1,6 +1,7 @@
 /**
- * Applies colocations to score tables: dependents' preferences affect the primary, and an assigned
- * primary's node affects its dependents (scheduler rules 2-assignment D4 to D10).
+ * Applies colocations to node scores in both directions: the scores of dependents influence where
+ * the primary goes, and the primary's assigned node changes the scores of its dependents (see
+ * docs/scheduler-rules/2-assignment.md D4 to D10).
  */
 import { isInterleaved, partsOf, perNodeMax } from "../model/bundle.ts";
 import { compareCapacity } from "../model/capacity.ts";
@@ -17,20 +18,23 @@ import { applyRoleLocation } from "./role-location-scores.ts";
 import { finalizeAssignment } from "./finalize-assignment.ts";
 
 export interface MergeFlags {
-  /** Discard the merge if it leaves no usable node. */
+  /** If true, the merged scores are discarded when they would leave no usable node. */
   readonly active: boolean;
-  /** Never turn a non-negative score into a negative one. */
+  /** If true, merging never turns a non-negative score into a negative score. */
   readonly nonnegative: boolean;
-  /** Follow the resource's primaries instead of its dependents. */
+  /**
+   * If true, merges the scores of the resource's colocation primaries instead of its dependents.
+   */
   readonly thisWith: boolean;
 }
 
-/** Marker score for a node that a dependent's preference has made unusable. */
+/** The score that marks a node as unusable because of the node scores of a colocation dependent. */
 const UNUSABLE = -100 * INFINITY;
 
 /**
- * Returns the node's value of the colocation attribute, in lower case. The default attribute
- * identifies the node itself. Nodes that lack the attribute (undefined) count as equal.
+ * Returns the node's value of a colocation's `node-attribute`, in lower case. For `#uname` (the
+ * default) and `#id`, the value is the node id. Returns undefined if the node lacks the attribute,
+ * so all such nodes compare as equal.
  */
 export function colocationValue(node: Node, attribute: string): string | undefined {
   if (attribute !== "#uname" && attribute !== "#id")
@@ -39,8 +43,8 @@ export function colocationValue(node: Node, attribute: string): string | undefin
 }
 
 /**
- * True if the node has a name to compare. A remote node gets its #uname attribute only from its
- * status entry, and all nodes without one compare as equal.
+ * True if the node has a name that colocations can compare. A remote node has a name only once its
+ * status entry provides the `#uname` attribute.
  */
 function hasName(node: Node): boolean {
   return !isRemote(node) || node.attributes.has("#uname");
@@ -94,8 +98,9 @@ interface MergeOptions {
 }
 
 /**
- * Merges the preferences of the next resources in a colocation chain. Factors are not multiplied
- * along the chain, and roles are ignored.
+ * Merges the node scores of the next resources in a colocation chain into `table`. Each
+ * colocation's weight (`factor`) applies on its own instead of being multiplied along the chain.
+ * Roles are ignored.
  */
 export function mergeFurther(
   cluster: Cluster,
@@ -139,9 +144,9 @@ function addPreferences(
 }
 
 /**
- * Returns a function that gives the resource's preference for a node. This is its best score among
- * the usable nodes that have the same value of the colocation attribute, which usually means just
- * that node.
+ * Returns a function that computes the resource's preference for a node. The preference is the
+ * resource's best score among the usable nodes that share the node's value of `attribute`. Usually
+ * no other node has that value.
  */
 function preferenceFunction(
   cluster: Cluster,
@@ -183,8 +188,8 @@ function weigh(preference: number, factor: number): number {
 }
 
 /**
- * True if the dependent's preferences affect the primary. With influence=false they do so only
- * while the primary is inactive.
+ * True if the node scores of the colocation's dependent affect where the primary is placed. With
+ * influence=false, the scores have an effect only while the primary is inactive.
  */
 export function hasInfluence(colocation: Colocation, primary: Resource): boolean {
   if (
@@ -200,14 +205,17 @@ export function hasInfluence(colocation: Colocation, primary: Resource): boolean
 }
 
 /**
- * True if `dependent` is the bundle connection of `container`. A healthy container must not move to
- * follow its connection.
+ * True if `dependent` is the connection resource of the bundle container `container`. A healthy
+ * container must not move to follow its connection.
  */
 function isConnectionOf(dependent: Resource, container: Resource): boolean {
   return dependent.remoteNode?.inBundle === true && dependent.container === container;
 }
 
-/** Applies the location of an assigned primary to the scores of its dependent. */
+/**
+ * Adjusts the node scores of a colocation's dependent according to the node that the primary was
+ * assigned to.
+ */
 export function applyPrimary(
   cluster: Cluster,
   dependent: Resource,
@@ -291,7 +299,7 @@ function placeText(primary: Resource, score: number): string {
 
 /**
  * True if both resources have the roles that the colocation requires. As in Pacemaker, the test is
- * inverted for negative scores (scheduler rule 2-assignment D6).
+ * inverted for negative scores (see docs/scheduler-rules/2-assignment.md D6).
  */
 export function roleApplies(
   dependent: Resource,
@@ -337,8 +345,8 @@ function applyClonePrimary(
 }
 
 /**
- * Applies a colocation with a bundle. Dependent clones and bundles are always paired with its
- * replicas, regardless of their interleave setting.
+ * Applies a colocation whose primary is a bundle. The instances of a dependent clone or bundle are
+ * always paired with the primary's replicas, regardless of the interleave setting.
  */
 function applyBundlePrimary(
   cluster: Cluster,
@@ -411,7 +419,8 @@ export function assignedNodes(resource: Resource): readonly Node[] {
 }
 
 /**
- * Returns the single node that the resource is assigned to, or null if there are none or several.
+ * Returns the resource's assigned node. Returns null if the resource is assigned to no node or to
+ * several nodes.
  */
 export function singleAssignedNode(resource: Resource): Node | null {
   if (resource.kind === "primitive") return resource.assigned;
@@ -419,7 +428,7 @@ export function singleAssignedNode(resource: Resource): Node | null {
     const [place, other] = assignedNodes(resource);
     return place === undefined || other !== undefined ? null : place;
   }
-  // Avoid allocating a list: this runs for every ordering that involves a group.
+  // Avoid allocating a list, because this function runs for every ordering that involves a group.
   let place: Node | null = null;
   for (const { assigned } of resource.children) {
     if (assigned === null || assigned === place) continue;
@@ -449,8 +458,8 @@ export function restrictToInstances(
 }
 
 /**
- * Returns the bundle's containers. If the colocation asks for the Promoted role, returns only those
- * whose inner resource will be promoted.
+ * Returns the bundle's containers. If the colocation's primary role is Promoted, returns only the
+ * containers whose inner resource will be promoted.
  */
 function partsInRole({ replicas }: BundleSettings, { primaryRole }: Colocation): Resource[] {
   return replicas
@@ -470,15 +479,16 @@ export function noteDifference(
       is = resource.scores.get(node);
     if (was === is) continue;
     const score = Math.abs(is) >= INFINITY ? is : is - was;
-    // Reuse the term object: the difference is usually the same for all nodes.
+    // Reuse the `term` object to save allocations, because the score difference is usually the same
+    // for all nodes.
     if (term.score !== score) term = { ...term, score };
     resource.terms.push({ node, term });
   }
 }
 
 /**
- * Sorts nodes best first: by score, free capacity, resource count, current node, then name
- * (scheduler rule 2-assignment B3).
+ * Sorts nodes best first: by score, free capacity, resource count, current node, then name (see
+ * docs/scheduler-rules/2-assignment.md B3).
  */
 export function sortNodes(cluster: Cluster, table: ScoreTable, current: Node | null): Node[] {
   const { placement } = cluster.options;

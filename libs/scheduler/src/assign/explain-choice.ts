@@ -16,8 +16,8 @@ interface Choice {
   readonly sorted: readonly Node[];
   readonly chosen: Node | null;
   /**
-   * True if the node was chosen for its free capacity because no node can hold all the colocated
-   * resources.
+   * True if the node was chosen for having the most free capacity, because no node can hold the
+   * resource together with all resources colocated with it.
    */
   readonly roomiest: boolean;
 }
@@ -74,8 +74,8 @@ function names(nodes: readonly Node[]): string {
 }
 
 /**
- * Names the score term that does most to put the chosen node ahead of the second-best node. The
- * term may favor the chosen node or count against the other.
+ * Describes the score contribution that does most to put the chosen node ahead of the second-best
+ * node. That contribution may favor the chosen node or count against the second-best node.
  */
 function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): string {
   const next = usable.find((node) => node !== chosen);
@@ -98,7 +98,7 @@ function whyHigher(resource: Resource, chosen: Node, usable: readonly Node[]): s
   return favorsChosen ? `: ${strongest.text}` : `; ${next.name} scores lower: ${strongest.text}`;
 }
 
-/** Explains why the other nodes are excluded. */
+/** Explains why the resource cannot run on any node other than `chosen`. */
 function whyNotElsewhere(cluster: Cluster, resource: Resource, chosen: Node): string {
   const others = cluster.nodes.filter((node) => node !== chosen && resource.scores.has(node.index));
   if (others.length === 0)

@@ -1,9 +1,15 @@
-/** Finalizes or undoes the assignment of a resource (scheduler rules 2-assignment B7, B8). */
+/**
+ * Finalizes or undoes the assignment of a resource (see docs/scheduler-rules/2-assignment.md B7,
+ * B8).
+ */
 import { giveCapacityBack, takeCapacity } from "../model/capacity.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 
-/** Finalizes the assignment. If `node` is null, stops become required and starts unrunnable. */
+/**
+ * Finalizes the resource's assignment to `node`. If `node` is null, the resource's stop actions
+ * become required and its start actions become unrunnable.
+ */
 export function finalizeAssignment(resource: Resource, node: Node | null, choice: string): void {
   resource.provisional = false;
   place(resource, node);
@@ -27,8 +33,8 @@ function place(resource: Resource, node: Node | null): void {
 }
 
 /**
- * Takes the node away from each of the resource's assigned primitives, so that they will not run.
- * Returns true if any had a node.
+ * Reassigns each of the resource's primitives to no node, so that the primitives will not run.
+ * Returns true if any primitive had been assigned to a node.
  */
 export function loseNode(resource: Resource, choice: string): boolean {
   const placed = leavesOf(resource).filter((leaf) => leaf.assigned !== null);

@@ -1,6 +1,6 @@
 /**
- * Computes each resource's node scores before assignment begins (scheduler rules 2-assignment C3 to
- * C13, D7).
+ * Computes each resource's node scores before assignment begins (see
+ * docs/scheduler-rules/2-assignment.md C3 to C13, D7).
  */
 import { findAction } from "../actions/request-action.ts";
 import { addColocation } from "../constraints/colocation.ts";
@@ -76,8 +76,8 @@ export function thresholdReached(cluster: Cluster, leaf: Resource, node: Node): 
 }
 
 /**
- * Returns the description of the failure on a node. Anonymous instances share a fail count, but
- * only one of them records the failure, so all are searched.
+ * Returns the description of the resource's failure on a node. The instances of an anonymous clone
+ * share a fail count, but only one instance records the failure, so all instances are searched.
  */
 function failureOn(leaf: Resource, node: Node): string | undefined {
   const clone = leaf.unique ? null : cloneOf(leaf);
@@ -89,8 +89,9 @@ function failureOn(leaf: Resource, node: Node): string | undefined {
 }
 
 /**
- * Returns the resource's fail count. For a container this includes the fail counts of the resources
- * inside it, because their failures are recovered by restarting the container.
+ * Returns the resource's fail count on a node. A container's count includes the fail counts of the
+ * resources inside the container, because restarting the container is how those resources are
+ * recovered.
  */
 function countWithFillers(cluster: Cluster, leaf: Resource, node: Node): number {
   if (guestOf(leaf)?.inBundle === true) return effectiveFailCount(cluster, leaf, node).count;
@@ -143,8 +144,8 @@ export function addInternalColocations(cluster: Cluster, resource: Resource): vo
 }
 
 /**
- * The score with which a bundle's remote connection is colocated with its container. It is finite
- * because the connection, unlike the IP address, also works from another node.
+ * The score with which a bundle's remote connection is colocated with its container. The score is
+ * finite because the connection, unlike the replica's IP address, also works from another node.
  */
 const CONNECTION_SCORE = 10_000;
 

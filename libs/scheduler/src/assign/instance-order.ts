@@ -1,4 +1,7 @@
-/** The order in which clone instances are assigned (scheduler rules 2-assignment E4, E5). */
+/**
+ * The order in which clone instances are assigned (see docs/scheduler-rules/2-assignment.md E4,
+ * E5).
+ */
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { isAvailable } from "../model/node.ts";
@@ -8,7 +11,10 @@ import { ScoreTable } from "../model/score-table.ts";
 import { INFINITY, scoreFactor } from "../model/score.ts";
 import { hasInfluence, mergePreferences } from "./colocation-scores.ts";
 
-/** Returns the instance's current node. For a group, this is the first node it was found on. */
+/**
+ * Returns the instance's current node. For a cloned group, returns the first node on which the
+ * group was found active.
+ */
 export function instanceNode(instance: Resource): Node | null {
   return instance.kind === "primitive" ? currentNode(instance) : (instance.runningOn[0] ?? null);
 }
@@ -63,14 +69,20 @@ function priorityOf(instance: Resource): number {
   return instance.promotion?.priority ?? instance.settings.priority;
 }
 
-/** Returns the instance number. For a bundle container it is the suffix of the id. */
+/**
+ * Returns the instance number. For a bundle container, the number is the suffix of the container's
+ * id.
+ */
 function numberOf(instance: Resource): number {
   return (
     instance.instance ?? Number.parseInt(instance.id.slice(instance.id.lastIndexOf("-") + 1), 10)
   );
 }
 
-/** Returns the instance's current node, or null if it is inactive or not allowed on that node. */
+/**
+ * Returns the instance's current node. Returns null if the instance is inactive or is not allowed
+ * on that node.
+ */
 function allowedNode(instance: Resource): Node | null {
   const place = instanceNode(instance);
   return place !== null && instance.scores.has(place.index) && instance.scores.get(place.index) >= 0

@@ -1,4 +1,7 @@
-/** The order in which top-level resources are assigned (scheduler rule 2-assignment B9). */
+/**
+ * The order in which top-level resources are assigned (see docs/scheduler-rules/2-assignment.md
+ * B9).
+ */
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
@@ -10,11 +13,13 @@ import { INFINITY } from "../model/score.ts";
 import { hasUsableNode, mergeFurther } from "./colocation-scores.ts";
 
 /**
- * Sorts the resources for assignment. The default strategy keeps the configured order. The others
- * sort by priority, then by score on the current node, then by scores on the best nodes.
+ * Sorts the resources for assignment. With placement-strategy=default, the configured order is
+ * kept. The other strategies sort by priority, then by score on the current node, then by scores on
+ * the best nodes.
  *
  * Sorts `cluster.resources` in place because later phases need the same order. For example, the
- * creation order of actions decides where a cycle is broken (scheduler rule 3-actions U22).
+ * creation order of actions decides where an ordering cycle is broken (see
+ * docs/scheduler-rules/3-actions.md U22).
  */
 export function sortByPlacement(cluster: Cluster): readonly Resource[] {
   if (cluster.options.placement === "default") return cluster.resources;
@@ -63,8 +68,8 @@ function compareByPreferences(a: Resource, b: Resource, { preferences, nodes }: 
 }
 
 /**
- * Returns the resource's scores merged with those of its colocation primaries. A group starts from
- * its last member.
+ * Returns the resource's node scores merged with the scores of its colocation primaries. For a
+ * group, the merge starts from the scores of the last member.
  */
 function totalPreferences(cluster: Cluster, resource: Resource): ScoreTable {
   const last = resource.kind === "group" ? resource.children.at(-1) : undefined;

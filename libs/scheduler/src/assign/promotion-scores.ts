@@ -1,6 +1,6 @@
 /**
- * Reads the promotion scores of clone instances from node attributes (scheduler rules 2-assignment
- * E11, E16).
+ * Reads the promotion scores of clone instances from node attributes (see
+ * docs/scheduler-rules/2-assignment.md E11, E16).
  */
 import { attributesFor } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -10,8 +10,9 @@ import { leavesOf } from "../model/resource.ts";
 import { parseScore } from "@quorate/cib";
 
 /**
- * Adds positive promotion scores to each instance's node scores and priority. Runs before
- * assignment, so that instances prefer nodes where they can be promoted and are assigned first.
+ * Adds positive promotion scores to each instance's node scores and priority. This runs before
+ * assignment, so that instances prefer the nodes where they can be promoted, and promotable
+ * instances are assigned first.
  */
 export function addPromotionScores(cluster: Cluster, clone: Resource): void {
   for (const instance of clone.children) {
@@ -38,8 +39,9 @@ export function addPromotionScores(cluster: Cluster, clone: Resource): void {
 }
 
 /**
- * Returns the instance's promotion score on a node, or null if no attribute applies to it. A
- * group's score is the plain sum of its members' scores, with no special handling of INFINITY.
+ * Returns the instance's promotion score on a node, or null if no promotion attribute applies to
+ * the instance. A group's score is the plain sum of its members' scores, with no special handling
+ * of INFINITY.
  */
 export function promotionScore(
   cluster: Cluster,
@@ -77,8 +79,8 @@ export function attributeName(instance: Resource): string {
 }
 
 /**
- * True if the node's promotion attribute applies to this instance. Anonymous instances share the
- * attribute, and it applies to the instance that is active on the node.
+ * True if the node's promotion score attribute applies to the instance `leaf`. The instances of an
+ * anonymous clone share one attribute, which applies to the instance that is active on the node.
  */
 function concerns(cluster: Cluster, clone: Resource, leaf: Resource, node: Node): boolean {
   if (!leaf.unique) {

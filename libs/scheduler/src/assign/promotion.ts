@@ -1,6 +1,6 @@
 /**
  * Chooses which instances of a promotable clone to promote, after they have been assigned to nodes
- * (scheduler rules 2-assignment E12, E13, E17, E18).
+ * (see docs/scheduler-rules/2-assignment.md E12, E13, E17, E18).
  */
 import type { Cluster, LocationConstraint } from "../model/cluster.ts";
 import type { CloneSettings } from "../model/definition.ts";
@@ -22,11 +22,17 @@ import { compareInstances } from "./instance-order.ts";
 import { attributeName, promotionScore } from "./promotion-scores.ts";
 import { applyRoleColocation } from "./role-colocation.ts";
 
-/** A clone instance that is a candidate for promotion. A group takes the role of its members. */
+/**
+ * A clone instance that is a candidate for promotion. If the instance is a group, its role is
+ * derived from the roles of its members.
+ */
 interface Contender {
   readonly instance: Resource;
   readonly promotion: PromotionState;
-  /** The assigned node; null if there is none or the group's members are on different nodes. */
+  /**
+   * The instance's assigned node. Null if the instance has no node, or is a group whose members are
+   * on different nodes.
+   */
   readonly node: Node | null;
 }
 
@@ -36,8 +42,8 @@ export function chooseRoles(cluster: Cluster, clone: Resource): void {
   const contenders = clone.children.map((instance) =>
     rateInstance(cluster, clone, instance, locations),
   );
-  // Keep colocation chains from looping back into this clone. (During node assignment such loops
-  // are allowed.)
+  // The `merging` flag keeps colocation chains from looping back into this clone while roles are
+  // chosen. During node assignment such loops are allowed.
   clone.merging = true;
   addClonePreferences(cluster, clone, contenders);
   const sorted = mergeSort(
@@ -57,7 +63,7 @@ function addPromotionTerm(promotion: PromotionState, term: ScoreTerm): void {
   promotion.terms.push(term);
 }
 
-/** A group has the highest role of its members. */
+/** Returns the instance's current role. For a group, returns the highest role among the members. */
 function roleOf(instance: Resource): Role {
   return highest(leavesOf(instance).map((leaf) => leaf.role));
 }
@@ -80,7 +86,8 @@ function rateInstance(
   instance: Resource,
   locations: readonly LocationConstraint[],
 ): Contender {
-  // Leave the members' roles unchanged if part of the group is already known to be unpromoted.
+  // Treat Started members as Unpromoted, but only if no member of the instance has a higher role
+  // than Started.
   if (roleOf(instance) === "Started")
     for (const leaf of leavesOf(instance)) if (leaf.role === "Started") leaf.role = "Unpromoted";
   const promotion = instance.promotion ?? {
@@ -143,8 +150,8 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
 }
 
 /**
- * Adds the clone's own node scores to the promotion ranking. They include plain location
- * constraints and colocations that involve the Promoted role.
+ * Adds the clone's own node scores to the promotion ranking. These scores come from location
+ * constraints without a role and from colocations that involve the Promoted role.
  */
 function addClonePreferences(
   cluster: Cluster,
@@ -194,8 +201,8 @@ function addClonePreferences(
 }
 
 /**
- * Returns the clone's score on the node, and records the terms of that score in `promotion` so that
- * it can be explained.
+ * Returns the clone's score on the node, and records the contributions to that score in
+ * `promotion`, so that the score can be explained later.
  */
 function indexOnNode(clone: Resource, node: Node, promotion: PromotionState): number {
   const index = clone.scores.get(node.index);
@@ -216,7 +223,9 @@ function indexOnNode(clone: Resource, node: Node, promotion: PromotionState): nu
   return index;
 }
 
-/** Promotes instances, best first, up to promoted-max. The others run unpromoted. */
+/**
+ * Promotes the best-ranked instances, up to promoted-max. The remaining instances run unpromoted.
+ */
 function promoteBest(
   cluster: Cluster,
   clone: Resource,
@@ -258,7 +267,8 @@ function lowest({ index, terms }: PromotionState): string {
 }
 
 /**
- * Returns the reason why the instance, or one of its members, cannot be promoted; null if it can.
+ * Returns the reason why the instance, or one of its group members, cannot be promoted. Returns
+ * null if nothing prevents the promotion.
  */
 function obstacleTo(
   cluster: Cluster,
@@ -280,7 +290,7 @@ function obstacleTo(
 interface Candidacy {
   readonly node: Node | null;
   readonly priority: number;
-  /** Number of instances already chosen for promotion on that node. */
+  /** The number of instances already chosen for promotion on the candidate's node. */
   readonly there: number;
 }
 

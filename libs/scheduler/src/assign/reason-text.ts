@@ -1,6 +1,9 @@
 /** Formats the reasons why nodes are excluded. Nodes with the same reason are listed together. */
 
-/** Maximum number of distinct reasons shown, and of nodes shown per reason. */
+/**
+ * The maximum number of distinct reasons shown (`REASONS_MAX`), and of nodes shown per reason
+ * (`NODES_MAX`).
+ */
 const REASONS_MAX = 4;
 const NODES_MAX = 8;
 

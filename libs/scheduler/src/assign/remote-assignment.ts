@@ -12,7 +12,7 @@ import { ban } from "../read/resources.ts";
 
 /**
  * Adds the implicit bans and colocations of connections and containers, for managed primitives only
- * (scheduler rules 2-assignment C13, D12).
+ * (see docs/scheduler-rules/2-assignment.md C13, D12).
  */
 export function addContainerCriteria(cluster: Cluster, resource: Resource): void {
   if (!resource.managed) return;
@@ -22,8 +22,8 @@ export function addContainerCriteria(cluster: Cluster, resource: Resource): void
     banFrom(cluster, resource, isRemote, "a connection resource cannot run on a remote node");
   else if (isFenceDevice(resource))
     banFrom(cluster, resource, isRemote, "a fence device cannot run on a remote node");
-  // The ban on the container is added here, with its connection, so that it holds even if the
-  // container is unmanaged.
+  // Ban the container from remote nodes while handling its connection resource, so that the ban
+  // applies even if the container itself is unmanaged.
   if (resource.remoteNode?.inBundle === false && resource.container !== null)
     banFrom(
       cluster,
@@ -34,8 +34,8 @@ export function addContainerCriteria(cluster: Cluster, resource: Resource): void
 }
 
 /**
- * Ties a resource to its container. If the container provides a remote or guest node, the resource
- * must run on that node. Otherwise it is colocated with the container.
+ * Keeps a resource with its container. If the container provides a remote or guest node, the
+ * resource must run on that node. Otherwise the resource is colocated with the container.
  */
 function stayWithContainer(cluster: Cluster, resource: Resource, container: Resource): void {
   const inside = container.remoteNode ?? guestOf(container);
@@ -69,8 +69,8 @@ function banFrom(
 }
 
 /**
- * Moves connections to the front, because assigning the other resources requires knowing which
- * remote nodes will be online (scheduler rule 2-assignment B9).
+ * Moves remote connection resources to the front of the list, because assigning the other resources
+ * requires knowing which remote nodes will be online (see docs/scheduler-rules/2-assignment.md B9).
  */
 export function connectionsFirst(
   cluster: Cluster,
@@ -85,7 +85,7 @@ export function connectionsFirst(
 
 /**
  * Marks a remote node as online if its connection resource was assigned to a node, and as shutting
- * down otherwise (scheduler rule 2-assignment H3).
+ * down otherwise (see docs/scheduler-rules/2-assignment.md H3).
  */
 export function applyConnectionAssignment(connection: Resource): void {
   const node = connection.remoteNode;
@@ -99,8 +99,8 @@ export function applyConnectionAssignment(connection: Resource): void {
 }
 
 /**
- * True if the resource may be assigned to the node. An offline guest node qualifies, because it
- * comes online when its container starts.
+ * True if the resource may be assigned to the node. An offline guest node qualifies, because a
+ * guest comes online when its container starts.
  */
 export function mayBeChosen(resource: Resource, node: Node, available: boolean): boolean {
   return resource.scores.get(node.index) >= 0 && (available || node.kind === "guest");

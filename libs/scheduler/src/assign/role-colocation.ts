@@ -1,6 +1,6 @@
 /**
- * Applies role colocations to the promotion priority of an assigned instance (scheduler rule
- * 2-assignment E14).
+ * Applies role colocations to the promotion priority of an assigned instance (see
+ * docs/scheduler-rules/2-assignment.md E14).
  */
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -82,8 +82,8 @@ function compareWithGroup(
 }
 
 /**
- * Handles colocation with a role of another clone, which needs an instance in that role on the same
- * node.
+ * Applies a colocation whose primary is a specific role of another clone. The colocation is
+ * satisfied if that clone has an instance in that role on the dependent's node.
  */
 function compareWithRole(dependent: Resource, clone: Resource, colocation: Colocation): void {
   const { score, primaryRole } = colocation;
@@ -109,8 +109,8 @@ function compareWithRole(dependent: Resource, clone: Resource, colocation: Coloc
 }
 
 /**
- * Handles colocation with another clone in any role. If the colocation is mandatory and the other
- * clone has no matching instance, this instance is left without a node.
+ * Applies a colocation whose primary is another clone in any role. If the colocation is mandatory
+ * and that clone has no matching instance, `dependent` is assigned to no node.
  */
 function compareWithClone(
   cluster: Cluster,

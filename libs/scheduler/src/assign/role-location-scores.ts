@@ -1,6 +1,6 @@
 /**
- * Applies a colocation with a clone's role to the dependent's node scores (scheduler rule
- * 2-assignment E15).
+ * Applies a colocation with a clone's role to the dependent's node scores (see
+ * docs/scheduler-rules/2-assignment.md E15).
  */
 import type { Cluster } from "../model/cluster.ts";
 import type { Colocation, Node, Resource } from "../model/working-types.ts";
@@ -14,8 +14,9 @@ export interface RoleLookup {
 }
 
 /**
- * Updates the scores of `dependent`, which is not assigned yet. A mandatory Promoted-with-Promoted
- * colocation is skipped here; it affects only the later choice of roles.
+ * Updates the node scores of `dependent`, which is not assigned yet. A mandatory colocation between
+ * two Promoted roles is skipped here, because such a colocation affects only the later choice of
+ * roles.
  */
 export function applyRoleLocation(
   cluster: Cluster,
@@ -54,8 +55,8 @@ export function applyRoleLocation(
 }
 
 /**
- * Returns the instance's score on its assigned node. For a group, this is the score of the first
- * member on that node. An unmanaged resource gives the node's base score.
+ * Returns the instance's score on its assigned node. For a group, returns the score of the first
+ * member on that node. For an unmanaged resource, returns the node's base score.
  */
 function scoreOnNode(instance: Resource, place: Node): number {
   const leaf = leavesOf(instance).find((one) => one.assigned === place) ?? instance;

@@ -1,6 +1,6 @@
 /**
  * Utilization-based placement: bans nodes that lack the capacity for a resource, or for the
- * resources that must be colocated with it (scheduler rules 2-assignment F4, F5).
+ * resources that must be colocated with it (see docs/scheduler-rules/2-assignment.md F4, F5).
  */
 import type { Capacity, Shortage } from "../model/capacity.ts";
 import { addNeeds, compareCapacity, shortageOf } from "../model/capacity.ts";
@@ -13,9 +13,10 @@ import { roleApplies } from "./colocation-scores.ts";
 import { inHashOrder } from "./pacemaker-hash-order.ts";
 
 /**
- * Bans the nodes that cannot hold the resource plus its mandatory colocations, and returns null. If
- * no node can hold them all, bans only the nodes that cannot hold the resource itself, and returns
- * the node with the most free capacity, to be preferred in a tie.
+ * Bans the resource from nodes that lack capacity. If some node can hold the resource together with
+ * all resources that must be colocated with it, bans the nodes that cannot, and returns null.
+ * Otherwise bans only the nodes that cannot hold the resource alone, and returns the node with the
+ * most free capacity, which then wins a tie.
  */
 export function banFullNodes(cluster: Cluster, resource: Resource): Node | null {
   const usable = inHashOrder(
@@ -68,7 +69,10 @@ function shortageText(
   return `not enough ${name}: ${subject} ${needs}, ${node.name} has ${has} left`;
 }
 
-/** Returns the other unassigned resources that must run on the same node, in discovery order. */
+/**
+ * Returns the unassigned resources that must run on the same node as `resource`, in the order they
+ * are found.
+ */
 function companionsOf(resource: Resource): Resource[] {
   const found = new Set<Resource>([resource]);
   collect(resource, resource, found);
@@ -109,8 +113,8 @@ function include(resource: Resource, origin: Resource, found: Set<Resource>): vo
 
 /**
  * Sums the utilization of the resource and of the resources that must run with it (`companions`),
- * counting each primitive once. A bundle always adds its first container. A clone counts as one
- * instance, unless one of its instances is already counted.
+ * counting each primitive once. A bundle counts as its first container. A clone counts as one
+ * instance, or as nothing if one of its instances is already counted.
  */
 function totalNeeds(resource: Resource, companions: readonly Resource[]): Capacity {
   const sum: Capacity = new Map(resource.utilization);

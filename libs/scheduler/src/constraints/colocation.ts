@@ -1,6 +1,6 @@
 /**
- * Reads colocation constraints into the `thisWith` and `withThis` lists of each resource (scheduler
- * rules 2-assignment D1 to D3).
+ * Reads colocation constraints into the `thisWith` and `withThis` lists of each resource (see
+ * docs/scheduler-rules/2-assignment.md D1 to D3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore } from "@quorate/cib";
@@ -21,7 +21,10 @@ const KIND_RANK: Readonly<Record<Resource["kind"], number>> = {
   primitive: 0,
 };
 
-/** Sort order of colocation lists. Negative if `a` comes before `b`. */
+/**
+ * Compares two resources to sort a list of colocations. Returns a negative number if `a` comes
+ * before `b`.
+ */
 function compareImportance(a: Resource, b: Resource): number {
   return (
     b.settings.priority - a.settings.priority ||
@@ -57,7 +60,6 @@ export function addColocation(cluster: Cluster, colocation: Colocation): void {
   orderAntiColocated(cluster, colocation);
 }
 
-/** Reads one `rsc_colocation` element. */
 export function readColocation(cluster: Cluster, element: XmlElement): void {
   if (!lifetimePasses(cluster, element)) return;
   // A missing score counts as 0, so the constraint has no effect.
@@ -76,8 +78,8 @@ export function readColocation(cluster: Cluster, element: XmlElement): void {
     );
     return;
   }
-  // A tag or template turns this into a constraint between resource sets, which ignores
-  // node-attribute.
+  // If either side is a tag or template, the constraint is treated as a colocation between resource
+  // sets, and such colocations ignore `node-attribute`.
   const attribute =
     dependents.several || primaries.several
       ? "#uname"

@@ -1,6 +1,6 @@
 /**
- * Resolves the resources that a constraint refers to by id, tag, template or resource set
- * (scheduler rules 2-assignment C7, D3).
+ * Resolves the resources that a constraint refers to by id, tag, template or resource set (see
+ * docs/scheduler-rules/2-assignment.md C7, D3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, descendants, findTag } from "@quorate/cib";
@@ -11,8 +11,8 @@ import { parseRole } from "../model/role.ts";
 import type { Role } from "../types.ts";
 
 /**
- * Finds a resource by id. The id under which a clone instance appears in the operation history
- * resolves to its clone.
+ * Finds a resource by id. If the id is the name of a clone instance in the operation history,
+ * returns the whole clone.
  */
 export function findConstrained(cluster: Cluster, id: string): Resource | null {
   const exact = cluster.byId.get(id);
@@ -22,8 +22,8 @@ export function findConstrained(cluster: Cluster, id: string): Resource | null {
 }
 
 /**
- * Expands an id to resource ids. `several` is true if the id names a tag or a template, even one
- * with a single resource.
+ * Expands an id to resource ids. `several` is true if the id names a tag or a template, even if
+ * that tag or template covers only one resource.
  */
 export function expandReference(
   cluster: Cluster,
@@ -46,7 +46,7 @@ export function expandReference(
   return { ids, several: ids.length > 0 };
 }
 
-/** One `resource_set`. */
+/** A parsed `resource_set` element of a constraint. */
 export interface ResourceSet {
   readonly id: string;
   readonly resources: readonly Resource[];

@@ -1,6 +1,6 @@
 /**
- * Reads location constraints and node health, and applies them to the score tables (scheduler rules
- * 2-assignment C3 to C8, G4).
+ * Reads location constraints and node health, and applies them to the score tables (see
+ * docs/scheduler-rules/2-assignment.md C3 to C8, G4).
  */
 import { type XmlElement, compilePattern, parseScore, parseWord, readMeta } from "@quorate/cib";
 import { attributesFor, placedParts } from "../model/bundle.ts";
@@ -21,8 +21,9 @@ import type { Role } from "../types.ts";
 import { expandReference, findConstrained, readSetsOf } from "./constrained-resources.ts";
 
 /**
- * Adds node health as a location constraint for every top-level resource. These constraints are
- * created first, so they are applied last.
+ * Adds node health scores as a location constraint for every top-level resource. Location
+ * constraints are applied in reverse order, so these constraints, which are created first, are
+ * applied last.
  */
 export function addHealthLocations(cluster: Cluster): void {
   const { strategy, ...health } = cluster.options.health;
@@ -47,7 +48,6 @@ export function addHealthLocations(cluster: Cluster): void {
   }
 }
 
-/** Reads one `rsc_location` element. */
 export function readLocation(cluster: Cluster, element: XmlElement): void {
   if (!lifetimePasses(cluster, element)) return;
   const { rsc, "rsc-pattern": pattern } = element.attributes;
@@ -151,8 +151,9 @@ function addLocation(
 }
 
 /**
- * Parses a constraint's role. Only Promoted and Stopped restrict it; Unknown means any role.
- * Returns null for an invalid role.
+ * Parses the role of a location constraint. Only Promoted and Stopped restrict the constraint to a
+ * role. Any other valid role gives Unknown, which matches every role. Returns null for an invalid
+ * role.
  */
 function readRoleFilter(text: string | undefined): Role | null {
   if (text === undefined) return "Unknown";
@@ -165,9 +166,9 @@ function readDiscovery(text: string | undefined): Discovery {
 }
 
 /**
- * Records that the resource has a constraint with resource-discovery=exclusive. This applies even
- * if the constraint's role or rule makes it ineffective; the resource is then banned from every
- * node.
+ * Records that the resource has a constraint with resource-discovery=exclusive. The flag is set
+ * even if the constraint's role or rule does not match, in which case the resource is banned from
+ * every node.
  */
 function noteExclusive(resource: Resource, discovery: Discovery): void {
   if (discovery === DISCOVERY.exclusive) resource.exclusiveDiscovery = true;

@@ -1,6 +1,6 @@
 /**
- * Converts order constraints, including resource sets, to orderings between actions (scheduler
- * rules 3-actions O2 to O10).
+ * Converts order constraints, including resource sets, to orderings between actions (see
+ * docs/scheduler-rules/3-actions.md O2 to O10).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore, parseWord } from "@quorate/cib";
@@ -23,7 +23,6 @@ const INVERSE: Readonly<Record<string, string>> = {
   demote: "promote",
 };
 
-/** Reads one `rsc_order` element. */
 export function readOrder(cluster: Cluster, element: XmlElement): void {
   if (!lifetimePasses(cluster, element)) return;
   const kind = readKind(element);
@@ -63,8 +62,8 @@ interface Pair {
   readonly kind: Kind;
   readonly symmetrical: boolean;
   /**
-   * True if either side is a tag or template. As with resource sets, the ordering then waits for
-   * all instances of a clone.
+   * True if either side of the order constraint is a tag or template. As with resource sets, the
+   * ordering then waits for all instances of a clone.
    */
   readonly tagged: boolean;
 }
@@ -209,7 +208,8 @@ function orderWithin(cluster: Cluster, set: ResourceSet, { kind, symmetrical }: 
 }
 
 /**
- * Orders two sets. `inverted` is true for the stop direction, in which `first` is the later set.
+ * Orders the actions of two resource sets. `inverted` is true for the stop direction, in which
+ * `first` is the set that is listed later in the constraint.
  */
 function orderSets(
   cluster: Cluster,
@@ -249,8 +249,8 @@ function taskOf(set: ResourceSet, inverted: boolean): string | undefined {
 }
 
 /**
- * True if the set explicitly has sequential=true. For the ordering between two sets, an absent
- * attribute does not count, although it defaults to true.
+ * True only if the set has an explicit sequential=true. Although `sequential` defaults to true
+ * within a set, the ordering between two sets ignores that default.
  */
 function written(set: ResourceSet): boolean {
   return parseBoolean(set.sequential) === true;

@@ -13,8 +13,8 @@ export function addTagPreferences(cluster: Cluster): void {
 }
 
 /**
- * Adds the location constraints for a resource's preferred tag. A member that only inherits the
- * value from its parent gets no constraints of its own.
+ * Adds the location constraints for a resource's `quorate-prefer-tag`. A member that only inherits
+ * the tag from its group or clone gets no constraints of its own.
  */
 function addPreference(cluster: Cluster, resource: Resource, inherited: string | undefined): void {
   const value = resource.meta.get(PREFER_TAG);
@@ -33,7 +33,8 @@ function addPreference(cluster: Cluster, resource: Resource, inherited: string |
       text: `${resource.configId} ${verb} nodes with tag ${tag} (${PREFER_TAG})`,
     });
   }
-  // Skip a bundle's children: its inner resource runs on the bundle's own guest nodes.
+  // Skip a bundle's children, because the resource inside a bundle can run only on the bundle's own
+  // guest nodes.
   if (resource.kind === "bundle") return;
   for (const inner of resource.children) addPreference(cluster, inner, value);
 }

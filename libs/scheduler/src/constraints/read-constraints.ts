@@ -1,4 +1,7 @@
-/** Reads the constraints in document order, after the implicit ones for node health and tags. */
+/**
+ * Reads the constraints in document order, after adding the implicit constraints for node health
+ * and `quorate-prefer-tag`.
+ */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { readColocation } from "./colocation.ts";

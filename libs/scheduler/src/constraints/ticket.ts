@@ -1,6 +1,7 @@
 /**
- * Ticket constraints: resources that may run only while this site holds a ticket (scheduler rules
- * 1-state D12, 2-assignment G3, 3-actions O17).
+ * Ticket constraints: resources that may run only while this site holds a ticket (see
+ * docs/scheduler-rules/1-state.md D12; docs/scheduler-rules/2-assignment.md G3;
+ * docs/scheduler-rules/3-actions.md O17).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, isTrue, parseWord } from "@quorate/cib";
@@ -17,7 +18,10 @@ import { expandReference, findConstrained, readSetsOf } from "./constrained-reso
 interface Ticket {
   readonly id: string;
   readonly granted: boolean;
-  /** True if the ticket is about to be released, so its resources must not start. */
+  /**
+   * True if the ticket is about to be released, so the resources that need the ticket must not
+   * start.
+   */
   readonly standby: boolean;
 }
 
@@ -30,7 +34,6 @@ interface Dependency {
   readonly policy: LossPolicy;
 }
 
-/** Reads one `rsc_ticket` element. */
 export function readTicket(cluster: Cluster, element: XmlElement): void {
   const { id = "", ticket: name, rsc, "rsc-role": constraintRole } = element.attributes;
   if (name === undefined) return;
@@ -92,8 +95,8 @@ function depend(cluster: Cluster, resource: Resource, dependency: Dependency): v
 }
 
 /**
- * Bans the resource from all nodes. If only its Promoted role needs the ticket, it may still run
- * unpromoted, unless loss-policy is stop.
+ * Bans a resource that lacks its ticket from all nodes. If only the Promoted role needs the ticket
+ * and loss-policy is not `stop`, the resource is not banned and may run unpromoted.
  */
 function denyStart(cluster: Cluster, leaf: Resource, { ticket, role, policy }: Dependency): void {
   if (role !== "Promoted" || policy === "stop")

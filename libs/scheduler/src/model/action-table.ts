@@ -1,8 +1,8 @@
 import type { PlannedAction } from "./working-types.ts";
 
-/** All actions of one decision. */
+/** Holds all actions that one scheduler run plans. */
 export class ActionTable {
-  /** Oldest first, indexed by `PlannedAction.index`. */
+  /** All actions, oldest first, indexed by `PlannedAction.index`. */
   readonly all: PlannedAction[] = [];
   /** Actions that belong to no resource, by lower-case key. */
   readonly #ofCluster = new Map<string, PlannedAction>();

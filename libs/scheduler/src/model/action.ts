@@ -1,6 +1,6 @@
 /**
- * Orderings between planned actions, and the flags that define their effects (scheduler rules
- * 3-actions F, U).
+ * Orderings between planned actions, and the flags that define their effects (see
+ * docs/scheduler-rules/3-actions.md F, U).
  */
 import type { PlannedAction, Resource } from "./working-types.ts";
 
@@ -10,8 +10,9 @@ export function setExtraMeta(action: PlannedAction, name: string, value: string)
 }
 
 /**
- * An ordering that is stored until all actions have been planned. Each of its two sides is either
- * one action, or a resource and task that stand for all matching non-recurring actions.
+ * An ordering that is stored until all actions have been planned. Each side (`first` and `next`) is
+ * either one action, or a resource and a task, which together select all matching non-recurring
+ * actions.
  */
 export interface StoredOrdering {
   readonly firstResource: Resource | null;
@@ -23,13 +24,19 @@ export interface StoredOrdering {
   readonly flags: number;
 }
 
-/** Flags for the effects of an ordering. The names follow scheduler rule 3-actions U8. */
+/**
+ * Bit flags for the effects of an ordering between a `first` and a `next` action (see
+ * docs/scheduler-rules/3-actions.md U8).
+ */
 export const ORDER = {
-  /** Only orders the two actions, if both run. */
+  /** If both actions run, `first` runs before `next`. The flag has no other effect. */
   optional: 0x1,
   /** If `first` is required, `next` is required too. */
   impliesThen: 0x2,
-  /** Marks the inverse (stop) direction of an ordering. It can prevent a live migration. */
+  /**
+   * Marks the reverse (stop) direction of an ordering. An ordering with this flag can prevent a
+   * live migration.
+   */
   impliesFirst: 0x4,
   /** If `first` is unrunnable, `next` is unrunnable too. */
   runnableLeft: 0x8,
@@ -39,7 +46,10 @@ export const ORDER = {
    */
   restart: 0x10,
   promotedImpliesFirst: 0x20,
-  /** Include `first` in the graph if `next` is required. `printThen` is the reverse. */
+  /**
+   * With `printFirst`, the graph includes `first` whenever `next` is required. With `printThen`,
+   * the graph includes `next` whenever `first` is required.
+   */
   printFirst: 0x40,
   printThen: 0x80,
   oneOrMore: 0x100,
@@ -54,6 +64,9 @@ export const ORDER = {
   pseudoLeft: 0x20000,
   notMigrating: 0x40000,
   impliesThenOnNode: 0x80000,
-  /** `next` is a probe that waits for its container to start, unless the container already runs. */
+  /**
+   * The `next` action is a probe that waits for the start of a container. The flag is ignored if
+   * the container already runs.
+   */
   probe: 0x100000,
 } as const;

@@ -1,10 +1,10 @@
 /**
  * Helpers for bundles. A bundle is a set of identical containers, each with an optional IP address,
- * connection and inner resource (scheduler rules 1-state J).
+ * connection and inner resource (see docs/scheduler-rules/1-state.md J).
  */
 import type { Node, Replica, Resource } from "./working-types.ts";
 
-/** The bundle that a resource is part of. */
+/** Returns the bundle that contains the resource, or null if the resource is not in a bundle. */
 export function bundleOf(resource: Resource): Resource | null {
   for (let at = resource.parent; at !== null; at = at.parent) if (at.kind === "bundle") return at;
   return null;
@@ -79,8 +79,8 @@ export function actorOf(
 }
 
 /**
- * True for the remote connection of a bundle replica that has no IP address. It connects to the
- * container's host, which is known only after the container is assigned.
+ * True for the remote connection of a bundle replica that has no IP address. Such a connection uses
+ * the address of the container's host, which is known only after the container is assigned.
  */
 export function isAddressedByHost(resource: Resource): boolean {
   if (resource.remoteNode?.inBundle !== true) return false;
@@ -94,8 +94,9 @@ export function isAddressedByHost(resource: Resource): boolean {
 const NO_ATTRIBUTES: ReadonlyMap<string, string> = new Map();
 
 /**
- * Returns the node attributes that apply to a resource. On a guest node with
- * container-attribute-target=host, these are the host's attributes (scheduler rule 1-state D4).
+ * Returns the node attributes that apply to a resource. On a guest node, a resource with
+ * container-attribute-target=host uses the attributes of the guest's host (see
+ * docs/scheduler-rules/1-state.md D4).
  */
 export function attributesFor(resource: Resource, node: Node): ReadonlyMap<string, string> {
   if (

@@ -1,19 +1,22 @@
 /**
  * Utilization arithmetic: named amounts (cpu, memory, ...) that nodes provide and resources need.
- * Amounts are 32-bit integers (scheduler rules 2-assignment F1 to F3). A missing amount counts as
- * 0.
+ * Amounts are 32-bit integers (see docs/scheduler-rules/2-assignment.md F1 to F3). A missing amount
+ * counts as 0.
  */
 export type Capacity = Map<string, number>;
 
-/** Parses the leading integer, clamped to 32 bits. Returns 0 if there is none. */
+/**
+ * Parses the integer at the start of `text`, clamped to 32 bits. Returns 0 if the text does not
+ * start with an integer.
+ */
 export function parseAmount(text: string): number {
   const amount = Number(/^\s*([+-]?\d+)/.exec(text)?.[1] ?? 0);
   return Math.max(-0x8000_0000, Math.min(0x7fff_ffff, amount));
 }
 
 /**
- * Compares two capacities. Each utilization attribute is one vote for the side with the larger
- * amount, and the result is negative if `a` gets more votes. This comparison is not transitive.
+ * Compares two capacities. Returns a negative number if `a` is larger than `b` in more utilization
+ * attributes than it is smaller. This comparison is not transitive.
  */
 export function compareCapacity(a: Capacity, b: Capacity): number {
   let difference = 0;

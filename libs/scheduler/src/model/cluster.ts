@@ -1,4 +1,6 @@
-/** The scheduler's working state. It is built for each call and discarded afterwards. */
+/**
+ * The scheduler's working state, which is built for each scheduler run and discarded afterwards.
+ */
 import type { XmlElement } from "@quorate/cib";
 import type { IdIndex } from "../read/attribute-sets.ts";
 import type { HistoryIndex } from "../read/history/history-index.ts";
@@ -39,7 +41,10 @@ export interface Cluster {
   readonly optionValues: ReadonlyMap<string, string>;
   readonly options: Options;
   readonly haveQuorum: boolean;
-  /** True if fail count names omit the operation, as they do before feature set 3.0.13. */
+  /**
+   * True if the names of fail count attributes omit the operation, as in CIBs with a
+   * `crm_feature_set` older than 3.0.13.
+   */
   readonly plainFailCounts: boolean;
   /** All nodes, sorted by name. */
   readonly nodes: Node[];
@@ -55,7 +60,8 @@ export interface Cluster {
   readonly stored: StoredOrdering[];
   readonly locations: LocationConstraint[];
   /**
-   * Clones that must not be promoted because a ticket is missing (scheduler rule 2-assignment E17).
+   * Clones that must not be promoted because a ticket is missing (see
+   * docs/scheduler-rules/2-assignment.md E17).
    */
   readonly promotionTickets: Map<Resource, ScoreTerm>;
   readonly locks: Map<Resource, ShutdownLock>;
@@ -63,21 +69,27 @@ export interface Cluster {
    * Sum of the priorities of each node's active resources. Used only for `priority-fencing-delay`.
    */
   readonly nodePriorities: Map<Node, number>;
-  /** History entries of all nodes. Migrations need the entries of both source and target. */
+  /**
+   * The operation history of all nodes. Interpreting a live migration requires the entries of both
+   * its source and its target node.
+   */
   readonly history: HistoryIndex;
   readonly failedOperations: FailedOperation[];
-  /** Monitors whose failure has expired. They are re-created as if their parameters had changed. */
+  /**
+   * History entries of monitors whose failure has expired. These monitors are started again as if
+   * their parameters had changed.
+   */
   readonly expiredMonitors: Set<XmlElement>;
   /**
-   * Callbacks that compare recorded and configured parameters. They run after assignment, because
-   * the parameters depend on where a container is placed.
+   * Callbacks that compare recorded parameters with configured parameters. The callbacks run after
+   * assignment, because the parameters depend on where a container is placed.
    */
   readonly deferred: (() => void)[];
   readonly preferenceBudget: PreferenceBudget;
   haveFenceDevice: boolean;
   /**
-   * True if fencing is enabled and a resource provides or requires unfencing (scheduler rule
-   * 1-state C3).
+   * True if fencing is enabled and a resource provides or requires unfencing (see
+   * docs/scheduler-rules/1-state.md C3).
    */
   readonly unfencing: boolean;
   readonly warnings: string[];
@@ -123,8 +135,8 @@ export function nodeContext(cluster: Cluster, node: Node | null): RuleContext {
 }
 
 /**
- * True if the node can be fenced. A guest is fenced by restarting its container (scheduler rule
- * 1-state D7).
+ * True if the node can be fenced. A guest is fenced by restarting its container (see
+ * docs/scheduler-rules/1-state.md D7).
  */
 export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] = []): boolean {
   if (node.kind === "guest") {
@@ -139,8 +151,8 @@ export function canFence(cluster: Cluster, node: Node, inside: readonly Node[] =
 }
 
 /**
- * Marks a node for fencing, keeping the first reason given. For a guest node, this marks its
- * container for a restart (scheduler rule 1-state D7).
+ * Marks a node for fencing, keeping the first reason given. For a guest node, marks the guest's
+ * container for a restart instead (see docs/scheduler-rules/1-state.md D7).
  */
 export function markForFencing(node: Node, reason: string, cause: string | null = null): void {
   const { connection } = node;

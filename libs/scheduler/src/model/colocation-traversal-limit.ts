@@ -8,7 +8,10 @@ const STEPS_MAX = 10_000;
 const DEPTH_MAX = 500;
 
 export class PreferenceBudget {
-  /** True if a limit was reached and some preferences were ignored. */
+  /**
+   * True if the step or depth limit was reached, so that the node scores of some colocated
+   * resources were ignored.
+   */
   exceeded = false;
   #depth = 0;
   #steps = 0;

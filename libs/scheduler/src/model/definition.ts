@@ -18,11 +18,14 @@ export interface CloneSettings {
   readonly max: number;
   readonly nodeMax: number;
   /**
-   * clone-node-max as configured, even for anonymous clones, which otherwise ignore it. Two clones
-   * are interleaved only if this value is the same for both.
+   * The configured clone-node-max, even for anonymous clones, which run at most one instance per
+   * node anyway. Two clones are interleaved only if this value is the same for both.
    */
   readonly nodeMaxWritten: number;
-  /** Number of instances that must be runnable before dependents may start; 0 means no minimum. */
+  /**
+   * The minimum number of instances that must be runnable before resources ordered after the clone
+   * may start (clone-min). 0 means no minimum.
+   */
   readonly min: number;
   readonly unique: boolean;
   readonly ordered: boolean;
@@ -66,7 +69,10 @@ export interface Settings {
   readonly failureTimeoutMs: number;
   readonly multipleActive: MultipleActive;
   readonly allowMigrate: boolean;
-  /** Id of the resource that contains this one. `Resource.container` is the resolved reference. */
+  /**
+   * The id of the container resource that this resource runs in, or null. `Resource.container` is
+   * the resolved reference.
+   */
   readonly container: string | null;
 }
 
@@ -82,7 +88,8 @@ export interface Definition {
   /** Cache of operation options, by task and interval. */
   readonly options: Map<string, OperationOptions>;
   /**
-   * Cached instance parameters; null until first read, or if rules make them depend on the node.
+   * Cached instance parameters. Null until the parameters are first read, and always null if rules
+   * make the parameters depend on the node.
    */
   parameters: ReadonlyMap<string, string> | null;
   /** Cached digests of `parameters`, by task and interval. */
@@ -91,7 +98,10 @@ export interface Definition {
 
 export interface Definitions {
   readonly ofElement: WeakMap<XmlElement, Definition | null>;
-  /** The resource list of the previous decision. */
+  /**
+   * The list of resources from the previous scheduler run, kept for reuse. Null before the first
+   * run.
+   */
   resourceList: ResourceList | null;
   /** A cached summary of the configured resources; null until first needed. */
   outline: ConfigurationOutline | null;
@@ -111,14 +121,15 @@ export interface ResourceList {
 export interface ConfigurationOutline {
   readonly hasFenceDevice: boolean;
   /**
-   * True if a meta attribute requires or provides unfencing. Rules and id-refs are not evaluated.
+   * True if a meta attribute of any resource requires or provides unfencing. Rules and id-refs are
+   * not evaluated for this check.
    */
   readonly usesUnfencing: boolean;
   /** Names of the remote and guest nodes that resources define, in document order. */
   readonly remoteNodes: readonly string[];
   /**
-   * The implicit connection resources of guest nodes, in document order (scheduler rule 1-state
-   * D2).
+   * The implicit connection resources of guest nodes, in document order (see
+   * docs/scheduler-rules/1-state.md D2).
    */
   readonly connections: readonly XmlElement[];
 }

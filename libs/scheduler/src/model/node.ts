@@ -1,19 +1,22 @@
 /** Node availability and sort order. */
 import type { Node } from "./working-types.ts";
 
-/** True for remote and guest nodes. They run no cluster services; a cluster node controls them. */
+/**
+ * True for remote and guest nodes. Such a node runs no cluster services and is controlled by a
+ * cluster node.
+ */
 export function isRemote(node: Node): boolean {
   return node.kind === "remote" || node.kind === "guest";
 }
 
-/** True if resources may be assigned to the node (scheduler rule 2-assignment A4). */
+/** True if resources may be assigned to the node (see docs/scheduler-rules/2-assignment.md A4). */
 export function isAvailable(node: Node): boolean {
   return node.online && !node.shutdown && !node.unclean && !node.standby && !node.maintenance;
 }
 
 /**
  * Natural sort order, used for every node list: case-insensitive, with digits compared as numbers
- * (scheduler rule 1-state A7).
+ * (see docs/scheduler-rules/1-state.md A7).
  */
 export function compareNodeNames(a: string, b: string): number {
   const left = a.toLowerCase().match(/\d+|\D/g) ?? [];
@@ -30,8 +33,8 @@ export function compareNodeNames(a: string, b: string): number {
 }
 
 /**
- * Compares names in byte order. This is the last tie-break when choosing a node (scheduler rule
- * 2-assignment B3).
+ * Compares names in byte order. This comparison is the last tie-break when a node is chosen (see
+ * docs/scheduler-rules/2-assignment.md B3).
  */
 export function compareBytes(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);

@@ -1,11 +1,14 @@
 /**
- * Tracks the nodes on which each resource's state is known, so that no probe is needed. Stored per
- * node, because one node's history covers thousands of resources.
+ * Tracks the nodes on which each resource's state is known, so that no probe is needed there. The
+ * flags are grouped by node, because one node's history covers thousands of resources.
  */
 import type { Node, Resource } from "./working-types.ts";
 
 export class KnownStates {
-  /** Indexed by `Node.index`, then `Resource.index`. A missing entry means unknown. */
+  /**
+   * One flag per node and resource, indexed by `Node.index` and then `Resource.index`. 1 means that
+   * the resource's state on the node is known.
+   */
   readonly #ofNode: Uint8Array[] = [];
 
   has(resource: Resource, node: Node): boolean {
@@ -16,7 +19,7 @@ export class KnownStates {
     return this.#ofNode.some((known) => known[resource.index] === 1);
   }
 
-  /** Marks the state as known. `resource` is a `Resource.index`. */
+  /** Marks the resource's state on the node as known. `resource` is a `Resource.index`. */
   add(resource: number, node: Node): void {
     while (this.#ofNode.length <= node.index) this.#ofNode.push(new Uint8Array(0));
     let known = this.#ofNode[node.index]!;

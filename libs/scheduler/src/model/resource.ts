@@ -14,7 +14,10 @@ export function topOf(resource: Resource): Resource {
   return top;
 }
 
-/** Like `topOf`, but returns the bundle for a resource that is part of one. */
+/**
+ * Returns the top-level resource that contains `resource`. Unlike `topOf`, this function also
+ * returns an enclosing bundle.
+ */
 export function wholeOf(resource: Resource): Resource {
   const top = topOf(resource);
   return top.parent ?? top;
@@ -26,8 +29,8 @@ export function isAncestor(ancestor: Resource, resource: Resource): boolean {
 }
 
 /**
- * Returns all primitives in the resource, in order; a primitive returns itself. A bundle is listed
- * replica by replica.
+ * Returns all primitives in the resource, in order. For a primitive, returns just that primitive. A
+ * bundle's primitives are listed replica by replica.
  */
 export function leavesOf(resource: Resource): Resource[] {
   if (resource.kind === "primitive") return [resource];
@@ -85,14 +88,17 @@ export function guestOf(container: Resource): Node | null {
   return container.fillers.find((filler) => filler.remoteNode !== null)?.remoteNode ?? null;
 }
 
-/** True if the resource may start only after lost nodes are fenced, so quorum is not enough. */
+/**
+ * True if the resource may start only after lost nodes are fenced (requires=fencing or
+ * requires=unfencing).
+ */
 export function requiresFencing(resource: Resource): boolean {
   return resource.requires === "fencing" || resource.requires === "unfencing";
 }
 
 /**
- * Returns the resource's current node. If it is active on several, picks one (scheduler rule
- * 1-state F12).
+ * Returns the resource's current node. If the resource is active on several nodes, picks one of
+ * those nodes (see docs/scheduler-rules/1-state.md F12).
  */
 export function currentNode(resource: Resource): Node | null {
   const first = resource.runningOn[0] ?? null;

@@ -1,6 +1,6 @@
 /**
- * Resource roles and their ranking (scheduler rule 1-state A10). Legacy names are accepted but
- * never written.
+ * Resource roles and their ranking (see docs/scheduler-rules/1-state.md A10). Legacy names are
+ * accepted but never written.
  */
 import type { Role } from "../types.ts";
 

@@ -1,6 +1,6 @@
 /**
- * The nodes that a resource is allowed on, with their scores. A table is a plain array indexed by
- * `Node.index`. A node that is not listed cannot be used until it is added.
+ * A score table lists the nodes that a resource is allowed on, with their scores, in an array
+ * indexed by `Node.index`. The resource cannot run on a node that is missing from its table.
  */
 import { addScores } from "./score.ts";
 
@@ -10,18 +10,21 @@ import { addScores } from "./score.ts";
 export const DISCOVERY = { always: 0, never: 1, exclusive: 2 } as const;
 export type Discovery = (typeof DISCOVERY)[keyof typeof DISCOVERY];
 
-/** Marks a node that is not listed. It is lower than any real score. */
+/**
+ * The array value for a node that is not in the score table. The value is lower than any real
+ * score.
+ */
 const ABSENT = -0x4000_0000;
 
 export class ScoreTable {
   /** Indexed by `Node.index`. Nodes beyond the end of the array are not listed. */
   #scores: number[];
   /**
-   * Cache for `listed()`. Copies share it, since the set of nodes changes less often than the
-   * scores.
+   * The cached result of `listed()`. Copies of the table share the cache, because the set of nodes
+   * changes less often than the scores.
    */
   #listed: readonly number[] | null = null;
-  /** The discovery mode per node; null while all are `always`. */
+  /** The resource-discovery mode of each node. Null as long as every node has the mode `always`. */
   #discovery: Discovery[] | null = null;
 
   constructor(scores: number[] = []) {
@@ -32,7 +35,10 @@ export class ScoreTable {
     return (this.#scores[node] ?? ABSENT) !== ABSENT;
   }
 
-  /** Returns the node's score, or 0 if it is not listed. Use `has` to distinguish the two. */
+  /**
+   * Returns the node's score, or 0 if the node is not in the table. Use `has` to distinguish a
+   * missing node from a score of 0.
+   */
   get(node: number): number {
     const score = this.#scores[node] ?? ABSENT;
     return score === ABSENT ? 0 : score;
@@ -44,7 +50,10 @@ export class ScoreTable {
     this.#scores[node] = score | 0;
   }
 
-  /** Adds to the node's score. An unlisted node starts from `base`. */
+  /**
+   * Adds `score` to the node's score. A node that is not in the table yet starts with the score
+   * `base`.
+   */
   add(node: number, score: number, base: number): void {
     this.set(node, addScores(this.has(node) ? this.get(node) : base, score));
   }

@@ -1,6 +1,6 @@
 /**
  * Score arithmetic. Scores are integers, 1000000 is INFINITY, and -INFINITY overrides any other
- * score (scheduler rule 2-assignment A1).
+ * score (see docs/scheduler-rules/2-assignment.md A1).
  */
 export { addScores, INFINITY_SCORE as INFINITY } from "@quorate/cib";
 import { INFINITY_SCORE as INFINITY } from "@quorate/cib";
@@ -12,8 +12,9 @@ export function scoreText(score: number): string {
 }
 
 /**
- * Converts a score to a colocation factor, in single precision as in Pacemaker (scheduler rule
- * 2-assignment A8).
+ * Converts a colocation's score to the weight (score / INFINITY) by which node scores are
+ * multiplied. Uses single precision, as Pacemaker does (see docs/scheduler-rules/2-assignment.md
+ * A8).
  */
 export function scoreFactor(score: number): number {
   return Math.fround(score / INFINITY);

@@ -1,6 +1,7 @@
 /**
- * The scheduler's working types for nodes, resources and actions. They share a file because they
- * refer to each other. Their helper functions are in node.ts, resource.ts, bundle.ts and action.ts.
+ * The scheduler's working types for nodes, resources and actions. The types share a file because
+ * they refer to each other. Their helper functions are in node.ts, resource.ts, bundle.ts and
+ * action.ts.
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Role, ScoreTerm } from "../types.ts";
@@ -18,11 +19,11 @@ import type {
 import type { ScoreTable } from "./score-table.ts";
 
 /**
- * A node during scheduling. Some field comments name a scheduler phase, such as assignment; only
- * that phase writes the field.
+ * A node as the scheduler sees it during one run. If a field's comment names a scheduler phase,
+ * such as assignment, only that phase writes the field.
  */
 export interface Node {
-  /** Dense index of the node, used in every score table. */
+  /** The node's zero-based position in `Cluster.nodeByIndex` and in every score table. */
   readonly index: number;
   /** `id` attribute of the `<node>` element. */
   readonly id: string;
@@ -31,7 +32,7 @@ export interface Node {
   kind: "member" | "remote" | "guest" | "ping";
   readonly isDc: boolean;
   readonly attributes: Map<string, string>;
-  /** These seven flags are first set while the status section is read. */
+  /** `online` and the six flags after it get their initial values from the CIB's status section. */
   online: boolean;
   unclean: boolean;
   pending: boolean;
@@ -47,7 +48,10 @@ export interface Node {
   requiresReset: boolean;
   /** True if a remote node has been fenced since its connection was lost (`node_fenced`). */
   fenced: boolean;
-  /** True for a bundle's guest node. Only its own inner instance may run on it. */
+  /**
+   * True for the guest node of a bundle replica. Only that replica's inner resource may run on the
+   * node.
+   */
   inBundle: boolean;
   /** If false, no resource is probed on this node (`resource-discovery-enabled`). */
   probesAllowed: boolean;
@@ -71,15 +75,21 @@ export interface NodeTerm {
 }
 
 /**
- * The ranking of a promotable clone instance when roles are chosen (scheduler rules 2-assignment
- * E11 to E18).
+ * The ranking of a promotable clone instance when roles are chosen (see
+ * docs/scheduler-rules/2-assignment.md E11 to E18).
  */
 export interface PromotionState {
-  /** The instance's promotion priority on its node. If negative, it is never promoted. */
+  /**
+   * The instance's promotion priority on its node. An instance with a negative priority is never
+   * promoted.
+   */
   priority: number;
-  /** `priority` plus the clone's own score on the node. The highest value is promoted first. */
+  /**
+   * The sum of `priority` and the clone's own score on the instance's node. The instance with the
+   * highest sum is promoted first.
+   */
   index: number;
-  /** The terms that make up `priority` and `index`, in the order they were added. */
+  /** The score contributions that make up `priority` and `index`, in the order they were added. */
   readonly terms: ScoreTerm[];
   /** Explanation of the chosen role; null until roles are chosen. */
   choice: string | null;
@@ -140,7 +150,7 @@ export interface Resource {
   /** For a connection resource, the delay before reconnecting after a failure; 0 if not set. */
   reconnectMs: number;
 
-  // Current state, set while the status section is read
+  // The following fields hold the resource's current state, as read from the status section.
   managed: boolean;
   maintenance: boolean;
   blocked: boolean;
@@ -149,7 +159,7 @@ export interface Resource {
   /** True if recovery from a failure must begin with a stop. */
   mustStop: boolean;
   startPending: boolean;
-  /** True if live migration is allowed. A failed migration clears it. */
+  /** True if live migration is allowed. A failed migration sets this flag to false. */
   mayMigrate: boolean;
   /**
    * A half-completed migration: migrate_to succeeded on `source`, but `target` has not taken over.
@@ -159,14 +169,17 @@ export interface Resource {
   readonly danglingSources: Node[];
   role: Role;
   /**
-   * The configured target-role if it is Stopped or Unpromoted, and otherwise Unknown (scheduler
-   * rule 1-state E3).
+   * The configured target-role if it is Stopped or Unpromoted, and otherwise Unknown (see
+   * docs/scheduler-rules/1-state.md E3).
    */
   readonly targetRole: Role;
   nextRole: Role;
   /** The nodes where the resource is active, in order of discovery. */
   runningOn: Node[];
-  /** The id of an anonymous clone instance in the operation history. */
+  /**
+   * For an anonymous clone instance, the id under which the instance appears in the operation
+   * history.
+   */
   historyName: string | null;
   pending: { readonly task: string; readonly node: Node } | null;
   /** The effective failure-timeout. A failure with on-fail=block resets it to 0. */
@@ -174,9 +187,9 @@ export interface Resource {
   /** Description of the resource's failure on each node, by `Node.index`. */
   readonly failures: string[];
 
-  // Constraints and assignment
+  // The following fields hold the resource's constraints and its assignment to a node.
   scores: ScoreTable;
-  /** The terms that make up `scores`, in the order they were added. */
+  /** The score contributions that make up `scores`, in the order they were added. */
   terms: NodeTerm[];
   exclusiveDiscovery: boolean;
   readonly thisWith: Colocation[];
@@ -199,7 +212,7 @@ export interface Resource {
   /** Set only for instances of promotable clones. */
   promotion: PromotionState | null;
 
-  // Actions
+  // The following fields hold the resource's planned actions.
   readonly actions: PlannedAction[];
   /** For a clone with notify=true, the tasks that its instances are notified of. */
   readonly notifiedTasks: NotifiedTask[];
@@ -223,7 +236,7 @@ export interface Replica {
 
 export interface BundleSettings {
   readonly image: string;
-  /** Wanted number of replicas. */
+  /** The configured number of replicas. */
   readonly max: number;
   readonly perHost: number;
   readonly interleave: boolean;
@@ -234,18 +247,21 @@ export interface BundleSettings {
 }
 
 /**
- * Identifies a notify action, or a pseudo action that orders notifications (scheduler rules
- * 3-actions T).
+ * Identifies a notify action, or a pseudo action that orders notifications (see
+ * docs/scheduler-rules/3-actions.md T).
  */
 export interface Notification {
-  /** `pre` is before the task and `post` after it. `confirmed-*` follows all notify actions. */
+  /**
+   * `pre` comes before the announced task, and `post` after the task. A `confirmed-*` pseudo action
+   * completes once all notify actions of that type have finished.
+   */
   readonly type: "pre" | "confirmed-pre" | "post" | "confirmed-post";
   /** The task being announced: start, stop, promote or demote. */
   readonly task: string;
   /**
-   * The operation name that agents see. In a pre-notification it equals `task`. In a
-   * post-notification it is running, stopped, promoted or demoted, or stonith if fencing stopped
-   * the instance.
+   * The operation name that agents see. In a pre-notification, the name equals `task`. In a
+   * post-notification, the name is running, stopped, promoted or demoted, or stonith if fencing
+   * stopped the instance.
    */
   readonly operation: string;
 }
@@ -254,8 +270,8 @@ export interface PlannedAction {
   readonly index: number;
   readonly resource: Resource | null;
   /**
-   * The node that the action runs on. If null, a later request for the same action on a specific
-   * node may set it.
+   * The node that the action runs on. Null if no node is known yet; a later request for the same
+   * action may then supply the node.
    */
   node: Node | null;
   /**
@@ -275,11 +291,17 @@ export interface PlannedAction {
   /** True if the action is part of a live migration. */
   migratable: boolean;
   dangling: boolean;
-  /** If above 0, the action is runnable only if at least this many of its predecessors are. */
+  /**
+   * The minimum number of predecessors that must be runnable for this action to be runnable. 0
+   * means no minimum.
+   */
   minimum: number;
   ready: number;
   reschedule: boolean;
-  /** True if the DC performs the action, so that it can run while the node is offline. */
+  /**
+   * True if the DC performs the action itself, so that the action can run while its node is
+   * offline.
+   */
   onDc: boolean;
   targetRc: number | null;
   readonly timeoutMs: number;
@@ -291,11 +313,11 @@ export interface PlannedAction {
   priority: number;
   /** The first reason recorded for the action, worded as in Pacemaker's transition summary. */
   reason: string | null;
-  /** The action that made this one required or unrunnable. */
+  /** The other action that made this action required or unrunnable, or null. */
   cause: PlannedAction | null;
-  /** The orderings in which this action is `next`, oldest first. */
+  /** The orderings that make this action wait for another action, oldest first. */
   readonly inputs: Ordering[];
-  /** The orderings in which this action is `first`, oldest first. */
+  /** The orderings that make another action wait for this action, oldest first. */
   readonly outputs: Ordering[];
 }
 

@@ -1,9 +1,10 @@
-/** Adds an ordering edge between two actions (scheduler rules 3-actions U1 to U3). */
+/** Adds an ordering edge between two actions (see docs/scheduler-rules/3-actions.md U1 to U3). */
 import type { PlannedAction } from "../model/working-types.ts";
 
 /**
- * Orders `first` before `next`. Does nothing and returns false if `flags` is 0, both actions are
- * the same, or they already have an ordering with one of these flags.
+ * Orders `first` before `next`. Does nothing and returns false if `flags` is 0, if `first` and
+ * `next` are the same action, or if the two actions already have an ordering with any of these
+ * flags.
  */
 export function attach(first: PlannedAction, next: PlannedAction, flags: number): boolean {
   if (flags === 0 || first === next) return false;

@@ -1,6 +1,6 @@
 /**
  * Converts the orderings that were stored during planning into edges between the planned actions
- * (scheduler rules 3-actions O1, B12).
+ * (see docs/scheduler-rules/3-actions.md O1, B12).
  */
 import { actionsOf, requestAction } from "../actions/request-action.ts";
 import type { StoredOrdering } from "../model/action.ts";
@@ -27,7 +27,8 @@ function applyStored(cluster: Cluster, ordering: StoredOrdering): void {
 
 /**
  * Returns the actions on the `first` side of the ordering. If no such action is planned, creates an
- * optional, unrunnable one, so that the actions that depend on it are still blocked.
+ * optional, unrunnable placeholder action, so that the actions on the `next` side are still
+ * blocked.
  */
 function firstActions(
   cluster: Cluster,
@@ -66,7 +67,8 @@ function isProbe(action: PlannedAction): boolean {
 }
 
 /**
- * If the start after this probe would restart other resources, orders their stops after the probe.
+ * If the start that follows the probe would restart other resources, orders the stops of those
+ * resources after the probe.
  */
 function orderBeforeRestarts(cluster: Cluster, probe: PlannedAction): void {
   const seen = new Set<PlannedAction>();
@@ -110,8 +112,8 @@ function continues(
 }
 
 /**
- * Makes actions that wait for a resource's stop also wait for its probes, because a probe may find
- * it running on another node.
+ * Makes the actions that wait for a resource's stop also wait for the resource's probes, because a
+ * probe may find the resource running on another node.
  */
 function orderBeforeFollowers(ordering: StoredOrdering): void {
   const resource = ordering.firstResource;

@@ -1,6 +1,6 @@
 /**
- * The implicit orderings of a bundle with its containers and its inner clone (scheduler rules
- * 3-actions I19 to I22).
+ * The implicit orderings of a bundle with its containers and its inner clone (see
+ * docs/scheduler-rules/3-actions.md I19 to I22).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -48,7 +48,9 @@ function orderReplica(
   if (connection !== null) orderParts(connection);
 }
 
-/** Stops and demotions come first, then starts, then promotions. */
+/**
+ * Orders the bundle's role changes: stops and demotions come first, then starts, then promotions.
+ */
 function orderRoles(cluster: Cluster, bundle: Resource, inner: Resource): void {
   for (const [first, next] of [
     ["stopped", "start"],

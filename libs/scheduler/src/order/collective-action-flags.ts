@@ -1,7 +1,7 @@
 /**
  * Computes the "view" of an action: whether it counts as optional and as runnable for the actions
- * ordered with it. For a group or clone, this is derived from its members' actions (scheduler rules
- * 3-actions U5, U15, U16).
+ * ordered with it. For a group or clone, this is derived from its members' actions (see
+ * docs/scheduler-rules/3-actions.md U5, U15, U16).
  */
 import { findAction } from "../actions/request-action.ts";
 import { instancesFor } from "../model/bundle.ts";
@@ -27,7 +27,10 @@ function asView(optional: boolean, runnable: boolean): View {
   return VIEWS[(optional ? 1 : 0) + (runnable ? 2 : 0)]!;
 }
 
-/** Maps the completion pseudo action of a group or clone to the task of its members. */
+/**
+ * Maps the completion pseudo action of a group or clone (such as `running`) to the task that its
+ * members perform (such as `start`).
+ */
 const MEMBER_TASK: Readonly<Record<string, string>> = {
   running: "start",
   stopped: "stop",
@@ -36,7 +39,10 @@ const MEMBER_TASK: Readonly<Record<string, string>> = {
   notified: "notify",
 };
 
-/** Returns the members' task for an action. For a notification, this is the announced task. */
+/**
+ * Returns the task that the members of a group or clone perform for the given action. For a
+ * notification, returns the announced task.
+ */
 export function memberTask({
   task,
   notification,
@@ -58,8 +64,8 @@ export function viewFrom(action: PlannedAction, node: Node | null): View {
 }
 
 /**
- * Returns whether an action counts as optional and runnable. For a group, clone or bundle this is
- * derived from the members, and the action's own flags are updated too.
+ * Returns whether an action counts as optional and as runnable. For a group, clone or bundle, the
+ * result is derived from the members' actions, and the action's own flags are updated too.
  */
 export function viewOf(resource: Resource, action: PlannedAction, node: Node | null): View {
   switch (resource.kind) {

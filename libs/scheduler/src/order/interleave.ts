@@ -1,4 +1,4 @@
-/** Pairs the instances of interleaved clones (scheduler rules 3-actions O14, O15). */
+/** Pairs the instances of interleaved clones (see docs/scheduler-rules/3-actions.md O14, O15). */
 import { assignedNodes, sortNodes } from "../assign/colocation-scores.ts";
 import { hasParts, isInterleaved, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -19,8 +19,8 @@ export function interleaves(first: PlannedAction, next: PlannedAction): boolean 
 }
 
 /**
- * Returns the instance of `clone` on the same node as `instance`. If `instance` has no single node,
- * tries its allowed nodes, best first.
+ * Returns the instance of `clone` that is on the same node as `instance`. If `instance` is not on
+ * exactly one node, searches the nodes that `instance` is allowed on, best first.
  */
 export function findPair(
   cluster: Cluster,

@@ -1,5 +1,6 @@
 /**
- * The implicit orderings of primitives, groups and clones (scheduler rules 3-actions I1 to I18).
+ * The implicit orderings of primitives, groups and clones (see docs/scheduler-rules/3-actions.md I1
+ * to I18).
  */
 import { orderAroundUnfencing } from "../actions/unfencing.ts";
 import { ORDER } from "../model/action.ts";
@@ -64,8 +65,9 @@ function orderPrimitive(cluster: Cluster, resource: Resource): void {
 }
 
 /**
- * Orders a resource to start after its container and to stop before it. Resources on a guest node
- * are ordered through the connection instead.
+ * Orders a resource's start after the start of its container, and the resource's stop before the
+ * stop of the container. Resources on a guest node are ordered relative to the guest's connection
+ * resource instead.
  */
 function orderWithContainer(cluster: Cluster, resource: Resource): void {
   const { container, remoteNode } = resource;

@@ -1,7 +1,7 @@
 /**
  * Breaks capacity deadlocks between live migrations. Resources that swap nodes would each wait
- * forever for the other to free capacity (scheduler rule 3-actions U22). In each cycle one
- * migration proceeds without waiting, so its target is briefly over capacity.
+ * forever for the other to free capacity (see docs/scheduler-rules/3-actions.md U22). In each cycle
+ * one migration proceeds without waiting, so its target is briefly over capacity.
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -10,7 +10,7 @@ import { isKept, merged } from "../report/graph.ts";
 
 /**
  * Breaks each cycle of migrations that wait for capacity. Migrations are visited newest first, as
- * in Pacemaker, which determines the one that proceeds without waiting.
+ * in Pacemaker. That order determines which migration of a cycle proceeds without waiting.
  */
 export function breakLoadLoops(cluster: Cluster): void {
   const before = new Map<PlannedAction, readonly PlannedAction[]>();

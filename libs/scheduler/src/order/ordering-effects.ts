@@ -1,6 +1,7 @@
 /**
- * The effects of one ordering on its two actions (scheduler rules 3-actions U8 to U18). Effects
- * almost always clear flags rather than set them, so propagation terminates.
+ * Applies the effects of one ordering to its two actions (see docs/scheduler-rules/3-actions.md U8
+ * to U18). The effects almost always clear flags (such as `optional` and `runnable`) instead of
+ * setting them, so propagation terminates.
  */
 import { findAction } from "../actions/request-action.ts";
 import { loseNode } from "../assign/finalize-assignment.ts";
@@ -19,8 +20,8 @@ import { findPair, interleaves } from "./interleave.ts";
 type Visit = (cluster: Cluster, action: PlannedAction) => void;
 
 /**
- * Records which of an ordering's two actions were changed by applying it. Changes to the actions of
- * group or clone members are propagated at once, by calling `visit`.
+ * Records whether applying an ordering changed its `first` or its `next` action. Changes to the
+ * actions of group or clone members are propagated immediately, by calling `visit`.
  */
 export interface Change {
   readonly cluster: Cluster;
@@ -30,8 +31,8 @@ export interface Change {
 }
 
 /**
- * One `ORDER` flag to apply, with the ordering's `first` action and whether that action counts as
- * optional and runnable (`view`).
+ * One effect of an ordering: a single `ORDER` flag, the ordering's `first` action, and whether that
+ * action counts as optional and runnable (`view`).
  */
 export interface Effect {
   readonly flag: number;
@@ -54,8 +55,8 @@ export function clearRunnable(action: PlannedAction, cause: PlannedAction): bool
 }
 
 /**
- * Turns a live migration into a stop and start. If `cause` belongs to another resource, it replaces
- * the reason recorded for the move.
+ * Turns a live migration into a stop and start. If the action `cause` belongs to another resource,
+ * `cause` replaces the reason that was recorded for the move.
  */
 function clearMigratable(action: PlannedAction, cause: PlannedAction): boolean {
   if (!action.migratable) return false;
@@ -69,8 +70,8 @@ function clearMigratable(action: PlannedAction, cause: PlannedAction): boolean {
 }
 
 /**
- * Records which action first made `action` required or unrunnable. Also sets the reason text if
- * that action belongs to another resource.
+ * Records that `cause` made `action` required or unrunnable, unless an earlier cause is recorded.
+ * If `cause` belongs to another resource, also sets the reason text of `action`.
  */
 function note(action: PlannedAction, cause: PlannedAction, how: "required" | "unrunnable"): void {
   action.cause ??= cause;
@@ -151,8 +152,9 @@ export function applyOrdering(
 const NOTHING = { first: false, next: false };
 
 /**
- * Fast path: true if the flag cannot change anything, which is the usual case. Always false for
- * clones and bundles, because interleaving has its own effects.
+ * Returns true if applying the ordering flag cannot change either action, which is the usual case
+ * and lets the caller skip the flag. Always returns false for clones and bundles, because
+ * interleaving has effects of its own.
  */
 function isIdle(flag: number, first: PlannedAction, view: View, next: PlannedAction): boolean {
   if (next.resource !== null && hasParts(next.resource)) return false;
@@ -174,8 +176,8 @@ function isIdle(flag: number, first: PlannedAction, view: View, next: PlannedAct
 }
 
 /**
- * True for the unrunnable stop of a blocked resource, which blocks the actions after it. The stop
- * of a resource that is only unmanaged does not.
+ * True for the unrunnable stop of a blocked resource. Such a stop blocks the actions ordered after
+ * it, unlike the stop of a resource that is merely unmanaged.
  */
 function isStuckStop(action: PlannedAction): boolean {
   return (
@@ -201,8 +203,9 @@ function countReady(next: PlannedAction): void {
 }
 
 /**
- * Prevents the live migration of `first` and its members if `next` is required and is not itself
- * part of a migration, on any node (scheduler rule 3-actions V6).
+ * Prevents the live migration of the resource of `first`, and of its members, if `next` is required
+ * and is not itself part of a migration. The nodes of the two actions do not matter (see
+ * docs/scheduler-rules/3-actions.md V6).
  */
 function loseMigration(first: PlannedAction, next: PlannedAction, change: Change): void {
   if (!next.optional && !next.migratable && clearMigratable(first, next)) change.first = true;
@@ -213,8 +216,8 @@ function loseMigration(first: PlannedAction, next: PlannedAction, change: Change
 }
 
 /**
- * Applies an effect to the resource's own action, then to its members' actions (scheduler rule
- * 3-actions O13).
+ * Applies an ordering's effect to the resource's own action, then to the actions of the resource's
+ * members (see docs/scheduler-rules/3-actions.md O13).
  */
 export function distribute(
   resource: Resource,
@@ -233,11 +236,11 @@ export function distribute(
   applyToPrimitive(next, effect);
   if (stateOf(next) !== nextBefore) {
     change.next = true;
-    // Propagate the change now, because a member's stop may make its start required before the
-    // parent is evaluated again.
+    // Propagate the change now, because a change to a member's stop may make the member's start
+    // required before the parent group or clone is evaluated again.
     if (resource.parent !== null) change.visit(change.cluster, next);
   }
-  // This also detects changes made by the `visit` call above.
+  // Comparing with the saved state also detects changes made by the `visit` call above.
   if (stateOf(effect.first) !== firstBefore) change.first = true;
   for (const member of many ? partsOf(resource) : resource.children) {
     const action = findAction(member, next.task, node);
@@ -251,7 +254,10 @@ export function distribute(
   }
 }
 
-/** Applies an effect between interleaved clones, where each instance waits only for its partner. */
+/**
+ * Applies an ordering's effect between two interleaved clones, where each instance waits only for
+ * the other clone's instance on the same node.
+ */
 function applyInterleaved(
   next: PlannedAction,
   node: Node | null,
@@ -332,8 +338,8 @@ function applyToPrimitive(next: PlannedAction, effect: Effect): void {
       if (!next.optional) clearOptional(first, next);
       return;
     case ORDER.pseudoLeft:
-      // Read `first.runnable` instead of the precomputed view, because the previous effect may have
-      // changed it.
+      // Read `first.runnable` instead of the value cached in `effect.view`, because the previous
+      // effect may have changed the flag.
       if (first.runnable) return;
       clearMigratable(next, first);
       next.pseudo = false;

@@ -1,7 +1,7 @@
 /**
- * Propagates "required" and "unrunnable" along the orderings until nothing changes (scheduler rules
- * 3-actions U4 to U7, U20). This terminates because each step only clears flags. Actions are
- * visited in the same order as in Pacemaker.
+ * Propagates the "required" and "unrunnable" states of actions along the orderings until nothing
+ * changes (see docs/scheduler-rules/3-actions.md U4 to U7, U20). Propagation terminates because
+ * each step only clears flags. Actions are visited in the same order as in Pacemaker.
  */
 import { readMeta } from "@quorate/cib";
 import { findAction } from "../actions/request-action.ts";
@@ -100,9 +100,9 @@ function placeOf(action: PlannedAction): Node | null {
 }
 
 /**
- * If an action outside a group or clone waits for it, returns the pseudo action that marks
- * completion (such as `running` for `start`), to be waited for instead of `first`. Otherwise
- * returns null.
+ * If `first` belongs to a group or clone and `next` is outside that resource, returns the pseudo
+ * action that marks the completion of `first` (such as `running` for `start`). `next` must wait for
+ * that action instead of `first`. Otherwise returns null.
  */
 function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction | null {
   const resource = first.resource;
@@ -122,8 +122,8 @@ function completionOf(first: PlannedAction, next: PlannedAction): PlannedAction 
 }
 
 /**
- * If a resource cannot start, blocks the start of the resources that must be colocated with it
- * (scheduler rule 3-actions U20).
+ * If a resource cannot start, blocks the start of the resources that must be colocated with it (see
+ * docs/scheduler-rules/3-actions.md U20).
  */
 function blockColocated(cluster: Cluster, action: PlannedAction): void {
   if (

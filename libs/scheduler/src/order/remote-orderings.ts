@@ -1,6 +1,6 @@
 /**
  * Orders actions on remote and guest nodes relative to the start and stop of the node's connection
- * (scheduler rules 3-actions Q).
+ * (see docs/scheduler-rules/3-actions.md Q).
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -13,8 +13,8 @@ import { storeOrdering } from "./stored-orderings.ts";
 const { keep, impliesThen, impliesFirst, runnableLeft, optional } = ORDER;
 
 /**
- * The expected state of a connection, for ordering the actions that use it. `resting` means that it
- * is unavailable now but will be recovered.
+ * The expected state of a remote connection, used to order the actions that need the connection.
+ * `resting` means that the connection is unavailable now but will be recovered.
  */
 export type ConnectionState = "unknown" | "alive" | "resting" | "failed" | "stopped";
 
@@ -86,7 +86,8 @@ function down({ cluster, action, connection }: Path, flags = 0): void {
 }
 
 /**
- * When a resource moves to a remote node, delays its stop until that node's connection has started.
+ * When a resource moves to a remote node, delays the resource's stop on the old node until the
+ * connection to the remote node has started.
  */
 function stopElsewhereAfter(
   cluster: Cluster,
@@ -172,8 +173,8 @@ function orderOnGuest(path: Path): void {
 
 /**
  * Disables each ordering from an action on a guest node to an action of that guest's own container.
- * Orderings with the `keep` flag, such as those for fencing, are left in place (scheduler rule
- * 3-actions U22).
+ * Orderings with the `keep` flag, such as those for fencing, are left in place (see
+ * docs/scheduler-rules/3-actions.md U22).
  */
 export function disableGuestToContainerOrderings(cluster: Cluster): void {
   for (const action of cluster.actions.all) {

@@ -1,6 +1,6 @@
 /**
- * The implicit promote and demote orderings of promotable clones and their groups (scheduler rules
- * 3-actions I12, I16 to I18).
+ * The implicit promote and demote orderings of promotable clones and their groups (see
+ * docs/scheduler-rules/3-actions.md I12, I16 to I18).
  */
 import { readMeta } from "@quorate/cib";
 import { ORDER } from "../model/action.ts";
@@ -28,8 +28,8 @@ export function orderMemberRoles(
     first ? printFirst | optional : printFirst,
   );
   storeOrdering(cluster, [member, "demote"], [group, "demoted"], first ? impliesThen : printThen);
-  // Store this ordering first. It creates an unrunnable promote for a member that has none, which
-  // then blocks the later actions.
+  // Store this ordering first. If the member has no promote action, applying the ordering creates
+  // an unrunnable promote, which then blocks the actions in later orderings.
   storeOrdering(
     cluster,
     [member, "promote"],
@@ -44,7 +44,9 @@ export function orderNeighbourRoles(cluster: Cluster, previous: Resource, member
   storeOrdering(cluster, [member, "demote"], [previous, "demote"], optional);
 }
 
-/** Stops and demotions come first, then starts, then promotions. */
+/**
+ * Orders the clone's role changes: stops and demotions come first, then starts, then promotions.
+ */
 export function orderCloneRoles(cluster: Cluster, clone: Resource, ordered: boolean): void {
   for (const [first, next] of [
     ["stopped", "start"],

@@ -1,6 +1,6 @@
 /**
- * With utilization-based placement, resources leave a node before others start on it (scheduler
- * rules 3-actions I4, U22).
+ * With utilization-based placement, orders the stops on a node before the starts on that node, so
+ * that capacity is freed first (see docs/scheduler-rules/3-actions.md I4, U22).
  */
 import { blankAction } from "../actions/request-action.ts";
 import { ORDER } from "../model/action.ts";
@@ -8,7 +8,10 @@ import type { Cluster } from "../model/cluster.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "./stored-orderings.ts";
 
-/** Orders stops before, and starts after, each node's `load_stopped` pseudo action. */
+/**
+ * Orders the resource's stops before each node's `load_stopped` pseudo action, and the resource's
+ * starts after that pseudo action.
+ */
 export function orderByLoad(cluster: Cluster, resource: Resource): void {
   if (cluster.options.placement === "default" || resource.utilization.size === 0) return;
   for (const node of resource.runningOn) {

@@ -1,6 +1,6 @@
 /**
- * Evaluates sets of nvpairs: which sets apply, in which order, and which value wins (scheduler
- * rules 1-state B1 to B4).
+ * Evaluates sets of nvpairs: which sets apply, in which order, and which value wins (see
+ * docs/scheduler-rules/1-state.md B1 to B4).
  */
 import type { XmlElement } from "@quorate/cib";
 import { anyRulePasses } from "./rules.ts";
@@ -8,12 +8,12 @@ import type { RuleContext } from "./rules.ts";
 import { descendants, parseScore } from "@quorate/cib";
 
 /**
- * Index of the document's elements by id. A duplicate id resolves to nothing (scheduler rule
- * 1-state A8).
+ * Index of the document's elements by id. A duplicate id resolves to nothing (see
+ * docs/scheduler-rules/1-state.md A8).
  */
 export class IdIndex {
   readonly #root: XmlElement;
-  /** Built on first use, because most documents have no id-ref. */
+  /** The elements by id. The map is built on first use, because most documents have no id-ref. */
   #elements: Map<string, XmlElement | null> | null = null;
 
   constructor(root: XmlElement) {
@@ -48,7 +48,10 @@ export interface SetOptions {
   readonly first?: string;
 }
 
-/** Adds the values of all sets called `name` below `parent` whose rules pass. */
+/**
+ * Reads the name-value pairs of every child element of `parent` that is called `name` (such as
+ * `meta_attributes`) and whose rules pass, and adds the pairs to `into`.
+ */
 export function readSets(
   parent: XmlElement,
   name: string,
@@ -68,7 +71,7 @@ export function readSets(
   }
   if (sets.length > 1) {
     const isFirst = (set: XmlElement): number => Number(set.attributes["id"] === options.first);
-    // Among sets with equal scores, the one later in the document comes first.
+    // Among attribute sets with equal scores, the set that is later in the document is read first.
     sets.reverse();
     sets.sort((a, b) => isFirst(b.element) - isFirst(a.element) || b.score - a.score);
   }

@@ -1,6 +1,6 @@
 /**
- * Parses a `<bundle>` element: containers, addresses, ports and mounts (scheduler rules 1-state J1,
- * J3).
+ * Parses a `<bundle>` element: containers, addresses, ports and mounts (see
+ * docs/scheduler-rules/1-state.md J1, J3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, children, parseBoolean } from "@quorate/cib";
@@ -32,7 +32,10 @@ export interface BundleConfig {
   readonly image: string;
   readonly replicas: number;
   readonly perHost: number;
-  /** 0 if the inner resource is not promotable. */
+  /**
+   * The maximum number of promoted instances. 0 if the resource inside the bundle is not
+   * promotable.
+   */
   readonly promotedMax: number;
   readonly network: string | null;
   /** Extra command-line options for the container runtime, passed verbatim. */
@@ -52,8 +55,9 @@ export interface BundleConfig {
 }
 
 /**
- * Returns null for an unusable bundle: it has no container, or its inner resource has an unknown
- * template or neither an IP range nor a control port.
+ * Parses a `<bundle>` element. Returns null if the bundle is unusable: the bundle has no container,
+ * its inner resource refers to an unknown template, or it has an inner resource but neither an IP
+ * range nor a control port.
  */
 export function readBundleConfig(root: XmlElement, bundle: XmlElement): BundleConfig | null {
   const launcher = LAUNCHERS.find((name) => child(bundle, name) !== null);
@@ -142,7 +146,8 @@ export function replicaAddresses({ firstAddress, replicas }: BundleConfig): (str
 }
 
 /**
- * Returns the next IPv4 address, carrying from the last byte into the third. Null if there is none.
+ * Returns the next IPv4 address, carrying from the last byte into the third. Returns null if there
+ * is no next address.
  */
 function addressAfter(address: string): string | null {
   const bytes = address.split(".").map(Number);

@@ -1,6 +1,6 @@
 /**
  * Expands a bundle into resources: containers, IP addresses, connections, and a clone of the inner
- * resource (scheduler rules 1-state J2, J3, J5, J6).
+ * resource (see docs/scheduler-rules/1-state.md J2, J3, J5, J6).
  */
 import { type XmlElement, readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -16,7 +16,10 @@ import { ensureRemoteNode } from "./remote-nodes.ts";
 import { baseTable, createResource, fullTable, readResource } from "./resources.ts";
 import { isTrue } from "./rules.ts";
 
-/** The score of an inner instance on its own guest node, the only node it may run on. */
+/**
+ * The score that the resource inside a bundle replica has on the replica's guest node, which is the
+ * only node that the resource may run on.
+ */
 const INSIDE_SCORE = 500;
 
 /** Returns the bundle resource, or null if the element is not a usable bundle. */
@@ -44,8 +47,8 @@ export function readBundle(cluster: Cluster, element: XmlElement): Resource | nu
     config.primitive === null
       ? null
       : readResource(cluster, innerClone(config, config.primitive), bundle, null);
-  // The inner clone may have fewer instances than there are replicas: if its agent class does not
-  // support unique instances, it gets only one per node.
+  // The clone inside the bundle may have fewer instances than the bundle has replicas. If the agent
+  // class does not support unique instances, the clone gets only one instance per node.
   const addresses = replicaAddresses(config).slice(0, inner?.children.length);
   const replicas = addresses.map((address, number) =>
     readReplica(cluster, { bundle, config, inner, addresses, address, number }),
@@ -70,8 +73,8 @@ export function readBundle(cluster: Cluster, element: XmlElement): Resource | nu
 }
 
 /**
- * Builds the inner clone: ordered, with one instance per replica and the primitive's notify
- * setting.
+ * Builds the implicit clone of the primitive that runs inside a bundle. The clone is ordered, has
+ * one instance per replica, and inherits the primitive's notify setting.
  */
 function innerClone(config: BundleConfig, primitive: XmlElement): XmlElement {
   const { id, promotedMax, replicas, perHost } = config;
@@ -155,7 +158,10 @@ function readReplica(
   return { number, container, address: ip, connection, node, inside };
 }
 
-/** Returns the id of a replica's connection, with a fallback if an earlier resource has that id. */
+/**
+ * Returns the id of a replica's connection resource. If an earlier resource already has the usual
+ * id, returns a `pcmk-internal-` id instead.
+ */
 function connectionId(cluster: Cluster, { id, primitive }: BundleConfig, number: number): string {
   const name = sanitized(`${id}-${number}`);
   return cluster.byId.has(name)
@@ -173,9 +179,9 @@ function createPart(cluster: Cluster, bundle: Resource, made: XmlElement): Resou
 }
 
 /**
- * Creates the container's guest node and reserves it for the bundle's inner resource. No other
- * resource may run on it, whether defined before or after the bundle (scheduler rule 2-assignment
- * H4).
+ * Creates a container's guest node and reserves the node for the bundle's inner resource. All other
+ * resources are banned from the node, whether they are defined before or after the bundle (see
+ * docs/scheduler-rules/2-assignment.md H4).
  */
 function claimNode(cluster: Cluster, name: string): Node {
   const node = ensureRemoteNode(cluster, name);

@@ -1,6 +1,6 @@
 /**
- * A summary of the configured resources (fence devices, unfencing, remote nodes). Like the
- * definitions, it is cached per configuration.
+ * Returns a summary of the configured resources (fence devices, unfencing, remote nodes). The
+ * summary is cached for each configuration.
  */
 import type { XmlElement } from "@quorate/cib";
 import { child } from "@quorate/cib";
@@ -83,8 +83,8 @@ function isRemotePrimitive({ name, attributes }: XmlElement): boolean {
 }
 
 /**
- * Returns the implicit connection resource for a primitive's guest node, or null if it has no
- * guest. Only literal values in the primitive's own meta attributes count.
+ * Returns the implicit connection resource for a primitive's guest node, or null if the primitive
+ * defines no guest. Only literal values in the primitive's own meta attributes are considered.
  */
 function guestConnection(primitive: XmlElement, taken: ReadonlySet<string>): XmlElement | null {
   if (primitive.name !== "primitive") return null;

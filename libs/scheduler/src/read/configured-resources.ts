@@ -1,12 +1,12 @@
-/** Reads the top-level resources of the configuration (scheduler rule 1-state E1). */
+/** Reads the top-level resources of the configuration (see docs/scheduler-rules/1-state.md E1). */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { readBundle } from "./bundle.ts";
 import { readResource } from "./resources.ts";
 
 /**
- * Fills `cluster.resources` in document order, followed by the implicit guest connections, and then
- * sorts it by priority.
+ * Fills `cluster.resources` with the configured resources in document order, followed by the
+ * implicit connection resources of guest nodes. Then sorts the list by priority.
  */
 export function readResources(
   cluster: Cluster,

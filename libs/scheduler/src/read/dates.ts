@@ -1,6 +1,6 @@
 /**
- * Evaluates the date expressions of rules (scheduler rules 1-state B14, B15, A11). All times are
- * UTC, in milliseconds since the epoch.
+ * Evaluates the date expressions of rules (see docs/scheduler-rules/1-state.md B14, B15, A11). All
+ * times are UTC, in milliseconds since the epoch.
  */
 import type { XmlElement } from "@quorate/cib";
 
@@ -88,9 +88,9 @@ function addDuration(startMs: number, duration: XmlElement): number {
 }
 
 /**
- * Parses a date; returns null if it is absent or invalid. The time follows the first `T` or space,
- * and the zone follows the next space. Trailing text is ignored. A time without a date is on the
- * day of `nowMs`.
+ * Parses a date, or returns null if the text is absent or invalid. The time of day follows the
+ * first `T` or space, and the time zone follows the next space. Trailing text is ignored. A time
+ * without a date refers to the day of `nowMs`.
  */
 export function parseDate(text: string | undefined, nowMs: number): number | null {
   if (text === undefined || text === "") return null;
@@ -124,7 +124,10 @@ function parseClock(text: string): number | null {
     : milliseconds;
 }
 
-/** Parses a calendar, ordinal or week date. Two numbers are read as year and day of the year. */
+/**
+ * Parses an ISO 8601 calendar, ordinal or week date. Text with only two numbers, such as
+ * `2026-005`, is read as year and day of the year.
+ */
 function parseDay(text: string): number | null {
   const [, year, month, day] =
     /^([-+]?\d+)-(\d+)-(\d+)/.exec(text) ?? /^(\d{4})(\d{2})(\d{2})/.exec(text) ?? [];
@@ -156,7 +159,8 @@ function calendarDay(year: number, month: number, day: number): number | null {
 }
 
 /**
- * Returns the time of the 1-based `day` counted from `start`, or null if it is not before `end`.
+ * Returns the time at which day number `day` begins, where day 1 begins at `start`. Returns null if
+ * that day is outside the range from `start` to `end` (exclusive).
  */
 function within(start: number, day: number, end: number): number | null {
   const at = start + (day - 1) * DAY_MS;

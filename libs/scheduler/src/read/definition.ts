@@ -1,6 +1,6 @@
 /**
- * Parses resource definitions, which are independent of cluster state. They are cached per
- * configuration, so a change of the status alone does not parse them again.
+ * Parses resource definitions, which are independent of cluster state. The definitions are cached
+ * for each configuration, so they are not parsed again when only the status section changes.
  */
 import {
   type MetaName,
@@ -88,7 +88,8 @@ export function readDefinition(
 
 /**
  * Reads meta attributes. In order of precedence: the element's XML attributes, its own sets, its
- * ancestors' sets, `rsc_defaults`, and the parent's effective values (scheduler rule 1-state B5).
+ * ancestors' sets, `rsc_defaults`, and the parent's effective values (see
+ * docs/scheduler-rules/1-state.md B5).
  */
 function readMetaSets(
   cluster: Cluster,

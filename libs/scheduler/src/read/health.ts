@@ -1,6 +1,6 @@
 /**
- * Computes node health for display. Its effect on placement is a location constraint (scheduler
- * rule 1-state D9).
+ * Computes node health for display only (see docs/scheduler-rules/1-state.md D9). Health affects
+ * placement separately, through implicit location constraints.
  */
 import { parseScore } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";

@@ -4,14 +4,23 @@
  */
 import type { Cluster } from "../model/cluster.ts";
 
-/** Up to this many instances are created even if they cannot run. They are shown as stopped. */
+/**
+ * A clone or bundle gets up to this many instances even if no node can run them. The surplus
+ * instances are shown as stopped.
+ */
 export const INSTANCES_ALWAYS_CREATED = 100;
-/** The maximum number of instances, unless the cluster has more nodes than this. */
+/**
+ * The maximum number of instances of one clone or bundle. In a cluster with more nodes than this
+ * number, the node count is the maximum instead.
+ */
 const INSTANCES_MAX = 500;
 
 export interface InstanceRequest {
   readonly id: string;
-  /** Name of the option that sets the count, for the warning. */
+  /**
+   * The name of the option that sets the number of instances, such as clone-max. Used in the
+   * warning message.
+   */
   readonly option: string;
   readonly wanted: number;
   readonly perNode: number;

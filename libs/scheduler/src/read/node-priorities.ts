@@ -1,7 +1,7 @@
 /**
- * Implements `priority-fencing-delay`. In a split, fencing of the node with the highest total
- * resource priority is delayed, so that it can fence the others first (scheduler rules 1-state D8,
- * 3-actions N17).
+ * Implements `priority-fencing-delay`. In a network partition, the fencing of the node with the
+ * highest total resource priority is delayed, so that this node can fence the other nodes first
+ * (see docs/scheduler-rules/1-state.md D8; docs/scheduler-rules/3-actions.md N17).
  */
 import { setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -10,8 +10,8 @@ import { addScores } from "../model/score.ts";
 import type { Role } from "../types.ts";
 
 /**
- * Adds the priority of a healthy, active resource to its node's total, plus 1 if it is promoted. A
- * resource on a guest node also counts for the nodes that host the guest.
+ * Adds the priority of a healthy, active resource to the total priority of its node. A promoted
+ * resource adds 1 more. A resource on a guest node also counts for the nodes that host the guest.
  */
 export function addNodePriority(
   cluster: Cluster,
@@ -31,8 +31,9 @@ export function addNodePriority(
 }
 
 /**
- * Sets the fencing delay. It applies only to a lost cluster member, which may be on the other side
- * of a split. All other fencing is immediate.
+ * Sets the priority-fencing-delay of a fence action. The delay applies only if the target is a lost
+ * cluster member, which may be on the other side of a network partition. All other fencing is
+ * immediate.
  */
 export function delayByPriority(cluster: Cluster, fence: PlannedAction, node: Node): void {
   const { priorityFencingDelayMs: delayMs } = cluster.options;

@@ -1,6 +1,6 @@
 /**
- * Reads the configured nodes, their attributes, and their state from the status section (scheduler
- * rules 1-state D).
+ * Reads the configured nodes, their attributes, and their state from the status section (see
+ * docs/scheduler-rules/1-state.md D).
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
@@ -25,7 +25,7 @@ export interface NodeSource {
   readonly options: Options;
 }
 
-/** Reads the configured nodes. They count as offline until the status section is read. */
+/** Reads the configured nodes. Every node counts as offline until the status section is read. */
 export function readNodes({
   section,
   dcId,
@@ -214,8 +214,8 @@ function readStateWithoutFencing(node: Node, entry: XmlElement): void {
 }
 
 /**
- * Determines a node's state when fencing is enabled. The first matching row of the table in
- * scheduler rule 1-state D6 wins.
+ * Determines a node's state when fencing is enabled, by the first matching row of a decision table
+ * (see docs/scheduler-rules/1-state.md D6).
  */
 function readStateWithFencing(node: Node, entry: XmlElement): void {
   const seen = membershipState(entry);

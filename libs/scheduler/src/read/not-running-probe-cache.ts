@@ -29,8 +29,8 @@ function matchesResources({ members }: ResourceList, resources: readonly Resourc
 }
 
 /**
- * Returns one number for each resource history on a node. It is the resource's index if the history
- * is just a "not running" probe and the agent is unchanged, and -1 otherwise.
+ * Returns one number for each resource history on a node. The number is the resource's index if the
+ * history is just a "not running" probe and the agent is unchanged. Otherwise the number is -1.
  */
 export function absencesIn(
   cluster: Cluster,
@@ -66,9 +66,9 @@ function absentIn(
 }
 
 /**
- * Tracks the resources for which another "not running" probe has no effect except to mark their
- * state as known. It uses an array of flags, because inspecting thousands of resource objects would
- * dominate the run time.
+ * Tracks the resources for which another "not running" probe result only marks the resource's state
+ * as known and changes nothing else. The class uses an array of flags, because inspecting thousands
+ * of resource objects would dominate the run time.
  */
 export class AbsenceFastPath {
   readonly #cluster: Cluster;
@@ -90,7 +90,8 @@ export class AbsenceFastPath {
   }
 
   /**
-   * Recomputes the resource's flag. Call it after each history that may have changed the resource.
+   * Recomputes whether the fast path applies to the resource. Call this after replaying any history
+   * that may have changed the resource.
    */
   refresh(resource: Resource): void {
     this.#followActions();
@@ -111,8 +112,9 @@ export class AbsenceFastPath {
 }
 
 /**
- * True if `concludeAbsence` would change nothing else: there is no stop to make optional, no
- * partial migration, and no next role to reset.
+ * True if a "not running" probe result (see `concludeAbsence`) would only mark the resource's state
+ * as known. This requires that there is no stop to make optional, no partial migration, and no next
+ * role to reset.
  */
 function isUnaffectedByAbsence(resource: Resource): boolean {
   return (

@@ -1,6 +1,6 @@
 /**
- * Parses cluster options into typed values. An absent or invalid value gets the default (scheduler
- * rules 1-state C).
+ * Parses cluster options into typed values. An absent or invalid value gets the default (see
+ * docs/scheduler-rules/1-state.md C).
  */
 import {
   type ClusterOptionName,
@@ -33,7 +33,10 @@ export interface Options {
   /** `priority-fencing-delay`; 0 means no delay. */
   readonly priorityFencingDelayMs: number;
   readonly shutdownLock: boolean;
-  /** 0 means that the lock lasts until the node returns. */
+  /**
+   * The maximum duration of a shutdown lock (`shutdown-lock-limit`). 0 means that a lock lasts
+   * until the node returns.
+   */
   readonly shutdownLockLimitMs: number;
   readonly placement: ClusterValue<"placement-strategy">;
   readonly batchLimit: number;
@@ -72,8 +75,8 @@ export function readOptionValues(
 }
 
 /**
- * Parses the options. Unless `panicAllowed` is true, no-quorum-policy=suicide becomes `stop`
- * (scheduler rule 1-state C2).
+ * Parses the options. Unless `panicAllowed` is true, no-quorum-policy=suicide becomes `stop` (see
+ * docs/scheduler-rules/1-state.md C2).
  */
 export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: boolean): Options {
   const read = <N extends ClusterOptionName>(name: N): ClusterValue<N> =>

@@ -1,6 +1,6 @@
 /**
  * Creates the remote and guest nodes that resources define, and links them to their connections and
- * containers (scheduler rules 1-state D1, D2, D5, I6).
+ * containers (see docs/scheduler-rules/1-state.md D1, D2, D5, I6).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseIntervalMs } from "@quorate/cib";
@@ -100,7 +100,10 @@ function linkContainer(cluster: Cluster, resource: Resource): void {
   container.fillers.push(resource);
 }
 
-/** Links a connection to its node. If the connection has a container, the node is a guest. */
+/**
+ * Links a connection resource to its remote node. If the connection has a container, the node
+ * becomes a guest node.
+ */
 function linkConnection(cluster: Cluster, resource: Resource): void {
   if (resource.kind !== "primitive" || !isConnectionAgent(resource.agent)) return;
   const node = cluster.nodes.find((one) => isRemote(one) && one.name === resource.id);
@@ -112,8 +115,8 @@ function linkConnection(cluster: Cluster, resource: Resource): void {
 }
 
 /**
- * Reads reconnect_interval, which also serves as the connection's failure-timeout (scheduler rule
- * 1-state E7).
+ * Reads reconnect_interval, which also serves as the connection's failure-timeout (see
+ * docs/scheduler-rules/1-state.md E7).
  */
 function readReconnectInterval(cluster: Cluster, connection: Resource): void {
   connection.reconnectMs = parseIntervalMs(
@@ -124,14 +127,15 @@ function readReconnectInterval(cluster: Cluster, connection: Resource): void {
 }
 
 /**
- * Maximum number of nodes created for orphaned connections. A valid history has very few; the limit
- * bounds memory use for a corrupt one.
+ * The maximum number of nodes created for connection resources that appear only in the operation
+ * history. A valid history has very few such connections; the limit bounds memory use if the
+ * history is corrupt.
  */
 const ORPHAN_NODES_MAX = 100;
 
 /**
- * Creates the node of an orphaned connection and marks it as shutting down (scheduler rule 1-state
- * F3).
+ * Creates the remote node for a connection resource that is no longer configured, and marks the
+ * node as shutting down (see docs/scheduler-rules/1-state.md F3).
  */
 export function linkOrphan(cluster: Cluster, resource: Resource): void {
   if (!isConnectionAgent(resource.agent)) return;
@@ -145,7 +149,10 @@ export function linkOrphan(cluster: Cluster, resource: Resource): void {
   linkConnection(cluster, resource);
 }
 
-/** Links an orphan to the container that its history names. */
+/**
+ * Links an orphan (a resource that is no longer configured) to the container named in the orphan's
+ * operation history.
+ */
 export function linkOrphanToContainer(
   cluster: Cluster,
   resource: Resource,

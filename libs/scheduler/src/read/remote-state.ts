@@ -1,6 +1,6 @@
 /**
- * Derives the state of remote and guest nodes from their connection and container (scheduler rules
- * 1-state I1 to I3).
+ * Derives the state of remote and guest nodes from their connection and container (see
+ * docs/scheduler-rules/1-state.md I1 to I3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean } from "@quorate/cib";
@@ -38,7 +38,8 @@ export function updateRemoteState(node: Node): void {
 }
 
 /**
- * Reads the attributes in a remote node's `node_state` entry. Its histories are read separately.
+ * Reads the attributes in a remote node's `node_state` entry. The node's operation histories are
+ * read separately.
  */
 export function readRemoteEntry(cluster: Cluster, node: Node, entry: XmlElement): void {
   if (!node.requiresReset) {
@@ -52,8 +53,8 @@ export function readRemoteEntry(cluster: Cluster, node: Node, entry: XmlElement)
   if (isTrue(node.attributes.get("maintenance")) || node.connection?.managed === false)
     node.maintenance = true;
   const discovery = parseBoolean(node.attributes.get("resource-discovery-enabled") ?? "");
-  // Without fencing, probes are the only way to learn the state of a lost remote node, so keep
-  // them.
+  // Without fencing, probes are the only way to learn the state of a lost remote node, so probes
+  // stay enabled on a remote node in that case.
   if (discovery === false && (node.kind === "guest" || cluster.options.fencingEnabled))
     node.probesAllowed = false;
 }

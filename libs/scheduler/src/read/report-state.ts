@@ -50,8 +50,8 @@ function distinct<T extends object>(items: readonly T[]): T[] {
 }
 
 /**
- * True if the status should show the resource. Inactive orphans are hidden, except that a clone
- * with clone-max=0 still shows one instance so that it remains visible.
+ * True if the status should show the resource. Inactive orphans are hidden. As an exception, a
+ * clone with clone-max=0 shows one instance, so that the clone remains visible.
  */
 function isShown(leaf: Resource): boolean {
   return (

@@ -1,6 +1,6 @@
 /**
- * Creates resources from the configuration, including their settings and clone instances (scheduler
- * rules 1-state E).
+ * Creates resources from the configuration, including their settings and clone instances (see
+ * docs/scheduler-rules/1-state.md E).
  */
 import {
   type MetaName,
@@ -192,8 +192,8 @@ export function createResource(
 }
 
 /**
- * Returns a resource's initial score table. With symmetric-cluster=false it is empty, except for
- * the implicit connections of guest nodes.
+ * Returns a resource's initial score table. With symmetric-cluster=false the table is empty, unless
+ * the resource is the implicit connection of a guest node.
  */
 export function baseTable(cluster: Cluster, meta: ReadonlyMap<string, string>): ScoreTable {
   return cluster.options.symmetricCluster || meta.has("internal_rsc")
@@ -210,8 +210,8 @@ export function fullTable(cluster: Cluster): ScoreTable {
 }
 
 /**
- * Reads target-role. Only two values have an effect: Stopped, and in a promotable clone also
- * Unpromoted (scheduler rule 1-state E3).
+ * Reads target-role. Only two values have an effect: Stopped for any resource, and Unpromoted for a
+ * promotable clone (see docs/scheduler-rules/1-state.md E3).
  */
 function readTargetRole(
   meta: ReadonlyMap<string, string>,
@@ -282,7 +282,8 @@ function readCloneSettings(
 }
 
 /**
- * Adds a score term to a resource and all its members. An unlisted node starts from its base score.
+ * Adds a contribution to the score that a resource and all its members have on a node. If the node
+ * is not in a score table yet, the sum starts from the node's base score.
  */
 export function addNodeScore(
   cluster: Cluster,

@@ -189,7 +189,8 @@ test.each([
   expect(rulePasses(xml(`<rule id="r">${expression}</rule>`), context({}))).toBe(want),
 );
 
-// The expected values are Pacemaker's, derived from the recheck time that it reported.
+// The expected values come from Pacemaker: each is derived from the recheck time that Pacemaker
+// reported for a rule with that date.
 test.each([
   ["2026-01-05", "2026-01-05T00:00:00Z"],
   ["20260105", "2026-01-05T00:00:00Z"],

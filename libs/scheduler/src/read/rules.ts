@@ -1,12 +1,15 @@
 /**
- * Evaluates rules: conditions on nodes, dates, resources and operations (scheduler rules 1-state B6
- * to B15).
+ * Evaluates rules: conditions on nodes, dates, resources and operations (see
+ * docs/scheduler-rules/1-state.md B6 to B15).
  */
 import type { XmlElement } from "@quorate/cib";
 import { dateExpressionPasses } from "./dates.ts";
 import { parseBoolean, parseIntervalMs } from "@quorate/cib";
 
-/** The data that a rule can test. An expression about a null field evaluates to false. */
+/**
+ * The data that a rule can test. An expression that needs a field that is null here evaluates to
+ * false.
+ */
 export interface RuleContext {
   readonly nowMs: number;
   /** Called with each future time at which an evaluated date expression changes its result. */
@@ -19,8 +22,8 @@ export interface RuleContext {
   } | null;
   readonly operation: { readonly name: string; readonly intervalMs: number } | null;
   /**
-   * For `value-source`: instance parameters and meta attributes of the resource (location rules
-   * only).
+   * Look-up functions for the resource's instance parameters and meta attributes, used by
+   * expressions with `value-source`. Set only for location rules.
    */
   readonly parameter: ((name: string) => string | undefined) | null;
   readonly meta: ((name: string) => string | undefined) | null;
@@ -118,7 +121,8 @@ function attributeExpressionPasses(element: XmlElement, context: RuleContext): b
 }
 
 /**
- * Returns the value to compare with. An empty value counts as absent (scheduler rule 1-state B11).
+ * Returns the value to compare with. An empty value counts as absent (see
+ * docs/scheduler-rules/1-state.md B11).
  */
 function wantedValue(element: XmlElement, context: RuleContext): string | undefined {
   const value = element.attributes["value"] || undefined;
@@ -131,8 +135,8 @@ function wantedValue(element: XmlElement, context: RuleContext): string | undefi
 const TYPES: ReadonlySet<string> = new Set(["string", "integer", "number", "version"]);
 
 /**
- * Compares two values by type. Invalid numbers are compared as text. With an unknown type, all
- * values are equal.
+ * Compares two values as the given type (such as `integer` or `version`). Invalid numbers are
+ * compared as text. If the type is unknown, all values compare as equal.
  */
 function compareTyped(a: string, b: string, given: string): number {
   const type = given.toLowerCase();

@@ -1,6 +1,7 @@
 /**
  * Implements `shutdown-lock`: the resources of a cleanly shut down node stay stopped until the node
- * returns or the lock expires (scheduler rules 1-state H, 2-assignment G2).
+ * returns or the lock expires (see docs/scheduler-rules/1-state.md H;
+ * docs/scheduler-rules/2-assignment.md G2).
  */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../actions/request-action.ts";
@@ -11,7 +12,10 @@ import type { Node, Resource } from "../model/working-types.ts";
 import { isConnectionAgent, isFenceDevice, leavesOf } from "../model/resource.ts";
 import { addNodeScore, ban } from "./resources.ts";
 
-/** Reads a shutdown lock from a node's history. If it has expired, plans its deletion instead. */
+/**
+ * Reads a shutdown lock from a node's operation history. If the lock has expired, plans the
+ * deletion of the lock instead.
+ */
 export function readShutdownLock(
   cluster: Cluster,
   element: XmlElement,
@@ -31,8 +35,8 @@ function seconds(text: string | undefined): number {
 }
 
 /**
- * Plans the deletion of the history entry with the lock. The DC does this, even if the node is
- * offline.
+ * Plans the deletion of the history entry that holds a shutdown lock. The DC performs the deletion,
+ * so the node may be offline.
  */
 function forgetLock(cluster: Cluster, resource: Resource, node: Node, reason: string): void {
   const action = requestAction(cluster, { resource, task: "lrm_delete", node, optional: false });
@@ -42,7 +46,10 @@ function forgetLock(cluster: Cluster, resource: Resource, node: Node, reason: st
   action.reason = reason;
 }
 
-/** Bans each locked resource from all other nodes. Runs before location constraints are applied. */
+/**
+ * Bans each resource that has a shutdown lock from all nodes except the locked node. Runs before
+ * location constraints are applied.
+ */
 export function applyShutdownLocks(cluster: Cluster): void {
   if (!cluster.options.shutdownLock) return;
   for (const resource of cluster.resources)
@@ -77,7 +84,10 @@ function applyLock(cluster: Cluster, leaf: Resource): void {
   if (limitMs > 0) noteRecheck(cluster, lock.since * 1000 + limitMs + 1000);
 }
 
-/** False for fence devices and remote node connections. Guest connections can be locked. */
+/**
+ * True if shutdown-lock applies to the resource. Fence devices and the connections of remote nodes
+ * are exempt, but the connections of guest nodes are not.
+ */
 function canBeLocked(leaf: Resource): boolean {
   return !isFenceDevice(leaf) && !(isConnectionAgent(leaf.agent) && leaf.container === null);
 }
@@ -95,8 +105,8 @@ function newLock(cluster: Cluster, leaf: Resource): ShutdownLock | null {
 }
 
 /**
- * Adds the lock time to actions on the locked node, so that it is recorded in the history
- * (scheduler rule 3-actions G9).
+ * Adds the time of the shutdown lock to the resource's actions on the locked node, so that the lock
+ * is recorded in the operation history (see docs/scheduler-rules/3-actions.md G9).
  */
 export function recordLocks(cluster: Cluster): void {
   for (const [resource, { node, since }] of cluster.locks) {

@@ -1,4 +1,7 @@
-/** Computes the start-delay of an operation for the executor (scheduler rule 1-state E9). */
+/**
+ * Computes the start-delay of an operation for the executor (see docs/scheduler-rules/1-state.md
+ * E9).
+ */
 import { readOperationOption } from "@quorate/cib";
 import { parseDate } from "./dates.ts";
 
@@ -9,8 +12,8 @@ export interface Recurrence {
 }
 
 /**
- * Normalizes `start-delay` in `meta` to whole milliseconds; an invalid value becomes 0. If it is
- * absent, derives it from the `interval-origin` of a recurring operation.
+ * Normalizes `start-delay` in `meta` to whole milliseconds; an invalid value becomes 0. If
+ * `start-delay` is absent, derives the delay from the `interval-origin` of a recurring operation.
  */
 export function normalizeStartDelay(meta: Map<string, string>, recurrence: Recurrence): void {
   const given = meta.get("start-delay");
@@ -24,8 +27,9 @@ export function normalizeStartDelay(meta: Map<string, string>, recurrence: Recur
 }
 
 /**
- * Returns the time until the next run, counted in whole seconds from `origin`, which may be in the
- * future. Returns null if `origin` is invalid or the interval is under a second.
+ * Returns the time until the next run of a recurring operation whose runs are aligned to the date
+ * `origin`. The origin may be in the future, and the calculation uses whole seconds. Returns null
+ * if `origin` is invalid or the interval is under a second.
  */
 function untilNextRun(origin: string, { intervalMs, nowMs }: Recurrence): number | null {
   const originMs = parseDate(origin, nowMs);

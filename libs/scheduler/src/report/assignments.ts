@@ -7,8 +7,8 @@ import { leavesOf, promotionOf } from "../model/resource.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
 
 /**
- * Reports the assignments. Candidates are listed only for the ids in `ranked`, or for all if it is
- * null.
+ * Reports the assignments. Candidate nodes are listed only for the resource ids in `ranked`, or for
+ * all resources if `ranked` is null.
  */
 export function reportAssignments(
   cluster: Cluster,

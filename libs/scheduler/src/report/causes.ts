@@ -49,8 +49,9 @@ function chainOf(action: PlannedAction): PlannedAction[] {
 }
 
 /**
- * Describes one step in a chain of causes. Returns null for the resource's own actions, because it
- * explains nothing to say that its stop and start imply each other.
+ * Describes one step in a chain of causes. Returns null for an action of `resource` itself that is
+ * not a root cause, because saying that a resource's stop and start imply each other explains
+ * nothing.
  */
 function stepText(step: PlannedAction, resource: Resource): string | null {
   if (step.task === "stonith")
@@ -63,7 +64,10 @@ function stepText(step: PlannedAction, resource: Resource): string | null {
   return `${name} ${step.runnable ? "must" : "cannot"} ${VERBS[step.task] ?? step.task}${place}`;
 }
 
-/** Verbs for tasks whose names do not fit into "X must ...". */
+/**
+ * The verbs to use in messages of the form "RESOURCE must ...", for tasks whose names do not fit
+ * there.
+ */
 const VERBS: Readonly<Record<string, string>> = {
   running: "start",
   stopped: "stop",
@@ -90,7 +94,10 @@ function gateText({ key, runnable }: PlannedAction): string {
     : `no resource of set ${id} can start`;
 }
 
-/** Describes the action's own reason if that is a root cause. Otherwise returns null. */
+/**
+ * Describes the reason recorded on the action if that reason is a root cause, such as a loss of
+ * quorum. Otherwise returns null.
+ */
 function ownFact(action: PlannedAction): string | null {
   const name = action.resource === null ? action.key : displayId(action.resource);
   switch (action.reason) {
@@ -188,7 +195,10 @@ function unfencingText({ node, reason }: PlannedAction): string {
   return `${node?.name ?? ""} must be unfenced: ${reason ?? "the parameters of a fence device were changed"}`;
 }
 
-/** Explains the choice of node. For a colocated resource, gives the reason of its primary. */
+/**
+ * Explains why the resource was assigned to its node. For a colocated resource, explains the
+ * placement of its colocation primary.
+ */
 function placeFacts(resource: Resource): string[] {
   const facts: string[] = [];
   let at = resource;
@@ -217,7 +227,7 @@ function primaryOf(resource: Resource): Resource | null {
   return colocation?.primary ?? null;
 }
 
-/** Returns a one-sentence reason for a graph action. It is never empty. */
+/** Returns a one-sentence reason for a graph action. The result is never empty. */
 export function explainAction(cluster: Cluster, action: PlannedAction): string {
   if (action.task === "stonith") {
     if (isUnfencing(action)) return unfencingText(action);

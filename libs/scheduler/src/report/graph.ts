@@ -1,6 +1,6 @@
 /**
- * Builds the transition graph from the required, runnable actions and their orderings (scheduler
- * rules 3-actions G).
+ * Builds the transition graph from the required, runnable actions and their orderings (see
+ * docs/scheduler-rules/3-actions.md G).
  */
 import type { Action, ActionKind, Graph } from "@quorate/transition";
 import { actionKey } from "../actions/request-action.ts";
@@ -19,8 +19,8 @@ import { downedBy, routerOf } from "./routing.ts";
 const DC_TASKS: ReadonlySet<string> = new Set(["do_shutdown", "clear_failcount", "lrm_delete"]);
 
 /**
- * Builds the graph. `stuck` lists the actions that wait for an action that will never run. They are
- * not in the graph, and their ids follow the graph's ids.
+ * Builds the transition graph. `stuck` lists the actions that wait for an action that will never
+ * run. Stuck actions are not in the graph, and their ids continue after the graph's last id.
  */
 export function buildGraph(cluster: Cluster): {
   readonly graph: Graph;
@@ -56,8 +56,9 @@ export function buildGraph(cluster: Cluster): {
 }
 
 /**
- * Separates the actions that wait, directly or indirectly, for an action that will never run. Adds
- * a warning for each one that is not a pseudo action.
+ * Splits the actions into those that can run (`possible`) and those that wait, directly or
+ * indirectly, for an action that will never run (`stuck`). Adds a warning for each stuck action
+ * that is not a pseudo action.
  */
 function withoutStuck(
   cluster: Cluster,
@@ -135,7 +136,7 @@ export function merged(inputs: readonly Ordering[]): Ordering[] {
   return [...byFirst.values()];
 }
 
-/** True if the ordering becomes an edge in the graph (scheduler rule 3-actions G4). */
+/** True if the ordering becomes an edge in the graph (see docs/scheduler-rules/3-actions.md G4). */
 export function isKept({ first, next, flags }: Ordering): boolean {
   const weak = ORDER.optional | ORDER.printFirst | ORDER.printThen;
   if (!first.runnable && (flags & ~weak) === 0) return false;

@@ -1,6 +1,6 @@
 /**
- * Computes the `notify_*` meta attributes that are passed to a clone's agents (scheduler rule
- * 3-actions T10).
+ * Computes the `notify_*` meta attributes that are passed to a clone's agents (see
+ * docs/scheduler-rules/3-actions.md T10).
  */
 import { willExecute } from "../actions/notifications.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -11,7 +11,10 @@ import { DISCOVERY } from "../model/score-table.ts";
 
 const NOTIFIED_TASKS: ReadonlySet<string> = new Set(["start", "stop", "promote", "demote"]);
 
-/** An empty list is a single space, so that agents can distinguish it from an unset variable. */
+/**
+ * The value of an empty notification list. The value is a single space, so that agents can
+ * distinguish an empty list from an unset variable.
+ */
 const EMPTY_LIST = " ";
 
 interface Entry {
@@ -19,7 +22,7 @@ interface Entry {
   readonly node: Node | null;
 }
 
-/** Computes the values once per clone, on first use. */
+/** Computes the `notify_*` meta attributes of each clone on first use, and caches them. */
 export class NotifyMeta {
   readonly #cluster: Cluster;
   readonly #values = new Map<Resource, ReadonlyMap<string, string>>();
@@ -105,8 +108,8 @@ function collect(cluster: Cluster, clone: Resource): Map<string, string> {
 }
 
 /**
- * True if the instance uses its host's attributes. Such instances also get `notify_all_hosts`,
- * which lists the host of every node.
+ * True if the instance has container-attribute-target=host. Such an instance also gets the
+ * `notify_all_hosts` variable, which lists the host of every node.
  */
 function usesHostAttributes(instance: Resource): boolean {
   return instance.meta.get("container-attribute-target")?.toLowerCase() === "host";

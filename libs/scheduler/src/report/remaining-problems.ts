@@ -95,8 +95,9 @@ function about({ id }: Resource, kind: string, text: string): Finding {
 }
 
 /**
- * Returns the first primitive that should run but has no node. One running instance is enough for a
- * clone, because instances are expected to be missing when nodes are down.
+ * Returns the first primitive that should run but is assigned to no node. A clone is not reported
+ * if at least one instance is assigned, because instances are expected to be missing when nodes are
+ * down.
  */
 function strandedOf(cluster: Cluster, top: Resource, leaves: readonly Resource[]): Resource | null {
   if (top.kind === "clone" && leaves.some(({ assigned }) => assigned !== null)) return null;
@@ -123,7 +124,7 @@ function isToBeStopped({ targetRole, meta }: Resource): boolean {
   return targetRole === "Stopped" || readMeta("target-role", meta.get("target-role")) === "Stopped";
 }
 
-/** Sources of score terms that reflect an administrator's choice. */
+/** The sources of score contributions that reflect an administrator's choice. */
 const ADMIN_SOURCES: ReadonlySet<string> = new Set(["location", "ticket", "target-role", "orphan"]);
 
 /** True if no administrator setting excludes the node for this resource. */
@@ -134,7 +135,10 @@ function mayRun(leaf: Resource, node: Node): boolean {
   return !against.some(({ term }) => term.score <= -INFINITY && ADMIN_SOURCES.has(term.source));
 }
 
-/** Returns the reason why no instance is promoted, or null if one is or none should be. */
+/**
+ * Returns the reason why no instance of the clone is promoted. Returns null if an instance is
+ * promoted, or if no instance is supposed to be promoted.
+ */
 function whyUnpromoted({ clone, managed, children, targetRole }: Resource): string | null {
   if (clone?.promotable !== true || !managed || clone.promotedMax === 0) return null;
   if (targetRole === "Unpromoted" || targetRole === "Stopped") return null;
@@ -152,7 +156,9 @@ function isPromoted(instance: Resource): boolean {
   return leavesOf(instance).some(({ nextRole }) => nextRole === "Promoted");
 }
 
-/** Reports the nodes that resources are banned from after failures, until a cleanup. */
+/**
+ * Reports each node that a resource is banned from because of failures. A cleanup lifts such a ban.
+ */
 function failureBans(cluster: Cluster, leaves: readonly Resource[]): readonly Finding[] {
   const found = new Map<string, Finding>();
   const nodes = cluster.nodes.filter((node) => isAvailable(node) && countsFailures(node));

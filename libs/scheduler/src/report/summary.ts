@@ -1,6 +1,6 @@
 /**
- * Summarizes the actions for each resource, in the terms that `crm_simulate` uses (scheduler rules
- * 3-actions Z).
+ * Summarizes the actions for each resource, in the terms that `crm_simulate` uses (see
+ * docs/scheduler-rules/3-actions.md Z).
  */
 import { isMoving } from "../actions/role-changes.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -114,7 +114,10 @@ function summarizeNewRole(cluster: Cluster, situation: Situation): SummaryAction
     : [];
 }
 
-/** Builds one summary line for `action`. The causes of `other` are included too. */
+/**
+ * Builds one summary line for `action`. The line also lists the causes of the action `other`, if
+ * given.
+ */
 function line(
   cluster: Cluster,
   situation: Situation,

@@ -2,7 +2,10 @@
 import type { Cluster } from "../model/cluster.ts";
 import { canFence } from "../model/cluster.ts";
 
-/** Added to every decision while fencing is disabled, even though that is a deliberate setting. */
+/**
+ * The warning that is added to every decision while fencing is disabled, even though disabling
+ * fencing is a deliberate setting.
+ */
 export const FENCING_DISABLED_WARNING: string =
   "Fencing is disabled (stonith-enabled=false): " +
   "resources of a lost node are started elsewhere without proof that it is down";

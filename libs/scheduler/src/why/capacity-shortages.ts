@@ -20,8 +20,8 @@ export interface Shortage {
 }
 
 /**
- * Returns the shortages, sorted by name. Capacity that the primitives already use there counts as
- * free.
+ * Returns the utilization attributes for which the node lacks the capacity to run the primitives,
+ * sorted by name. Capacity that these primitives already use on the node counts as free.
  */
 export function shortagesOn(
   cib: Cib,

@@ -19,12 +19,15 @@ import {
 
 export type Edit = (cib: Cib) => Cib;
 
-/** Id prefix for the elements that an edit creates. An administrator is unlikely to use it. */
+/**
+ * The id prefix for the elements that an edit creates, chosen so that it is unlikely to clash with
+ * an administrator's ids.
+ */
 const ID_PREFIX = "what-if";
 
 /**
- * Applies `change` to every element, bottom-up; null removes the element. Unchanged subtrees are
- * shared.
+ * Applies `change` to every element, bottom-up. If `change` returns null, the element is removed.
+ * Unchanged subtrees are shared with the original tree.
  */
 function mapTree(
   element: XmlElement,
@@ -80,8 +83,8 @@ export function withOption(name: string, value: string): Edit {
 }
 
 /**
- * Sets a meta attribute on a resource with the highest precedence, or removes it if `value` is
- * null.
+ * Sets a meta attribute on a resource so that the value overrides all other values. Removes the
+ * attribute if `value` is null.
  */
 export function withMeta(resource: string, name: string, value: string | null): Edit {
   const change = (element: XmlElement): XmlElement => {
@@ -138,7 +141,10 @@ export function withConstraint(constraint: XmlElement): Edit {
     );
 }
 
-/** Sets the score of a constraint, or of its rule if the constraint itself has none. */
+/**
+ * Sets the score of a constraint. If the constraint has no `score` attribute, sets the score of its
+ * rule instead.
+ */
 export function withScore(id: string, score: number): Edit {
   return (cib) =>
     editSection(cib, ["configuration", "constraints"], (all) =>
@@ -183,8 +189,8 @@ function findNode(cib: Cib, name: string): XmlElement | null {
 }
 
 /**
- * Marks the node as an online member, as the DC would. `fresh` also clears its history and
- * transient attributes.
+ * Marks the node as an online member, as the DC would. If `fresh` is true, also clears the node's
+ * operation history and transient attributes.
  */
 export function withNodeUp(node: string, fresh: boolean): Edit {
   return withNodeState(

@@ -65,8 +65,8 @@ function finiteScoreFor({ element }: ConstraintLink, node: string): number | nul
 }
 
 /**
- * Returns the extra score that the node needs to win, or null if it is excluded or already the
- * best.
+ * Returns the extra score that the requested node needs to be chosen for the resource. Returns null
+ * if the node is excluded or already has the best score.
  */
 function scoreLack({ decision, relations, node }: ChangeContext): number | null {
   for (const { candidates, to } of decision.assignments.filter(({ resource }) =>
@@ -98,7 +98,8 @@ export function droppedConstraints({ relations }: ChangeContext): Change[] {
   const all = relations.constraints.filter(
     ({ id, element }) => !MOVE_IDS.test(id) && !protectsData(element),
   );
-  // List location constraints first: they affect one resource, while the others link several.
+  // List location constraints first, because a location constraint affects only one resource, while
+  // other constraints link several resources.
   const sorted = [
     ...all.filter(({ element }) => element.name === "rsc_location"),
     ...all.filter(({ element }) => element.name !== "rsc_location"),
@@ -167,7 +168,8 @@ export function preferences({
   return places.map(({ name }): Change => ({
     text: `Pin ${top} to ${name} (adds an INFINITY location constraint that stays until cleared)`,
     command: `quorate resource move ${top} ${name} --keep`,
-    // The constraint has the id that `quorate resource move` uses, so it replaces an earlier move.
+    // Use the same constraint id as `quorate resource move`, so that this constraint replaces the
+    // constraint of an earlier move.
     edit: withConstraint(
       makeElement("rsc_location", {
         id: `cli-prefer-${top}`,
@@ -201,8 +203,8 @@ export function neededPromotions({
 }
 
 /**
- * Suggests a location constraint for the Promoted role. It has the id that `quorate resource move`
- * uses, so that `quorate resource clear` removes it.
+ * Suggests a location constraint for the Promoted role. The constraint has the id that `quorate
+ * resource move` uses, so that `quorate resource clear` can remove the constraint.
  */
 function promotions(
   nodes: readonly NodeState[],

@@ -9,7 +9,8 @@ import { isMandatory } from "./dependencies.ts";
 const INFINITY = 1_000_000;
 
 /**
- * DRBD adds these constraints while a replica is out of date, and removes them after the resync.
+ * Matches the ids of the constraints that DRBD adds while a replica is out of date and removes
+ * after the resync.
  */
 const DRBD_FENCE_ID = /^drbd-fence-by-handler-/;
 

@@ -16,7 +16,10 @@ interface Named {
   readonly promoted: boolean;
 }
 
-/** Maximum number of dependencies. More add little, and each lookup scans the whole document. */
+/**
+ * The maximum number of dependencies to look up. More dependencies add little to an explanation,
+ * and each lookup scans the whole CIB.
+ */
 const NEEDS_MAX = 20;
 const INFINITY = 1_000_000;
 

@@ -1,7 +1,8 @@
 /**
- * Implements `quorate why`: explains why a resource runs where it does, or not where expected. The
- * answer has its state, the decision with its scores, the obstacles, and the smallest single change
- * that would make it run on a given node. Pure: it uses only the CIB and the time.
+ * Implements `quorate why`, which explains why a resource runs where it does, or why it does not
+ * run where expected. The answer contains the resource's state, the scheduler's decision with its
+ * scores, the obstacles, and the smallest single change that would make the resource run on a given
+ * node. Pure: uses only the CIB and the time.
  */
 import type { Cib } from "@quorate/cib";
 import { type Result, err, ok } from "@quorate/core";
@@ -28,7 +29,10 @@ export interface WhyQuestion {
   readonly resource: string;
   /** The node to ask about; null means any node. */
   readonly node: string | null;
-  /** Maximum number of changes to try; 0 disables the search. */
+  /**
+   * The maximum number of configuration changes to simulate when searching for a fix. 0 disables
+   * the search.
+   */
   readonly trialsMax?: number;
 }
 
@@ -47,9 +51,10 @@ export interface ResourceExplanation {
   /** Nodes that are lost and not known to be off. */
   readonly lost: readonly string[];
   /**
-   * - `there`: the resource already runs as requested.
-   * - `coming`: it will do so once the decision is carried out.
-   * - `no`: it will not.
+   * Whether the resource runs as requested:
+   * - `there`: the resource already does.
+   * - `coming`: the resource will, once the decision is carried out.
+   * - `no`: the resource will not.
    */
   readonly answer: "there" | "coming" | "no";
   /** True if the answer is about promotion, because the resource is promotable and already runs. */
@@ -58,7 +63,10 @@ export interface ResourceExplanation {
   readonly fencing: readonly FencingDecision[];
   /** The assignment of each primitive, with its candidate nodes (best first) and score terms. */
   readonly assignments: readonly Assignment[];
-  /** The obstacles, root cause first. If `answer` is `there`, these are informational notes. */
+  /**
+   * The reasons that keep the resource from running as requested, root cause first. If the resource
+   * already runs as requested, the list holds informational notes instead.
+   */
   readonly obstacles: readonly string[];
   readonly failures: readonly FailedOperation[];
   readonly failCounts: readonly FailCount[];
@@ -117,8 +125,8 @@ export function explainResource(
 }
 
 /**
- * Determines whether the resource runs, or will run, as requested. If a promotable resource already
- * does, the answer is about its promotion instead.
+ * Determines whether the resource runs, or will run, as requested. If the resource is promotable
+ * and already runs, determines whether it is or will be promoted instead.
  */
 function answerOf(
   asked: Omit<ChangeContext, "promoted">,

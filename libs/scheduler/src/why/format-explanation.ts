@@ -121,7 +121,10 @@ function planLines({
   ];
 }
 
-/** Truncates the list. For a large clone, the first instances are representative. */
+/**
+ * Truncates the list to `CANDIDATES_MAX` lines. For a large clone, the first instances are
+ * representative.
+ */
 function shortened(lines: readonly string[]): readonly string[] {
   return lines.length <= CANDIDATES_MAX
     ? lines

@@ -1,6 +1,6 @@
 /**
- * Describes the obstacles that keep a resource from running, root cause first. They come from the
- * cluster, the resource, its dependencies and the nodes. Pure.
+ * Describes the obstacles that keep a resource from running, root cause first. An obstacle may lie
+ * in the cluster, the resource, the resource's dependencies or the nodes. Pure.
  */
 import { type Cib, readClusterOption, readMeta } from "@quorate/cib";
 import { OCF_EXIT, ocfExitName } from "@quorate/ocf";
@@ -140,7 +140,8 @@ function resourceObstacles({
 }
 
 /**
- * True if no maintenance setting of the cluster or of a node explains why a resource is unmanaged.
+ * True if maintenance mode (of the cluster or of a node) can be ruled out as the reason why a
+ * resource is unmanaged.
  */
 function hasNoMaintenance({ options, nodes, resources }: Decision["state"]): boolean {
   const maintained = nodes.some(({ maintenance }) => maintenance);
@@ -182,7 +183,10 @@ export function failureText({
   return `${what} of ${plainId(resource)} on ${node} ${late ? "timed out" : "failed"}${exitReason === "" ? "" : `: ${exitReason}`}${late ? "" : ` (rc=${rc}, ${ocfExitName(rc)})`}`;
 }
 
-/** True if part of the resource is not assigned (to the requested node, if any), or is blocked. */
+/**
+ * True if a primitive of the resource is blocked, or is not assigned to the requested node (to any
+ * node, if none was requested). For a clone, one assigned instance is enough.
+ */
 function hasObstacle({
   decision: { assignments, actions, state },
   relations,
@@ -204,8 +208,8 @@ function hasObstacle({
 }
 
 /**
- * Describes the resources that this one depends on and that cannot run themselves. They are then
- * the root cause.
+ * Describes the resource's dependencies that cannot run themselves. Such a dependency is the root
+ * cause of the resource not running.
  */
 function neededObstacles(context: ObstacleContext): string[] {
   const { id } = context.relations;
@@ -470,8 +474,9 @@ function reasonText(reasons: readonly NodeReason[]): string {
 }
 
 /**
- * True if the node's exclusion need not be reported. That is the case if another instance of the
- * clone is on the node, or if it results from a colocation whose primary is already explained.
+ * True if the reason why the node is excluded need not be reported: either another instance of the
+ * clone occupies the node, or the exclusion comes from a colocation whose primary is already
+ * explained.
  */
 function isRedundantExclusion(
   candidate: Candidate,
@@ -492,7 +497,10 @@ function rulingTerm({ excluded, node, terms }: Candidate): ScoreTerm | undefined
   return terms.find(({ text }) => excluded === `${node}: ${text}`);
 }
 
-/** Points out missing stickiness if a healthy resource moves, which often surprises users. */
+/**
+ * If a healthy resource is about to move, points out that the resource has no stickiness. Such
+ * moves often surprise users.
+ */
 function missingStickiness({
   decision: { actions, assignments },
   relations,
@@ -517,8 +525,8 @@ function missingStickiness({
 }
 
 /**
- * Reports actions that are blocked by an unrunnable predecessor. If another obstacle was already
- * found, reports only the actions omitted from the graph.
+ * Reports the resource's actions that wait for an unrunnable action. If another obstacle was
+ * already reported (`isReported`), reports only the actions that were omitted from the graph.
  */
 function waitObstacles({ decision, relations }: ObstacleContext, isReported: boolean): string[] {
   const waiting = isReported

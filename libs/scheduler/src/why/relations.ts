@@ -11,8 +11,8 @@ export interface ConstraintLink {
   /** Ids of the resources that the constraint refers to, directly or through a tag or template. */
   readonly resources: readonly string[];
   /**
-   * The number of constraints between the queried resource and this constraint. 0 if this
-   * constraint names the resource itself, a parent or a member.
+   * The number of other constraints that lie between the queried resource and this constraint. 0 if
+   * this constraint directly names the resource, its parent or one of its members.
    */
   readonly distance: number;
 }
@@ -29,7 +29,10 @@ export interface Relations {
   readonly primitives: readonly string[];
   /** Ids of the top-level resource and all resources in it. */
   readonly family: ReadonlySet<string>;
-  /** Resources linked by constraints, and earlier members of the group, nearest first. */
+  /**
+   * The resources that constraints link to the queried resource, and the earlier members of its
+   * group, nearest first.
+   */
   readonly tied: readonly {
     readonly id: string;
     readonly primitives: readonly string[];
@@ -110,7 +113,10 @@ export function isPartOf({ primitives, instance }: Relations, resource: string):
   );
 }
 
-/** Returns the members that precede `own` in its group, which it depends on. */
+/**
+ * Returns the ids of the group members that precede `own`. A group member depends on all earlier
+ * members.
+ */
 function membersBefore(parent: XmlElement | undefined, own: XmlElement): string[] {
   if (parent?.name !== "group") return [];
   return parent.children

@@ -1,6 +1,6 @@
 /**
- * Adds a readable form of the rule to mentions of rule-based location constraints, because the id
- * alone says little. Pure.
+ * Adds the text of the rule wherever a message mentions a rule-based location constraint, because
+ * the constraint id alone says little. Pure.
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Assignment } from "../types.ts";
@@ -17,7 +17,10 @@ const OPERATORS: Readonly<Record<string, string>> = {
   not_defined: "is not defined",
 };
 
-/** Returns a function that appends the rule to each `location constraint ID` in a text. */
+/**
+ * Returns a function that finds each phrase `location constraint ID` in a text and appends that
+ * constraint's rule to the phrase.
+ */
 export function ruleAnnotator(constraints: readonly ConstraintLink[]): (text: string) => string {
   const rules = new Map(
     constraints.flatMap(({ id, element }) => {

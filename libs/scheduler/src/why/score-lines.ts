@@ -10,8 +10,8 @@ import { plainId } from "./relations.ts";
 export const CANDIDATES_MAX = 16;
 
 /**
- * Formats the candidate nodes of one representative assignment. It is the first assignment without
- * a node, or else the one on the requested node, or else simply the first.
+ * Formats the candidate nodes of one representative assignment. Prefers the first assignment that
+ * has no node, then the assignment to the requested node, and otherwise takes the first assignment.
  */
 export function candidateLines(assignments: readonly Assignment[], node: string | null): string[] {
   const asked = node === null ? undefined : assignments.find(({ to }) => to === node);
@@ -98,8 +98,8 @@ function termText({ source, id, score, text }: ScoreTerm, first: boolean): strin
 }
 
 /**
- * Formats the part of the score that the terms do not explain, so that the sum adds up. Returns ""
- * if any value is infinite.
+ * Formats the difference between the score and the sum of its listed contributions (`terms`), so
+ * that the printed numbers add up. Returns "" if any value is infinite.
  */
 function restText(score: number, terms: readonly ScoreTerm[]): string {
   if (Math.abs(score) >= INFINITY || terms.some((term) => Math.abs(term.score) >= INFINITY))

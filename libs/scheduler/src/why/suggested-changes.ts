@@ -49,9 +49,10 @@ import { shortagesOn } from "./capacity-shortages.ts";
 const INFINITY = 1_000_000;
 
 /**
- * Returns the candidate changes, smallest first: cleanups, leftover move constraints and other
- * repairs, then resource settings and constraints, then manual work (capacity, nodes). A new
- * location preference comes last, because it only hides the cause.
+ * Returns the candidate changes, least intrusive first: cleanups, removal of leftover move
+ * constraints and other repairs; then changes to resource settings and constraints; then manual
+ * work, such as adding capacity or nodes. A new location preference comes last, because a
+ * preference only hides the cause.
  */
 export function possibleChanges(context: ChangeContext): Change[] {
   return [
@@ -69,7 +70,10 @@ export function possibleChanges(context: ChangeContext): Change[] {
   ];
 }
 
-/** Returns the changes that only remove an obstacle. Several of them can be combined. */
+/**
+ * Returns the changes that only remove an obstacle, such as a cleanup. Several such changes can be
+ * combined.
+ */
 export function repairs(context: ChangeContext): Change[] {
   return [
     ...cleanups(context),
@@ -132,8 +136,8 @@ function leftByMoves({ relations }: ChangeContext): Change[] {
 }
 
 /**
- * Suggests changes to the requested node, and to the current node, which may keep the resource from
- * leaving.
+ * Suggests changes to the settings of the requested node and of the resource's current node. A
+ * setting of the current node may keep the resource from leaving.
  */
 function nodeSettings({ decision: { state }, relations, node }: ChangeContext): Change[] {
   const left = state.resources.flatMap(({ id, runningOn }) =>
@@ -228,7 +232,10 @@ function resourceSettings({ cib, decision: { state }, relations }: ChangeContext
     );
 }
 
-/** Suggests overriding, on the resource itself, a value from rsc_defaults, a template or a rule. */
+/**
+ * Suggests setting a meta attribute on the resource itself, to override a value that comes from
+ * rsc_defaults, a template or a rule.
+ */
 function defaultSettings(
   cib: Cib,
   { relations, disabled }: { readonly relations: Relations; readonly disabled: boolean },

@@ -30,7 +30,10 @@ export interface FoundChange {
 }
 
 export interface WhatIf {
-  /** Smallest first; empty when no single change was found. */
+  /**
+   * The single changes that would make the resource run, least intrusive first. Empty if no such
+   * change was found.
+   */
   readonly found: readonly FoundChange[];
   /** A minimal combination of changes, if no single change helps. Empty if none was found. */
   readonly together: readonly FoundChange[];
@@ -40,7 +43,8 @@ export interface WhatIf {
 }
 
 /**
- * Maximum number of trials. Each runs the scheduler, which takes 0.25 s in the largest clusters.
+ * The maximum number of changes to try. Each trial runs the scheduler, which takes 0.25 s in the
+ * largest clusters.
  */
 const TRIALS_MAX = 60;
 /** Maximum number of suggestions: the best one and two alternatives. */
@@ -50,7 +54,10 @@ const TOGETHER_MAX = 20;
 /** Maximum number of transitions to simulate until the resource runs. */
 const TRANSITIONS_MAX = 3;
 
-/** Maximum number of future times to try, at which a date rule changes or a failure expires. */
+/**
+ * The maximum number of future times to simulate. Each is a time at which a date rule changes its
+ * result or a failure expires.
+ */
 const DATES_MAX = 5;
 
 export function findChanges(
@@ -102,9 +109,9 @@ function findDate(context: ChangeContext): FoundChange[] {
 }
 
 /**
- * Finds a combination of changes. It starts with all changes that only remove an obstacle, then
- * adds a location preference, then the more intrusive changes. Unnecessary changes are removed from
- * the first combination that works.
+ * Finds a combination of changes that makes the resource run. Tries all changes that only remove an
+ * obstacle together, then adds a location preference, then adds the more intrusive changes.
+ * Unnecessary changes are removed from the first combination that works.
  */
 function findTogether(context: ChangeContext, nowMs: number): FoundChange[] {
   const all = [...repairs(context), ...absences(context)];

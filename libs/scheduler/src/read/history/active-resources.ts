@@ -1,4 +1,4 @@
-/** Records that a resource is active on a node (scheduler rule 1-state F11). */
+/** Records that a resource is active on a node (see docs/scheduler-rules/1-state.md F11). */
 import type { Cluster } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { requiresFencing } from "../../model/resource.ts";
@@ -16,8 +16,8 @@ export function addActive(cluster: Cluster, resource: Resource, node: Node): voi
       score: INFINITY,
       text: "it runs there and is not managed",
     });
-    // The node is added to the parent's `runningOn` once per member. The length of that list
-    // matters: a clone instance with a longer list is assigned later.
+    // The node is deliberately added to the parent's `runningOn` once per member. The length of
+    // that list matters, because a clone instance with a longer list is assigned later.
     for (let at = resource.parent; at !== null && node.online; at = at.parent)
       at.runningOn.push(node);
     return;
@@ -29,7 +29,7 @@ export function addActive(cluster: Cluster, resource: Resource, node: Node): voi
 
 /**
  * True if the resource is active on several nodes. For a resource that does not require fencing,
- * only nodes that are online and not unclean count.
+ * offline and unclean nodes are not counted.
  */
 export function isMultiplyActive(resource: Resource): boolean {
   const counted = requiresFencing(resource)

@@ -1,6 +1,6 @@
 /**
  * Compares the configured fence device parameters with those that were used when a node was last
- * unfenced (scheduler rules 1-state G7, 3-actions N20).
+ * unfenced (see docs/scheduler-rules/1-state.md G7; docs/scheduler-rules/3-actions.md N20).
  */
 import { operationDigest } from "@quorate/ocf";
 import { setExtraMeta } from "../../model/action.ts";
@@ -58,7 +58,10 @@ function providesUnfencing(resource: Resource): boolean {
   );
 }
 
-/** Attaches the device digests to each fence action, to be recorded when it completes. */
+/**
+ * Attaches the parameter digests of the fence devices to each fence action. The digests are
+ * recorded as node attributes when the action completes.
+ */
 export function recordDevices(cluster: Cluster): void {
   if (!cluster.unfencing) return;
   for (const action of cluster.actions.all) {

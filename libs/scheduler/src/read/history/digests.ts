@@ -1,6 +1,6 @@
 /**
- * Checks whether a recorded operation ran with the currently configured parameters (scheduler rules
- * 1-state G4, G5).
+ * Checks whether a recorded operation ran with the currently configured parameters (see
+ * docs/scheduler-rules/1-state.md G4, G5).
  */
 import { operationDigest } from "@quorate/ocf";
 import type { Cluster } from "../../model/cluster.ts";
@@ -15,10 +15,10 @@ import { operationOptions, optionsKey, resourceParameters } from "../operations.
 export type DigestVerdict = "same" | "changed" | "restart" | "unknown";
 
 /**
- * Compares a history entry's digests with the current parameters. A CIB with its secrets removed
- * lacks the parameters listed in `op-secure-params`, so a match of the digest that excludes them is
- * accepted too. `withSecrets` disables that fallback; as in Pacemaker, it is set when checking
- * whether a failure is still relevant.
+ * Compares a history entry's parameter digests with the current parameters. A sanitized CIB lacks
+ * the secret parameters listed in `op-secure-params`, so a match of the digest without secrets is
+ * accepted too, unless `withSecrets` is true. As in Pacemaker, callers set `withSecrets` when they
+ * check whether a failure is still relevant.
  */
 export function compareDigests(
   cluster: Cluster,
@@ -97,8 +97,8 @@ export function presentDigest(
 }
 
 /**
- * Returns the cached digest. Returns null if the parameters have not been read yet or depend on the
- * node.
+ * Returns the cached digest of the operation's configured parameters. Returns null if the
+ * parameters have not been read yet or depend on the node.
  */
 function cachedDigest(cluster: Cluster, resource: Resource, entry: HistoryEntry): string | null {
   const { parameters, digests } = resource.definition;
@@ -125,7 +125,10 @@ function operationParameters(
   return Object.fromEntries([...parameters, ...own]);
 }
 
-/** Returns the timeout of a recurring operation, which is part of its digest; otherwise null. */
+/**
+ * Returns the timeout of a recurring operation, because that timeout is part of the operation's
+ * digest. Returns null for a non-recurring operation.
+ */
 function recurringTimeout(
   { intervalMs }: HistoryEntry,
   { timeoutMs }: OperationOptions,

@@ -1,4 +1,7 @@
-/** Expires old failures and plans the clearing of their fail counts (scheduler rule 1-state F7). */
+/**
+ * Expires old failures and plans the clearing of their fail counts (see
+ * docs/scheduler-rules/1-state.md F7).
+ */
 import { fenceAction } from "../../actions/fence-action.ts";
 import { requestAction } from "../../actions/request-action.ts";
 import { ORDER, setExtraMeta } from "../../model/action.ts";
@@ -13,7 +16,10 @@ import { isProbe } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
 import type { Replay } from "./replay-state.ts";
 
-/** Probe exit codes that describe the resource's state, and therefore never expire. */
+/**
+ * Probe exit codes that report the resource's state instead of an error. A probe result with one of
+ * these codes never expires.
+ */
 const NON_EXPIRING: ReadonlySet<number> = new Set([0, 7, 8, 190, 191]);
 
 /** True if the entry is an expired failure. Also plans the clearing of obsolete fail counts. */
@@ -77,9 +83,9 @@ function awaitsFencing({ cluster, resource }: Replay, entry: HistoryEntry): bool
 }
 
 /**
- * Disables failure-timeout after a failure with on-fail=block. Clone instances that appear in the
- * history with a number (`db:1`) are exempt, because Pacemaker looks up their operations under that
- * name and finds none.
+ * Disables the resource's failure-timeout after a failure with on-fail=block. A clone instance that
+ * appears in the history with a number (`db:1`) keeps its timeout. This matches Pacemaker, which
+ * looks for configured operations under the numbered name and finds none.
  */
 function withdrawTimeoutIfBlocked({ resource, node, cluster }: Replay, entry: HistoryEntry): void {
   if (

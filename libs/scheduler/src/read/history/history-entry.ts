@@ -1,6 +1,6 @@
 /**
- * Parses and sorts the entries of the operation history (`lrm_rsc_op`) (scheduler rules 1-state F4,
- * F5).
+ * Parses and sorts the `lrm_rsc_op` entries of the operation history (see
+ * docs/scheduler-rules/1-state.md F4, F5).
  */
 import type { XmlElement } from "@quorate/cib";
 import { children } from "@quorate/cib";
@@ -60,7 +60,7 @@ export const RC = {
   degradedPromoted: 191,
   /** The executor could not run the agent. */
   neverRun: 192,
-  /** Written while the operation is in flight. */
+  /** The placeholder exit code of an operation that is still in progress. */
   unknown: 193,
 } as const;
 
@@ -73,7 +73,7 @@ export interface HistoryEntry {
   readonly callId: number;
   readonly status: number;
   readonly rc: number;
-  /** -1 when the transition key cannot be read. */
+  /** The expected exit code, taken from the transition key. -1 if the key cannot be parsed. */
   readonly targetRc: number;
   /** `last-rc-change` in seconds; null when absent. */
   readonly changedAt: number | null;
@@ -120,7 +120,10 @@ interface Transition {
   readonly uuid: string;
 }
 
-/** The transition that an operation belonged to; null when it cannot be read. */
+/**
+ * Returns the transition that an operation belonged to, or null if the entry's transition key
+ * cannot be parsed.
+ */
 function transitionOf({ element: { attributes } }: HistoryEntry): Transition | null {
   const key =
     /^-?\d+:-?\d+;(.*)$/.exec(attributes["transition-magic"] ?? "")?.[1] ??
@@ -165,8 +168,8 @@ function compareTimes(a: number | null, b: number | null): number {
 }
 
 /**
- * Compares two entries of which one is pending. The pending entry is later if it is from the same
- * transition or from another DC.
+ * Compares two history entries, one of which is a pending operation. The pending operation counts
+ * as later if both entries are from the same transition, or if they are from different DCs.
  */
 function comparePending(a: HistoryEntry, b: HistoryEntry): number {
   const own = transitionOf(a),

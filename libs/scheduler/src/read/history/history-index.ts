@@ -4,12 +4,15 @@ import type { Node } from "../../model/working-types.ts";
 import { type HistoryEntry, historyElements, readHistoryEntry } from "./history-entry.ts";
 
 /**
- * Index of all history entries by node and `lrm_resource` id. It includes nodes whose history has
- * not been processed.
+ * An index of all operation history entries by node and `lrm_resource` id. The index also covers
+ * nodes whose history the scheduler has not replayed yet.
  */
 export class HistoryIndex {
   readonly #status: XmlElement | null;
-  /** Built on first use, because only migrations need it. */
+  /**
+   * The entries by node and resource id. The map is built on first use, because only live
+   * migrations need it.
+   */
   #entries: Map<string, HistoryEntry[]> | null = null;
 
   constructor(status: XmlElement | null) {

@@ -1,6 +1,6 @@
 /**
- * Maps an `lrm_resource` element to its resource, creating orphans as needed (scheduler rules
- * 1-state F2, F3).
+ * Maps an `lrm_resource` element to its resource, creating orphans as needed (see
+ * docs/scheduler-rules/1-state.md F2, F3).
  */
 import type { XmlElement } from "@quorate/cib";
 import { bundleOf, replicaOn } from "../../model/bundle.ts";
@@ -45,15 +45,19 @@ function findByHistoryId(cluster: Cluster, id: string): Resource | null {
   return first !== undefined && first.kind === "primitive" && !first.unique ? first : null;
 }
 
-/** Returns the bundle's inner instance for this guest node, or null. */
+/**
+ * If `sample` is in a bundle, returns the instance of the bundle's inner resource that belongs to
+ * the guest node `node`. Otherwise returns null.
+ */
 function insideOf(sample: Resource, node: Node): Resource | null {
   const bundle = bundleOf(sample);
   return bundle === null ? null : (replicaOn(bundle, node)?.inside ?? null);
 }
 
 /**
- * Chooses the anonymous clone instance for a node's history: the instance already on that node,
- * else an inactive one, else a new orphan instance.
+ * Chooses the anonymous clone instance that a node's operation history belongs to. Prefers the
+ * instance that is already on that node, then an inactive instance, and otherwise creates an orphan
+ * instance.
  */
 function chooseInstance(cluster: Cluster, sample: Resource, node: Node): Resource {
   const clone = cloneOf(sample);
@@ -91,8 +95,9 @@ function chooseInstance(cluster: Cluster, sample: Resource, node: Node): Resourc
 }
 
 /**
- * Returns the nodes where an instance is active or pending. Members are checked too: an unmanaged
- * member on an offline node does not make its group active.
+ * Returns the nodes where a clone instance is active or has a pending operation. Group members are
+ * checked individually, because an unmanaged member on an offline node does not mark its group as
+ * active.
  */
 function placesOf(instance: Resource): readonly Node[] {
   const active = leavesOf(instance).flatMap((leaf) => leaf.runningOn);
@@ -103,9 +108,9 @@ function placesOf(instance: Resource): readonly Node[] {
 }
 
 /**
- * Creates an extra, orphaned clone instance. A valid history needs at most one per node. Above a
- * limit, the last instance is reused instead, so that a history with thousands of duplicates is
- * still fast to read.
+ * Creates an extra, orphaned clone instance. A valid history needs at most one such instance per
+ * node. Once the clone has too many instances, returns the last instance instead, so that a history
+ * with thousands of duplicates is still fast to read.
  */
 function createSurplusInstance(cluster: Cluster, clone: Resource): Resource {
   const last = clone.children.at(-1);
@@ -140,7 +145,8 @@ function createOrphan(cluster: Cluster, element: XmlElement, id: string): Resour
     instance: null,
   });
   resource.orphan = true;
-  // A fence device that was removed from the configuration still counts while it has a history.
+  // A fence device that was removed from the configuration still counts as a fence device as long
+  // as the status section has its operation history.
   if (isFenceDevice(resource)) cluster.haveFenceDevice = true;
   linkOrphan(cluster, resource);
   if (cluster.options.stopOrphanResources)

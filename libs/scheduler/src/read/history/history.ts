@@ -1,6 +1,6 @@
 /**
- * Replays the operation histories of the status section to determine each resource's role
- * (scheduler rules 1-state F1 to F5, F10).
+ * Replays the operation histories of the status section to determine each resource's role (see
+ * docs/scheduler-rules/1-state.md F1 to F5, F10).
  */
 import type { XmlElement } from "@quorate/cib";
 import { requestAction } from "../../actions/request-action.ts";
@@ -37,21 +37,22 @@ export interface NodeHistory {
   /** The resource for each item of `recorded`; null if the history is ignored. */
   readonly resources: readonly (Resource | null)[];
   /**
-   * The resource indexes of the "not running" probes (see `absencesIn`); null if that fast path is
-   * disabled.
+   * For each item of `recorded`, the resource's index if the history is only a "not running" probe,
+   * and otherwise -1 (see `absencesIn`). Null if the fast path for such probes is disabled.
    */
   readonly absences: Int32Array | null;
 }
 
 /**
- * Reads the histories in several passes, because the state of a remote or guest node depends on the
- * histories of other nodes (scheduler rule 1-state F1). Nodes that remain after the last pass are
- * still read if fencing is enabled, because resources may be active on them. Otherwise they are
- * skipped.
+ * Reads the operation histories of all nodes in several passes, because the state of a remote or
+ * guest node depends on the histories of other nodes (see docs/scheduler-rules/1-state.md F1). If a
+ * node's state is still undetermined after the last pass, its history is read only if fencing is
+ * enabled, because resources may be active on that node.
  */
 export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory[] {
   const histories: NodeHistory[] = [];
-  // With shutdown-lock, disable the fast path for stopped resources, which would miss their locks.
+  // With shutdown-lock, disable the fast path for stopped resources, because that path does not
+  // read shutdown locks.
   const resourceList = cluster.options.shutdownLock ? null : resourceListOf(cluster);
   const fastPath = new AbsenceFastPath(cluster);
   const read = new Set<Node>();
@@ -59,7 +60,8 @@ export function readHistories(cluster: Cluster, status: XmlElement): NodeHistory
   const pass = (isDue: (node: Node) => boolean): boolean => {
     const before = open.length;
     open = open.filter((entry) => {
-      // The node of an orphaned connection exists only after that connection's history was read.
+      // If a connection resource was removed from the configuration, its remote node exists only
+      // after the connection's history has been read.
       const node = nodeOfEntry(cluster, entry);
       if (node === null || node.kind === "ping" || !isDue(node)) return true;
       read.add(node);
@@ -83,7 +85,10 @@ function isReadable(cluster: Cluster, node: Node): boolean {
 }
 
 interface HistoryCaches {
-  /** Null if the fast path for stopped resources is disabled. */
+  /**
+   * The cached list of resources that the fast path for stopped resources needs. Null if that fast
+   * path is disabled.
+   */
   readonly resourceList: ResourceList | null;
   readonly fastPath: AbsenceFastPath;
 }
@@ -158,8 +163,8 @@ function readResourceHistory(
 }
 
 /**
- * Restores the Started role if the source of a partial migration has stopped the resource, but it
- * is active on the target.
+ * Sets the role back to Started if a half-completed migration has stopped the resource on the
+ * source node while the resource is active on the target node.
  */
 function restoreSource(resource: Resource, node: Node): void {
   if (
@@ -201,7 +206,10 @@ function rememberMonitors(
   });
 }
 
-/** Applies the final state of the replayed history to the resource (scheduler rule 1-state F10). */
+/**
+ * Applies the final state of the replayed history to the resource (see
+ * docs/scheduler-rules/1-state.md F10).
+ */
 function conclude(replay: Replay): void {
   const { cluster, resource, node } = replay;
   if (replay.role !== "Unknown") markKnown(cluster, resource, node);
@@ -240,7 +248,8 @@ function applyTargetRole(resource: Resource): void {
 
 /**
  * Handles a resource that is active on an offline node by marking the node for fencing. A remote
- * node whose connection has not failed may still come back, so it is also marked as `unseen`.
+ * node whose connection has not failed may still come back, so such a node is also marked as
+ * `unseen`.
  */
 function loseActive(cluster: Cluster, resource: Resource, node: Node): void {
   if (node.kind === "guest") fail(resource);
@@ -329,8 +338,8 @@ function resetRemote({ cluster, resource, node }: Replay, active: boolean): void
 }
 
 /**
- * Marks the resource's state on the node as known, so that it is not probed. In an anonymous clone,
- * also marks its ancestors.
+ * Marks the resource's state on the node as known, so that the resource is not probed there. In an
+ * anonymous clone, also marks the enclosing group and clone.
  */
 function markKnown(cluster: Cluster, resource: Resource, node: Node): void {
   for (let at: Resource | null = resource; at !== null; at = at.parent) {

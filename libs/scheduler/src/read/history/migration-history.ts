@@ -1,7 +1,8 @@
 /**
- * Determines the state of a live migration from the histories of both source and target (scheduler
- * rule 1-state F6). Neither is enough alone: migrate_to may or may not have completed, migrate_from
- * may have succeeded, failed or not begun, and either node may have newer operations.
+ * Determines the state of a live migration from the operation histories of both the source and the
+ * target node (see docs/scheduler-rules/1-state.md F6). One history is not enough: migrate_to may
+ * or may not have completed, migrate_from may have succeeded, failed or not begun, and either node
+ * may have newer operations.
  */
 import { findNode } from "../../model/find-node.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
@@ -11,9 +12,9 @@ import type { HistoryEntry } from "./history-entry.ts";
 import type { Replay } from "./replay-state.ts";
 
 /**
- * The source and target nodes of a migration, with their history entries for this exact resource
- * id. As in Pacemaker, this misses the history of an anonymous clone if it is recorded without an
- * instance number.
+ * The source and target nodes of a migration, with each node's history entries for the resource. As
+ * in Pacemaker, the entries are looked up by exact resource id, so an anonymous clone's history is
+ * not found if it was recorded without an instance number.
  */
 interface Migration {
   readonly source: Node;
@@ -84,7 +85,10 @@ function actedSince(
   );
 }
 
-/** True if an entry newer than `event` determines the resource's state on that node. */
+/**
+ * True if `entries` contains an operation that is newer than `event` and reveals the resource's
+ * state on the node.
+ */
 function knownSince(
   entries: readonly HistoryEntry[],
   event: HistoryEntry,
@@ -102,7 +106,10 @@ function knownSince(
   );
 }
 
-/** True if there are no entries or only pending ones, so a probe must determine the state. */
+/**
+ * True if the history is empty or has only pending operations, so that a probe must determine the
+ * resource's state.
+ */
 function isUnknown(entries: readonly HistoryEntry[]): boolean {
   return entries.every((entry) => entry.rc === RC.unknown);
 }

@@ -1,6 +1,6 @@
 /**
- * Interprets one history entry: remaps its exit code, then applies success or failure (scheduler
- * rule 1-state F5).
+ * Interprets one history entry: remaps its exit code, then applies success or failure (see
+ * docs/scheduler-rules/1-state.md F5).
  */
 import { ocfExitName } from "@quorate/ocf";
 import { requestAction } from "../../actions/request-action.ts";
@@ -135,7 +135,10 @@ function byExitCode(replay: Replay, entry: HistoryEntry, outcome: Outcome): void
   }
 }
 
-/** Marks a hard error. If it is a stop and the node cannot be fenced, blocks the resource. */
+/**
+ * Marks the result as a hard error. If the failed operation is a stop and the node cannot be
+ * fenced, also blocks the resource.
+ */
 function hardError(replay: Replay, entry: HistoryEntry, outcome: Outcome): void {
   outcome.status = STATUS.errorHard;
   if (entry.task === "stop" && !canFence(replay.cluster, replay.node)) {
@@ -199,8 +202,9 @@ function applyPending(replay: Replay, entry: HistoryEntry): void {
 }
 
 /**
- * Returns the on-fail action. If the agent for a stop could not be executed, the resource may still
- * run but its node is healthy. The resource is then blocked, unless on-fail=fence is explicit.
+ * Returns the on-fail action for a failed operation. If a stop failed because the executor could
+ * not run the agent, the resource may still be running although the node is healthy. In that case
+ * the result is `block` instead of `fence`, unless on-fail=fence is explicitly configured.
  */
 function reactionTo({ cluster, resource }: Replay, { task, intervalMs, rc }: HistoryEntry): OnFail {
   const onFail = onFailOf(cluster, resource, task, intervalMs);
@@ -274,8 +278,8 @@ function applySuccess(replay: Replay, entry: HistoryEntry, rc: number): void {
 }
 
 /**
- * After a successful operation, discards the recovery planned for earlier failures. Some on-fail
- * actions remain in effect even then.
+ * After a successful operation, discards the recovery that was planned for earlier failures. Some
+ * on-fail actions remain in effect despite the success.
  */
 function clearFailures(replay: Replay): void {
   switch (replay.onFail) {

@@ -1,7 +1,8 @@
 /**
- * Parses and caches each node's recorded histories, before they are mapped to resources. XML
- * elements are immutable, so the cache stays valid. Between two decisions, most nodes keep the same
- * `lrm` element and nearly all resources keep the same history.
+ * Parses and caches each node's operation histories, before the histories are mapped to resources.
+ * The cache is keyed by XML element, and elements are immutable, so it never goes stale. Between
+ * two scheduler runs, most nodes keep the same `lrm` element and nearly all resources keep the same
+ * history.
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, children } from "@quorate/cib";
@@ -9,10 +10,10 @@ import type { ResourceList } from "../../model/definition.ts";
 import { historyEntries, isProbe, RC, STATUS, targetRcOf } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
 
-/** One `lrm_resource`. */
+/** The parsed operation history of one resource on one node (an `lrm_resource` element). */
 export interface RecordedHistory {
   readonly element: XmlElement;
-  /** Oldest first. */
+  /** The history entries, oldest first. */
   readonly entries: readonly HistoryEntry[];
   /** True if the element has no operations, not even invalid ones. */
   readonly empty: boolean;
@@ -67,8 +68,9 @@ function readRecord(lrm: XmlElement): NodeRecord {
 }
 
 /**
- * Recognizes the usual form of a "not running" probe from its raw attributes. There are thousands
- * of these, and parsing and caching each one would dominate the time spent on them.
+ * True if the history is a single "not running" probe in its usual form, judging by the raw XML
+ * attributes. A large cluster has thousands of such histories, and parsing and caching each of them
+ * would be much slower than this check.
  */
 function isUsualAbsence({ children: operations }: XmlElement): boolean {
   if (operations.length !== 1 || operations[0]!.name !== "lrm_rsc_op") return false;
@@ -90,7 +92,7 @@ class UsualAbsence implements RecordedHistory {
     this.element = element;
   }
 
-  /** Parsed on demand, because the entries are rarely needed. */
+  /** The history entries, parsed on demand because they are rarely needed. */
   get entries(): readonly HistoryEntry[] {
     return historyEntries(this.element);
   }
@@ -128,7 +130,10 @@ function readHistory(element: XmlElement): RecordedHistory {
 
 const NEVER_ACTIVE = { startIndex: -1, stopIndex: -1 };
 
-/** True for a single probe with the expected result "not running". It cannot fail or expire. */
+/**
+ * True if the history is a single probe with the expected result "not running". Such a result is
+ * not a failure and cannot expire.
+ */
 function isPlainAbsence(entries: readonly HistoryEntry[]): boolean {
   const [only] = entries;
   if (only === undefined || entries.length > 1) return false;
