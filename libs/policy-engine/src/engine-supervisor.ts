@@ -1,8 +1,9 @@
 /**
  * Restarts the policy engine inside its process. After a failed disk write, the engine stops
  * without sending anything that depends on the write, and restarts from its stored state after a
- * pause. After its store changes identity, it restarts at once. Other services in the process, such
- * as membership and the executor, keep running. Any other failure exits the process.
+ * pause. After the store changes identity, the engine restarts at once. Other services in the
+ * process, such as membership and the executor, keep running. On any other failure the process
+ * exits.
  */
 import { type Log, type MonotonicMs, type Timers, isQuorateError } from "@quorate/core";
 
@@ -41,7 +42,10 @@ export class EngineSupervisor<L extends EngineInstance> {
   #startedAtMs: MonotonicMs;
   #isOver = false;
   #cancelNext = (): void => {};
-  /** Callbacks that wait for the current instance to stop. Null unless it is stopping. */
+  /**
+   * Callbacks that wait for the current engine instance to stop. Null unless the instance is
+   * stopping.
+   */
   #whenEnded: (() => void)[] | null = null;
 
   constructor(options: EngineSupervisorOptions<L>) {

@@ -80,13 +80,19 @@ export interface EngineOptions {
 
 export class Engine {
   readonly replica: Replica;
-  /** Tracks how much longer to wait for unresponsive nodes, and for quorum to return. */
+  /**
+   * Tracks how much longer this node waits for each unresponsive peer, and for quorum to return.
+   */
   readonly allowances: PauseAllowances;
   /**
-   * Renews watchdog leases. It is called between steps, so it also works while the disk is stalled.
+   * Renews watchdog leases. The policy loop calls this object between engine steps, so renewals
+   * also work while the disk is stalled.
    */
   readonly leases: LeaseQuorum;
-  /** Shared with the engine's components, so that they see the changes that `list` makes. */
+  /**
+   * The configuration. The engine's components share this object, so that they see the changes that
+   * the `list` method makes.
+   */
   readonly #config: { -readonly [Key in keyof EngineConfig]: EngineConfig[Key] };
   readonly #codec: CommandCodec;
   readonly #out: StepOutput = new StepOutput();
@@ -111,15 +117,18 @@ export class Engine {
   /** The last non-recurring result of each resource on this node. */
   readonly #ownResults = new Map<string, OperationResult>();
   /**
-   * The token for the next scheduler run without quorum. These tokens are negative; the DC's are
-   * positive.
+   * The token for the next scheduler run without quorum. These tokens are negative, to distinguish
+   * them from the DC's positive tokens.
    */
   #noQuorumToken = -1;
   /** The members last sent to the membership service in a `seed` effect. */
   #seeded = "";
   #hasWarnedOfList = false;
   #answeredNonMemberAtMs = Number.NEGATIVE_INFINITY;
-  /** Events up to this index were published. Installing a snapshot must not repeat them. */
+  /**
+   * The events up to this log index have been published. Installing a snapshot must not publish
+   * those events again.
+   */
   #publishedUpTo: LogIndex = 0;
   /** Set once the store has changed identity. The engine then idles until it is restarted. */
   #isOver = false;
@@ -193,7 +202,7 @@ export class Engine {
     return this.#store.electorate;
   }
 
-  /** True if another step is due at once, because the last one produced inputs for Raft. */
+  /** True if another step is due at once, because the last step produced inputs for Raft. */
   get pending(): boolean {
     return this.#out.hasRaftInputs;
   }
@@ -227,12 +236,16 @@ export class Engine {
     return this.#store.clusterUuid;
   }
 
-  /** The reason why this store is not a cluster member. Empty if it is one. */
+  /**
+   * The reason why this store is not a cluster member, or an empty string if the store is a member.
+   */
   get bootstrapWhy(): string {
     return this.clusterUuid === null ? this.#discovery.why : this.#store.removedWhy;
   }
 
-  /** Explains that this node's store is stale. Empty if it is not. */
+  /**
+   * A message saying that this node's store is stale, or an empty string if the store is current.
+   */
   get staleStoreWhy(): string {
     return this.#staleStore.why;
   }
@@ -241,10 +254,11 @@ export class Engine {
     return this.#staleStore.others;
   }
 
-  /** Reachable nodes that cannot vote because their store is not a member. */
+  /** Reachable nodes that cannot vote because their store id is not in the member list. */
   get storeless(): readonly NodeName[] {
     const members = membersOf(this.#store.identity) ?? {};
-    // Skip nodes whose known store sent a hello just before bootstrap
+    // Skip nodes whose store is in the member list: their hello was sent just before the cluster
+    // was bootstrapped
     const applicants = [...this.#members.applicants(this.#observations.tickedAtMs)].filter(
       ([node, { storeId }]) => members[node]?.storeId !== storeId,
     );
@@ -252,7 +266,8 @@ export class Engine {
   }
 
   /**
-   * After a recovery: nodes that now belong to another cluster, so the cluster has split in two.
+   * The nodes that belong to another cluster since `quorate recover` was run. If there are any, the
+   * cluster has split in two.
    */
   get inOtherCluster(): readonly NodeName[] {
     if (this.#store.identity.former === undefined || !this.#store.isMember) return [];
@@ -261,7 +276,9 @@ export class Engine {
     return names.filter((name) => this.#foreignContacts.isRecent(name, tickedAtMs));
   }
 
-  /** Nodes whose name a new machine may have taken while the old one may still run resources. */
+  /**
+   * Nodes whose name a new machine may have taken while the old machine may still run resources.
+   */
   get possiblyReplaced(): readonly NodeName[] {
     const reachable = (this.report?.peers ?? []).filter(({ state }) => state === "alive");
     const { tickedAtMs } = this.#observations;
@@ -271,7 +288,7 @@ export class Engine {
       .filter((node) => this.#stores.of(node, tickedAtMs) === "other");
   }
 
-  /** Returns what `recover` would do, or why it is refused. */
+  /** Returns what `quorate recover` would do, or why the recovery would be refused. */
   recoveryPlan(nowMs: number): RecoveryPlan {
     const { replica, bootstrapWhy, storeless, report } = this;
     const { cluster, node } = this.#config;
@@ -345,7 +362,8 @@ export class Engine {
   }
 
   /**
-   * The reason to reject all changes on this node. Empty if its store is or may become a member.
+   * The reason to reject all client writes on this node, or an empty string if the node's store
+   * is a member or may still become a member.
    */
   get #outsideWhy(): string {
     const isOutside = this.clusterUuid === null ? this.#discovery.isRefused : !this.#store.isMember;
@@ -419,7 +437,10 @@ export class Engine {
     if (message !== "") this.#out.log("warn", message);
   }
 
-  /** Resets the replica and Raft to the new member list. Neither has any history yet. */
+  /**
+   * Resets the replica and Raft to the member list from bootstrap. This is safe because the log is
+   * still empty.
+   */
   #onBootstrapped(identity: StoredIdentity): void {
     this.#store.bootstrap.initialised(identity);
     this.#store.learn(identity);
@@ -427,7 +448,7 @@ export class Engine {
     this.#consensus.restart();
   }
 
-  /** The leader's periodic work, which also runs on a witness. */
+  /** Does the leader's periodic work, even if the leader is a witness. */
   #lead(time: Time): void {
     const alarm = this.#maintenance.repairDivergence(time);
     if (alarm !== null) this.#intake.forward([alarm], time);
@@ -438,7 +459,8 @@ export class Engine {
 
   /** Promotes a learner once it has caught up, so that a new voter never delays commits. */
   #promoteLearners(time: Time): void {
-    // Until Raft has processed the last change, its progress may describe a replaced store
+    // Until Raft has processed the last membership change, its replication progress for a node may
+    // refer to the node's previous store
     if (!this.#dc.leading || this.#out.isChangingMembers || this.#members.isChanging) return;
     const node = this.electorate.learners.find((name) => this.#consensus.isUpToDate(name));
     if (node === undefined) return;
@@ -503,7 +525,8 @@ export class Engine {
 
   #onHello(hello: Extract<Packet, { kind: "hello" }>["hello"], nowMs: number): void {
     this.#store.bootstrap.receive(hello);
-    // Restart, so that this node stops following a leader that was removed with it
+    // This node was removed from the cluster. Restart the engine, so that it stops following a
+    // leader that was removed too
     if (this.#store.isRemovedBy(hello)) this.#end();
     if (!hello.initialised) this.#members.note(hello, nowMs);
     if (hello.isOld === true) this.#staleStore.note(hello.node, nowMs);
@@ -513,7 +536,7 @@ export class Engine {
       this.#store.sendHello(hello.node);
   }
 
-  /** Sends the member list to a sender that wrongly believes that it is a member. */
+  /** Sends the member list to a node that is not a member but behaves as if it were. */
   #answerNonMember(packet: Packet): void {
     const { tickedAtMs } = this.#observations;
     const isQuiet = tickedAtMs - this.#answeredNonMemberAtMs < this.#config.helloIntervalMs;
@@ -540,8 +563,8 @@ export class Engine {
   }
 
   /**
-   * Sends a Raft message. A message from a stale store is not sent to old versions, which would
-   * count it as a valid reply.
+   * Sends a Raft message. If the message is marked as coming from a stale store, it is not sent to
+   * old versions, which would ignore the mark and count the message as a valid reply.
    */
   #send(message: Message): void {
     const isStale = "doubt" in message && message.doubt !== undefined;
@@ -561,7 +584,10 @@ export class Engine {
     this.#seed();
   }
 
-  /** Installs a snapshot, and emits the events, answers and member changes that it covers. */
+  /**
+   * Installs a snapshot, and emits the events, client answers and membership changes of the entries
+   * that the snapshot replaces.
+   */
   #install(snapshot: Snapshot, time: Time): void {
     this.#publishedUpTo = Math.max(this.#publishedUpTo, this.replica.applied);
     const events = this.#maintenance.install(snapshot, this.#publishedUpTo);
@@ -602,7 +628,7 @@ export class Engine {
     if (command.kind === "view") this.#seed();
   }
 
-  /** Passes the view's members to the membership service when they change. */
+  /** Passes the view's members to the membership service whenever the members change. */
   #seed(): void {
     const { leader } = this.raftStatus;
     const members = leader === null ? [] : this.replica.view.members.map(({ node }) => node);
@@ -647,7 +673,7 @@ export class Engine {
 
   /**
    * Creates a new cluster from this node's store. Uncommitted entries are applied too: the lost
-   * majority may have acknowledged them, and no client was told that they had failed.
+   * majority may have acknowledged those entries, and no client was told that its write had failed.
    */
   #recover(asked: Extract<EngineInput, { kind: "recover" }>, { nowMs, wallMs }: Time): void {
     const { requestId, clusterUuid, by } = asked;

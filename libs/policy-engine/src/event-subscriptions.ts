@@ -1,4 +1,7 @@
-/** Serves event subscribers on this node: first from the outbox, then as entries are committed. */
+/**
+ * Serves the event subscribers on this node: first the stored events from the outbox, then new
+ * events as log entries are committed.
+ */
 import { type ClusterEvent, type LogIndex, compareEvents } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 

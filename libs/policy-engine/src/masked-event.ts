@@ -1,9 +1,9 @@
-/** Masks secrets in an event on its way to a log or a reader. Pure. */
+/** Masks the secrets in an event before the event is logged or sent to a client. */
 import { type ClusterEvent, maskValue } from "@quorate/core";
 
 /**
- * Returns a masked copy. Stored events stay unmasked, because they must be equal on nodes of all
- * versions.
+ * Returns a copy of the event with secrets masked. Stored events stay unmasked, because the
+ * replicated state must be equal on nodes of all versions.
  */
 export function maskedEvent(event: ClusterEvent): ClusterEvent {
   if (event.type !== "node.attribute-changed") return event;

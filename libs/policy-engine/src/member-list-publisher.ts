@@ -23,7 +23,7 @@ export class RosterPublisher {
     this.publish(known);
   }
 
-  /** Supersedes any list that has not been written yet. */
+  /** Publishes a member list, replacing any earlier list that has not been written yet. */
   publish(roster: KnownRoster): void {
     this.#wanted = roster;
     this.#write();

@@ -1,7 +1,7 @@
 /**
- * The policy-engine's event loop. It feeds inputs to the engine and performs its effects on the
- * disk, the network and this node's other services. It holds no policy and never blocks: replies
- * come back as inputs. Read next: engine.ts.
+ * The policy-engine's event loop. The loop feeds inputs to the engine, and performs the engine's
+ * effects on the disk, the network and this node's other services. The loop holds no policy and
+ * never blocks: replies come back as inputs. Read next: engine.ts.
  */
 import {
   type BootId,
@@ -45,9 +45,15 @@ export interface PolicyPorts {
   /** Messaging to peers, and to executors and gateways on any node. */
   readonly nodes: {
     send(to: NodeName, packet: Packet): void;
-    /** On a timeout `onReply` is not called. The DC retries and tracks the silence itself. */
+    /**
+     * Sends a request to an executor. On a timeout `onReply` is not called, because the DC does its
+     * own retries and timeouts.
+     */
     askExecutor(request: OutgoingRequest, onReply: (reply: ExecutorReply) => void): void;
-    /** Calls exactly one of the two callbacks, once. */
+    /**
+     * Sends a request to a fencing gateway. Exactly one of the two callbacks in `on` is called,
+     * once.
+     */
     askGateway(gateway: NodeName, request: FenceRequest, on: GatewayAnswer): void;
   };
   /** Passes the view's members to this node's membership service. */
@@ -74,7 +80,10 @@ export interface GatewayAnswer {
 export interface PolicyLoopOptions {
   readonly engine: Engine;
   readonly tickMs: number;
-  /** The last log index at startup. An earlier process has already logged the events up to it. */
+  /**
+   * The last log index at startup. The events up to this index were already logged by an earlier
+   * process.
+   */
   readonly restoredIndex: LogIndex;
   /** Overrides the object whose `step` is called. Default: the engine. */
   readonly stepper?: Pick<Engine, "step" | "pending">;
@@ -82,7 +91,10 @@ export interface PolicyLoopOptions {
 
 type OnOutcome = (outcome: CommandOutcome) => void;
 
-/** The size of the input queue. Excess bus messages are dropped, and their senders repeat them. */
+/**
+ * The size of the input queue. When the queue is full, messages from the bus are dropped, and their
+ * senders resend them.
+ */
 const INPUTS_MAX = 20_000;
 const REQUESTS_MAX = 1_000;
 
@@ -127,12 +139,15 @@ export class PolicyLoop {
     this.#stopTicks = this.#ports.timers.every(this.#tickMs, () => this.post({ kind: "tick" }));
   }
 
-  /** How long a stalled write has blocked the loop; 0 if none does. */
+  /** How long a stalled disk write has blocked the loop, or 0 if no write is stalled. */
   get diskWaitMs(): number {
     return this.#diskWait.stalledMs;
   }
 
-  /** The newest membership report. While the disk stalls, the engine has not seen it yet. */
+  /**
+   * The newest membership report. While the disk is stalled, this report is newer than the last one
+   * that the engine has processed.
+   */
   get latestReport(): MembershipReport | null {
     return this.#latestReport;
   }
@@ -202,7 +217,10 @@ export class PolicyLoop {
     }
   }
 
-  /** Asks the voters to confirm the watchdog's lease. It does not wait for the disk. */
+  /**
+   * Asks the voters to confirm the watchdog's lease. The request is sent even while the disk is
+   * stalled.
+   */
   requestLease(
     request: { readonly id: string; readonly bootId: BootId },
     onGranted: () => void,
@@ -304,7 +322,7 @@ export class PolicyLoop {
 
 /**
  * Returns an `unknown` reply for a request that timed out or lost its connection. In both cases the
- * gateway may have received it.
+ * gateway may have received the request.
  */
 export function unanswered(
   gateway: NodeName,

@@ -1,4 +1,4 @@
-/** Tests feature levels, snapshots and membership changes on engines without a DC's workload. */
+/** Tests feature levels, snapshots and membership changes on engines that manage no resources. */
 import { describe, expect, test } from "vitest";
 import { Cluster, NAMES, codec } from "./testbed/small-cluster.ts";
 import { replicaDigest, stateOf } from "@quorate/replica";
@@ -66,7 +66,8 @@ test("the feature level cannot be raised while a node's version is unknown", () 
   const cluster = new Cluster("n1", "n2", "n3");
   cluster.old.clear();
   cluster.away.add("n3");
-  for (const node of ["n1", "n2"]) cluster.start(node); // they forget their peers' versions
+  // the restarted nodes forget their peers' versions
+  for (const node of ["n1", "n2"]) cluster.start(node);
   cluster.run(100);
   const asked = cluster.ask(cluster.leader, { kind: "featureLevel", level: 2 });
   cluster.run(4);
@@ -82,7 +83,7 @@ test("a lagging node gets a snapshot, with the events and answers that it missed
   cluster.away.add(late);
   cluster.write(leader, 100);
   cluster.eventLog.length = 0;
-  // not forwarded, so submit the same request id to the leader directly
+  // the request was not forwarded, so submit the same request id to the leader directly
   const waiting = cluster.ask(late, command);
   cluster.give(leader, {
     kind: "request",

@@ -17,12 +17,18 @@ export interface WatchdogQuery {
 export type WatchdogQueryLoop = Pick<PolicyLoop, "ask" | "post" | "engine" | "requestLease">;
 type OnAnswer = (failure: CommandOutcome["error"], verdict: WatchdogVerdict) => void;
 
-/** One for each policy loop. */
+/** Answers the watchdog's queries. Each policy loop has one instance. */
 export class WatchdogQueries {
   readonly #loop: WatchdogQueryLoop;
-  /** The id of the newest query, until its read succeeds. */
+  /**
+   * The id of the newest watchdog query, or null once the linearizable read for that query has
+   * succeeded.
+   */
   #unanswered: string | null = null;
-  /** Until a read has succeeded, the replica may be older than what the watchdog has seen. */
+  /**
+   * True once a linearizable read has succeeded. Until then, the replica may be older than the
+   * state that the watchdog has already seen.
+   */
   #hasRead = false;
 
   constructor(loop: WatchdogQueryLoop) {
@@ -30,8 +36,8 @@ export class WatchdogQueries {
   }
 
   /**
-   * Answers once, after a linearizable read. While reads are late, a majority of the voters can
-   * confirm the lease instead (lease-quorum.ts).
+   * Calls `onAnswer` once, after a linearizable read. If reads are delayed, a majority of the
+   * voters can confirm the lease instead (lease-quorum.ts).
    */
   answer(query: WatchdogQuery, onAnswer: OnAnswer): void {
     const { requestId, boot, session, noticeRequest, wallMs } = query;
@@ -50,7 +56,8 @@ export class WatchdogQueries {
       this.#hasRead = true;
       if (this.#unanswered === requestId) this.#unanswered = null;
       const notice = watchdogNotice(replica, boot, { session, noticeRequest, atMs: wallMs() });
-      // The watchdog learns from its next query whether the notice was written
+      // The watchdog learns from its next query whether its promise to reset (`notice`) was
+      // committed
       if (notice !== null)
         loop.post({ kind: "request", requestId: notice.requestId, command: notice });
       answer(null);

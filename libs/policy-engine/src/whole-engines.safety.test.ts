@@ -47,7 +47,7 @@ class Cluster {
   nowMs = 0;
   /** Nodes whose executors do not answer. */
   readonly mute = new Set<string>();
-  /** Nodes whose requests reach no executor but their own. */
+  /** Nodes that can reach only their own executor. */
   readonly confined = new Set<string>();
   /** Broken paths from a DC to an executor, as `from>to`. */
   readonly broken = new Set<string>();
@@ -74,7 +74,7 @@ class Cluster {
   readonly transfers: string[] = [];
   /** Whether one node receives another's heartbeats. */
   hears = (_node: string, _other: string): boolean => true;
-  /** If false, `heardBy` is empty, as it is when decoded from version 0.1.0. */
+  /** If false, `heardBy` is empty in membership reports, as with peers of version 0.1.0. */
   saysWhoHears = true;
   /**
    * Pairs `node>other` in which `node` has never received a heartbeat from `other`, although the
@@ -133,8 +133,8 @@ class Cluster {
   }
 
   /**
-   * Runs one step per input, back to back as with a slow disk, so that work left over from one step
-   * is done with the next input.
+   * Runs one engine step per input, back to back, as happens with a slow disk. Work left over from
+   * one step is therefore done together with the next input.
    */
   give(node: string, ...inputs: readonly EngineInput[]): void {
     const engine = this.engines.get(node)!;
@@ -311,7 +311,7 @@ function decided(actions: readonly object[], recheckAtMs: number | null): Decisi
   return { graph, assignments: [], actions: [], warnings: [] } as unknown as Decision;
 }
 
-/** A cluster whose DC has the histories of all nodes. */
+/** Returns a cluster whose DC has the operation history of every node. */
 function ready(cluster: Cluster = new Cluster()): Cluster {
   cluster.runUntil(
     () =>
@@ -376,7 +376,8 @@ test("a re-elected DC never reuses a transition key", () => {
   const { leader } = cluster;
   const starting = decided([startAction(0, leader)], null);
   cluster.runUntil(() => cluster.nowMs >= 28_900);
-  cluster.cut.add(leader); // its new entries will be lost, but its commands still reach executors
+  // the leader's new entries will be lost, but its commands still reach executors
+  cluster.cut.add(leader);
   cluster.decision = starting;
   cluster.runUntil(() => cluster.ordered.length > 0);
   const before = cluster.ordered[0]!;
@@ -394,7 +395,8 @@ test("a re-elected DC never reuses a transition key", () => {
   cluster.ordered.length = 0;
   cluster.runUntil(() => cluster.ordered.length > 0);
   const after = cluster.ordered[0]!;
-  expect(before.split(":").slice(0, 3)).toEqual(after.split(":").slice(0, 3)); // the numbers are the same
+  // the action and transition numbers are the same
+  expect(before.split(":").slice(0, 3)).toEqual(after.split(":").slice(0, 3));
   expect(before).not.toBe(after);
 });
 
@@ -583,7 +585,8 @@ test("a node is fenced through one of the view, whether or not its executor has 
 
 describe("a manual fence confirmation", () => {
   /**
-   * Creates a running node whose executor is silent. It is out of the view, and its fencing failed.
+   * Returns a cluster with a node that is running but whose executor is silent. The node is out of
+   * the view, and its fencing has failed.
    */
   function withLostNode(): { cluster: Cluster; lost: string; other: string } {
     const cluster = ready();
@@ -610,7 +613,7 @@ describe("a manual fence confirmation", () => {
   const confirm = (requestId: string, target: string) =>
     ({ kind: "fenceConfirmed", atMs: 1, requestId, target, by: "root" }) as const;
 
-  /** Requests a confirmation on `node` and returns the answer. */
+  /** Requests on `node` that `target` be confirmed off, and returns the answer. */
   function ask(cluster: Cluster, node: string, target: string): string | undefined {
     const requestId = `q${cluster.answers.size}`;
     cluster.give(node, { kind: "request", requestId, command: confirm(requestId, target) });

@@ -1,6 +1,7 @@
 /**
- * Logs that each release wrote must replay to the state that the release itself reached. If this
- * fails, put the change behind a feature level. scripts/golden-logs/main.mjs recorded the files.
+ * Replaying a log that an earlier release wrote must give the state that the release itself
+ * reached. If this test fails, put your change behind a feature level. scripts/golden-logs/main.mjs
+ * recorded the logs.
  */
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
@@ -35,7 +36,8 @@ test.each(logsOf("0.2.0"))("a log of 0.2.0 replays to all of its state: $profile
 
 test.each(logsOf("0.1.0"))("a log of 0.1.0 replays to all of its state: $profile", (log) => {
   const state = replay(log);
-  // Since 0.2.0 the name of the node follows each boot id
+  // Since 0.2.0, each entry of `fencedBootIds` has the node name after the boot id, so strip the
+  // name
   const fencedBootIds = state.fencedBootIds.map((entry) => entry.split(" ")[0]);
   expect({ ...state, fencedBootIds }).toMatchObject(log.state);
 });

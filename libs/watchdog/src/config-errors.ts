@@ -1,7 +1,7 @@
 /**
- * Rejects a `stonith-watchdog-timeout` that is too short for some node's watchdog, or for any
- * watchdog. The DC would not rely on the watchdog then, so the error is reported at configuration
- * time.
+ * Rejects a `stonith-watchdog-timeout` that is too short for the watchdog of one of the nodes, or
+ * shorter than any possible watchdog setting needs. With such a value the DC would not rely on the
+ * watchdog, so the error is reported at configuration time.
  */
 import {
   type XmlElement,
@@ -21,7 +21,10 @@ const NAMES: ReadonlySet<string> = new Set([
   "fencing-watchdog-timeout",
   "stonith-watchdog-timeout",
 ]);
-/** The wait that results from the shortest lease and timeout that quorate.yaml accepts. */
+/**
+ * The DC's minimum wait for a watchdog that has the shortest lease and device timeout that
+ * quorate.yaml accepts.
+ */
 const SHORTEST_MS = leastWaitMs({
   resetsWithinMs: resetsWithinMs({ leaseMs: 2_000, timeoutMs: 2_000 }),
 });

@@ -1,6 +1,6 @@
 /**
- * Self-fencing by a watchdog: how long a node can keep running after its fencing has begun.
- * The argument is in docs/adr/0024-watchdog.md.
+ * Computes how long a node that self-fences with a watchdog can keep running after its fencing has
+ * begun. docs/adr/0024-watchdog.md explains why these times are safe.
  */
 import {
   type XmlElement,
@@ -11,26 +11,31 @@ import {
 } from "@quorate/cib";
 
 export interface WatchdogTimes {
-  /** How long a confirmation from the cluster is valid, counted from when it was requested. */
+  /**
+   * How long the node may keep feeding the watchdog after the cluster confirms its membership,
+   * counted from when the node requested the confirmation.
+   */
   readonly leaseMs: number;
-  /** The device resets the machine if it is not fed for this long. */
+  /** The watchdog device resets the machine after this long without being fed. */
   readonly timeoutMs: number;
 }
 
 /**
- * Returns the longest time until the machine is reset. The last decision to feed the device is made
- * within the lease. That write may be delayed by up to one timeout, since otherwise the device
- * resets anyway. The device then waits one more timeout.
+ * Returns the longest time until the machine is reset: the lease plus two device timeouts. The last
+ * decision to feed the device is made within the lease. That write can be delayed by up to one
+ * timeout, because a longer delay would itself cause the reset. After the write, the device waits
+ * one more timeout.
  */
 export function resetsWithinMs({ leaseMs, timeoutMs }: WatchdogTimes): number {
   return leaseMs + 2 * timeoutMs;
 }
 
 /**
- * The limits that the cluster's configuration puts on a node's lease. `leastLeaseMs` lets the node
- * survive a loss of quorum within `pause-tolerance`; it is absent without that property.
- * `resetsWithinMsMax` is the longest reset time that a node may promise under a fixed
- * `stonith-watchdog-timeout`; it is absent if there is no limit.
+ * The limits that the cluster's configuration puts on a node's watchdog lease.
+ * - `leastLeaseMs`: the minimum lease with which the node survives a loss of quorum as long as
+ *   `pause-tolerance`. Absent if that option is not set.
+ * - `resetsWithinMsMax`: the longest reset time that a node may promise under a fixed
+ *   `stonith-watchdog-timeout`. Absent if there is no limit.
  */
 export interface LeaseBounds {
   readonly leastLeaseMs?: number;

@@ -3,10 +3,11 @@ import { type LeaseStatus, WatchdogCore } from "./watchdog-core.ts";
 
 /**
  * Runs a script and returns the effects other than log lines. Steps:
- * - `+MS`, `tick`: time passes, without or with a tick.
+ * - `+MS`: time passes without a tick. `tick`: a tick.
  * - `armed:S`, `refused`: the device answers.
- * - `STATUS[:NOTICE[:AGE]]`: the answer to a query sent AGE ms ago. NOTICE is in ms, or `-`.
- * - `bounds:LEASE[:NOTICE]`: the minimum lease and maximum notice in later answers.
+ * - `STATUS[:NOTICE[:AGE]]`: the cluster's answer to a query sent AGE ms ago. NOTICE is the
+ *   promised reset time in ms, or `-` for none.
+ * - `bounds:LEASE[:NOTICE]`: sets the minimum lease and maximum reset time in later answers.
  */
 function trace(script: string): string {
   let bounds = {};

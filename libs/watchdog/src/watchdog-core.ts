@@ -2,25 +2,26 @@
  * Feeds the node's watchdog for as long as the cluster confirms that the node is a member. Pure:
  * the caller passes inputs to `step` and performs the effects at once, in order.
  *
- * It repeatedly queries the node's status in the replicated state, confirmed by a majority. Each
- * answer grants a lease that counts from when the query was sent, and the device is fed only while
- * a lease is valid. The node also publishes a notice: its promise to reset within a given time.
- * Source: docs/adr/0024-watchdog.md.
+ * The core repeatedly queries the node's status in the replicated state, confirmed by a majority.
+ * Each answer grants a lease that counts from when the query was sent, and the device is fed only
+ * while a lease is valid. The node also publishes a notice: its promise to reset within a given
+ * time. Source: docs/adr/0024-watchdog.md.
  *
  * Invariants:
  * - An answer grants no lease if it shows a fence intent, or a notice other than this node's
- *   current or previous one.
- * - A lease is never longer than either notice promises.
+ *   current or previous notice.
+ * - A lease is never longer than the current or the previous notice allows.
  * - A notice is published only while the device is armed.
- * - The device is disarmed only after the node has left and its notice is gone.
+ * - The device is disarmed only after the node has left the cluster and its notice is removed.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { type LeaseBounds, resetsWithinMs } from "./lease-times.ts";
 
 /**
- * - `member`: in the view.
- * - `left`: left cleanly; it runs nothing and accepts no commands.
- * - `sentenced`: this boot has a fence intent and must end.
+ * The node's status according to the cluster.
+ * - `member`: the node is in the view.
+ * - `left`: the node left cleanly, runs no resources and accepts no commands.
+ * - `sentenced`: the node's current boot has a fence intent, so the machine must reset.
  * - `out`: any other state.
  */
 export type LeaseStatus = "member" | "left" | "out" | "sentenced";
@@ -30,8 +31,8 @@ export type LeaseStatus = "member" | "left" | "out" | "sentenced";
  */
 export interface WatchdogNoticeRequest {
   /**
-   * Identifies the request. Each number is written to the log once, however often the request is
-   * repeated.
+   * Identifies the request. A request with a given number is written to the log only once, however
+   * often the watchdog repeats the request.
    */
   readonly number: number;
   /** The promised reset time. Null if the node promises nothing, or is withdrawing its promise. */
@@ -55,8 +56,8 @@ export type WatchdogInput =
 
 export type WatchdogEffect =
   /**
-   * Queries the node's status, and asks for the notice (the promise to reset) to be stored if it is
-   * not yet.
+   * Queries the node's status, and asks the cluster to store the node's promise to reset
+   * (`noticeRequest`) unless the promise is already stored.
    */
   | {
       readonly kind: "ask";
@@ -64,7 +65,8 @@ export type WatchdogEffect =
       readonly noticeRequest: WatchdogNoticeRequest;
     }
   /**
-   * Opens the device, which starts it. A null `timeoutMs` keeps the timeout of a running device.
+   * Opens the watchdog device, which starts its countdown. A null `timeoutMs` keeps the timeout of
+   * a running device.
    */
   | { readonly kind: "arm"; readonly timeoutMs: number | null }
   | { readonly kind: "pet" }
@@ -82,12 +84,15 @@ export interface WatchdogCoreConfig {
 
 /** A device that could not be used is tried again after this time. */
 const REFUSED_PAUSE_MS = 10_000;
-/** Several queries per lease, because some may be lost or delayed by an election. */
+/**
+ * The number of status queries per lease period. Several are needed, because a query may be lost or
+ * delayed by an election.
+ */
 const QUERIES_PER_LEASE = 10;
 const ASK_MS_MAX = 1_000;
 /**
- * A reset time promised by a previous process cannot be honoured if it leaves a lease shorter than
- * this.
+ * The minimum usable lease. This process cannot honour a reset time that a previous process
+ * promised if the resulting lease would be shorter.
  */
 const LEASE_MS_MIN = 1_000;
 
@@ -105,11 +110,14 @@ export class WatchdogCore {
   #isWritten = true;
   #askedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #notBeforeMs: MonotonicMs = Number.NEGATIVE_INFINITY;
-  /** The cluster's answer that caused the device to be armed, kept until arming finishes. */
+  /**
+   * The cluster's answer that caused the device to be armed. The answer is kept until arming
+   * finishes.
+   */
   #first: Answer | null = null;
   /**
-   * The lease that belongs to the previously promised reset time, which the replicated state may
-   * still hold.
+   * The lease duration before the last change. The replicated state may still hold the reset time
+   * that was promised for that duration.
    */
   #previousLeaseMs: number | null = null;
   #isPetted = false;
@@ -120,7 +128,7 @@ export class WatchdogCore {
     this.#leaseMs = config.leaseMs;
   }
 
-  /** True if the machine will be reset when this process exits. */
+  /** True if the device is armed, so that the machine will be reset if this process exits. */
   get isArmed(): boolean {
     return this.#device !== "off";
   }
@@ -181,8 +189,8 @@ export class WatchdogCore {
   }
 
   /**
-   * Returns the lease that this node should have. A longer configured lease takes effect only after
-   * the node has left the cluster.
+   * Returns the lease duration that this node should use. If quorate.yaml now sets a longer lease
+   * than the current lease, the longer lease takes effect only after the node has left the cluster.
    */
   #wantedLeaseMs({ leastLeaseMs = 0, resetsWithinMsMax = Infinity }: LeaseBounds): number {
     const askedForMs = Math.min(leastLeaseMs, resetsWithinMsMax - this.#restMs);
@@ -190,8 +198,9 @@ export class WatchdogCore {
   }
 
   /**
-   * Changes the notice (the promised reset time) once the current one is committed. A shorter lease
-   * takes effect before its notice is sent, and a longer lease only after its notice is committed.
+   * Adapts the lease and the promised reset time to the cluster's limits, once the current promise
+   * is committed. A shorter lease takes effect before the new promise is sent, and a longer lease
+   * only after the new promise is committed.
    */
   #followBounds(answer: Answer): readonly WatchdogEffect[] {
     const wantedMs = this.#wantedLeaseMs(answer);
@@ -209,15 +218,15 @@ export class WatchdogCore {
     return this.#leaseMs + this.#restMs;
   }
 
-  /** Twice the device's timeout. */
+  /** The part of the reset time that follows the end of the lease: twice the device's timeout. */
   #restMs = 0;
 
   #extend(answer: Answer): void {
     const { askedAtMs, announcedMs } = answer;
     const promisedMs = announcedMs === null ? this.#leaseMs : announcedMs - this.#restMs;
     if (promisedMs !== this.#leaseMs && promisedMs !== this.#previousLeaseMs) return;
-    // Also cap at the wanted lease: a previous process may have promised it in a log entry that
-    // is not committed yet
+    // Also cap at the wanted lease duration, because a previous process may have promised that
+    // shorter lease in a log entry that is not committed yet
     const leaseMs = Math.min(promisedMs, this.#leaseMs, this.#wantedLeaseMs(answer));
     this.#untilMs = Math.max(this.#untilMs, askedAtMs + leaseMs);
   }
@@ -228,8 +237,9 @@ export class WatchdogCore {
   }
 
   /**
-   * Tracks whether the notice (the promise to reset) is stored. If it was committed and later
-   * removed or changed, it gets a new number so that it is written again.
+   * Tracks whether the node's promise to reset is stored in the replicated state. If a committed
+   * promise is later removed or changed, the request gets a new number, so that the promise is
+   * written again.
    */
   #trackNotice(announcedMs: number | null): void {
     const isThere = announcedMs === this.#noticeRequest.resetsWithinMs;
@@ -248,8 +258,8 @@ export class WatchdogCore {
   }
 
   /**
-   * Withdraws the promise to reset, but only after it is committed. Otherwise it could reach the
-   * log after its withdrawal.
+   * Withdraws the promise to reset, but only after the promise is committed. Otherwise the promise
+   * could reach the log after its own withdrawal.
    */
   #withdraw(announcedMs: number | null): readonly WatchdogEffect[] {
     if (!this.#isWritten) return [];

@@ -1,6 +1,7 @@
 /**
- * The watchdog service's event loop. It passes ticks and the cluster's answers to the core, and
- * performs the effects on the device at once and in order. Read next: watchdog-core.ts.
+ * The watchdog service's event loop. The loop passes ticks and the cluster's answers to
+ * `WatchdogCore`, and performs the resulting effects on the device at once and in order. Read next:
+ * watchdog-core.ts.
  */
 import { type Log, type MonotonicMs, type Timers, reasonOf } from "@quorate/core";
 import type { LeaseBounds } from "./lease-times.ts";
@@ -57,7 +58,7 @@ export class WatchdogLoop {
     this.#everyMs = Math.min(PET_MS_MAX, config.timeoutMs / PETS_PER_TIMEOUT);
   }
 
-  /** True if the machine will be reset when this process exits. */
+  /** True if the device is armed, so that the machine will be reset if this process exits. */
   get isArmed(): boolean {
     return this.#core.isArmed;
   }
@@ -68,8 +69,9 @@ export class WatchdogLoop {
   }
 
   /**
-   * True if a stop requested at `atMs` should keep waiting for the device to be disarmed. An answer
-   * from before `atMs` is not conclusive, because the node may have left since.
+   * True if a service shutdown requested at `atMs` should keep waiting for the device to be
+   * disarmed. A cluster answer from before `atMs` is not conclusive, because the node may have left
+   * the cluster since.
    */
   mayDisarm(atMs: MonotonicMs): boolean {
     if (!this.isArmed || this.#standing === "sentenced") return false;

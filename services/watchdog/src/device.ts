@@ -1,7 +1,7 @@
 /**
- * A Linux watchdog device. It starts when opened, must be written to within its timeout, and stops
- * only if `V` is written before it is closed. Node.js cannot call ioctl, so `wdctl` from util-linux
- * sets the timeout and the actual value is read back from sysfs. Source:
+ * A Linux watchdog device. The device starts when opened, must be written to within its timeout,
+ * and stops only if `V` is written before closing. Node.js cannot call ioctl, so `wdctl` from
+ * util-linux sets the timeout, and the actual value is read back from sysfs. Source:
  * Documentation/watchdog/watchdog-api.rst and ABI/testing/sysfs-class-watchdog of Linux.
  */
 import {
@@ -19,9 +19,9 @@ import { parseOptions, refuseUnsafeFlags } from "./device-flags.ts";
 
 export interface WatchdogDevice {
   /**
-   * Starts the device and returns its actual timeout. Null keeps the timeout of a device that may
-   * already be running.
-   * @throws Error if the device cannot be relied on. It is then left stopped.
+   * Starts the device and returns its actual timeout. A null `timeoutMs` keeps the timeout of a
+   * device that may already be running.
+   * @throws Error if the device cannot be relied on. The device is then left stopped.
    */
   arm(timeoutMs: number | null): Promise<number>;
   pet(): void;
@@ -29,13 +29,16 @@ export interface WatchdogDevice {
 }
 
 export interface WatchdogPaths {
-  /** For example /dev/watchdog. */
+  /** The path of the device, for example /dev/watchdog. */
   readonly device: string;
-  /** The device's sysfs directory. By default it is derived from the device number. */
+  /** The device's sysfs directory. By default the directory is derived from the device number. */
   readonly attributes?: string;
   /** Sets the timeout of a stopped device. Default: wdctl. */
   readonly setTimeout?: (device: string, seconds: number) => Promise<void>;
-  /** Lists the flags of a stopped device if sysfs lacks them. Default: wdctl. */
+  /**
+   * Lists the driver flags of a stopped device. Used if sysfs does not show the flags. Default:
+   * wdctl.
+   */
   readonly readFlags?: (device: string) => Promise<readonly string[]>;
 }
 
@@ -71,8 +74,8 @@ export function openWatchdog(paths: WatchdogPaths): WatchdogDevice {
     if (existsSync(join(attributes, "options"))) {
       refuseUnsafeFlags(device, parseOptions(read("options")));
     } else if (timeoutMs !== null) {
-      // Only for a stopped device: wdctl would stop a running one, whose flags were checked when
-      // it was started
+      // Read the flags only if the device is stopped, because wdctl would stop a running device. A
+      // running device's flags were checked when it was started
       refuseUnsafeFlags(device, await readFlags(device));
     }
     const seconds = timeoutMs === null ? null : Math.ceil(timeoutMs / 1_000);

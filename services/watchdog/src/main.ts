@@ -1,4 +1,4 @@
-/** quorate-watchdog: self-fencing. Read next: service.ts. */
+/** The entry point of quorate-watchdog, the self-fencing service. Read next: service.ts. */
 import {
   createRpcClient,
   lockService,
@@ -14,7 +14,10 @@ import { openWatchdog } from "./device.ts";
 import { type WatchdogService, createWatchdogService } from "./service.ts";
 
 const STOP_DEADLINE_MS = 10_000;
-/** The query timeout. A later answer would leave too little of the lease. */
+/**
+ * The timeout of a query to the policy-engine. The lease counts from the start of the query, so a
+ * later answer would leave too little of the lease.
+ */
 const ANSWER_MS = 2_000;
 
 const { config, log, settings } = startService("watchdog");

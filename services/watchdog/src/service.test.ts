@@ -105,7 +105,10 @@ describe("a device", () => {
 });
 
 describe("the service", () => {
-  /** `cluster.verdict` is the cluster's answer. Null makes queries fail. */
+  /**
+   * Starts the service. `cluster.verdict` is the answer to the service's queries; setting it to
+   * null makes the queries fail.
+   */
   function run(): {
     readonly notices: WatchdogNoticeRequest[];
     readonly cluster: { verdict: Verdict | null };

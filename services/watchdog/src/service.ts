@@ -1,7 +1,7 @@
 /**
- * Feeds this node's watchdog for as long as the cluster confirms that the node is a member. It is a
- * separate, small process, so that load or hangs in other services do not delay it. The loop is in
- * libs/watchdog/src/watchdog-loop.ts.
+ * Feeds this node's watchdog for as long as the cluster confirms that the node is a member. The
+ * service is a separate, small process, so that load or hangs in other services do not delay the
+ * feeding. The loop is in libs/watchdog/src/watchdog-loop.ts.
  */
 import { randomUUID } from "node:crypto";
 import { uptime } from "node:os";
@@ -17,22 +17,22 @@ export interface WatchdogServiceOptions {
   /** Queries this node's policy-engine. Rejects on a timeout. */
   readonly ask: (session: string, noticeRequest: WatchdogNoticeRequest) => Promise<WatchdogVerdict>;
   readonly log: Logger;
-  /** Default: the time since boot, including time spent suspended. */
+  /** The clock. Default: the time since boot, including time spent suspended. */
   readonly nowMs?: () => number;
 }
 
 export interface WatchdogService {
   start(): void;
   /**
-   * Disarms the device if the node has left the cluster. Otherwise the machine is reset, unless
-   * this service restarts within the device's timeout.
+   * Stops the service. If the node has left the cluster, the device is disarmed. Otherwise the
+   * device resets the machine, unless this service restarts within the device's timeout.
    */
   close(): Promise<void>;
 }
 
 /**
- * The time allowed for disarming. A node that has left needs three answered queries to disarm its
- * watchdog, and a fourth to report that.
+ * The time allowed for disarming the watchdog at shutdown. After the node has left the cluster,
+ * disarming takes three answered queries, and a fourth query reports that the device is disarmed.
  */
 const DISARM_MS = 8_000;
 const POLL_MS = 100;
@@ -72,7 +72,7 @@ export function createWatchdogService(options: WatchdogServiceOptions): Watchdog
       };
       const wasArmed = loop.isArmed;
       await waitWhile(() => loop.mayDisarm(startMs));
-      // The next query reports to the cluster that the device is closed
+      // Wait for one more answered query, which reports to the cluster that the device is closed
       const endMs = nowMs();
       await waitWhile(() => wasArmed && !loop.isArmed && !loop.hasAnswerSince(endMs));
       loop.stop();

@@ -1,8 +1,8 @@
 /**
  * Writes the transient attributes that programs on this node set. Callers do not wait for a
- * majority: a value is readable here at once, and is submitted until the cluster has it. The last
- * value wins. A value belongs to one boot of its node: a promotion score from before a reboot must
- * not reach the rebooted node, whose data may be old.
+ * majority: a value is readable on this node at once, and is resubmitted until it is committed. The
+ * last value wins. A value belongs to one boot of its node: a promotion score from before a reboot
+ * must not reach the rebooted node, whose data may be old.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import { transientAttribute } from "@quorate/replica";
@@ -29,7 +29,7 @@ const PERMANENT: ReadonlySet<string> = new Set(["QUORATE_NOT_FOUND", "QUORATE_WI
 
 export class AttributeWriter {
   readonly #context: TaskContext;
-  /** By node and name. */
+  /** The values that are not committed yet, keyed by node and attribute name. */
   readonly #pending = new Map<string, Pending>();
   readonly #retryTimers = new Map<string, () => void>();
   #isStopped = false;
@@ -83,7 +83,7 @@ export class AttributeWriter {
         log.warn(fields, "the cluster rejected an attribute change");
       }
       if (this.#pending.get(key) === pending) this.#pending.delete(key);
-      else this.#submit(key, { isRetry: false }); // it was set again in the meantime
+      else this.#submit(key, { isRetry: false }); // the attribute was set again in the meantime
     });
   }
 

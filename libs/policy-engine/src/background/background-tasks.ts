@@ -22,7 +22,6 @@ export class BackgroundTasks {
   readonly problems: ProblemReporter;
   readonly #cancelTimers: readonly (() => void)[];
 
-  /** Starts the tasks. */
   constructor(context: TaskContext, ports: BackgroundPorts) {
     const { timers } = context;
     this.attributes = new AttributeWriter(context);

@@ -9,7 +9,7 @@ import { judgeStatusReply, statusRequest } from "../device-checks/status-request
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 
 export interface DeviceCheckPorts {
-  /** 0 disables the checks. */
+  /** The time between checks of a node's fence devices. 0 disables the checks. */
   readonly intervalMs: number;
   readonly newId: () => string;
   /** Calls `onReply` once. A timeout is a reply with the outcome `unknown`. */
@@ -47,7 +47,7 @@ export class DeviceChecker {
       const changes = this.#schedule.onResult(engine.replica, result, timeOf(context));
       submitInOrder(context, changes, (error) => {
         this.#isChecking = false;
-        // The next check will record the result if it is still the same
+        // No retry is needed: the next device check records the result if it is still the same
         if (error !== null)
           log.warn({ why: error.message }, "cannot record the result of a fence device check");
       });

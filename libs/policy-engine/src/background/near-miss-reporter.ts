@@ -1,6 +1,6 @@
 /**
- * Submits the warnings about near misses (silences that almost got a node declared lost) that
- * near-miss-warnings.ts selects.
+ * Submits warnings about near misses: heartbeat gaps that almost got a node declared lost.
+ * near-miss-warnings.ts decides which gaps deserve a warning.
  */
 import { NearMissWarnings } from "../problems/near-miss-warnings.ts";
 import { type TaskContext, isDc, timeOf } from "./task-context.ts";

@@ -1,7 +1,7 @@
 /**
- * Copies the replicated document "network" to the file from which this node's services read the
- * cluster's addresses. A new cluster has no such document yet: its leader creates it from that
- * file, or from the addresses in quorate.yaml.
+ * Copies the replicated document "network" to the local file from which this node's services read
+ * the cluster's addresses. A new cluster has no such document yet, so the leader creates the
+ * document from its local file, or from the addresses in quorate.yaml.
  */
 import {
   type ClusterNetwork,
@@ -25,7 +25,7 @@ const RETRY_MS = 5_000;
 export class NetworkSync {
   readonly #context: TaskContext;
   readonly #file: NetworkFilePorts;
-  /** The version of the document that was last handled. */
+  /** The version of the "network" document that was last handled. */
   #version = 0;
   #isWorking = false;
   #notBeforeMs = Number.NEGATIVE_INFINITY;

@@ -1,4 +1,6 @@
-/** Three nodes share one log. All of them see each problem, and the DC announces it once. */
+/**
+ * Three nodes share one log. Every node sees each problem, and the DC announces the problem once.
+ */
 import { parseCib } from "@quorate/cib";
 import { type Command, type CommandOutcome, applyCommand, createReplica } from "@quorate/replica";
 import type { Finding } from "@quorate/core";

@@ -21,12 +21,18 @@ import type { AttributeWriter } from "./attribute-writer.ts";
 import { type TaskContext, isDc, submitInOrder, timeOf } from "./task-context.ts";
 
 const OWN_TIMES = { beginMs: 2_000, endMs: 5_000 };
-/** Debounce times for the cluster's problems, long enough that an ordinary failover raises none. */
+/**
+ * Debounce times for cluster-wide problems. The times are long enough that an ordinary failover
+ * raises no problem.
+ */
 const CLUSTER_TIMES = { beginMs: 3_000, endMs: 10_000 };
-/** A previous DC keeps its list of announced problems this long, for its successor to read. */
+/**
+ * A former DC keeps its list of announced problems for this long, so that the next DC can read the
+ * list.
+ */
 const HANDOVER_MS = 30_000;
 
-/** Exists while this node is the DC. */
+/** The state that exists only while this node is the DC. */
 interface DcState {
   readonly debounce: ProblemDebounce;
   announced: readonly Problem[];
@@ -43,7 +49,10 @@ export class ProblemReporter {
    * state is unknown.
    */
   #schedulerFindings: readonly Finding[] | null = null;
-  /** Short-lived findings since the last tick, by problem key. The next decision may omit them. */
+  /**
+   * Short-lived problems found since the last tick, by problem key. They are kept here because the
+   * next scheduler run may no longer report them.
+   */
   readonly #momentary = new Map<string, Finding>();
   #dc: DcState | null = null;
   #wasDcAtMs: MonotonicMs;
@@ -121,7 +130,7 @@ export class ProblemReporter {
 
   /**
    * Stores the problems in a transient attribute. Does nothing unless this node is a member,
-   * because only members have such attributes.
+   * because only members have transient attributes.
    */
   #record(name: string, problems: readonly Problem[]): void {
     const { engine, node } = this.#context;

@@ -7,7 +7,7 @@ import type { RaftStatus } from "@quorate/raft";
 import type { CommandOutcome, Replica } from "@quorate/replica";
 import type { RequestCommand } from "../io/request-command.ts";
 
-/** Null if the command was applied. */
+/** The error with which a submitted command failed, or null if the command was applied. */
 export type SubmitError = CommandOutcome["error"];
 
 type WithoutId<C> = C extends { readonly requestId: string } ? Omit<C, "requestId"> : never;
@@ -23,7 +23,10 @@ export interface TaskContext {
   };
   readonly timers: Timers;
   readonly log: Log;
-  /** Adds a request id. `onDone` is called once, unless the process exits first. */
+  /**
+   * Submits the command to the log under a new request id. `onDone` is called once, unless the
+   * process exits first.
+   */
   readonly submit: (command: CommandDraft, onDone: (error: SubmitError) => void) => void;
 }
 

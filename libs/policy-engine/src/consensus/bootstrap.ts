@@ -1,10 +1,10 @@
 /**
- * Bootstraps a cluster, and makes sure that two are never created.
+ * Bootstraps a cluster, and makes sure that the same nodes never create two clusters.
  *
- * Every store gets a random id when it is created. The member list (`roster`) is fixed once all
- * configured voters have reported an empty store and the same configuration, and only listed store
- * ids may vote. A wiped store has a new id, so it can never vote twice in one term. Source:
- * decision D1.
+ * Every node's store (its Raft data on disk) gets a random id when it is created. The member list
+ * (`roster`) is fixed once all configured voters have reported an empty store and the same
+ * configuration, and only the listed store ids may vote. A wiped store has a new id, so its node
+ * can never vote twice in one term. Source: decision D1.
  */
 import { FEATURE_LEVEL, FIRST_LEVEL, type NodeName } from "@quorate/core";
 import { joinAdvice } from "./join-advice.ts";
@@ -12,7 +12,7 @@ import type { Hello, StoredIdentity } from "../io/store-identity.ts";
 
 export type BootstrapStep =
   | { readonly kind: "waiting"; readonly why: string }
-  /** The caller must persist this identity, then start. */
+  /** The caller must persist `identity`, then start Raft. */
   | { readonly kind: "initialise"; readonly identity: StoredIdentity }
   /** `roster` is the member list of the cluster that rejected this store. */
   | { readonly kind: "refused"; readonly why: string; readonly roster: StoredIdentity["roster"] };
@@ -35,7 +35,9 @@ export class Bootstrap {
   #identity: StoredIdentity;
   readonly #hellos = new Map<NodeName, Hello>();
 
-  /** `hash` may be any stable digest. It derives the cluster's UUID from the member list. */
+  /**
+   * `hash` derives the cluster's UUID from the member list, and may be any stable digest function.
+   */
   constructor(options: {
     node: NodeName;
     voters: readonly NodeName[];
@@ -86,8 +88,8 @@ export class Bootstrap {
   }
 
   /**
-   * Records a peer's hello and returns the next step. A hello from an unlisted node is ignored
-   * unless that node already belongs to a cluster.
+   * Records a peer's hello message and returns the next bootstrap step. A hello from a node outside
+   * the configured list is ignored, unless that node already belongs to a cluster.
    */
   receive(hello: Hello): BootstrapStep {
     const counts = hello.initialised || this.#voters.includes(hello.node);
@@ -112,7 +114,8 @@ export class Bootstrap {
         kind: "waiting",
         why: `first start: the node list or cluster name differs on ${other.sort().join(", ")}; make quorate.yaml agree on all nodes`,
       };
-    // An empty store with a shortened node list would create a second cluster beside the real one
+    // A node with an empty store and an incomplete node list would create a second cluster beside
+    // the real cluster
     if (unknownPeers.length > 0) return { kind: "waiting", why: unlisted(unknownPeers) };
     if (!listened) return { kind: "waiting", why: "first start: listening for other nodes" };
     const roster: Record<NodeName, string> = {};

@@ -1,6 +1,6 @@
 /**
- * Drives a store that belongs to no cluster yet: it finds an existing cluster, or bootstraps a new
- * one with its peers.
+ * Runs while this node's store belongs to no cluster: finds an existing cluster, or bootstraps a
+ * new cluster with the node's peers.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { EngineConfig } from "../io/engine-config.ts";
@@ -64,8 +64,8 @@ export class ClusterDiscovery {
   }
 
   /**
-   * Sends a hello to every reachable peer: a peer may know our cluster even if our node list is
-   * wrong.
+   * Sends a hello to every reachable peer, because a peer may know this node's cluster even if the
+   * configured node list is wrong.
    */
   #sayHello(nowMs: MonotonicMs): void {
     const { config, store } = this.#options;

@@ -110,7 +110,7 @@ test("an empty store does not bootstrap near unlisted peers, or before it has li
     return engine.clusterUuid !== null;
   };
   expect(founded({ ...REPORT, strangers: ["a", "b"] }, 60_000)).toBe(false);
-  // The membership service still has the member list from the lost store
+  // The membership service still has the member list from before this node's store was lost
   expect(founded({ ...REPORT, peers: [PEER] }, 60_000)).toBe(false);
   expect(founded(null, 60_000)).toBe(false);
   expect(founded(REPORT, 2_500)).toBe(false);

@@ -1,8 +1,8 @@
 import type { NodeName } from "@quorate/core";
 
 /**
- * Returns advice on adding the node. It is generic, because a node outside the cluster cannot know
- * how the cluster is configured.
+ * Returns advice on adding the node to a cluster. The advice is generic, because a node outside the
+ * cluster cannot know how the cluster is configured.
  */
 export function joinAdvice(node: NodeName): string {
   return (

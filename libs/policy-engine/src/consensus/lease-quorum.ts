@@ -1,8 +1,9 @@
 /**
- * Renews a watchdog lease without the Raft leader, for times when a stalled disk blocks reads. The
- * node asks the voters directly, and each answers from memory. Every majority contains a voter that
- * holds any committed entry, so a majority of grants proves that no fence intent for this boot was
- * committed before the request. Source: docs/adr/0024-watchdog.md.
+ * Renews a watchdog lease without the Raft leader, for times when a stalled disk blocks
+ * linearizable reads. The node asks the voters directly, and each voter answers from memory. Every
+ * committed entry is held by at least one voter of any majority. A majority of grants therefore
+ * proves that no fence intent for this boot was committed before the request. Source:
+ * docs/adr/0024-watchdog.md.
  */
 import { WATCHDOG_ATTRIBUTE } from "@quorate/cib";
 import { type BootId, LEASE_QUORUM_LEVEL, type NodeName } from "@quorate/core";
@@ -14,7 +15,10 @@ import { watchdogView } from "../state-queries/watchdog-notice.ts";
 import type { LocalStore } from "./local-store.ts";
 import type { RaftDriver } from "./raft-driver.ts";
 
-/** A voter with more unapplied entries than this does not search them, and grants nothing. */
+/**
+ * A voter with more unapplied log entries than this refuses every lease, instead of searching the
+ * entries for a fence intent.
+ */
 const UNAPPLIED_MAX = 1_000;
 
 export interface LeaseQuorumOptions {
@@ -44,7 +48,10 @@ export class LeaseQuorum {
     this.#options = options;
   }
 
-  /** Starts a round, and abandons the previous one. `onGranted` is called at most once. */
+  /**
+   * Starts a round of lease requests to the voters, and abandons the previous round. `onGranted` is
+   * called at most once.
+   */
   request(
     { id, bootId }: { readonly id: string; readonly bootId: BootId },
     ports: { readonly send: SendLeasePacket; readonly onGranted: () => void },
@@ -63,7 +70,10 @@ export class LeaseQuorum {
     this.#countGrants();
   }
 
-  /** Writes nothing to the store, so it may be called while a disk write is in progress. */
+  /**
+   * Handles a lease request or grant. Writes nothing to the store, so this method may be called
+   * while a disk write is in progress.
+   */
   receive(packet: LeasePacket, send: SendLeasePacket): void {
     const { config, store } = this.#options;
     if (!store.agreesWith(packet)) return;
@@ -83,7 +93,8 @@ export class LeaseQuorum {
    */
   mayGrant({ from: node, bootId, announcedMs }: LeaseRequest): boolean {
     const { codec, consensus, replica, observations, store } = this.#options;
-    // Grant nothing before the first tick, because a restored store is marked as stale only then
+    // Grant no lease before the first tick, because a store restored from a backup is not marked as
+    // stale until that tick
     if (observations.tickedAtMs === 0 || observations.raft.hasStaleStore || !store.isMember)
       return false;
     const view = watchdogView(replica, { node, bootId });

@@ -1,6 +1,6 @@
 /**
- * This node's store as a member of the cluster: its identity, its member list, its write counter,
- * and the changes that must be persisted.
+ * The cluster-related state of this node's store: the store's identity, member list and write
+ * counter, and the changes that must be persisted.
  */
 import { FEATURE_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { HardState, Ready } from "@quorate/raft";
@@ -47,10 +47,7 @@ export class LocalStore {
   readonly #out: StepOutput;
   readonly #writeCounter: WriteCounter;
   #saved: HardState;
-  /**
-   * The Raft hard state that is not persisted yet. It differs from `#saved` only in its commit
-   * index.
-   */
+  /** The Raft hard state that is not persisted yet. Only its commit index differs from `#saved`. */
   #unsaved: HardState | null = null;
 
   constructor({ config, stored, hash, out }: LocalStoreOptions) {
@@ -81,7 +78,10 @@ export class LocalStore {
     return membersOf(identity)?.[this.#node]?.storeId === identity.storeId;
   }
 
-  /** Explains that this store was removed from the cluster. Empty while it is a member. */
+  /**
+   * A message saying that this store was removed from the cluster, or an empty string while the
+   * store is a member.
+   */
   get removedWhy(): string {
     return this.isMember ? "" : removedText(this.#node);
   }
@@ -101,8 +101,8 @@ export class LocalStore {
   }
 
   /**
-   * Persists Raft's output. A changed commit index alone need not be durable (see the raft
-   * package), so it is saved with the next required write.
+   * Persists Raft's output. If only the commit index changed, the change need not be durable (see
+   * the raft package) and is saved with the next required write.
    */
   persistReady({ hardState, install, append, forget }: Ready): void {
     const isVital =
@@ -133,8 +133,8 @@ export class LocalStore {
   }
 
   /**
-   * Applies a member list from a log entry or a snapshot. It is persisted at once, with the commit
-   * index, so that a restart cannot bring back removed members.
+   * Applies a member list from a log entry or a snapshot. The list is persisted at once, with the
+   * commit index, so that a restart cannot bring back removed members.
    */
   applyMemberList(roster: Roster | null): void {
     const { identity } = this;
@@ -176,8 +176,9 @@ export class LocalStore {
   }
 
   /**
-   * Returns the identity with a new member list. Version 0.1.0 did not store the bootstrap nodes
-   * (`founders`), so the voters before the first change are used instead.
+   * Returns the identity with a new member list. Version 0.1.0 did not store the nodes that
+   * bootstrapped the cluster (`founders`); if that field is missing, it is set to the voters before
+   * this change.
    */
   #identityWith(roster: Roster): StoredIdentity {
     const { identity } = this;
@@ -185,7 +186,7 @@ export class LocalStore {
     return withRoster({ ...identity, founders }, roster);
   }
 
-  // Packet headers, sent and received.
+  // Headers of sent and received packets.
 
   head(clusterId: string, to: NodeName): Head {
     const { storeId, changedAt } = this.identity;
@@ -231,8 +232,9 @@ export class LocalStore {
   }
 
   /**
-   * True if the sender is a member with the same member list, and the write counters show neither
-   * store to be stale. Records nothing: the sender's counter may include a write in progress.
+   * True if the sender is a member with the same member list, and the write counts show that
+   * neither node's store is stale. The sender's write count is not recorded, because the count may
+   * include a write that is still in progress.
    */
   agreesWith(packet: LeasePacket): boolean {
     const { clusterId, from, storeId, changedAt = 0, promises = 0, remembered } = packet;
@@ -261,7 +263,7 @@ export class LocalStore {
 
   /**
    * Marks this store as stale before Raft handles any other input. `count` is the highest write
-   * count that peers have seen from it.
+   * count that peers have seen from this store.
    */
   doubt(count: number): void {
     this.#writeCounter.leapOver(count);
@@ -284,7 +286,10 @@ export function senderOf(packet: Packet): NodeName {
   }
 }
 
-/** True if the term, the vote or the stale mark changed. Peers may see these only once stored. */
+/**
+ * True if the term, the vote or the stale-store flag changed. Such a change must be on disk before
+ * any peer learns of it.
+ */
 function mustBeDurable(before: HardState, now: HardState): boolean {
   return now.term !== before.term || now.votedFor !== before.votedFor || now.doubt !== before.doubt;
 }

@@ -2,9 +2,10 @@
  * Stores the Raft log, hard state, snapshot and store identity as key-value records.
  *
  * Related changes form one atomic batch: a truncation with its replacement entries, or a leader's
- * snapshot with the removal of the log. Local snapshots are written in parts so that a large one
- * does not delay votes and entries; a snapshot takes effect with its last batch. The store also
- * records a fingerprint of its file, to detect that it is a copy and may be stale.
+ * snapshot with the removal of the log. Local snapshots are written in parts so that a large
+ * snapshot does not delay votes and entries; a snapshot takes effect with its last batch. The store
+ * also records a fingerprint of its file, so that a copied file, which may be stale, can be
+ * detected.
  */
 import { type LogIndex, QuorateError, type Written } from "@quorate/core";
 import type { Entry, HardState, Snapshot } from "@quorate/raft";
@@ -17,11 +18,11 @@ export type RecordChange =
 
 /** Durable records with checksums. */
 export interface RecordStore {
-  /** @throws QuorateError QUORATE_STORE_CORRUPT when its checksum differs. */
+  /** @throws QuorateError QUORATE_STORE_CORRUPT if the record's checksum is wrong. */
   get(key: string): Uint8Array | null;
   /** Returns the records whose key begins with `prefix`, in order. Throws like `get`. */
   range(prefix: string): Iterable<[key: string, value: Uint8Array]>;
-  /** True if `bytes` more can be written. */
+  /** True if there is room to write `bytes` more bytes. */
   hasRoom(bytes: number): boolean;
   /** Writes one atomic batch. Batches are applied in call order. */
   write(batch: readonly RecordChange[], written: Written): void;
@@ -44,7 +45,7 @@ export interface LogStoreOptions {
   readonly advice: string;
 }
 
-/** Stored under SNAPSHOT, as JSON. */
+/** The description of the stored snapshot, kept as JSON under the key SNAPSHOT. */
 interface SnapshotHead {
   readonly index: LogIndex;
   readonly term: number;
@@ -64,7 +65,10 @@ const NO_SNAPSHOT: SnapshotHead = { index: 0, term: 0, parts: 0 };
 export class LogStore {
   readonly #options: LogStoreOptions;
   readonly #records: RecordStore;
-  /** The log holds the entries `#first` to `#last`. It is empty if `#first` is greater. */
+  /**
+   * The log holds the entries `#first` to `#last`. The log is empty if `#first` is greater than
+   * `#last`.
+   */
   #first = 1;
   #last = 0;
   #head = NO_SNAPSHOT;
@@ -132,12 +136,15 @@ export class LogStore {
     if (hardState !== null) batch.push({ put: HARD_STATE, value: encodeHardState(hardState) });
     if (identity !== null) batch.push(this.#json(IDENTITY, identity));
     batch.push(this.#json(PROMISES, promises));
-    // Once the hard state carries the stale mark, the old fingerprint is no longer needed
+    // A copied store keeps its old file fingerprint until the hard state records that the store is
+    // stale
     if (!this.#isPlaced || hardState?.doubt !== undefined) batch.push(...this.#placeRecord());
     this.#records.write(batch, written);
   }
 
-  /** Stores a local snapshot. `isStored` is false if the disk is full or a newer one exists. */
+  /**
+   * Stores a local snapshot. `isStored` is false if the disk is full or a newer snapshot exists.
+   */
   keep(snapshot: Snapshot, onKept: (failure: unknown, isStored: boolean) => void): void {
     const next = headOf(snapshot);
     const isNewer = (): boolean => !this.#isClosed && next.index > this.#head.index;
@@ -170,7 +177,7 @@ export class LogStore {
 
   /**
    * Loads or creates the store's identity. A copied store that belongs to no cluster gets a new id,
-   * since machines may be cloned from one image.
+   * since several machines may be cloned from one image.
    */
   #identity(isCopy: boolean): { identity: StoredIdentity; changes: RecordChange[] } {
     const stored = this.#text(IDENTITY);
@@ -284,7 +291,7 @@ function removedParts({ index, parts }: SnapshotHead): RecordChange[] {
   return Array.from({ length: parts }, (_, part) => ({ remove: partKey(index, part) }));
 }
 
-/** Fixed width, so that keys sort by index. */
+/** Returns the record key of a log entry. The index is zero-padded, so that keys sort by index. */
 function keyOf(index: LogIndex): string {
   return `${LOG_PREFIX}${padded(index)}`;
 }

@@ -9,7 +9,10 @@ import type { MemberList, Roster } from "@quorate/replica";
 
 type Listed = Pick<StoredIdentity, "roster" | "learners">;
 
-/** A cache, because every incoming packet is checked against the member list. */
+/**
+ * Caches the member list of each identity, because every incoming packet is checked against the
+ * list.
+ */
 const MEMBER_LISTS = new WeakMap<Listed, MemberList>();
 
 /** Returns null if this store belongs to no cluster yet. */
@@ -63,13 +66,17 @@ export interface Sender {
   readonly node: NodeName;
   readonly storeId?: string;
   readonly changedAt?: LogIndex;
-  /** True for a reply. Replies must come from a known member; requests may come from a new one. */
+  /**
+   * True if the packet is a reply. A reply must come from a known member, but a request may come
+   * from a member that was just added.
+   */
   readonly answers: boolean;
 }
 
 /**
- * True if the packet comes from the member that it names. A request from a sender with a newer
- * member list is accepted too, because that is how the newer list reaches this node.
+ * True if the packet's sender is a member and uses the store that the member list names. A request
+ * from a sender with a newer member list is accepted too, because that is how the newer list
+ * reaches this node.
  */
 export function isFromMember(identity: StoredIdentity, sender: Sender): boolean {
   const member = membersOf(identity)?.[sender.node];

@@ -1,8 +1,8 @@
 /**
  * Tracks which store each peer uses in its current boot. A new boot id proves that the previous
- * boot has ended only if it comes from the same machine: someone may have set up another machine
- * with the same name while the old one is silent but still running. The store id tells the two
- * apart.
+ * boot has ended only if both boots are on the same machine. Someone may have set up another
+ * machine with the same name while the old machine is silent but still running. The store id
+ * distinguishes the two machines.
  */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
@@ -10,17 +10,19 @@ import type { MembershipReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 
 /**
- * `known`: the member's own store. `copy`: a copy or an earlier state of it. `other`: any other
- * store.
+ * The store that a packet's sender uses. `known`: the store in the member list. `copy`: a copy or
+ * an earlier state of that store. `other`: any other store.
  */
 export type SenderStore = "copy" | "known" | "other";
 
 /**
- * A store counts as present for this long after a packet. One that waits to be admitted sends five
- * hellos a second.
+ * A peer's store counts as in use for this long after a packet from the peer. A node that is
+ * waiting to be admitted sends five hellos a second.
  */
 const PRESENT_MS = 3_000;
-/** Packets from a node's policy-engine may arrive before its first heartbeat. */
+/**
+ * Packets from a node's policy-engine may arrive up to this long before the node's first heartbeat.
+ */
 const EARLY_MS = 5_000;
 
 export class PeerStores {
@@ -43,8 +45,9 @@ export class PeerStores {
   }
 
   /**
-   * Returns null if no packet has arrived from the node's current boot. A copy identifies itself
-   * only once and then looks like the original, so it counts as `other` for the whole boot.
+   * Returns which store the node uses, or null if no packet has arrived from the node's current
+   * boot. A copied store is recognisable only at first and then looks like the original, so one
+   * sighting makes the result `other` for the whole boot.
    */
   of(node: NodeName, nowMs: MonotonicMs): "known" | "other" | null {
     const sinceMs = this.#boots.get(node)?.sinceMs ?? nowMs;
@@ -56,8 +59,8 @@ export class PeerStores {
 }
 
 /**
- * True if the node's lost boot may still be running: it is not confirmed off, and the heartbeats
- * now come from a different boot (`heard`).
+ * True if the boot that was declared lost may still be running: that boot is not confirmed off, and
+ * the node's heartbeats now carry a different boot id (`heard`).
  */
 export function mayStillRun(
   { nodes, cib }: Pick<Replica, "cib" | "nodes">,
@@ -65,13 +68,13 @@ export function mayStillRun(
 ): boolean {
   const { condition = "pending", bootId = null } = nodes.get(node) ?? {};
   const isOpen = condition === "lost" || condition === "fencing";
-  // Without fencing, its resources have already started elsewhere
+  // Without fencing, the lost node's resources have already started elsewhere
   return isOpen && bootId !== null && bootId !== heard && isFencingEnabled(cib.root);
 }
 
 /**
- * The warning that another machine may have taken the node's name. Shown in the status, and when a
- * user tries to admit that machine.
+ * Returns the warning that another machine may have taken the node's name. The warning appears in
+ * the status, and when a user tries to admit that machine.
  */
 export function anotherMachineText(node: NodeName): string {
   return (

@@ -67,7 +67,10 @@ export class RaftDriver {
     return ready;
   }
 
-  /** Proposes an entry. It queues behind rejected proposals, to keep executor reports in order. */
+  /**
+   * Proposes an entry. If earlier proposals are waiting for a retry, the entry queues behind them,
+   * so that executor reports stay in order.
+   */
   propose(data: Uint8Array): void {
     if (this.#rejected.length > 0) this.#rejected.push(data);
     else this.#options.out.raft({ kind: "propose", data: [data] });
@@ -80,8 +83,8 @@ export class RaftDriver {
   }
 
   /**
-   * Retries rejected proposals. The DC proposes each only once, so a failed leadership transfer
-   * must not lose them.
+   * Retries the proposals that Raft rejected during a leadership transfer. The DC proposes each
+   * entry only once, so the entries would otherwise be lost if the transfer fails.
    */
   proposeAgain(isLeader: boolean): void {
     if (this.#rejected.length > 0 && isLeader)
@@ -89,7 +92,10 @@ export class RaftDriver {
     this.#rejected = [];
   }
 
-  /** Starts a campaign if this node's staggered turn has come. */
+  /**
+   * Starts an election if this node's scheduled campaign time has come. Followers have staggered
+   * campaign times.
+   */
   campaignIfDue(nowMs: MonotonicMs, mayCampaign: () => boolean): void {
     if (this.#campaignAtMs === null || nowMs < this.#campaignAtMs) return;
     this.#campaignAtMs = null;
@@ -101,8 +107,9 @@ export class RaftDriver {
   }
 
   /**
-   * Schedules an early campaign when a majority suspects the leader. Live followers campaign one
-   * after another, by rank. Returns true if a campaign was scheduled; it may already be due.
+   * Schedules an early election when a majority suspects the leader. Live followers campaign one
+   * after another, by rank. Returns true if this node's campaign was scheduled, possibly for right
+   * now.
    */
   leaderMayBeDead(
     report: MembershipReport,

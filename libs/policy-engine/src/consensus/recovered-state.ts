@@ -2,11 +2,11 @@
  * Turns one node's store into a new cluster after the majority was permanently lost. The CIB,
  * operation history, fencing ledger and events are kept.
  *
- * The other nodes may have done anything since their last contact with this one, so all of them
- * count as lost, even those that were fenced before. Nothing starts until a fence device or an
- * administrator confirms that they are off. The term jumps ahead because executors and gateways
- * obey the DC with the highest term and view that they have seen. The log index jumps ahead because
- * it identifies events. Source: docs/adr/0023.
+ * The other nodes may have done anything since their last contact with this node, so all of them
+ * count as lost, even nodes that were fenced before. No resource starts until a fence device or an
+ * administrator confirms that those nodes are off. The term jumps ahead because executors and
+ * gateways obey the DC with the highest term and view that they have seen. The log index jumps
+ * ahead because event ids are built from log indexes. Source: docs/adr/0023.
  */
 import {
   type BootId,
@@ -28,11 +28,14 @@ import type { StoredIdentity } from "../io/store-identity.ts";
 import { membersOf, withRoster } from "./member-identity.ts";
 
 /**
- * Added to the term and the log index at recovery. No cluster advances this far while a node is
- * away, and a thousand recoveries stay far below 2^53.
+ * The amount added to the term and the log index at recovery. No cluster advances this far while a
+ * node is away, and a thousand recoveries stay far below 2^53.
  */
 export const LEAP = 1_000_000_000;
-/** How many previous cluster UUIDs are kept, so that returning nodes learn of their removal. */
+/**
+ * The maximum number of previous cluster UUIDs to keep. A node that returns with such a UUID is
+ * told that it was removed.
+ */
 const PREVIOUS_CLUSTERS_MAX = 16;
 
 export interface Recovery {
@@ -105,8 +108,9 @@ function cutOff(replica: Replica, name: NodeName, { atMs }: Recovery): void {
 }
 
 /**
- * Normally a new boot id proves that a node's previous boot has ended. For a node that was cut off
- * by a recovery, it may instead come from another machine with the same name.
+ * True if the node's current boot may be on another machine with the same name. Normally a new boot
+ * id proves that the previous boot has ended, but not for a node that `quorate recover` removed
+ * from the voters.
  */
 export function mayBeAnother({ isCutOff, bootId }: NodeRecord, currentBootId: BootId): boolean {
   return isCutOff === true && bootId !== currentBootId;
@@ -118,14 +122,20 @@ export function newestOf({ lastChange, view, outbox, nodes }: Replica): WallMs {
   return Math.max(lastChange.atMs, view.atMs, outbox.at(-1)?.atMs ?? 0, ...since);
 }
 
-/** The hello fields that tell a store of a previous cluster that it is no longer a member. */
+/**
+ * The fields of a hello that inform a node of the pre-recovery cluster that it is no longer a
+ * member.
+ */
 export interface RemovalNotice {
   readonly clusterUuid: string;
   readonly learners: Readonly<Record<NodeName, string>>;
   readonly changedAt: LogIndex;
 }
 
-/** Returns the hello fields with which to answer `clusterId`, or null for an unknown cluster. */
+/**
+ * Returns the hello fields with which to answer a node of the pre-recovery cluster `clusterId`, or
+ * null if that cluster is unknown.
+ */
 export function removalNoticeFor(
   clusterId: string,
   { clusterUuid, former = [], changedAt = 0 }: StoredIdentity,

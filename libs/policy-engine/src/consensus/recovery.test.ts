@@ -36,10 +36,10 @@ class TestCluster {
   nowMs = 0;
   readonly engines = new Map<string, Engine>();
   readonly disks = new Map<string, EngineStored>();
-  /** Nodes that keep running but are cut off from all others. */
+  /** Nodes that keep running but are cut off from all other nodes. */
   readonly away = new Set<string>();
   readonly answers = new Map<string, string>();
-  /** Applies to engines that start after it is changed. */
+  /** The witness nodes. A change affects only the engines that start afterwards. */
   readonly witnesses: string[] = [];
   readonly claims: { readonly from: string; readonly term: number }[] = [];
   readonly #boots = new Map<string, number>();

@@ -11,7 +11,7 @@ import { newestOf, nodesCutOff } from "./recovered-state.ts";
 export interface RecoveryPlan {
   readonly cluster: string;
   readonly node: NodeName;
-  /** The reason why recovery is not possible now, or null if it is. */
+  /** The reason why recovery is not possible now, or null if recovery is possible. */
   readonly refused: string | null;
   /** Nodes that lose their votes, and count as lost until they are known to be off. */
   readonly cutOff: readonly NodeName[];
@@ -24,7 +24,9 @@ export interface RecoveryContext {
   readonly node: NodeName;
   readonly isWitness: boolean;
   readonly replica: Replica;
-  /** The reason why this store is not a cluster member. Empty if it is one. */
+  /**
+   * The reason why this store is not a cluster member, or an empty string if the store is a member.
+   */
   readonly bootstrapWhy: string;
   readonly leader: NodeName | null;
   readonly report: MembershipReport | null;
@@ -37,8 +39,8 @@ export interface RecoveryContext {
 }
 
 /**
- * How long to listen for peers before a recovery is allowed. A node finds them within a second or
- * two of starting, or later if bus routes are broken.
+ * How long to listen for peers before a recovery is allowed. A node finds its peers within a second
+ * or two of starting, or later if message bus routes are broken.
  */
 const LISTEN_MS = 10_000;
 
@@ -84,8 +86,8 @@ function isReachable({ state, heardBy = [] }: PeerReport): boolean {
 }
 
 /**
- * Explains why a witness cannot recover the cluster: it would be the only voter, and a witness
- * never becomes the DC.
+ * Explains why a witness cannot recover the cluster: the witness would be the only voter, and a
+ * witness never becomes the DC.
  */
 function witnessText(node: NodeName): string {
   return (

@@ -1,8 +1,8 @@
 /**
  * Checks that replicas which applied the same entries are equal. Each node sends the leader a
  * digest of its state at fixed indexes, and the digest that most voters share counts as correct. A
- * diverged follower gets a snapshot; a diverged leader transfers leadership and is repaired by its
- * successor. Only nodes that support the same feature level are compared, because newer versions
+ * diverged follower gets a snapshot; a diverged leader transfers leadership and is repaired by the
+ * next leader. Only nodes that support the same feature level are compared, because newer versions
  * may keep more state.
  */
 import type { LogIndex, NodeName } from "@quorate/core";
@@ -64,8 +64,9 @@ export class ReplicaComparison {
   }
 
   /**
-   * Returns the diverged nodes, or null if none is known yet. A peer is returned once. This node is
-   * returned on every call, so that it keeps trying to transfer leadership.
+   * Returns the diverged nodes, or null if none is known yet. A diverged peer is returned only
+   * once. If this node has diverged, every call returns it, so that the node keeps trying to
+   * transfer leadership.
    */
   find(voters: readonly NodeName[]): Difference | null {
     const own = this.#own;

@@ -1,6 +1,6 @@
 /**
- * Maintains this node's replica: takes and installs snapshots, and compares it with the other
- * replicas.
+ * Maintains this node's replica: takes and installs snapshots, and compares the replica with those
+ * of the other nodes.
  */
 import {
   type ClusterEvent,

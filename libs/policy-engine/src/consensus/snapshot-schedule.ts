@@ -2,7 +2,10 @@
 import type { LogIndex } from "@quorate/core";
 import type { SnapshotLimits } from "../io/engine-config.ts";
 
-/** A restart replays at most this much of the log, which takes well under a second. */
+/**
+ * With these limits, a restart replays so little of the log that the replay takes well under a
+ * second.
+ */
 export const SNAPSHOT_LIMITS: SnapshotLimits = { entries: 10_000, bytes: 8 * 1_048_576 };
 
 /**
@@ -36,8 +39,8 @@ export class SnapshotSchedule {
   }
 
   /**
-   * Returns the index up to which the log may be compacted. After a failed write, the next attempt
-   * follows at the usual interval.
+   * Records the end of a snapshot write, and returns the index up to which the log may be
+   * compacted. After a failed write, the next snapshot is attempted at the usual interval.
    */
   end(index: LogIndex, isStored: boolean): LogIndex {
     this.#isInProgress = false;

@@ -37,7 +37,9 @@ export class StaleStoreAlarms {
     this.#stores.note(node, nowMs);
   }
 
-  /** Explains that this node's store is stale. Empty if it is not. */
+  /**
+   * A message saying that this node's store is stale, or an empty string if the store is current.
+   */
   get why(): string {
     const { config, observations } = this.#options;
     if (!observations.raft.hasStaleStore) return "";

@@ -48,7 +48,7 @@ test("peers remember write counts across a restart of the whole cluster", () => 
   const [old = ""] = cluster.followers;
   const backup = cluster.disks.get(old)!;
   cluster.write(cluster.leader, 10);
-  cluster.run(30); // peer counts are persisted after a second
+  cluster.run(30); // the write counts received from peers are persisted after a second
   cluster.disks.set(old, backup);
   for (const name of NAMES) cluster.start(name);
   cluster.run(200);

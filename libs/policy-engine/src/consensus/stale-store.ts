@@ -1,8 +1,8 @@
 /**
- * Announces that this node's store is stale, which means that it may have lost votes or entries
- * that it had acknowledged. Raft then ignores its votes (stale-store.ts in the raft package). The
- * node informs its peers, for their status output, and raises an event when the condition begins
- * and when it ends.
+ * Announces that this node's store is stale, which means that the store may have lost votes or
+ * entries that the node had acknowledged. Raft then ignores the node's votes (stale-store.ts in the
+ * raft package). The node informs its peers, for their status output, and raises one event when the
+ * store becomes stale and another when the store has caught up.
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -15,13 +15,13 @@ type Alarm = Extract<Command, { kind: "alarm" }>;
 /** How often a stale store is announced to peers. */
 const ANNOUNCE_MS = 1_000;
 /**
- * How often followers send each peer the highest write count seen from it. Without this, only the
- * leader would.
+ * How often a follower sends each peer the highest write count that it has seen from that peer.
+ * Without these reminders, a peer would get its count back only from the leader.
  */
 const REMIND_MS = 10_000;
 /**
- * Only the latest start and end of a stale period are kept for events. Earlier ones appear only in
- * the node's log.
+ * The maximum number of queued changes (store became stale, store caught up) that wait to become
+ * events. Older changes appear only in the node's log.
  */
 const CHANGES_MAX = 2;
 
@@ -49,7 +49,7 @@ export class StaleStores {
     return nodes.filter((node) => this.#others.isRecent(node, nowMs));
   }
 
-  /** Sets the id of this store's current stale period, or null if it has caught up. */
+  /** Sets the id of this store's current stale period, or null if the store has caught up. */
   set own(doubt: number | null) {
     if (doubt === this.#doubt) return;
     if (this.#doubt !== null) this.#changes.push({ doubt: this.#doubt, hasEnded: true });
@@ -65,14 +65,19 @@ export class StaleStores {
     return true;
   }
 
-  /** True if peers should be sent their remembered write counts now. Restarts the interval. */
+  /**
+   * True if it is time to send each peer the highest write count seen from that peer. Restarts the
+   * interval.
+   */
   isReminderDue(nowMs: MonotonicMs): boolean {
     if (nowMs - this.#remindedAtMs < REMIND_MS) return false;
     this.#remindedAtMs = nowMs;
     return true;
   }
 
-  /** Returns the pending events. Call only while there is a leader to commit them. */
+  /**
+   * Removes and returns the pending events. Call only while there is a leader to commit the events.
+   */
   takeAlarms({ wallMs }: Time): readonly Alarm[] {
     return this.#changes.splice(0).map((change) => alarmOf(this.#node, change, wallMs));
   }
@@ -112,10 +117,10 @@ export interface CampaignContext {
 }
 
 /**
- * Returns the reason why a node with a stale store may not campaign, or null if it may. Its member
- * list may be stale too, so it could win an election by itself, or with nodes from the same backup,
- * beside the real cluster. It therefore does not campaign while it knows of a node that the list
- * lacks.
+ * Returns the reason why a node with a stale store may not campaign, or null if it may. The store's
+ * member list may be stale too, so the node could win an election beside the real cluster, by
+ * itself or with nodes restored from the same backup. The node therefore does not campaign while it
+ * knows of a peer that is missing from its member list.
  */
 export function whyNotCampaign({
   members,

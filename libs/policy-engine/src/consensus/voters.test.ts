@@ -7,7 +7,8 @@ test.each([
   { listed: ["a"], want: ["a", "b", "c"] },
   { listed: ["a", "b", "c", "d"], want: ["a", "b", "c"] },
   { listed: ["a", "b", "x"], want: ["a", "b", "c"] },
-  // The order must match version 0.1.0, whose replicas must equal ours
+  // The order of the voters must match version 0.1.0, because replicas of all versions must be
+  // equal
   { listed: ["c", "a", "b"], want: ["c", "a", "b"] },
 ])(
   "the stored member list decides who votes, whatever is configured: $listed",

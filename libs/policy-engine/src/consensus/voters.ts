@@ -26,15 +26,15 @@ export class Electorate {
   }
 
   /**
-   * Sets the configured node list. `isOfCluster` is true if the list comes from the cluster, in
-   * which case it may name nodes that have not joined yet.
+   * Sets the configured node list. `isOfCluster` is true if the list comes from the cluster rather
+   * than from a local file; such a list may name nodes that have not joined yet.
    */
   list(nodes: readonly NodeName[], isOfCluster: boolean): void {
     this.#listed = nodes;
     this.#isOfCluster = isOfCluster;
   }
 
-  /** Before bootstrap, these are the configured nodes. */
+  /** The voters in the stored member list, or the configured nodes before bootstrap. */
   get voters(): readonly NodeName[] {
     return votersOf(this.#listed, this.#known.roster);
   }
@@ -45,8 +45,8 @@ export class Electorate {
   }
 
   /**
-   * The sorted voters, or null if no cluster is known. They may be those of a cluster that rejected
-   * this store.
+   * The sorted voters, or null if no cluster is known. The voters may belong to a cluster that
+   * rejected this node's store.
    */
   get roster(): readonly NodeName[] | null {
     return this.#known.roster === null ? null : namesOf(this.#known.roster);
@@ -76,8 +76,9 @@ function namesOf(roster: NonNullable<Roster>): readonly NodeName[] {
 }
 
 /**
- * Returns the voters. Keeps the configured order if the configuration names the same nodes, because
- * version 0.1.0 applies the log with that order and replicas must be equal.
+ * Returns the voters. If the configuration names exactly these nodes, they are returned in the
+ * configured order, because version 0.1.0 applies the log with that order and all replicas must be
+ * equal.
  */
 export function votersOf(listed: readonly NodeName[], roster: Roster): readonly NodeName[] {
   const names = roster === null ? listed : namesOf(roster);

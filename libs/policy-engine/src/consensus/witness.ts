@@ -1,7 +1,7 @@
 /**
- * A witness votes and stores the log, but runs no resources. It can be elected, because it may be
- * the only node with the newest entries. It then never becomes the DC, and transfers leadership as
- * soon as another node has caught up.
+ * A witness votes and stores the log, but runs no resources. A witness can be elected leader,
+ * because it may be the only node with the newest entries. An elected witness does not act as the
+ * DC, and transfers leadership as soon as another node has caught up.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -24,8 +24,8 @@ export class Witness {
   }
 
   /**
-   * Returns the next peer to offer leadership to, in rotation. Returns null if there is none, or if
-   * a transfer is still in progress.
+   * Returns the next peer to offer leadership to, in rotation. Returns null if there is no suitable
+   * peer, or if a transfer is still in progress.
    */
   successor(report: MembershipReport | null, nowMs: MonotonicMs): NodeName | null {
     if (!this.isWitness || report === null || nowMs - this.#asked.atMs < TRANSFER_TIMEOUT_MS)

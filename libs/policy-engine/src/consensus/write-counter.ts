@@ -1,22 +1,30 @@
 /**
- * Detects stale stores by counting durable writes of votes and entries (stored as `promises`).
+ * Detects stale stores by counting each store's durable writes of votes and entries (the stored
+ * field is `promises`).
  *
- * Every packet carries the sender's count. Peers keep the highest count that they have seen and
- * echo it back. A store that gets back a higher count than it holds is stale, for example because
- * its virtual machine was reverted to a snapshot. A packet with a lower count than an earlier one
- * is delayed or comes from a stale store, and is ignored.
+ * Every packet carries the sender's write count. Each peer keeps the highest count that it has seen
+ * from the sender, and echoes that count back. If the echoed count is higher than a node's own
+ * count, the node's store is stale, for example because its virtual machine was reverted to a
+ * snapshot. A packet with a lower count than an earlier packet is delayed or comes from a stale
+ * store, and is ignored.
  */
 import type { MonotonicMs } from "@quorate/core";
 import type { StoreCount, StoredPromises } from "../io/store-identity.ts";
 
 /**
- * Added to the write count of a stale store, so that it exceeds any count that the store had before
- * it was rolled back. A thousand such jumps stay far below 2^53.
+ * The amount added to the write count of a stale store, so that the new count exceeds any count
+ * from before the rollback. A thousand such jumps stay far below 2^53.
  */
 const LEAP = 1_000_000_000;
-/** Enough for all members and the stores that they recently replaced. */
+/**
+ * The maximum number of peer stores to track: enough for all members' current and recently replaced
+ * stores.
+ */
 const PEER_STORES_MAX = 256;
-/** Peer counts are persisted with the next write, or after this time at the latest. */
+/**
+ * The write counts received from peers are persisted with the next write, or after this time at the
+ * latest.
+ */
 const UNSAVED_MS = 1_000;
 
 export class WriteCounter {
@@ -48,12 +56,17 @@ export class WriteCounter {
     return { made: this.#count, heard: Object.fromEntries(this.#peerCounts) };
   }
 
-  /** True if peer counts have been unsaved for long enough to need a write of their own. */
+  /**
+   * True if the peers' write counts have been unsaved for so long that they need a separate write.
+   */
   isDue(nowMs: MonotonicMs): boolean {
     return this.#unsavedSinceMs !== null && nowMs - this.#unsavedSinceMs >= UNSAVED_MS;
   }
 
-  /** Records a peer's count. Returns false if that store has sent a higher count before. */
+  /**
+   * Records a peer's write count. Returns false if a higher count was already received for the same
+   * store.
+   */
   observe({ storeId, count }: StoreCount, nowMs: MonotonicMs): boolean {
     const known = this.#peerCounts.get(storeId) ?? 0;
     if (count <= known) return count === known;
@@ -66,13 +79,13 @@ export class WriteCounter {
     return true;
   }
 
-  /** Returns the highest count seen from that store, or null if there is none. */
+  /** Returns the highest write count received for the given store, or null if none was received. */
   of(storeId: string): StoreCount | null {
     const count = this.#peerCounts.get(storeId);
     return count === undefined ? null : { storeId, count };
   }
 
-  /** Jumps past `count` after this store was found to be stale. */
+  /** Raises this store's write count far above `count`, after the store was found to be stale. */
   leapOver(count: number): void {
     this.#count = Math.max(this.#count, count) + LEAP;
   }

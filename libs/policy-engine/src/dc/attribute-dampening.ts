@@ -1,12 +1,12 @@
 /**
- * Dampens attributes that change on many nodes for one cause. When a router dies, each node notices
- * within seconds of the others. Scheduling after the first report would move resources to a node
- * that has lost the router too. So a change may carry a delay, during which the scheduler sees the
- * previous values.
+ * Dampens attributes that change on many nodes for one cause. When a router dies, the nodes notice
+ * a few seconds apart. Scheduling after the first report would move resources to a node that has
+ * lost the router too. So a change may carry a delay, during which the scheduler sees the previous
+ * values.
  *
- * Each change restarts the delay, as in Pacemaker, but only up to a limit, so that a constantly
- * changing attribute is eventually seen. The state is local to this DC: its successor uses the
- * stored values.
+ * Each change restarts the delay, as in Pacemaker, but only up to a limit, so that the scheduler
+ * eventually sees a constantly changing attribute. The delays are not replicated: a new DC uses the
+ * stored attribute values at once.
  */
 import { type Cib, attribute } from "@quorate/cib";
 import type { MonotonicMs, NodeName } from "@quorate/core";
@@ -37,10 +37,13 @@ interface Unsettled {
 }
 
 export class AttributeDampening {
-  /** By the name of the attribute. */
+  /** The changes whose delay is still running, by attribute name. */
   readonly #unsettled = new Map<string, Unsettled>();
 
-  /** `cib` is the document before the change. Returns true if the change is dampened. */
+  /**
+   * Records an attribute change, and returns true if the change is dampened. `cib` is the CIB
+   * before the change.
+   */
   note(change: AttributeChange, cib: Cib, nowMs: MonotonicMs): boolean {
     const { node, name, value, dampenMs } = change;
     const known = this.#unsettled.get(name);
@@ -64,7 +67,8 @@ export class AttributeDampening {
   }
 
   /**
-   * Returns the CIB with dampened changes undone. Values that changed again by other means stay.
+   * Returns the CIB with dampened changes undone. A value that has since been changed by other
+   * means is left as it is.
    */
   asBefore(cib: Cib): Cib {
     let seen = cib;

@@ -1,4 +1,4 @@
-/** A cold start must not wait for a node forever, because no resource starts while it waits. */
+/** A cold start must not wait for a node forever, because no resource starts during that wait. */
 import { parseCib } from "@quorate/cib";
 import type { PeerReport } from "@quorate/membership";
 import { expect, test } from "vitest";

@@ -1,11 +1,11 @@
 /**
- * The Designated Controller (DC) runs on the Raft leader. It maintains the view (the agreed list of
- * members), claims each node's executor so that it obeys only this DC, and carries out the
- * scheduler's decisions.
+ * The Designated Controller (DC) runs on the Raft leader. The DC maintains the view (the agreed
+ * list of members), claims each node's executor so that the executor obeys only this DC, and
+ * carries out the scheduler's decisions.
  *
- * It is pure: inputs arrive through the methods, and effects leave through `drain`. It acts only on
- * committed state, so views, joins, fencing and results take effect when their log entry is
- * applied. `#advance` runs after every input and calls the parts in view/, transition/ and
+ * The class is pure: inputs arrive through the methods, and effects leave through `drain`. The DC
+ * acts only on committed state, so views, joins, fencing and results take effect when their log
+ * entry is applied. `#advance` runs after every input and calls the parts in view/, transition/ and
  * fencing/. Source: docs/architecture.md; decisions D4 and D5.
  */
 import type { Cib } from "@quorate/cib";
@@ -46,16 +46,19 @@ import { LastHeartbeats } from "./fencing/watchdog-countdown.ts";
 import type { DcConfig } from "../io/engine-config.ts";
 
 /**
- * A longer gap between ticks means that this process stalled. That time does not count towards
- * executor timeouts.
+ * A gap between ticks that is longer than this means that this process stalled. The excess does not
+ * count towards executor timeouts.
  */
 const TICK_GAP_MS_MAX = 500;
 /**
- * How long a new DC waits for executors to accept it as their DC, and for simultaneous node losses
+ * How long a new DC waits for executors to accept its leadership, and for simultaneous node losses
  * to be reported.
  */
 const CLAIM_GRACE_MS = 500;
-/** A view that is not applied within this time is assumed lost, and is proposed again. */
+/**
+ * A proposed view that is not applied within this time is assumed to have been dropped, and is
+ * proposed again.
+ */
 const PROPOSAL_TIMEOUT_MS = 3_000;
 
 interface Leading {
@@ -93,7 +96,7 @@ export class Dc {
   #token = 0;
   #requestToken = 0;
   #awaited: readonly NodeName[] = [];
-  /** The CIB after the previous applied entry. Updated only while this node leads. */
+  /** The CIB as of the previous applied entry. Updated only while this node is the leader. */
   #cibBefore: Cib;
 
   constructor(options: {
@@ -257,8 +260,9 @@ export class Dc {
   }
 
   /**
-   * If the effect is a power-off request and its gateway might be paused, returns a probe to send
-   * first (gateway-probes.ts).
+   * Returns the effect unchanged, unless it is a power-off request for a gateway that might be
+   * paused. Such a request is held back, and a liveness probe for the gateway is returned instead
+   * (gateway-probes.ts).
    */
   #probedFirst(effect: DcEffect): DcEffect {
     if (effect.kind !== "fenceRequest" || this.#leading === null) return effect;
@@ -414,8 +418,8 @@ export class Dc {
   }
 
   /**
-   * Considers a leadership transfer. Returns the unresponsive nodes that a different DC could not
-   * reach either.
+   * Transfers leadership if another node would be a better DC. Returns the unresponsive nodes that
+   * a different DC could not reach either.
    */
   #considerTransfer(
     { executors, transfer, sinceMs, suspectMembers }: Leading,

@@ -14,7 +14,8 @@ import type { DeviceCheckResult } from "./fence-test.ts";
 type CommandOf<K extends Command["kind"]> = Extract<Command, { readonly kind: K }>;
 type WithoutId<C> = Omit<C, "requestId">;
 /**
- * A command that records a check result. The caller adds a request id, and submits them in order.
+ * A command that records the result of a fence device check. The caller adds a request id to each
+ * command, and submits the commands in order.
  */
 export type DeviceCheckCommand = WithoutId<CommandOf<"alarm">> | WithoutId<CommandOf<"attribute">>;
 
@@ -26,7 +27,7 @@ export interface CheckedNode {
 
 /**
  * True if the results show that the fencing plan works. A device that cannot report the power
- * status counts as working, as it does in a real fencing.
+ * status counts as working, because a real fencing trusts such a device too.
  */
 export function isPlanProven(
   plan: readonly FenceLevel[],

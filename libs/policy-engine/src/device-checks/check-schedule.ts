@@ -1,8 +1,9 @@
 /**
  * Schedules the checks of each member's fence devices while this node is the DC: soon after the
- * election, after the devices change, and then once per interval, staggered. One device is checked
- * at a time, and none while a node is being fenced. The result is stored in a node attribute
- * (device-check-attribute.ts in libs/fencing-gateway), and a change raises an event.
+ * election, after the device configuration changes, and then once per interval, at a different time
+ * for each member. One device is checked at a time, and no device is checked while a node is being
+ * fenced. The result is stored in a node attribute (device-check-attribute.ts in
+ * libs/fencing-gateway), and a changed result raises an event.
  */
 import { type XmlElement, child } from "@quorate/cib";
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
@@ -26,14 +27,18 @@ import {
 } from "./check-results.ts";
 import { type DeviceCheckResult, type FenceTestStep, planFenceTest } from "./fence-test.ts";
 
-/** The wait after an election or a device change, since more changes often follow. */
+/**
+ * The wait before the first check after an election or a change of the fence devices, since more
+ * changes often follow.
+ */
 const SETTLE_MS = 10_000;
 /** The minimum pause between the checks of two nodes. */
 const PAUSE_MS = 2_000;
 const RETRY_MS = 30_000;
 const RETRY_MS_MAX = 300_000;
 /**
- * The number of failed checks before a failure is reported, since a single one may be transient.
+ * The number of failed checks required before a failure is reported, since a single failure may be
+ * transient.
  */
 const FAILURES_MIN = 2;
 
@@ -51,7 +56,10 @@ export class DeviceCheckSchedule {
   #failures = new Map<NodeName, number>();
   #notBeforeMs: MonotonicMs | null = null;
   #check: NodeCheck | null = null;
-  /** The last configuration seen, and its serialised devices and topology. */
+  /**
+   * The last configuration seen. `#devices` holds that configuration's fence devices and topology,
+   * serialised.
+   */
   #seen: XmlElement | null = null;
   #devices = "";
 
@@ -67,7 +75,10 @@ export class DeviceCheckSchedule {
     this.#check = null;
   }
 
-  /** Returns the check that is due, or null. Pass its result to `onResult` before calling again. */
+  /**
+   * Returns the device check that is due, or null. Pass the check's result to `onResult` before
+   * calling `next` again.
+   */
   next(replica: Replica, { nowMs }: Time): FenceTestStep | null {
     this.#notBeforeMs ??= nowMs + SETTLE_MS;
     if (this.#haveDevicesChanged(replica)) {
@@ -81,7 +92,10 @@ export class DeviceCheckSchedule {
     return this.#check?.left[0] ?? null;
   }
 
-  /** Returns the commands that record the result. Usually there are none. */
+  /**
+   * Returns the commands that record a check's result. Usually the list is empty, because nothing
+   * has changed.
+   */
   onResult(replica: Replica, result: DeviceCheckResult, time: Time): readonly DeviceCheckCommand[] {
     const check = this.#check;
     if (check === null || check.left[0]?.target !== result.node) return [];
@@ -107,14 +121,15 @@ export class DeviceCheckSchedule {
       ({ target, device }) => target === node && canConfirm(device),
     );
     if (left.length > 0) return { node, plan, left, results: [] };
-    // The node has no device that reports status, or no gateway. Other warnings cover that
+    // The node has no device that reports status, or no gateway. Separate warnings report both
+    // cases
     this.#dueMs.set(node, nowMs + RETRY_MS_MAX);
     return null;
   }
 
   /**
-   * Schedules a retry for a failure that `quorate fence rehearse` recorded, as for one that a
-   * periodic check found.
+   * Schedules an early recheck if `quorate fence rehearse` recorded a failure for the node, just as
+   * after a failed periodic check.
    */
   #adoptFailure(replica: Replica, node: NodeName, nowMs: MonotonicMs): void {
     const dueMs = this.#dueMs.get(node);
@@ -145,7 +160,10 @@ export class DeviceCheckSchedule {
       : failedChanges({ node, before, results }, time.wallMs);
   }
 
-  /** Returns the time until the next check. The first one is staggered across the interval. */
+  /**
+   * Returns the time until the node's next check. The members' first checks are spread across the
+   * interval.
+   */
   #turnMs({ view }: Replica, node: NodeName): number {
     if (this.#dueMs.has(node)) return this.#intervalMs;
     const place = view.members.findIndex((member) => member.node === node);
@@ -169,7 +187,7 @@ export class DeviceCheckSchedule {
     this.#seen = configuration;
     const topology = configuration === null ? null : child(configuration, "fencing-topology");
     const before = this.#devices;
-    // Ignore source positions, which change with unrelated edits
+    // Ignore XML source positions, which change with unrelated edits
     const withoutPlaces = (key: string, value: unknown): unknown =>
       key === "place" ? null : value;
     this.#devices = JSON.stringify([fenceDevices(cib.root), topology], withoutPlaces);
@@ -187,7 +205,10 @@ export function lastDeviceCheck(
     : parseDeviceCheck(transientAttributes(state).get(DEVICE_CHECK_ATTRIBUTE));
 }
 
-/** True for a recorded device check, which triggers no scheduler run and aborts no transition. */
+/**
+ * True if the command records the result of a device check. Such a command triggers no scheduler
+ * run and aborts no transition.
+ */
 export function isDeviceCheckRecord(command: Command): boolean {
   return command.kind === "attribute" && command.name === DEVICE_CHECK_ATTRIBUTE;
 }

@@ -3,10 +3,16 @@ import { canConfirm, fenceDevices, fencePlan, isFencingEnabled } from "@quorate/
 import { lastDeviceCheck } from "./check-schedule.ts";
 import type { Replica } from "@quorate/replica";
 
-/** A few missed checks are tolerated, since the DC may have been busy or have changed. */
+/**
+ * A device check counts as overdue only after this many intervals, since the DC may have been busy
+ * or have changed.
+ */
 const INTERVALS_MISSED = 3;
 
-/** An `intervalMs` of 0 means that periodic checks are disabled, so none can be overdue. */
+/**
+ * Returns the warnings. An `intervalMs` of 0 means that periodic checks are disabled, so no check
+ * can be overdue.
+ */
 export function deviceCheckWarnings(
   replica: Pick<Replica, "cib" | "view">,
   { intervalMs, wallMs }: { readonly intervalMs: number; readonly wallMs: number },

@@ -1,9 +1,12 @@
-/** Logs each warning about the fence device configuration once, when it first appears. */
+/** Logs each warning about the fence device configuration once, when the warning first appears. */
 import { type Cib, type XmlElement, child } from "@quorate/cib";
 import type { MonotonicMs } from "@quorate/core";
 import { fencingWarnings } from "@quorate/fencing-gateway";
 
-/** Limits the checks during a burst of configuration changes. */
+/**
+ * The minimum time between two inspections of the configuration, to limit the work during a burst
+ * of changes.
+ */
 const CHECK_INTERVAL_MS = 1_000;
 
 export class DeviceWarningReporter {

@@ -1,4 +1,7 @@
-/** Records the results of `quorate fence rehearse`, so that the status agrees with them. */
+/**
+ * Records the results of `quorate fence rehearse` in the log, so that the cluster status shows the
+ * same results.
+ */
 import type { NodeName } from "@quorate/core";
 import {
   DEVICE_CHECK_ATTRIBUTE,
@@ -18,8 +21,9 @@ import { lastDeviceCheck } from "./check-schedule.ts";
 import type { DeviceCheckResult } from "./fence-test.ts";
 
 /**
- * Returns the commands that record the results, which may cover only some devices. A node is
- * recorded as failed only if its untested devices could not fence it either.
+ * Returns the commands that record the results of a fence test. The test may have covered only some
+ * devices, so a node is recorded as failed only if the untested devices could not fence the node
+ * either.
  */
 export function fenceTestChanges(
   replica: Replica,

@@ -1,6 +1,6 @@
 /**
- * Tests the fence devices without switching anything. Each node's power status is read through the
- * node that would fence it, and compared with whether the node is running.
+ * Tests the fence devices without switching any power. Each node's power status is read through the
+ * gateway that would fence the node, and is compared with whether the node is actually running.
  */
 import type { NodeName } from "@quorate/core";
 import {
@@ -20,9 +20,9 @@ export interface FenceTestStep {
 
 export interface DeviceCheckResult {
   readonly node: NodeName;
-  /** Null if no device covers the node. */
+  /** The id of the tested device, or null if no device covers the node. */
   readonly device: string | null;
-  /** Null if no request was sent. */
+  /** The node through which the device was queried, or null if no request was sent. */
   readonly gateway: NodeName | null;
   readonly isProven: boolean;
   /** The reported power status, or the reason for the failure. */

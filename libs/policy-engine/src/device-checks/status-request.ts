@@ -4,12 +4,13 @@ import type { MembershipReport } from "@quorate/membership";
 import { type DeviceCheckResult, type FenceTestStep, judgeFenceTest } from "./fence-test.ts";
 
 /**
- * The timeout of a status request, unless `pcmk_status_timeout` overrides it. A slower device would
- * also delay a failover.
+ * The timeout of a status request, unless `pcmk_status_timeout` overrides it. A device that needs
+ * longer would also delay a failover.
  */
 const TIMEOUT_MS = 30_000;
 /**
- * A placeholder, because gateways answer status requests whatever their authority (term and view).
+ * A placeholder for the DC's authority (term and view). Gateways do not check the authority of a
+ * status request.
  */
 const ANY_AUTHORITY = { term: 1, view: 0 };
 

@@ -90,7 +90,8 @@ test("each device has its own timeout, and the total is their sum", () => {
     `<fencing-level id="l${index}" target="a" index="${index}" devices="${devices}"/>`;
   const topology = `<fencing-topology>${level(1, "quick")}${level(2, "slow")}</fencing-topology>`;
   const { fencing } = budget({ resources: quick + slow, topology });
-  // 2 s for the command, up to 10 s for the status to confirm it, and 1 s for the last query
+  // 2 s for the power command, up to 10 s until the device's status confirms the command, and 1 s
+  // for the last status query
   const quickMs = 13_000;
   const slowMs = 5_000 + 120_000 + 20_000;
   const maxMs = quickMs + slowMs;

@@ -43,11 +43,16 @@ export interface GroupBudget {
 }
 
 export interface FailoverBudget {
-  /** The time until a node that still has power is declared lost. */
+  /**
+   * The time from a node's last heartbeat until the node is declared lost, if the node still has
+   * power.
+   */
   readonly noticeMs: number;
-  /** `pause-tolerance`, which is part of `noticeMs`; 0 if it is not set. */
+  /**
+   * The value of `pause-tolerance`, or 0 if the option is not set. `noticeMs` includes this time.
+   */
   readonly pauseToleranceMs: number;
-  /** Null if fencing is disabled. */
+  /** The fencing time of each node, or null if fencing is disabled. */
   readonly fencing: readonly FenceBudget[] | null;
   readonly groups: readonly GroupBudget[];
   readonly warnings: readonly BudgetWarning[];
@@ -61,7 +66,7 @@ export interface BudgetSource {
 }
 
 export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): FailoverBudget {
-  // Suspicion spreads with the next heartbeat, and losing the DC adds an election
+  // Peers learn of a suspicion with the next heartbeat, and losing the DC adds an election
   const { deadTimeMs, beatIntervalMs, electionMs } = settings;
   const pauseToleranceMs = Math.max(clusterValue(cib, "pause-tolerance"), 0);
   // The election overlaps with the wait for `pause-tolerance`
@@ -83,7 +88,10 @@ export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): F
   return { noticeMs, pauseToleranceMs, fencing: fencing.nodes, groups, warnings: fencing.warnings };
 }
 
-/** Returns the groups and primitives that fail over, in CIB order. Clone instances do not move. */
+/**
+ * Returns the groups and primitives that fail over, in CIB order. Clones are omitted, because their
+ * instances do not move.
+ */
 function topResources({ root }: Cib): readonly XmlElement[] {
   const configuration = child(root, "configuration");
   const resources = configuration === null ? null : child(configuration, "resources");
@@ -97,7 +105,10 @@ function topResources({ root }: Cib): readonly XmlElement[] {
 
 const STARTING: ReadonlySet<string> = new Set(["start", "promote"]);
 
-/** Finds the longest paths in a graph. Clones cost no time, since they already run elsewhere. */
+/**
+ * Finds the longest paths in a transition graph. Clone actions count as taking no time, since the
+ * clones already run on other nodes.
+ */
 class Chains {
   readonly #graph: Graph;
   /** Each action's end time, and its predecessor on the longest path. */

@@ -19,16 +19,24 @@ import {
 /** One request to a gateway: any one of the devices is enough. */
 export interface FenceStep {
   readonly devices: readonly string[];
-  /** Steps of one level must all succeed; the next level is tried when one of them does not. */
+  /**
+   * The fencing level. All steps of a level must succeed; if a step fails, the next level is tried.
+   */
   readonly level: number;
   readonly maxMs: number;
 }
 
 export interface FenceBudget {
   readonly node: NodeName;
-  /** In the order in which they are tried. Empty if no device covers the node. */
+  /**
+   * The steps, in the order in which they are tried. The list is empty if no device covers the
+   * node.
+   */
   readonly steps: readonly FenceStep[];
-  /** The duration of one attempt. A failed attempt is retried after a pause until it succeeds. */
+  /**
+   * The maximum duration of one fencing attempt. After a failed attempt, the DC pauses and tries
+   * again until the fencing succeeds.
+   */
   readonly maxMs: number;
 }
 
@@ -39,7 +47,7 @@ export interface BudgetWarning {
 }
 
 export interface FencingBudgets {
-  /** Null if fencing is disabled. */
+  /** The fencing time of each node, or null if fencing is disabled. */
   readonly nodes: readonly FenceBudget[] | null;
   readonly warnings: readonly BudgetWarning[];
 }

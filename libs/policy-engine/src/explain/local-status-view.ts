@@ -1,6 +1,7 @@
 /**
- * One node's current picture of the cluster, for status output. The replica alone is not enough: it
- * shows a silent node as online until its loss is committed, which cannot happen without quorum.
+ * One node's current picture of the cluster, for status output. The replica alone is not enough:
+ * the replica shows a silent node as online until the node's loss is committed, and nothing can be
+ * committed without quorum.
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -12,11 +13,14 @@ import { withoutPrivateAttributes } from "../state-queries/private-attributes.ts
 import { type Replica, changeNodeState, setNodeStatus } from "@quorate/replica";
 
 export interface Outlook {
-  /** The CIB with local observations applied. It is never stored. */
+  /** The CIB with this node's local observations applied. This copy is never stored. */
   readonly cib: Cib;
   /** Members whose state is currently unknown, with the reason. */
   readonly missing: ReadonlyMap<NodeName, string>;
-  /** Nodes not seen since the cluster started. Nothing is scheduled until they join or are lost. */
+  /**
+   * Nodes not seen since the cluster started. Nothing is scheduled until each of these nodes joins
+   * or is declared lost.
+   */
   readonly awaited: readonly NodeName[];
 }
 
@@ -27,7 +31,7 @@ export interface OutlookInput {
   readonly report: MembershipReport | null;
   /** Last results of this node's own executor. */
   readonly own: Iterable<OperationResult>;
-  /** Silent members that are still waited for. Default: none. */
+  /** Silent members that have not been declared lost yet. Default: none. */
   readonly suspects?: readonly NodeName[];
 }
 
@@ -55,8 +59,8 @@ interface Sight {
 }
 
 /**
- * Returns why a member's state is unknown, or null. With quorum this follows the majority's
- * suspicion, so that all nodes show the same status.
+ * Returns why a member's state is unknown, or null if the state is known. With quorum, the answer
+ * depends on whether a majority suspects the member, so that all nodes show the same status.
  */
 function whyMissing(replica: Replica, { other, peer, hasQuorum }: Sight): string | null {
   const isIn = replica.view.members.some((member) => member.node === other);

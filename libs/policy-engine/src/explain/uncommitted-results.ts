@@ -1,10 +1,15 @@
-/** Adds locally observed operation results to a CIB, since they may never reach the log. */
+/**
+ * Adds locally observed operation results to a CIB, since those results may never reach the log.
+ */
 import { type Cib, attribute } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import { changeNodeState, changeResourceHistory, recordResult } from "@quorate/replica";
 
-/** Skips a result if the CIB already has an equal or newer one for that resource. */
+/**
+ * Returns the CIB with the results added. A result is skipped if the CIB already has an equal or
+ * newer result for the same resource.
+ */
 export function withResults(cib: Cib, node: NodeName, results: Iterable<OperationResult>): Cib {
   const all = [...results];
   if (all.length === 0) return cib;

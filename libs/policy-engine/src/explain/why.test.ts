@@ -13,7 +13,8 @@ const primitive = (id: string): string =>
   `<primitive id="${id}" class="ocf" provider="test" type="Dummy"/>`;
 
 /**
- * Group g of fs and db, primitive r, clone k of ping; nodes a, b and c, all members, nothing runs.
+ * Returns a replica with the members a, b and c, on which nothing runs. The resources are group g
+ * (fs and db), primitive r, and clone k of ping.
  */
 function fresh(): Replica {
   const resources = `<group id="g">${primitive("fs")}${primitive("db")}</group>${primitive("r")}<clone id="k">${primitive("ping")}</clone>`;

@@ -27,7 +27,7 @@ export interface Explanation {
 
 export interface WhyQuestion {
   readonly resource: ResourceId;
-  /** Restricts the candidates to this node. Null shows all of them. */
+  /** Shows only this node among the placement candidates. Null shows all candidates. */
   readonly node: NodeName | null;
   /** The current wall time, used to compute ages. */
   readonly nowMs: number;

@@ -4,12 +4,14 @@ import { assert } from "@quorate/core";
 import type { Action } from "@quorate/transition";
 
 /**
- * Replaces a timeout of 0, which would never expire. This is Pacemaker's default for operations.
+ * The timeout used instead of 0, which would never expire. The value is Pacemaker's default for
+ * operations.
  */
 const TIMEOUT_DEFAULT_MS = 20_000;
 
 /**
- * `session` identifies the DC's process and term, so that other transitions' results never match.
+ * `session` identifies the DC's process and term, so that a result from another DC's transition
+ * never matches this operation.
  */
 export function operationOf(
   action: Action,

@@ -12,8 +12,8 @@ import type { ExecutorRequest, Operation } from "@quorate/executor";
 export type DecisionInBrief = Pick<Decision, "graph" | "assignments" | "actions" | "warnings">;
 
 /**
- * The context of a scheduler run on the DC. Scheduler runs without quorum have no such context, and
- * keep no history.
+ * The context of a scheduler run on the DC, for the decision history. Scheduler runs on a node
+ * without quorum have no such context, and are not recorded.
  */
 export interface DecisionAbout {
   /** The reason for this scheduler run. */
@@ -39,7 +39,7 @@ export type DcEffect =
     }
   /** Sends an operation directly to this node's executor. Used only without quorum. */
   | { readonly kind: "executeLocal"; readonly operation: Operation }
-  /** Self-fencing: reboots this machine because its resources cannot be stopped otherwise. */
+  /** Self-fencing: reboots this machine because its resources could not be stopped. */
   | { readonly kind: "rebootMachine"; readonly why: string }
   | { readonly kind: "transferLeadership"; readonly to: NodeName }
   | {

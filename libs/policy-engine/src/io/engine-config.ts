@@ -20,12 +20,9 @@ export interface AllowanceRules {
 
 export interface DcConfig extends ViewRules, AllowanceRules {
   readonly node: NodeName;
-  /** Identifies this policy-engine process. It appears in transition keys, with the term. */
+  /** Identifies this policy-engine process. Transition keys contain this id and the term. */
   readonly session: SessionId;
-  /**
-   * A node is declared lost if its executor does not accept a new DC (answer its claim) within this
-   * time.
-   */
+  /** A node is declared lost if its executor does not accept a new DC within this time. */
   readonly claimTimeoutMs: number;
   /** The limit of concurrent operations per node, unless the CIB sets one. */
   readonly nodeActionLimit: number;
@@ -54,11 +51,14 @@ export interface EngineConfig extends DcConfig {
   readonly helloIntervalMs: number;
   /** Time a client's request may wait for a leader and a majority. */
   readonly requestTimeoutMs: number;
-  /** A node that has never had quorum waits this long before it applies `no-quorum-policy`. */
+  /**
+   * A node that has not had quorum since startup waits this long before applying
+   * `no-quorum-policy`.
+   */
   readonly noQuorumGraceMs: number;
   /** The CIB of a new cluster, as XML in any supported schema. Null starts with an empty CIB. */
   readonly initialCib: string | null;
-  /** Default: SNAPSHOT_LIMITS. */
+  /** When to take a snapshot. Default: SNAPSHOT_LIMITS. */
   readonly snapshots?: SnapshotLimits;
   /** The number of log entries between replica comparisons. Default: COMPARED_EVERY. */
   readonly comparedEvery?: number;

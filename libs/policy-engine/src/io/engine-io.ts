@@ -21,7 +21,8 @@ export interface CommandCodec {
   encode(command: Command): Uint8Array;
   decode(data: Uint8Array): Command;
   /**
-   * Like `decode`, for data that is not being applied. Codecs that track applied entries skip it.
+   * Like `decode`, but for inspecting an entry without applying it. A codec that tracks applied
+   * entries does not count this call.
    */
   peek?(data: Uint8Array): Command;
   encodeState(state: ReplicaState): Uint8Array;
@@ -31,7 +32,10 @@ export interface CommandCodec {
 export interface EngineStored extends StoredState {
   readonly identity: StoredIdentity;
   readonly snapshot?: Snapshot;
-  /** The write counters. Absent if the store was last written by a version without them. */
+  /**
+   * The write counts of this store and its peers (write-counter.ts). Absent if the store was last
+   * written by a version that keeps no write counts.
+   */
   readonly promises?: StoredPromises;
   /** True if the store's file is a copy, which may be stale. */
   readonly isCopy?: boolean;
@@ -56,7 +60,10 @@ export type EngineInput =
   /** The scheduler failed or timed out. */
   | { readonly kind: "scheduleFailed"; readonly token: number; readonly why: string }
   | { readonly kind: "request"; readonly requestId: string; readonly command: RequestCommand }
-  /** A linearizable read: answered once this node has applied everything committed before it. */
+  /**
+   * A linearizable read. The engine answers once this node has applied every entry that was
+   * committed before the read arrived.
+   */
   | { readonly kind: "read"; readonly requestId: string }
   /**
    * Creates a new cluster from this node's store. `clusterUuid` is the new cluster's id, and
@@ -70,17 +77,18 @@ export type EngineInput =
       readonly by: string;
     }
   /**
-   * This process is about to exit, so it should transfer leadership to avoid an election timeout.
+   * This process is about to exit. If the node is the leader, it transfers leadership so that the
+   * peers need not wait for an election timeout.
    */
   | { readonly kind: "resign" }
-  /** Reports the end of a `snapshot` effect. */
+  /** Reports that the write requested by a `snapshot` effect has ended. */
   | {
       readonly kind: "snapshotDone";
       readonly index: LogIndex;
       /** False if the snapshot was not written. */ readonly isStored: boolean;
     };
 
-/** One atomic batch. */
+/** Changes to the store that must be written as one atomic batch. */
 export interface PersistEffect {
   readonly kind: "persist";
   readonly hardState: HardState | null;
@@ -95,12 +103,12 @@ export interface PersistEffect {
 
 export type EngineEffect =
   | PersistEffect
-  /** Stores a snapshot in the background, replacing the previous one. */
+  /** Stores a snapshot in the background, replacing the previous snapshot. */
   | { readonly kind: "snapshot"; readonly snapshot: Snapshot }
   | { readonly kind: "send"; readonly to: NodeName; readonly packet: Packet }
   | { readonly kind: "answer"; readonly answer: Answer }
   | { readonly kind: "events"; readonly events: readonly ClusterEvent[] }
-  /** Members of the live view, for this node's membership service. */
+  /** Passes the members of the current view to this node's membership service. */
   | { readonly kind: "seed"; readonly members: readonly NodeName[] }
   /** Passes the current voters and learners to the membership service. */
   | {
@@ -109,6 +117,6 @@ export type EngineEffect =
       readonly learners: readonly NodeName[];
     }
   | { readonly kind: "raftStatus"; readonly status: RaftStatus }
-  /** This engine has stopped. The caller must create a new one from the stored state. */
+  /** This engine has stopped. The caller must create a new engine from the stored state. */
   | { readonly kind: "beginAgain" }
   | Exclude<DcEffect, { readonly kind: "propose" | "transferLeadership" }>;

@@ -4,12 +4,13 @@ import type { Message } from "@quorate/raft";
 import type { Hello, StoreCount } from "./store-identity.ts";
 
 /**
- * Version 0.1.0 sends none of the optional header fields.
+ * The header of every packet. Version 0.1.0 sends none of the optional fields.
  * - `clusterId`: the cluster's UUID, or its name in a hello. Other clusters' packets are dropped.
- * - `featureLevel`: the highest level that the sender supports.
- * - `storeId`, `changedAt`: the sender's store, and the version of its member list.
- * - `promises`, `remembered`: the sender's write count, and the highest count that it has seen from
- *   the receiver (write-counter.ts).
+ * - `featureLevel`: the highest feature level that the sender supports.
+ * - `storeId`: the id of the sender's store.
+ * - `changedAt`: the version of the sender's member list.
+ * - `promises`: the sender's write count (write-counter.ts).
+ * - `remembered`: the highest write count that the sender has seen from the receiver.
  */
 export type Packet = {
   readonly clusterId: string;
@@ -21,7 +22,10 @@ export type Packet = {
 } & (
   | { readonly kind: "raft"; readonly message: Message }
   | { readonly kind: "hello"; readonly hello: Hello }
-  /** Commands that a follower forwards to the leader. Their request ids make repeats harmless. */
+  /**
+   * Commands that a follower forwards to the leader. Each command has a request id, so a duplicate
+   * is harmless.
+   */
   | { readonly kind: "propose"; readonly from: NodeName; readonly data: readonly Uint8Array[] }
   /** The digest of the sender's replica: see replica-comparison.ts. */
   | ({ readonly kind: "digest"; readonly from: NodeName } & StateDigest)
@@ -34,12 +38,12 @@ export type LeasePacket = Extract<Packet, { readonly kind: "leaseRequest" | "lea
 
 export interface LeaseRequest {
   readonly from: NodeName;
-  /** Unique for each request. The grant repeats it. */
+  /** A unique id for this lease request. The voter's grant carries the same id. */
   readonly id: string;
   readonly bootId: BootId;
   /**
-   * The time within which the sender's watchdog has promised to reset this boot, according to the
-   * sender's replica.
+   * The time within which the sender's watchdog has promised to reset the sender, as recorded in
+   * the sender's replica.
    */
   readonly announcedMs: number;
 }

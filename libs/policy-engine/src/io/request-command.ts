@@ -1,4 +1,4 @@
-/** The commands that a client may request. All others are proposed only by the DC. */
+/** The commands that a client may request. All other commands are proposed only by the DC. */
 import type { Command } from "@quorate/replica";
 
 export type RequestCommand = Extract<Command, { kind: (typeof KINDS)[number] }>;

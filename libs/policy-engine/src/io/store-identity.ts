@@ -2,7 +2,8 @@
 import type { LogIndex, NodeName } from "@quorate/core";
 
 /**
- * Describes a node's store. Sent during cluster discovery, and to nodes with outdated information.
+ * A message that describes the sender's store. A node sends hellos during cluster discovery, and to
+ * peers whose information is outdated.
  */
 export interface Hello {
   readonly node: NodeName;
@@ -19,11 +20,14 @@ export interface Hello {
   readonly featureLevel?: number;
   /** The highest feature level that all nodes supported at bootstrap. Absent if unknown. */
   readonly foundingLevel?: number;
-  /** Members that do not vote yet. */
+  /** The store ids of the members that do not vote yet, by node. */
   readonly learners?: Readonly<Record<NodeName, string>>;
   /** The log index of the last membership change. Absent if there has been none. */
   readonly changedAt?: LogIndex;
-  /** The nodes at bootstrap, in order; the log is replayed from this list. Default: `roster`. */
+  /**
+   * The nodes that bootstrapped the cluster, in order. A replay of the log starts with these nodes.
+   * Default: the nodes in `roster`.
+   */
   readonly founders?: readonly NodeName[];
   /** Set if the sender is a member whose store is stale. */
   readonly isOld?: true;
@@ -34,12 +38,18 @@ export interface StoredIdentity {
   readonly storeId: string;
   readonly clusterUuid: string | null;
   readonly roster: Readonly<Record<NodeName, string>> | null;
-  /** The feature level for the first leader to commit, as in `Hello`. Absent if unknown. */
+  /**
+   * The highest feature level that all nodes supported at bootstrap, which the first leader
+   * commits. Absent if unknown.
+   */
   readonly foundingLevel?: number;
-  /** As in `Hello`. */
+  /** The store ids of the members that do not vote yet, by node. */
   readonly learners?: Readonly<Record<NodeName, string>>;
   readonly changedAt?: LogIndex;
-  /** Clusters that this one was recovered from, oldest first (recovered-state.ts). */
+  /**
+   * The UUIDs of the clusters that `quorate recover` replaced with this cluster, oldest first
+   * (recovered-state.ts).
+   */
   readonly former?: readonly string[];
   readonly founders?: readonly NodeName[];
 }
@@ -53,6 +63,6 @@ export interface StoreCount {
 /** The persisted write counters. `made` is this store's own count. */
 export interface StoredPromises {
   readonly made: number;
-  /** The highest count seen from each peer, by store id. */
+  /** The highest write count seen from each peer, by store id. */
   readonly heard: Readonly<Record<string, number>>;
 }

@@ -1,7 +1,7 @@
 /**
- * Guards `quorate fence confirm`. A node cannot be confirmed off while any peer can reach it, or
- * through a request that it received itself. Each node checks its own clients' requests, and the
- * leader checks again before it commits, because only the leader is sure to reach a majority.
+ * Guards `quorate fence confirm`. A node cannot be confirmed off while any peer can reach it, or if
+ * the command was run on that same node. Each node checks its own clients' requests, and the leader
+ * checks again before committing, because only the leader is sure to reach a majority.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -16,7 +16,8 @@ export interface OffClaim {
 }
 
 /**
- * The node that performs the check. The leader needs quorum; a follower may defer to the leader.
+ * The node that checks the confirmation. The leader needs quorum for the check; a follower may
+ * leave the decision to the leader.
  */
 export interface Observer {
   readonly report: MembershipReport | null;
@@ -24,8 +25,8 @@ export interface Observer {
 }
 
 /**
- * A node counts as quiet after this long without a message. A running policy-engine or executor
- * sends more often.
+ * A node counts as silent after this long without a message. A running policy-engine or executor
+ * sends messages more often.
  */
 const QUIET_MS = 3_000;
 
@@ -42,7 +43,10 @@ export class RecentContacts {
     return nowMs - (this.#receivedAtMs.get(node) ?? Number.NEGATIVE_INFINITY) < QUIET_MS;
   }
 
-  /** Returns the reason why the target cannot be confirmed off, or null if there is none. */
+  /**
+   * Returns the reason why the target cannot be confirmed off, or null if the confirmation is
+   * allowed.
+   */
   objection(
     { target, askedOn }: OffClaim,
     { report, leads }: Observer,
@@ -66,6 +70,7 @@ export class RecentContacts {
 
 /** Returns the entry that the leader commits in place of a rejected confirmation. */
 export function refusedConfirmation(command: Confirmation, why: string): Confirmation {
-  // Older versions ignore `refused`, but reject the entry because no node has this name
+  // Older versions ignore the `refused` field, but still reject the entry, because `target` is set
+  // to a name that no node has
   return { ...command, target: `${command.target} that is off: ${why}`, refused: why };
 }

@@ -1,8 +1,8 @@
 /**
- * Decides how long to wait for an unresponsive node before it is declared lost, and how long this
- * node waits without quorum. Every node measures how long its peers have been silent, so that a new
- * DC can continue the wait. These waits (allowances) only delay decisions, and never prove that a
- * node is off. Source: decision D14.
+ * Decides how long to wait for an unresponsive node before declaring it lost, and how long this
+ * node waits without quorum before applying `no-quorum-policy`. Every node measures how long its
+ * peers have been silent, so that a new DC can continue the wait. These waits (allowances) only
+ * delay decisions, and never prove that a node is off. Source: decision D14.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import { type BootId, type MonotonicMs, type NodeName, OUTAGE_EVENTS_LEVEL } from "@quorate/core";
@@ -13,7 +13,7 @@ import { ExpectedPauses } from "../state-queries/expected-pause.ts";
 import { RunningClock } from "./running-clock.ts";
 import type { AllowanceRules } from "../io/engine-config.ts";
 
-/** A node that a majority suspects, and that is still waited for. */
+/** A node that a majority suspects, but whose time to respond has not run out yet. */
 export interface Suspect {
   readonly node: NodeName;
   /** A number that is unique to this period of silence within this process. */
@@ -23,10 +23,13 @@ export interface Suspect {
   readonly leftMs: number;
 }
 
-/** How long an executor that waits for its disk may go without answering the DC. */
+/** How long an executor whose disk is stalled may go without answering the DC. */
 export const DISK_ALLOWANCE_MS = 120_000;
 
-/** Without fencing: how long a node that resumes from an announced pause waits for its quorum. */
+/**
+ * How long a node that resumes from an announced pause waits for quorum to return, if fencing is
+ * disabled.
+ */
 const UNFENCED_RESUME_MS = 2_000;
 
 /**
@@ -37,7 +40,7 @@ interface Silence {
   readonly episode: number;
   readonly bootId: BootId | null;
   readonly sinceMs: number;
-  /** Why the wait was ended early; null if it was not. */
+  /** Why the wait for the peer was ended early, or null if it was not ended early. */
   endedBy: string | null;
 }
 
@@ -48,16 +51,16 @@ export class PauseAllowances {
   readonly #rules: Required<AllowanceRules>;
   readonly #clock = new RunningClock();
   readonly #silences = new Map<NodeName, Silence>();
-  /** When each peer last reported a wait for its disk. */
+  /** When each peer last reported a stalled disk. */
   readonly #diskWaitAtMs = new Map<NodeName, number>();
   /**
-   * Peers that have not been fully reachable since this node last lost quorum, with the value of
-   * `#quorateMs` when quorum returned.
+   * Peers that have not been fully reachable since this node last lost quorum. Each value is
+   * `#quorateMs` at the moment when quorum returned.
    */
   readonly #notBack = new Map<NodeName, number>();
   /**
-   * Peers that were moved out of `#notBack` because `pause-tolerance` (then `toleranceMs`) gives
-   * them more time.
+   * Peers that were moved out of `#notBack` because `pause-tolerance` gives them more time.
+   * `toleranceMs` is the value of that option at the time of the move.
    */
   readonly #covered = new Map<
     NodeName,
@@ -67,7 +70,7 @@ export class PauseAllowances {
   readonly #notAnswering = new Set<NodeName>();
   #tolerance: { readonly cib: Cib; readonly ms: number } | null = null;
   #nowMs: MonotonicMs = 0;
-  /** The part of the running time in which this node had quorum. */
+  /** The total time for which this node has had quorum, on the `RunningClock`. */
   #quorateMs = 0;
   #episodes = 0;
   #hadQuorum = false;
@@ -96,8 +99,8 @@ export class PauseAllowances {
       if (isWaiting) this.#diskWaitAtMs.set(node, runningMs);
     }
     if (!connectedQuorum) {
-      // The fault may be in this node's own link, so the silences that it saw do not count
-      // against its peers
+      // Without quorum, the fault may be in this node's own link, so discard the silences measured
+      // for its peers
       this.#quorumLostAtMs ??= runningMs;
       this.#silences.clear();
       return;
@@ -111,7 +114,7 @@ export class PauseAllowances {
     this.#notAnswering.delete(node);
   }
 
-  /** `pause-tolerance`; 0 if it is not set. */
+  /** The value of `pause-tolerance`, or 0 if the option is not set. */
   get toleranceMs(): number {
     const { cib } = this.#replica;
     if (this.#tolerance?.cib !== cib)
@@ -120,13 +123,17 @@ export class PauseAllowances {
   }
 
   /**
-   * True if a paused node may resume as a member, in which case old messages may be waiting for it.
+   * True if a paused node may resume as a member. Such a node may then receive old messages that
+   * were buffered during the pause.
    */
   get allowsPauses(): boolean {
     return this.toleranceMs > 0 || this.expectedPauses.isAnnounced;
   }
 
-  /** Returns null if no majority suspects the node, or if the time to wait for it has run out. */
+  /**
+   * Returns the state of the wait for the node. Returns null if no majority suspects the node, or
+   * if the wait is over.
+   */
   suspect(node: NodeName): Suspect | null {
     const silence = this.#silences.get(node);
     if (silence === undefined || silence.endedBy !== null) return null;
@@ -148,13 +155,16 @@ export class PauseAllowances {
     return names.flatMap((node) => this.suspect(node) ?? []);
   }
 
-  /** Stops waiting for a suspect. `why` becomes part of the reason for its loss. */
+  /**
+   * Stops waiting for a suspected node. `why` becomes part of the recorded reason for the node's
+   * loss.
+   */
   endWait(node: NodeName, why: string): void {
     const silence = this.#silences.get(node);
     if (silence !== undefined) silence.endedBy ??= why;
   }
 
-  /** Why the wait for a silent node was ended early; null if it was not. */
+  /** Returns why the wait for a silent node was ended early, or null if it was not ended early. */
   endedBy(node: NodeName): string | null {
     return this.#silences.get(node)?.endedBy ?? null;
   }
@@ -165,19 +175,21 @@ export class PauseAllowances {
     return this.#clock.runningMs - atMs <= this.#rules.commandDeadTimeMs;
   }
 
-  /** True if the node is still waited for after its executor has been silent for `silentMs`. */
+  /**
+   * True if the DC should keep waiting for the node, whose executor has been silent for `silentMs`.
+   */
   toleratesExecutor(node: NodeName, silentMs: number): boolean {
     if (this.isWaitingForDisk(node) && silentMs < DISK_ALLOWANCE_MS) return true;
-    // After an outage the bus may take longer to recover than the heartbeat links
+    // After a network outage, the message bus may take longer to recover than the heartbeat links
     const backForMs = this.#clock.runningMs - this.#quorumBackAtMs;
     if (this.#notAnswering.has(node) && backForMs < this.#rules.initialDeadTimeMs) return true;
     return this.#toleranceLeftMs(silentMs) > 0 || this.expectedPauses.leftMs(node, this.#nowMs) > 0;
   }
 
   /**
-   * The time left until this node applies `no-quorum-policy`, or 0 if it has quorum. It is measured
-   * as the majority measures this node's silence, so that the node starts stopping resources no
-   * later than it is declared lost.
+   * The time left until this node applies `no-quorum-policy`, or 0 if the node has quorum. The time
+   * is measured in the same way as the majority measures this node's silence, so that the node
+   * starts stopping resources no later than the majority declares it lost.
    */
   get quorumWaitLeftMs(): number {
     if (this.#quorumLostAtMs === null) return 0;
@@ -185,8 +197,9 @@ export class PauseAllowances {
     const announcedMs = this.expectedPauses.leftMs(this.#node, this.#nowMs);
     const { cib, featureLevel } = this.#replica;
     if (isFencingEnabled(cib.root)) return Math.max(this.#toleranceLeftMs(silentMs), announcedMs);
-    // Without fencing, a resource may run twice until this node stops it. So limit the wait: an
-    // older DC does not wait at all, and the majority may time an announced pause differently.
+    // Without fencing, a resource may run twice until this node stops its copy, so keep the wait
+    // short. A DC of an older version does not wait for this node at all, and the majority may time
+    // an announced pause differently.
     if (featureLevel < OUTAGE_EVENTS_LEVEL) return 0;
     const resumeMs = Math.min(announcedMs, UNFENCED_RESUME_MS - silentMs);
     return Math.max(this.#toleranceLeftMs(silentMs), resumeMs, 0);
@@ -194,15 +207,16 @@ export class PauseAllowances {
 
   #toleranceLeftMs(silentMs: number): number {
     const { toleranceMs } = this;
-    // Allow for up to one heartbeat interval before the disturbance, and one after it
+    // Add two heartbeat intervals: the measured silence can begin one interval before the pause and
+    // end one interval after it
     const limitMs = toleranceMs === 0 ? 0 : toleranceMs + 2 * this.#rules.beatIntervalMs;
     return limitMs - silentMs;
   }
 
   /**
-   * Returns how much longer to wait for a peer after a network outage, or null if it has come back.
-   * Switch ports recover seconds apart, so the peer gets as long as at a cold start. Further
-   * outages pause this wait, but do not restart it.
+   * Returns how much longer to wait for a peer after a network outage, or null if the peer is
+   * reachable again. Switch ports recover seconds apart, so the peer gets as much time as at a cold
+   * start. A further outage suspends this wait, but does not restart it.
    */
   #comebackLeftMs(node: NodeName): number | null {
     const sinceMs = this.#notBack.get(node);
@@ -212,8 +226,8 @@ export class PauseAllowances {
   }
 
   /**
-   * Returns the rest of a peer's wait after a network outage if `pause-tolerance` has been lowered
-   * since, otherwise 0.
+   * Returns the remaining wait after a network outage for a peer in `#covered`, if
+   * `pause-tolerance` has been lowered since the peer was put there. Otherwise returns 0.
    */
   #uncoveredLeftMs(node: NodeName): number {
     const covered = this.#covered.get(node);

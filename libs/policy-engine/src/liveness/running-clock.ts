@@ -1,10 +1,12 @@
 /**
- * A clock that advances only while this process runs. A paused or blocked process receives nothing,
- * so that time must not count against a peer or against its own quorum.
+ * A clock that advances only while this process runs. A paused or blocked process receives no
+ * messages, so the paused time must not count as a peer's silence or as time without quorum.
  */
 import type { MonotonicMs } from "@quorate/core";
 
-/** A longer gap between two steps means that the process did not run. */
+/**
+ * A gap between two engine steps that is longer than this means that the process was not running.
+ */
 const GAP_MS_MAX = 500;
 
 export class RunningClock {

@@ -26,8 +26,8 @@ const START: Operation = {
 };
 
 /**
- * Nodes a (this one) and b are online in the log. Group g (ip, fs) prefers `home`, and runs on a if
- * `runs` is true.
+ * Returns a CIB in which nodes a (the node under test) and b are online. Group g (ip, fs) prefers
+ * the node `home`, and is running on a if `runs` is true.
  */
 function committed({
   policy = "stop",

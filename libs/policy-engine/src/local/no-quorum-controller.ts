@@ -2,9 +2,10 @@
  * Applies `no-quorum-policy`. A node without quorum runs the scheduler on its last committed CIB
  * with `have-quorum=0`, and performs only its own stops and demotes. Source: decision D6.
  *
- * Startup is not a loss of quorum: a node that has never had quorum waits `graceMs` before it
- * touches running resources (invariant 8). Operations that finish after quorum is lost never reach
- * the log, so their results are taken directly from the executor and added to the CIB.
+ * Startup is not a loss of quorum: a node that has never had quorum waits `graceMs` before touching
+ * running resources (invariant 8). Operations that finish after quorum is lost cannot be committed,
+ * so their results are taken directly from the executor and added to the scheduler's copy of the
+ * CIB.
  */
 import { type Cib, clusterValue } from "@quorate/cib";
 import type { MonotonicMs, NodeName, ResourceId, SessionId, Time } from "@quorate/core";
@@ -33,7 +34,8 @@ const REPEAT_MS = 1_000;
 /** Tasks that may leave a resource active although the committed CIB shows it as stopped. */
 const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
 /**
- * Policies that leave resources running. `ignore` acts as `freeze`, since nothing can be started.
+ * The values of `no-quorum-policy` that leave resources running. `ignore` acts as `freeze`, since
+ * no resource can be started without quorum.
  */
 const FREEZING: ReadonlySet<string> = new Set(["freeze", "ignore"]);
 
@@ -49,7 +51,10 @@ export class NoQuorumController {
   #askedAtMs = 0;
   /** True if a resource became active after the scheduler was called. */
   #needsReplan = false;
-  /** The last activating result of each resource, whether committed or not. */
+  /**
+   * The result of each resource's last start, promote or migration, whether or not the result was
+   * committed.
+   */
   readonly #activated = new Map<ResourceId, OperationResult>();
   readonly #selfFencing = new SelfFencing();
   #effects: DcEffect[] = [];
@@ -133,7 +138,7 @@ export class NoQuorumController {
     this.#perform(this.#walk.begin(), time);
   }
 
-  /** Retries after a pause, because this node's resources must stop eventually. */
+  /** Retries the scheduler after a pause, because this node's resources must stop eventually. */
   onScheduleFailed(token: number, why: string, time: Time): void {
     if (token !== this.#token) return;
     this.#token = null;
@@ -169,7 +174,10 @@ export class NoQuorumController {
     );
   }
 
-  /** Resending is safe: the executor recognises the transition key and only repeats its answer. */
+  /**
+   * Resends the unanswered operations. Resending is safe, because the executor recognises the
+   * transition key and only repeats its answer.
+   */
   #repeat(time: Time): void {
     if (this.#walk === null || time.nowMs - this.#askedAtMs < REPEAT_MS) return;
     for (const action of this.#walk.inFlight()) this.#ask(action, time);
@@ -197,8 +205,8 @@ export class NoQuorumController {
   }
 
   /**
-   * Returns transition key fields that no DC uses, so that these results are never mistaken for
-   * those of a DC's transition.
+   * Returns transition key fields that no DC uses, so that the results of operations run without
+   * quorum are never mistaken for results of a DC's transition.
    */
   #key(): { transition: number; session: string } {
     return {

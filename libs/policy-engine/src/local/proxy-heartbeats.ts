@@ -1,8 +1,8 @@
 /**
- * Sends heartbeats for this node while its membership process is down or hangs, so that restarting
- * that process does not get the node fenced (decision D3). They start well within the dead time,
- * and stop when a membership process reports again. Peers limit how long they accept them, so an
- * unnecessary one does no harm.
+ * Sends proxy heartbeats for this node while its membership process is down or hangs, so that
+ * restarting that process does not get the node fenced (decision D3). Proxy heartbeats start well
+ * within the dead time, and stop when a membership process reports again. Peers accept proxy
+ * heartbeats only for a limited time, so an unnecessary proxy heartbeat does no harm.
  */
 import type { Log, MonotonicMs, SessionId, Timers } from "@quorate/core";
 import { type Beat, type MembershipReport, daemonDownBeat } from "@quorate/membership";
@@ -13,7 +13,7 @@ export interface ProxyConfig {
   readonly session: SessionId;
   readonly beatIntervalMs: number;
   readonly deadTimeMs: number;
-  /** Proxy heartbeats travel only on the NATS link. */
+  /** True if the cluster has a NATS heartbeat link. Proxy heartbeats travel only on that link. */
   readonly natsLink: boolean;
 }
 
@@ -33,8 +33,8 @@ const NATS_LINK = "nats";
  */
 const HANG_FRACTION = 1 / 3;
 /**
- * Proxy heartbeats are logged only after this many in a row, because this process may just have
- * been busy.
+ * Proxy heartbeats are logged only after this many in a row, because a shorter series may only mean
+ * that this process was busy.
  */
 const LOGGED_HEARTBEATS_MIN = 5;
 
@@ -48,11 +48,14 @@ export class ProxyHeartbeats {
    * True if the membership report stream has closed, and no membership process has reported since.
    */
   #isDown = false;
-  /** Null if membership has sent no liveness signal yet. Version 0.1.0 never does. */
+  /**
+   * When the membership service last sent a liveness signal, or null if it has sent none. Version
+   * 0.1.0 never sends such signals.
+   */
   #aliveAtMs: MonotonicMs | null = null;
   #sentSinceAlive = 0;
 
-  /** Starts the timer. */
+  /** Starts the timer that sends the proxy heartbeats. */
   constructor(config: ProxyConfig, ports: ProxyPorts) {
     this.#config = config;
     this.#ports = ports;

@@ -1,6 +1,6 @@
 /**
- * Reports each period without quorum once it is over: a node cannot write to the log while it
- * lasts.
+ * Raises an event for each period without quorum. The event is raised after quorum returns, because
+ * a node without quorum cannot write to the log.
  */
 import type { MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import { type Command, type Replica, ownAlarm } from "@quorate/replica";
@@ -9,13 +9,13 @@ import { secondsText } from "../liveness/format-seconds.ts";
 type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 
 /**
- * Shorter periods without quorum are not reported: a node that resumes from a pause lacks quorum
- * for one round trip.
+ * Periods without quorum that are shorter than this are not reported, because a node that resumes
+ * from a pause always lacks quorum for one round trip.
  */
 const OUTAGE_MS_MIN = 100;
 const UNREPORTED_MAX = 8;
 /**
- * The pause before an event is submitted again. The bus may stay down for a while after the
+ * The pause before an event is submitted again. The message bus may stay down for a while after the
  * heartbeats are back.
  */
 const RETRY_MS = 11_000;
@@ -54,7 +54,7 @@ export class QuorumOutages {
     this.#policy = null;
   }
 
-  /** Records that the wait has ended and this node has applied `no-quorum-policy`. */
+  /** Records that this node has stopped waiting for quorum and has applied `no-quorum-policy`. */
   onPolicyApplied(policy: string): void {
     this.#policy = policy;
   }

@@ -62,7 +62,7 @@ class IsolatedNode {
     this.pass(0);
   }
 
-  /** The scheduler answers at once. */
+  /** Advances time by `ms`. Scheduler requests are answered at once. */
   pass(ms: number): void {
     this.nowMs += ms;
     const time = { nowMs: this.nowMs, wallMs: 9 };

@@ -1,7 +1,7 @@
 /**
  * Implements `no-quorum-policy=suicide` (or `fence`). The node first stops its resources, as with
- * `stop`, and reboots if a stop fails or takes too long. The other nodes do not rely on this: they
- * fence the node before they recover its resources.
+ * `stop`, and reboots if a stop fails or takes too long. The other nodes do not rely on this
+ * reboot: they fence the node before recovering its resources.
  *
  * Resources from an earlier boot cannot still be running, so a rebooted node does not reboot again
  * before it has rejoined.
@@ -11,7 +11,9 @@ import type { MonotonicMs } from "@quorate/core";
 import { isFencingEnabled } from "@quorate/fencing-gateway";
 
 const POLICIES: ReadonlySet<string> = new Set(["suicide", "fence"]);
-/** The time allowed for all stops. Most finish well within it. */
+/**
+ * The time allowed for stopping all resources before the node reboots. Most stops take much less.
+ */
 const STOP_MS = 20_000;
 /** The reboot request repeats at this interval if the machine is still running. */
 const REPEAT_MS = 10_000;

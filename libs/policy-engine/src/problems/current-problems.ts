@@ -1,7 +1,7 @@
 /**
  * Filters problems for status output. A problem stays open for a while after its cause has gone, so
  * that alerts do not flap. The status must not show such a problem beside a resource state that
- * contradicts it.
+ * contradicts the problem.
  */
 import type { Problem } from "@quorate/core";
 import type { ClusterState } from "@quorate/scheduler";

@@ -1,4 +1,4 @@
-/** Which nodes wait for their data disks, as their heartbeats report it. */
+/** Finds the nodes whose data disk is stalled, according to their heartbeats. */
 import type { Finding, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 import { secondsText } from "../liveness/format-seconds.ts";
@@ -10,7 +10,10 @@ export interface DiskStall {
 
 const STALL_TEXT = "the data disk does not complete writes. Check its paths and its load";
 
-/** `ownWaitMs` is this policy-engine's own disk wait, which the report may not include yet. */
+/**
+ * Returns the nodes with a stalled disk. `ownWaitMs` is how long this policy-engine has waited for
+ * its own disk, which `report` may not show yet.
+ */
 export function diskStalls(
   report: MembershipReport | null,
   ownWaitMs: number,
@@ -23,7 +26,10 @@ export function diskStalls(
   return [own, ...peers].filter(({ waitMs }) => waitMs > 0);
 }
 
-/** A stalled node cannot write its own problem to the log, so its peers raise it too. */
+/**
+ * Returns the problem to report for a stalled disk. The stalled node cannot write to the log, so
+ * its peers report the problem too.
+ */
 export function diskStallFinding({ node }: DiskStall): Finding {
   const text = `${node}: ${STALL_TEXT}`;
   return { kind: "disk", severity: "warning", node, resource: null, text };
@@ -34,7 +40,8 @@ export function isDiskStall({ kind, text }: Finding): boolean {
 }
 
 /**
- * Returns the status line. `self` is the node that produces the status, with its data directory.
+ * Returns the status line for a stalled disk. `self` gives the name and data directory of the node
+ * that produces the status.
  */
 export function diskStallText(
   { node, waitMs }: DiskStall,

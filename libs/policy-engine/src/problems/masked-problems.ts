@@ -1,6 +1,7 @@
 /**
- * A problem can vanish from the findings without being over: a worse one replaces it, or the node
- * that had it is lost. Such a problem is masked. It stays open for alerts, and is not displayed.
+ * A problem can stop being detected without being over: a worse problem replaces it, or the
+ * affected node is lost. Such a problem is called masked. A masked problem stays open for alerts,
+ * but is not displayed.
  */
 import type { Finding, Problem } from "@quorate/core";
 import { type ClusterState, readState } from "@quorate/scheduler";
@@ -9,22 +10,26 @@ import { familyOf, isDown } from "./resource-family.ts";
 
 const LOST: ReadonlySet<NodeCondition | undefined> = new Set(["lost", "fencing", "fenced"]);
 /**
- * Problems of these kinds are about the lost node itself, so losing the node does not mask them.
+ * Problems of these kinds are about the lost node itself, so the node's loss does not mask (hide)
+ * them.
  */
 const OF_LOST_NODES: ReadonlySet<string> = new Set(["fencing", "old-store"]);
 
-/** Returns a predicate that says whether a problem missing from `found` is only masked. */
+/**
+ * Returns a predicate that is true for a problem that is missing from `found` but may not be over.
+ */
 export function maskedProblems(
   replica: Pick<Replica, "cib" | "nodes">,
   found: readonly Finding[],
   wallMs: number,
 ): (problem: Problem) => boolean {
-  // Reading the state takes milliseconds, and is rarely needed
+  // The cluster state is computed lazily, because that takes milliseconds and is rarely needed
   let state: ClusterState | null = null;
   return (problem) => {
     const { kind, node, resource } = problem;
     const isNodeLost = node !== null && LOST.has(replica.nodes.get(node)?.condition);
-    // The node lacked the new cluster key, and now has a key that its peers reject entirely
+    // The node's outdated cluster key has become a worse problem: its peers now reject the node's
+    // key entirely
     if (kind === "key-former" && found.some((one) => one.kind === "key" && one.node === node)) {
       return true;
     }
@@ -35,16 +40,16 @@ export function maskedProblems(
     if (isNodeLost || isStillBanned(problem, state)) return true;
     const critical = found.filter((one) => one.resource !== null && one.severity === "critical");
     if (critical.some((one) => one.resource === family.top.id)) return true;
-    // The scheduler does not report a stopped resource while a resource that it depends on is
-    // down too, or while a node is joining
+    // The scheduler reports no problem for a stopped resource while one of the resource's
+    // dependencies is down too, or while a node is joining
     const isUndecided = critical.length > 0 || state.nodes.some(({ pending }) => pending);
     return isUndecided && isDown(state, family);
   };
 }
 
 /**
- * True if the failure that caused a ban is still recorded. The scheduler itself reports no bans on
- * unavailable nodes, such as those in standby.
+ * True if the failure that caused a ban is still recorded. This check is needed because the
+ * scheduler reports no bans on unavailable nodes, such as nodes in standby.
  */
 function isStillBanned({ kind, node, resource }: Problem, { failCounts }: ClusterState): boolean {
   if (kind !== "resource-banned") return false;

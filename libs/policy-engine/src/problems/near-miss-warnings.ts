@@ -1,7 +1,8 @@
 /**
- * Decides which near misses (silences that a node survived) raise the event `node.near-miss`: those
- * longer than half of `pause-tolerance`. Every node records near misses, but only the DC warns, so
- * that one pause raises one event. Pure.
+ * Decides which near misses raise the event `node.near-miss`. A near miss is a heartbeat gap that
+ * ended before the node was declared lost, and it raises the event if it lasted more than half of
+ * `pause-tolerance`. Every node records near misses, but only the DC warns, so that one pause
+ * raises one event. Pure.
  */
 import { clusterValue } from "@quorate/cib";
 import type { ClusterEvent, MonotonicMs, NodeName, WallMs } from "@quorate/core";
@@ -17,9 +18,12 @@ const TYPE = "node.near-miss";
  * to learn that another node has taken over.
  */
 const AGE_MS_MIN = 2_000;
-/** A node that becomes the DC within this time after a near miss still warns of it. */
+/** A node that becomes the DC within this time after a near miss still raises the warning. */
 const AGE_MS_MAX = 60_000;
-/** At most one warning in this time for each node, and one for the network. */
+/**
+ * The minimum time between two warnings about the same node, or between two warnings about the
+ * network.
+ */
 const WARNING_INTERVAL_MS = 10 * 60_000;
 
 export interface NearMissCheck {
@@ -41,7 +45,8 @@ export class NearMissWarnings {
 
   /**
    * Call about once a second on every node. Returns the next warning to submit, or null. The rate
-   * limit is read from the outbox, so it holds across changes of the DC.
+   * limit is based on the replicated events in the outbox, so the limit still applies after the DC
+   * changes.
    */
   next(replica: Replica, { misses, isDc, nowMs, wallMs }: NearMissCheck): Alarm | null {
     const toleranceMs = clusterValue(replica.cib, "pause-tolerance");
@@ -65,8 +70,8 @@ export class NearMissWarnings {
   }
 
   /**
-   * Remembers which nodes announced a pause, because an announcement may expire while its near miss
-   * is still recent.
+   * Remembers which nodes announced a pause, because the announcement may expire before the
+   * resulting near miss is evaluated.
    */
   #noteAnnouncements(replica: Replica, nowMs: MonotonicMs): void {
     for (const node of replica.nodes.keys()) {
@@ -76,8 +81,8 @@ export class NearMissWarnings {
   }
 
   /**
-   * True if an announced pause explains the near miss. That includes this node's own pause, during
-   * which its peers appear silent to it.
+   * True if an announced pause explains the near miss. An announced pause of this node counts too,
+   * because the peers appear silent to a paused node.
    */
   #wasAnnounced({ node, ageMs, cause }: NearMiss, nowMs: MonotonicMs): boolean {
     const involved = cause === "network" ? [node, this.#node] : [node];

@@ -1,7 +1,7 @@
 /**
- * Stores problems in transient attributes, which every version replicates. Each node records its
- * own problems, and the DC records the cluster's problems that it has announced. Both are JSON
- * lists.
+ * Stores problems as JSON lists in transient attributes, which every Quorate version replicates.
+ * Each node records its own problems, and the DC records the cluster problems for which it has
+ * raised events.
  */
 import {
   type NodeName,
@@ -39,7 +39,10 @@ export function problemsNote(problems: readonly HeldProblem[]): string | null {
   return JSON.stringify(noted);
 }
 
-/** Skips entries that cannot be parsed, since a newer version may have written them. */
+/**
+ * Parses a stored list of problems. Skips entries that cannot be parsed, since a newer version may
+ * have written them.
+ */
 export function readProblems(note: string | null): readonly Problem[] {
   if (note === null) return [];
   try {
@@ -69,7 +72,8 @@ export function ownProblems({ cib, nodes }: Source): readonly Problem[] {
 }
 
 /**
- * Merges the lists of the current and previous DCs, so that a new DC does not announce them again.
+ * Returns the problems that the current DC or a previous DC has raised events for, so that a new DC
+ * does not raise those events again.
  */
 export function announcedProblems({ cib, nodes }: Source): readonly Problem[] {
   return mergeProblems([...nodes.keys()].map((node) => announcedBy(cib, node)));
@@ -89,7 +93,7 @@ function announcedBy(cib: Replica["cib"], node: NodeName): readonly HeldProblem[
   return readProblems(transientAttribute(cib, node, ANNOUNCED_PROBLEMS));
 }
 
-/** If two problems have the same key, the first one is kept. */
+/** Merges lists of problems. If two problems have the same key, the first problem is kept. */
 export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly Problem[] {
   const found = new Map<string, Problem>();
   for (const problem of lists.flat()) {
@@ -99,7 +103,10 @@ export function mergeProblems(lists: readonly (readonly Problem[])[]): readonly 
   return [...found.values()].toSorted(compareProblems);
 }
 
-/** True for a problem list update, which triggers no scheduler run and aborts no transition. */
+/**
+ * True if the command updates a list of problems. Such a command triggers no scheduler run and
+ * aborts no transition.
+ */
 export function isProblemNote(command: Command): boolean {
   if (command.kind !== "attribute") return false;
   return command.name === OWN_PROBLEMS || command.name === ANNOUNCED_PROBLEMS;

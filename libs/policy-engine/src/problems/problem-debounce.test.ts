@@ -13,7 +13,10 @@ const DISK: Finding = {
 const FULL: Finding = { ...DISK, severity: "critical", text: "n1: the disk is full" };
 const FINDINGS: Readonly<Record<string, readonly Finding[]>> = { ".": [], w: [DISK], F: [FULL] };
 
-/** Each character gives the findings of one second. Returns each event with its second. */
+/**
+ * Each character of `seconds` stands for the conditions detected in one second. Returns the
+ * resulting events, each with the second in which it was raised.
+ */
 function eventsOf(seconds: string): string {
   const hold = new ProblemDebounce({ beginMs: 2_000, endMs: 5_000 }, [], 0);
   let reported = hold.update([], { nowMs: 0, wallMs: 0 });

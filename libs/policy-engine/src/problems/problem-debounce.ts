@@ -1,17 +1,21 @@
 /**
- * Debounces findings into problems. A finding must persist briefly before it becomes a problem, and
- * must stay away for a while before the problem ends. Each recurrence lengthens that wait, so a
- * flapping condition counts as one problem.
+ * Debounces findings (faults detected right now) into problems (faults that are reported). A
+ * finding must persist briefly before it becomes a problem, and must be absent for a while before
+ * the problem ends. Each recurrence lengthens the required absence, so a flapping condition counts
+ * as one problem.
  */
 import { type Finding, type MonotonicMs, type Problem, type Time, problemKey } from "@quorate/core";
 
-/** A finding that another node has already debounced carries its own `sinceMs`. */
+/**
+ * A detected fault. If another node has already debounced the fault, `sinceMs` holds the start time
+ * that the other node recorded.
+ */
 type Found = Finding & Partial<Problem>;
 
 export interface DebounceTimes {
-  /** How long a finding must persist before it becomes a problem. */
+  /** How long a fault must be detected without a break before it is reported as a problem. */
   readonly beginMs: number;
-  /** How long a finding must be absent before the problem ends. */
+  /** How long a fault must be absent before the problem ends. */
   readonly endMs: number;
 }
 
@@ -23,7 +27,7 @@ export interface HeldProblem extends Problem {
 export const FLAPPING_SUFFIX = " (it comes and goes)";
 
 /**
- * True for findings that the cluster repairs within moments, but that deserve an alert however
+ * True for faults that the cluster repairs within moments, but that deserve an alert however
  * briefly they last.
  */
 export function isMomentary({ kind }: Finding): boolean {
@@ -32,21 +36,24 @@ export function isMomentary({ kind }: Finding): boolean {
 
 interface Entry {
   problem: HeldProblem;
-  /** Since when the finding has been present without a break, or null if it is absent now. */
+  /** Since when the fault has been detected without a break, or null if the fault is absent now. */
   foundSinceMs: MonotonicMs | null;
-  /** When the finding was last seen, and when it was last seen at its recorded severity. */
+  /**
+   * When the fault was last detected. `worstAtMs` is when the fault was last detected at its
+   * recorded severity.
+   */
   foundAtMs: MonotonicMs;
   worstAtMs: MonotonicMs;
   counts: boolean;
   hasCounted: boolean;
-  /** The number of recurrences. */
+  /** How many times the fault has disappeared and come back. */
   returns: number;
 }
 
 const END_MS_MAX = 300_000;
 /** A problem is labelled as flapping after this many recurrences. */
 const FLAPPING_RETURNS = 2;
-/** After this long an absence, a recurrence counts as a new problem. */
+/** A fault that comes back after being absent for this long counts as a new problem. */
 const FORGET_MS = 600_000;
 
 export class ProblemDebounce {
@@ -64,8 +71,8 @@ export class ProblemDebounce {
   }
 
   /**
-   * Returns the active problems. A problem that is no longer found stays active while `isMasked`
-   * returns true for it.
+   * Returns the active problems. A problem that is missing from `found` stays active as long as
+   * `isMasked(problem)` is true.
    */
   update(
     found: readonly Found[],
@@ -112,7 +119,8 @@ export class ProblemDebounce {
     entry.problem = problem;
     if (entry.foundSinceMs === null) {
       entry.foundSinceMs = nowMs;
-      // An inherited or masked problem may have been present all along, so it has not recurred
+      // Count a recurrence, unless the problem may have been present all along: it was inherited
+      // from a previous DC, or masked (see masked-problems.ts)
       if (nowMs > entry.foundAtMs && !(isMasked && entry.counts)) entry.returns += 1;
       if (!entry.counts) entry.problem = { sinceMs: wallMs, ...finding };
     }

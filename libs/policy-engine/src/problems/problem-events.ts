@@ -1,4 +1,7 @@
-/** The events about problems: one when each begins or gets worse, and one when it is over. */
+/**
+ * Builds the events about problems: an event when a problem begins or gets worse, and an event when
+ * the problem is over.
+ */
 import { type Finding, type Problem, problemKey } from "@quorate/core";
 import { type Command, ownAlarm } from "@quorate/replica";
 

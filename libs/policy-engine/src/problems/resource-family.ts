@@ -9,7 +9,8 @@ export interface ResourceFamily {
 }
 
 /**
- * `id` names a top-level resource or a primitive inside it. Returns null if it is not configured.
+ * Returns the top-level resource that is or contains `id`, with its primitives. Returns null if
+ * `id` is not configured.
  */
 export function familyOf(state: ClusterState, id: ResourceId): ResourceFamily | null {
   const byId = new Map(state.resources.map((leaf) => [leaf.id, leaf]));
@@ -26,7 +27,10 @@ export function isNamed(leaf: ResourceState, id: ResourceId): boolean {
   return leaf.id === id || leaf.configId === id;
 }
 
-/** True if an enabled primitive is not running. A clone counts as running if any instance is. */
+/**
+ * True if an enabled primitive is not running. A clone counts as running if any of its instances is
+ * running.
+ */
 export function isDown(state: ClusterState, { top, leaves }: ResourceFamily): boolean {
   const online = new Set(
     state.nodes.flatMap(({ name, online: isOnline, unclean }) =>

@@ -1,7 +1,7 @@
 /**
- * Rejects a CIB change that this release cannot run, before it becomes a log entry. These rules may
- * differ between versions, because replicas do not apply them. Whether the change is otherwise
- * valid is decided when the entry is applied.
+ * Rejects a CIB change that this release cannot run, before the change becomes a log entry. These
+ * checks may differ between versions, because they are not part of applying the log. All other
+ * validation happens when the entry is applied.
  */
 import {
   type Cib,
@@ -20,8 +20,8 @@ import { asReadNow, configurationText } from "./full-cib-replacement.ts";
 type State = Pick<Replica, "cib" | "featureLevel">;
 
 /**
- * Returns the operation to submit, or one line for each problem that it would add. Problems that
- * the CIB already has do not block other changes.
+ * Returns the operation to submit, or one error line for each problem that the operation would add
+ * to the CIB. Problems that the CIB already has do not block the operation.
  */
 export function admitCibOperation(
   state: State,
@@ -47,7 +47,10 @@ function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly strin
   ].map(({ path, message }) => `${path}: ${message}`);
 }
 
-/** Replicas ignore the status section of a whole document, so it is not sent. */
+/**
+ * Removes the status section from a replacement of the whole CIB, because replicas would ignore
+ * that section anyway.
+ */
 function withoutStatus(operation: CibOperation): CibOperation {
   if (operation.kind !== "replace" || operation.section !== "all") return operation;
   const document = parseXml(operation.xml);

@@ -49,13 +49,19 @@ export interface IntakeOptions {
   readonly members: MemberChanges;
   readonly seed: number;
   readonly out: StepOutput;
-  /** True if this node is the DC, which implies that an entry of its own term is committed. */
+  /**
+   * True if this node is the DC, which implies that the node has committed an entry in its current
+   * term.
+   */
   readonly isDc: () => boolean;
 }
 
 /** A request must fit into one bus message, which holds 1 MiB. */
 const REQUEST_BYTES_MAX = 768 * 1024;
-/** The size limit for `initialCib`, leaving room for the rest of its command. */
+/**
+ * The size limit for `initialCib`, leaving room for the other fields of the log command that
+ * carries the CIB.
+ */
 export const INITIAL_CIB_BYTES_MAX: number = REQUEST_BYTES_MAX - 4 * 1024;
 
 export class Intake {
@@ -85,7 +91,9 @@ export class Intake {
     this.forwardDue(time);
   }
 
-  /** Queues a command, which is forwarded repeatedly until it is applied here. */
+  /**
+   * Queues a command, which is forwarded to the leader repeatedly until this node has applied it.
+   */
   add(requestId: string, command: Command, nowMs: MonotonicMs): void {
     this.#requests.add(requestId, command, nowMs);
   }
@@ -108,7 +116,9 @@ export class Intake {
     }
   }
 
-  /** Marks a request as applied. Returns false if no client on this node is waiting for it. */
+  /**
+   * Marks a request as applied. Returns false if no client on this node is waiting for the request.
+   */
   isApplied(requestId: string): boolean {
     return this.#requests.done(requestId);
   }
@@ -150,7 +160,7 @@ export class Intake {
       out.done(requestId, replica.applied);
   }
 
-  // Forwarding, and checks on the leader.
+  // Forwarding to the leader, and the checks that the leader makes.
 
   forward(commands: readonly Command[], time: Time): void {
     const { config, codec, store, observations, out } = this.#options;
@@ -170,7 +180,10 @@ export class Intake {
     }
   }
 
-  /** Proposes commands that a follower has forwarded. Accepted commands keep their exact bytes. */
+  /**
+   * Proposes the commands that a follower has forwarded. An accepted command is proposed exactly as
+   * received, without re-encoding.
+   */
   acceptForwarded({ from, data }: Extract<Packet, { readonly kind: "propose" }>, time: Time): void {
     const { codec, out } = this.#options;
     const checked = data.flatMap((bytes) => {
@@ -183,8 +196,8 @@ export class Intake {
   }
 
   /**
-   * Forwards a notifier's delivery cursor once, without retries. A lost cursor causes a repeated
-   * delivery, never a lost event.
+   * Forwards a notifier's delivery cursor to the leader once, without retries. If the cursor is
+   * lost, some events are delivered twice, but no event is lost.
    */
   #forwardCursor(requestId: string, command: Command, time: Time): void {
     const { observations, out } = this.#options;
@@ -197,7 +210,8 @@ export class Intake {
 
   /**
    * Returns the command that the leader should commit. A rejection is committed too, as the
-   * client's answer. Returns null to drop the command for now; the client's node will resend it.
+   * client's answer. Returns null to drop the command for now; the client's node will resend the
+   * command.
    */
   #checked(command: Command, askedOn: NodeName, time: Time): Command | null {
     const { config, store, levels, replica } = this.#options;
@@ -216,16 +230,16 @@ export class Intake {
     if (danger !== null) return refusedConfirmation(command, danger);
     const { allowances } = this.#options;
     if (!allowances.suspects.some(({ node }) => node === command.target)) return command;
-    // Only a lost node can be confirmed off. Stop waiting for the node, so that it is lost by
-    // the time the request is resent
+    // Only a node that was declared lost can be confirmed off. End the wait for the node, so that
+    // the DC has declared it lost by the time the request is resent
     allowances.endWait(command.target, `powered off according to ${command.by}`);
     return null;
   }
 
   /**
-   * Decides on a membership change, but only once an entry of this leader's term is committed.
-   * Before that the leader may not know the last change, and two concurrent changes could create
-   * two majorities.
+   * Decides on a membership change, but only after this leader has committed an entry in its own
+   * term. Until then the leader may not know of the last membership change, and two concurrent
+   * changes could create two majorities.
    */
   #decideMembers(command: Extract<Command, { kind: "members" }>, { nowMs }: Time): Command | null {
     const { config, store, consensus, observations, replica, isDc } = this.#options;
@@ -244,8 +258,8 @@ export class Intake {
   // Checks that reject a request at once.
 
   /**
-   * Rejects a command that cannot be encoded or sent. It would crash this process, and then every
-   * leader that received it.
+   * Rejects a command that cannot be encoded or sent. Such a command would crash this process, and
+   * then every leader that received the command.
    */
   #encodingError(command: RequestCommand): CommandOutcome["error"] {
     // check the size before encoding, since the codec has its own limit
@@ -271,7 +285,10 @@ export class Intake {
     );
   }
 
-  /** Returns this node's objection to a manual fence confirmation, or null. */
+  /**
+   * Returns the reason why this node rejects a manual fence confirmation, or null if the node has
+   * no objection.
+   */
   #dangerOf(command: Command, askedOn: NodeName, { nowMs }: Time): string | null {
     if (command.kind !== "fenceConfirmed" || command.refused !== undefined) return null;
     const { observations, contacts } = this.#options;
@@ -299,7 +316,9 @@ function tooLarge({ kind }: RequestCommand, bytes: number): CommandOutcome["erro
   return { code: "QUORATE_CIB_INVALID", message: `${message}. Split it into smaller changes` };
 }
 
-/** Packs commands into as few bus messages as possible. Each command fits into one by itself. */
+/**
+ * Packs commands into as few bus messages as possible. No single command is larger than a message.
+ */
 function inMessages(encoded: readonly Uint8Array[]): Uint8Array[][] {
   const messages: Uint8Array[][] = [];
   let bytes = Number.POSITIVE_INFINITY;

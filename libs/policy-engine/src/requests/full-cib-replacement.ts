@@ -1,6 +1,6 @@
 /**
- * Handles whole CIB documents from clients. The status section changes constantly and clients
- * cannot edit it, so a status update must not make their copy stale.
+ * Handles a client's replacement of the whole CIB. The status section changes constantly and
+ * clients cannot edit it, so a status update must not make the client's copy count as outdated.
  */
 import {
   type Cib,
@@ -12,7 +12,10 @@ import {
   withoutChild,
 } from "@quorate/cib";
 
-/** Updates the document's `num_updates` if only the status has changed since it was read. */
+/**
+ * Sets `num_updates` in the client's document to the current value, if only the status section has
+ * changed since the client read the CIB.
+ */
 export function asReadNow(
   operation: CibOperation,
   { version }: Pick<Cib, "version">,

@@ -20,11 +20,11 @@ export interface JoinRequest {
   readonly address: string;
   /** The machine's address on each link, by link name. */
   readonly links: Readonly<Record<string, string>>;
-  /** True if it already has a store of this cluster, from an interrupted join. */
+  /** True if the machine already has a store of this cluster, left by an interrupted join. */
   readonly hasStore: boolean;
-  /** True if it replaces a machine that is gone. */
+  /** True if the joining machine replaces a machine that is gone. */
   readonly replaces: boolean;
-  /** True if it only votes and runs no resources. */
+  /** True if the joining node will only vote and run no resources. */
   readonly witness: boolean;
 }
 
@@ -56,7 +56,8 @@ export function planJoin(request: JoinRequest, known: JoinContext): Result<Clust
           `--replace. Otherwise choose another name: ${OTHER_NAME}`,
       );
     }
-    // The new machine's first heartbeat would count as proof that the old one has rebooted
+    // The new machine's first heartbeat would be mistaken for proof that the old machine has
+    // rebooted
     if (members.includes(listed.name) && !off.includes(listed.name)) {
       const name = listed.name;
       return err(

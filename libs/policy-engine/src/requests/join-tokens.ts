@@ -1,7 +1,8 @@
 /**
- * The document `join-tokens`: which join tokens are valid, and which machines have used them. It
- * holds no secret, because a token cannot be made from its id without the cluster key. A token that
- * is not listed is refused, so revoking one means removing it. Pure.
+ * The replicated document `join-tokens`, which lists the valid join tokens and the machines that
+ * have used each token. The document holds no secret, because a token cannot be built from its id
+ * without the cluster key. A token that is not listed is refused, so a token is revoked by removing
+ * it from the list. Pure.
  */
 import { type NodeName, type Result, err, isSameNode, ok } from "@quorate/core";
 
@@ -16,15 +17,18 @@ export interface JoinToken {
 }
 
 export interface JoinTokens {
-  /** Oldest first. */
+  /** The valid tokens, oldest first. */
   readonly tokens: readonly JoinToken[];
-  /** Tokens of release 0.3.0 have no id and are not listed; they can only be revoked together. */
+  /**
+   * True if tokens from release 0.3.0 are accepted. Those tokens have no id and are not listed, so
+   * they can only be revoked all at once.
+   */
   readonly acceptsUnlisted: boolean;
 }
 
 export const JOIN_TOKENS_DOCUMENT = "join-tokens";
 export const ALL_TOKENS_REVOKED: JoinTokens = { tokens: [], acceptsUnlisted: false };
-/** These limits keep the document within the size that the cluster stores. */
+/** These limits keep the list of tokens below the maximum size of a replicated document. */
 const TOKENS_MAX = 200;
 const USED_BY_MAX = 16;
 
@@ -78,9 +82,10 @@ export function withTokenUse(list: JoinTokens, id: string, node: NodeName): Join
 }
 
 /**
- * Returns why an authentic, unexpired token is refused, or null if it is accepted. `id` is empty
- * for a token of release 0.3.0. `admitting` names the node that asks for membership. A single-use
- * token that has been used allows only that request, and only from the machine that used it.
+ * Returns why an authentic, unexpired token is refused, or null if the token is accepted. `id` is
+ * empty for a token of release 0.3.0. `admitting` names the node if the request is for membership.
+ * Once a single-use token has been used to get the cluster key, the token is valid only for the
+ * membership request of the same machine.
  */
 export function tokenRefusal(
   list: JoinTokens,

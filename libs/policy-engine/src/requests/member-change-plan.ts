@@ -1,6 +1,6 @@
 /**
- * Computes the member list that results from a requested change, or the reason to reject it. Runs
- * only on the leader.
+ * Computes the member list that results from a requested change, or the reason to reject the
+ * change. Runs only on the leader.
  */
 import { type NodeName, SNAPSHOTS_LEVEL } from "@quorate/core";
 import type { Hello } from "../io/store-identity.ts";
@@ -22,11 +22,16 @@ export interface MemberChangeRequest {
 export interface MemberChangeContext {
   readonly members: MemberList;
   readonly replica: Pick<Replica, "nodes" | "featureLevel">;
-  /** Recent hellos from stores that belong to no cluster, by node. */
+  /** Recent hello messages from nodes whose store belongs to no cluster, by node. */
   readonly applicants: ReadonlyMap<NodeName, Hello>;
-  /** True if the node in question is responding with its known store. */
+  /**
+   * True if the node to be changed is responding, and uses the store that the member list names.
+   */
   readonly isAnswering: boolean;
-  /** True if the node is lost, is not confirmed off, and sends no heartbeats from the lost boot. */
+  /**
+   * True if the node was declared lost and may still be running: it is not confirmed off, and no
+   * heartbeats arrive with the boot id that was lost.
+   */
   readonly mayStillRun: boolean;
   /** True if another membership change is awaiting commit. */
   readonly isChanging: boolean;
@@ -37,7 +42,10 @@ export type MembersPlan =
   | { readonly ok: false; readonly why: string };
 
 const MEMBERS_MAX = 64;
-/** The conditions in which a node certainly runs nothing. A node that was never seen might. */
+/**
+ * The node conditions that guarantee that a node runs no resources. `pending` is not included,
+ * because a node that was never seen might run resources.
+ */
 export const GONE: ReadonlySet<NodeCondition> = new Set(["left", "fenced"]);
 
 export function planMembers(asked: MemberChangeRequest, known: MemberChangeContext): MembersPlan {
@@ -79,7 +87,8 @@ function replace(node: NodeName, known: MemberChangeContext): MembersPlan {
   if (member.votes && votersOf(members).length === 1) return no(`${node} is the only voter`);
   if (isAnswering)
     return no(`${node} is responding with its known store, so there is nothing to replace`);
-  // After the change, a new boot with the new store would count as proof that the old one ended
+  // After the change, a new boot id from the new machine would be mistaken for proof that the old
+  // machine has rebooted
   if (mayStillRun) {
     return no(anotherMachineText(node));
   }

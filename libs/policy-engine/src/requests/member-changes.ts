@@ -7,7 +7,10 @@ import { refusalOf } from "./rejection-entry.ts";
 
 type ChangeMembers = Extract<Command, { kind: "members" }>;
 
-/** An applicant counts as present for this long after a hello. It sends five hellos a second. */
+/**
+ * A node that wants to join counts as present for this long after its last hello. Such a node sends
+ * five hellos a second.
+ */
 const PRESENT_MS = 3_000;
 const APPLICANTS_MAX = 64;
 
@@ -20,14 +23,17 @@ export class MemberChanges {
     return this.#isChanging;
   }
 
-  /** Records a hello from a store that belongs to no cluster. */
+  /** Records a hello from a node whose store belongs to no cluster. */
   note(hello: Hello, nowMs: MonotonicMs): void {
     const isKnown = this.#applicants.has(hello.node);
     if (!isKnown && this.#applicants.size >= APPLICANTS_MAX) return;
     this.#applicants.set(hello.node, { hello, atMs: nowMs });
   }
 
-  /** Call when the node sends a Raft message, which shows that it is a member. */
+  /**
+   * Drops the node's recorded hello. Call when the node sends a Raft message, which shows that the
+   * node is already a member.
+   */
   forget(node: NodeName): void {
     this.#applicants.delete(node);
   }
@@ -52,7 +58,7 @@ export class MemberChanges {
     return { ...asked, members: plan.members };
   }
 
-  /** Call when the change was applied or this node lost leadership. */
+  /** Call when the membership change was applied or this node lost leadership. */
   settled(): void {
     this.#isChanging = false;
   }

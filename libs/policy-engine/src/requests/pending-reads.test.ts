@@ -1,4 +1,7 @@
-/** A read is answered once this node has applied everything that was committed before it. */
+/**
+ * A read is answered once this node has applied every entry that was committed before the read
+ * arrived.
+ */
 import { expect, test } from "vitest";
 import { Cluster } from "../testbed/small-cluster.ts";
 import { PendingReads } from "./pending-reads.ts";

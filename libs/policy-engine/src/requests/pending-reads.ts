@@ -1,6 +1,6 @@
 /**
  * Tracks linearizable reads. One read-index query to the leader serves all waiting reads, and is
- * repeated until it is answered.
+ * repeated until the leader answers.
  */
 import type { LogIndex, MonotonicMs } from "@quorate/core";
 import type { ReadIndex } from "@quorate/raft";
@@ -11,11 +11,14 @@ interface Reader {
   readonly requestId: string;
   readonly untilMs: MonotonicMs;
   /**
-   * The id of the first query sent after this read arrived. A reply to that query or a later one
-   * serves the read.
+   * The id of the first read-index query sent after this read arrived. The reply to that query, or
+   * to any later query, serves the read.
    */
   queryId: number | null;
-  /** The read may proceed once this entry is applied. */
+  /**
+   * The read may proceed once the log entry with this index is applied. Null until the leader has
+   * replied.
+   */
   index: LogIndex | null;
 }
 
@@ -27,7 +30,7 @@ export class PendingReads {
 
   /**
    * `firstQueryId` must differ after each restart. The leader may still answer a query from the
-   * previous process, and that reply could miss later commits.
+   * previous process, and the index in that reply could be older than the latest commit.
    */
   constructor(timeoutMs: number, firstQueryId = 0) {
     this.#timeoutMs = timeoutMs;
@@ -51,7 +54,7 @@ export class PendingReads {
   }
 
   answered({ id, index }: ReadIndex): void {
-    if (id > this.#queryId) return; // from a previous process
+    if (id > this.#queryId) return; // the reply is to a query from a previous process
     for (const reader of this.#readers) {
       if (reader.queryId !== null && reader.queryId <= id) reader.index ??= index;
     }

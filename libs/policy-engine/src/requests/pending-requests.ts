@@ -1,4 +1,4 @@
-/** Tracks this node's client writes from their submission until their entry is applied. */
+/** Tracks each client write on this node, from submission until its log entry is applied. */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { Command } from "@quorate/replica";
 
@@ -29,8 +29,8 @@ export class PendingRequests {
   }
 
   /**
-   * Returns the commands to send to the leader now: new ones, overdue ones, and those sent to a
-   * previous leader.
+   * Returns the commands to send to the leader now: commands that are new, are due for a resend, or
+   * were sent to a previous leader.
    */
   due(nowMs: MonotonicMs, leader: NodeName | null): readonly Command[] {
     if (leader === null) return [];
@@ -44,12 +44,17 @@ export class PendingRequests {
     return due.map(({ command }) => command);
   }
 
-  /** Marks a request as applied. Returns false if no client on this node is waiting for it. */
+  /**
+   * Marks a request as applied. Returns false if no client on this node is waiting for the request.
+   */
   done(requestId: string): boolean {
     return this.#waiting.delete(requestId);
   }
 
-  /** Removes and returns the requests whose outcome is in `outcomes`, as after a snapshot. */
+  /**
+   * Removes and returns the requests whose outcome is already in `outcomes`. Used after a snapshot
+   * is installed.
+   */
   settled(outcomes: ReadonlyMap<string, unknown>): readonly string[] {
     return [...this.#waiting.keys()].filter(
       (requestId) => outcomes.has(requestId) && this.done(requestId),

@@ -1,6 +1,6 @@
 /**
- * An invalid request gets an error. It never crashes this process or becomes an entry that crashes
- * others.
+ * An invalid request gets an error. Such a request never crashes this process, and never becomes a
+ * log entry that crashes other nodes.
  */
 import { emptyCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";

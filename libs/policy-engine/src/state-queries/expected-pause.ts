@@ -1,6 +1,6 @@
 /**
  * Announced pauses (`quorate node expect-pause`). The announcement is a private transient node
- * attribute, so every version replicates it and it ends with the node's boot.
+ * attribute, so every Quorate version replicates it and a reboot of the node clears it.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { privateName } from "./private-attributes.ts";
@@ -10,7 +10,10 @@ export const EXPECTED_PAUSE_ATTRIBUTE: string = privateName("quorate-expected-pa
 /** The longest pause that can be announced. */
 export const EXPECTED_PAUSE_MS_MAX = 3_600_000;
 
-/** The attribute's value. `id` must be unique, so that a repeated announcement starts again. */
+/**
+ * Returns the attribute value that announces a pause. `id` must be unique, so that repeating an
+ * announcement restarts its duration.
+ */
 export function expectedPauseText(durationMs: number, id: string): string {
   return `${Math.round(durationMs)}ms/${id}`;
 }
@@ -27,8 +30,9 @@ interface Window {
 }
 
 /**
- * The announcements that this node knows. Each node counts the duration from the moment it applied
- * the announcement, so wall clocks play no part. The DC removes the attribute when it has expired.
+ * The pause announcements that this node knows of. Each node counts the duration from the moment
+ * when it applied the announcement, so wall clocks play no part. The DC removes the attribute once
+ * the duration has passed.
  */
 export class ExpectedPauses {
   readonly #replica: Replica;
@@ -38,7 +42,10 @@ export class ExpectedPauses {
     this.#replica = replica;
   }
 
-  /** Call when the attribute was set, and when the replica was restored from a snapshot. */
+  /**
+   * Rereads the pause announcements. Call after an announcement attribute was set, and after the
+   * replica was restored from a snapshot.
+   */
   refresh(nowMs: MonotonicMs): void {
     for (const node of this.#replica.nodes.keys()) {
       const text = this.#textOf(node);
@@ -49,8 +56,8 @@ export class ExpectedPauses {
   }
 
   /**
-   * Records an announcement. It never shortens the current one, because a paused node may depend on
-   * that.
+   * Records a pause announcement. A new announcement never shortens the current pause, because the
+   * paused node may be relying on the full duration.
    */
   #extend(node: NodeName, announced: Window): void {
     const current = this.#windows.get(node);
@@ -78,8 +85,8 @@ export class ExpectedPauses {
   }
 
   /**
-   * Returns the node's announced pause if its attribute still exists. A reboot or a fencing clears
-   * the attribute without an `attribute` command.
+   * Returns the node's announced pause if the announcement attribute still exists. The check is
+   * needed because a reboot or a fencing clears the attribute without an `attribute` command.
    */
   #windowOf(node: NodeName): Window | null {
     const window = this.#windows.get(node);

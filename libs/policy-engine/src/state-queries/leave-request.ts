@@ -1,8 +1,9 @@
 /**
- * Planned departure of a node. As in Pacemaker, it is requested by setting the transient attribute
- * `shutdown`. The scheduler moves the node's resources away and then emits `do_shutdown`. The
- * executor durably records that it accepts no more commands, and only then does the node leave the
- * view, without fencing. It stays out until the attribute is removed or it reboots.
+ * The planned departure of a node. As in Pacemaker, a departure is requested by setting the
+ * transient attribute `shutdown`. The scheduler moves the node's resources away and then emits
+ * `do_shutdown`. The executor durably records that it accepts no more commands, and only then does
+ * the node leave the view, without fencing. The node stays out of the view until the attribute is
+ * removed or the node reboots.
  */
 import type { Cib } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
@@ -20,15 +21,19 @@ export const LEAVE_REQUEST = "shutdown";
 
 const TO_FENCE: ReadonlySet<NodeCondition> = new Set(["lost", "fencing"]);
 
-/** Any value but "0" counts, even an empty one, as in the scheduler. */
+/**
+ * True if the node's `shutdown` attribute is set. As in the scheduler, any value other than "0"
+ * counts, even an empty string.
+ */
 export function isAskedToLeave(cib: Cib, node: NodeName): boolean {
   return (valueOf(cib, node, LEAVE_REQUEST) ?? "0") !== "0";
 }
 
 /**
- * Removes the `shutdown` attribute from nodes that must be fenced, for the scheduler and the
- * status. Like Pacemaker, the scheduler would otherwise assume that a node lost during its shutdown
- * had left cleanly. `missing` lists nodes that are unreachable now, whatever the log says.
+ * Returns the CIB without the `shutdown` attribute of nodes that must be fenced, for the scheduler
+ * and the status output. Like Pacemaker, the scheduler would otherwise assume that a node lost
+ * during its shutdown had left cleanly. `missing` lists nodes that are unreachable now, even if the
+ * log does not show them as lost.
  */
 export function withoutFailedLeaving(
   cib: Cib,

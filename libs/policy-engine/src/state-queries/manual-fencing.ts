@@ -1,6 +1,6 @@
 /**
  * Manually requested fencing. As in Pacemaker, the transient attribute `terminate` makes the
- * scheduler plan it. The node's record also stores the requested action and the requester.
+ * scheduler plan the fencing. The node's record also stores the requested action and the requester.
  */
 import { isSelfFencing, parseBoolean } from "@quorate/cib";
 import {
@@ -23,7 +23,10 @@ import {
 
 type AttributeChange = Extract<Command, { kind: "attribute" }>;
 
-/** Returns the log command. Older versions ignore `order`, and use `stonith-action`. */
+/**
+ * Returns the log command that requests the fencing. Older versions ignore the command's `order`
+ * field, and use `stonith-action` as the action.
+ */
 export function fenceRequest(
   order: FenceOrder,
   about: Pick<AttributeChange, "atMs" | "requestId" | "node">,
@@ -32,8 +35,9 @@ export function fenceRequest(
 }
 
 /**
- * Returns the requested action if there is one, otherwise the planned one. A node in standby is
- * powered off rather than rebooted, because someone may be working on the machine.
+ * Returns the manually requested fence action if there is one, otherwise the action that the
+ * scheduler planned. A node in standby is powered off rather than rebooted, because someone may be
+ * working on the machine.
  */
 export function orderedAction(
   { cib, nodes }: Replica,

@@ -1,8 +1,8 @@
 /**
  * Private node attributes (`attrd_updater --private`), which agents use to share data such as
- * replication positions. They are transient attributes with a reserved prefix, so every version
- * replicates them and a reboot clears them. They are hidden from clients and the scheduler, and
- * never trigger a scheduler run.
+ * replication positions. Private attributes are stored as transient attributes with a reserved
+ * prefix, so every Quorate version replicates them and a reboot clears them. They are hidden from
+ * clients and the scheduler, and never trigger a scheduler run.
  */
 import { type Cib, type XmlElement, attribute, child, children, withSection } from "@quorate/cib";
 import type { Command } from "@quorate/replica";
@@ -18,7 +18,10 @@ export function isPrivateNote(command: Command): boolean {
   return command.kind === "attribute" && command.name.startsWith(PREFIX);
 }
 
-/** Returns the same object if there are no private attributes. */
+/**
+ * Returns the document without private attributes. If the document has none, the same object is
+ * returned.
+ */
 export function withoutPrivateAttributes<Document extends Pick<Cib, "root">>(
   document: Document,
 ): Document {

@@ -1,8 +1,9 @@
 /**
  * Backs off the restarts of a resource that keeps failing soon after it starts: no pause the first
- * time, then 1 s, 2 s, 4 s and so on, up to a minute. Only that start on that node waits. The count
- * resets when the resource runs well for a while, is cleaned up or reconfigured, or its node
- * reboots. It is derived from the log, so a new DC continues the same pause.
+ * time, then 1 s, 2 s, 4 s and so on, up to a minute. Only the start of that resource on that node
+ * waits. The failure count resets when the resource runs without failure for a while, is cleaned up
+ * or reconfigured, or when its node reboots. The count is derived from the log, so a new DC
+ * continues the same pause.
  */
 import type { MonotonicMs, NodeName, ResourceId, Time, WallMs } from "@quorate/core";
 import type { Action } from "@quorate/transition";
@@ -25,7 +26,10 @@ export interface RestartPause {
   readonly failures: number;
   readonly failedAtMs: WallMs;
   readonly untilMs: WallMs;
-  /** Always positive, and never longer than the full pause, even with clock skew. */
+  /**
+   * The remaining wait. The value is always positive, and never longer than the full pause, even
+   * with clock skew.
+   */
   readonly waitMs: number;
 }
 
@@ -52,8 +56,8 @@ interface PauseContext {
 }
 
 /**
- * Tracks the pauses on the DC's monotonic clock, because a failure may have been dated by a node
- * whose clock was hours ahead.
+ * Tracks the restart pauses on the DC's monotonic clock, because a failure's timestamp may come
+ * from a node whose wall clock was hours ahead.
  */
 export class RestartPauses {
   readonly #ends = new Map<
@@ -61,7 +65,9 @@ export class RestartPauses {
     { readonly failedAtMs: WallMs; readonly dueAtMs: MonotonicMs }
   >();
 
-  /** Returns the action's remaining pause, and logs it if there is one. */
+  /**
+   * Returns how long the start action must still wait, and logs the pause if the action must wait.
+   */
   before(action: Action, { replica, time, emit }: PauseContext): number {
     const { task, resource, node } = action;
     if (!STARTING_TASKS.has(task) || resource === null || node === null) return 0;
@@ -84,7 +90,10 @@ export class RestartPauses {
   }
 }
 
-/** Returns the paused starts that the last decision for each resource has planned. */
+/**
+ * Returns the resource starts that the scheduler has planned but that are still waiting for their
+ * restart pause to end.
+ */
 export function waitingRestarts(replica: Replica, wallMs: WallMs): readonly RestartPause[] {
   return [...replica.failureRows.values()]
     .flatMap((streak) => restartPause(replica, streak, wallMs) ?? [])

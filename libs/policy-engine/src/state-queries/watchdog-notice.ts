@@ -1,7 +1,8 @@
 /**
- * Answers a watchdog's lease query from the replica, and builds the command that publishes its
- * notice. A notice is the node's promise to reset within a given time. It is stored as a transient
- * attribute, so every version replicates it and a reboot clears it.
+ * Answers a watchdog's lease query from the replica, and builds the command that publishes the
+ * watchdog's notice. A notice is the node's promise to reset itself within a given time. The notice
+ * is stored as a transient attribute, so every Quorate version replicates it and a reboot clears
+ * it.
  */
 import { WATCHDOG_ATTRIBUTE, disarmingText, noticeOf, noticeText } from "@quorate/cib";
 import type { BootId, NodeName, WallMs } from "@quorate/core";
@@ -27,13 +28,16 @@ export interface NodeBoot {
 export interface WatchdogView extends LeaseBounds {
   readonly standing: LeaseStatus;
   /**
-   * The time within which this boot's watchdog has promised to reset the node, or null if it has
-   * made no promise.
+   * The time within which the watchdog has promised to reset the node, or null if the watchdog has
+   * made no promise in this boot.
    */
   readonly announcedMs: number | null;
 }
 
-/** The replica must be up to date: call this only after a linearizable read or a lease quorum. */
+/**
+ * Returns the node's status for its watchdog. The replica must be up to date, so call this only
+ * after a linearizable read, or after a majority has granted the lease (lease-quorum.ts).
+ */
 export function watchdogView(replica: Replica, { node, bootId }: NodeBoot): WatchdogView {
   const notice = noticeOf(replica.cib.root, node);
   const announcedMs = notice?.bootId === bootId ? notice.resetsWithinMs : null;
@@ -73,8 +77,8 @@ export function watchdogNotice(
   const present = state === null ? null : transientAttributes(state).get(WATCHDOG_ATTRIBUTE);
   const value = attributeValue(noticeRequest, bootId);
   if ((present ?? null) === value) return null;
-  // The "disarming" marker and its later removal have the same number, so they need different
-  // request ids
+  // Setting and later removing the "disarming" marker use the same `noticeRequest.number`, so add a
+  // suffix to keep the two request ids different
   const step = noticeRequest.isDisarming === true ? "/disarming" : "";
   const requestId = `watchdog/${bootId}/${session}/${noticeRequest.number}${step}`;
   return { kind: "attribute", atMs, requestId, node, name: WATCHDOG_ATTRIBUTE, value };

@@ -26,9 +26,9 @@ export class Cluster {
   /** Each published event, as `node: message`. */
   readonly eventLog: string[] = [];
   readonly installed: string[] = [];
-  /** A node is appended whenever its Raft status reports a stale store. */
+  /** Gets a node's name appended whenever that node's Raft status reports a stale store. */
   readonly markedStale: string[] = [];
-  /** Called when a node is elected, before any peer has replied to it. */
+  /** Called when a node is elected, before any peer has replied to the new leader. */
   onLeader: (node: string) => void = () => {};
   readonly #queue: (() => void)[] = [];
   /** Snapshot chunks, which arrive one tick later than other packets. */

@@ -277,7 +277,10 @@ describe("the outbox", () => {
     ordinal,
   });
 
-  /** Sets the cursors, applies `count` alarms, and returns the retained range as `first-last`. */
+  /**
+   * Sets the delivery cursors, applies `count` alarms, and returns the range of events left in the
+   * outbox as `first-last`.
+   */
   function kept(count: number, cursors: Readonly<Record<string, number>>): string {
     const replica = fresh();
     for (const [recipient, index] of Object.entries(cursors))
@@ -443,7 +446,7 @@ describe("transitions", () => {
   });
 });
 
-/** Commands drawn at random, sensible or not. */
+/** Returns a random command, which may be invalid in the current state. */
 function randomCommand(prng: Prng, at: number): Command {
   const pick = <T>(items: readonly T[]): T => items[prng.below(items.length)]!;
   const node = pick(["a", "b", "x"]);

@@ -1,4 +1,7 @@
-/** Configuration changes: schema-checked, all or nothing, the same on every replica. */
+/**
+ * Applies configuration changes. Each change is checked against the schema, is atomic, and has the
+ * same result on every replica.
+ */
 import { type Cib, applyOperation, child, withChild } from "@quorate/cib";
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
@@ -52,8 +55,8 @@ export function applyCibCommand(
 }
 
 /**
- * Returns why the change is refused, or null. The initial CIB must be the first change and apply
- * only once, so that it never overwrites a client's change.
+ * Returns why the change is refused, or null. The initial CIB is accepted only once and only as the
+ * first change, so that it never overwrites a client's change.
  */
 function refusal(replica: Replica, initial: boolean): string | null {
   const isUninitialised = replica.lastChange.atMs === 0;

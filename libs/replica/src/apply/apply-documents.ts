@@ -1,7 +1,8 @@
 /**
  * Named text documents that the cluster stores beside the CIB, such as node addresses and remote
- * access rules. Their content is opaque here, and the writer validates it. Each update names the
- * version that it replaces, so concurrent updates cannot overwrite each other.
+ * access rules. This file treats the content as opaque; the writer of a document validates the
+ * content. Each update names the version that it replaces, so concurrent updates cannot overwrite
+ * each other.
  */
 import { DOCUMENTS_LEVEL, type LogIndex } from "@quorate/core";
 import type { Command } from "../state/command.ts";

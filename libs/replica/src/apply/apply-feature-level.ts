@@ -7,7 +7,10 @@ import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
 
-/** The request id for a new cluster's level. All leaders use the same id, so it is applied once. */
+/**
+ * The id of the request that sets a new cluster's feature level. All leaders use the same id, so
+ * the request is applied only once.
+ */
 export const FIRST_LEVEL_REQUEST = "feature-level";
 
 type RaiseLevel = Extract<Command, { kind: "featureLevel" }>;

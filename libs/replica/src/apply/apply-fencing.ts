@@ -1,6 +1,7 @@
 /**
- * The fencing ledger. A fence intent is committed before any device is touched, and the outcome is
- * committed before anything relies on it.
+ * Applies the entries of the fencing ledger (the replicated record of fencings). A fence intent is
+ * committed before any device is touched, and the outcome is committed before any action relies on
+ * that outcome.
  */
 import type { BootId, LogIndex, NodeName, WallMs } from "@quorate/core";
 import type { Command } from "../state/command.ts";
@@ -105,7 +106,10 @@ export function applyFenceEnded(
   };
 }
 
-/** Applies a manual confirmation. It is rejected for a member, which is evidently running. */
+/**
+ * Applies an administrator's confirmation that a node is off. The confirmation is rejected if the
+ * node is a member, because a member is evidently running.
+ */
 export function applyFenceConfirmed(
   replica: Replica,
   command: Extract<Command, { kind: "fenceConfirmed" }>,
@@ -157,7 +161,7 @@ function settleFenced(
   atMs: WallMs,
 ): void {
   const record = replica.nodes.get(target);
-  // The node may have rebooted and rejoined. This fencing says nothing about its new boot.
+  // The node may have rebooted and rejoined. This fencing does not prove that the new boot is off.
   if (record === undefined || record.bootId !== bootId) return;
   const { order: _done, absent: _known, isCutOff: _settled, ...rest } = record;
   const ended = { condition: "fenced", session: null, reportSequence: 0, sinceMs: atMs } as const;

@@ -44,13 +44,19 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
   return { events: [draft(type, "info", atMs, message, { node, data: { by } })], error: null };
 }
 
-/** A new node has never run resources, so it starts as `left` and needs no waiting or fencing. */
+/**
+ * Adds the record of a new node. The node has never run resources, so its condition starts as
+ * `left`: the DC neither waits for it nor fences it.
+ */
 function addNodeRecord(replica: Replica, node: NodeName): void {
   replica.nodes.set(node, { ...newNodeRecord(), condition: "left" });
   replica.cib = changeNodeState(replica.cib, node, (state) => setNodeStatus(state, "down"));
 }
 
-/** Rejects the removal of a node that joined the view after the leader's check. */
+/**
+ * Returns an error if the node to be removed has joined the view since the leader checked the
+ * request, otherwise null.
+ */
 function rejectionOf({ view }: Replica, { change, node }: ChangeMembers): string | null {
   const isIn = view.members.some((member) => member.node === node);
   return change === "remove" && isIn ? `${node} has just joined` : null;

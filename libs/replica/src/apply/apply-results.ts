@@ -1,4 +1,6 @@
-/** Operation results, fail counts, cleanup and transient attributes. */
+/**
+ * Applies the log commands for operation results, fail counts, cleanups and transient attributes.
+ */
 import { type XmlElement, attribute, failCountAfter } from "@quorate/cib";
 import {
   CLEANED_HISTORY_LEVEL,
@@ -108,8 +110,8 @@ function applyResult(
 }
 
 /**
- * Adjusts the event for an operation that ran without quorum. Its result reaches the log only after
- * quorum has returned, long after the operation ended.
+ * Adjusts the event for an operation that ran without quorum. The operation's result reaches the
+ * log only after quorum has returned, long after the operation ended.
  */
 function asWithoutQuorum(event: EventDraft, { startedAtMs, execMs }: OperationResult): EventDraft {
   return {
@@ -156,7 +158,7 @@ function failureEvent(
   const data = { task, intervalMs: String(intervalMs), rc: String(rc), status, exitReason };
   const all = { ...data, targetRc: String(targetRc), execMs: String(execMs) };
   const event = draft("resource.failed", severity, atMs, message, { node, resource, data: all });
-  // at older feature levels, the event must equal that of older versions
+  // below this feature level, the event must be identical to the event that older versions raise
   return featureLevel < DOCUMENTS_LEVEL ? { ...event, data } : event;
 }
 
@@ -168,7 +170,10 @@ function failureText({ status, execMs, rc, exitReason }: OperationResult): strin
     : `failed (rc ${rc})${why}`;
 }
 
-/** Raises the failover event once all members of a displaced group run together on one node. */
+/**
+ * Raises the failover event once all members of a group that ran on a lost node are running
+ * together on one node again.
+ */
 function completeFailover(
   replica: Replica,
   resource: ResourceId,

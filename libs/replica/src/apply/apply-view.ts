@@ -1,5 +1,6 @@
 /**
- * Applies views and joins: which nodes are members, which are lost, and what a joining node runs.
+ * Applies the log commands `view` and `joined`, which record the members, the lost nodes, and the
+ * resources that a joining node runs.
  */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import {
@@ -75,7 +76,10 @@ function viewEvent({ view, roster, nodes, featureLevel }: Replica): EventDraft {
   return draft("quorum.view", "info", view.atMs, message, { data: { members, votes, expected } });
 }
 
-/** Replaces the node's operation history with the one that its executor reported to the DC. */
+/**
+ * Replaces the node's operation history with the history that the node's executor reported to the
+ * DC.
+ */
 export function applyJoined(
   replica: Replica,
   command: Extract<Command, { kind: "joined" }>,
@@ -145,8 +149,8 @@ function admitNode(
 ): EventDraft[] {
   const record = replica.nodes.get(node) ?? newNodeRecord();
   if (record.condition === "member" && record.bootId === bootId) return [];
-  // The view was proposed before the fence intent was known. The next view removes this boot
-  // (decision D5).
+  // This view was proposed before the node's fence intent was known. Ignore the node here; the next
+  // view removes it (decision D5).
   if (hasFenceIntent(replica, { node, bootId })) return [];
   const newLife = record.bootId !== bootId;
   const { session, reportSequence, order, cleaned } = newLife ? newNodeRecord() : record;
@@ -204,8 +208,8 @@ function removeNode(replica: Replica, gone: LostNode, atMs: WallMs): EventDraft[
 }
 
 /**
- * Handles a node that got a fence intent while it was a member and has now left the view. It stays
- * unclean until it is confirmed off, even if the original reason disappears.
+ * Handles a node that got a fence intent while it was a member and has now left the view. The node
+ * stays unclean until it is confirmed off, even if the original reason for the fencing disappears.
  */
 function markLostAfterIntent(replica: Replica, node: NodeName, atMs: WallMs): void {
   markDisplaced(replica, node, atMs);
@@ -217,15 +221,18 @@ function markLostAfterIntent(replica: Replica, node: NodeName, atMs: WallMs): vo
   replica.cib = changeNodeState(replica.cib, node, (state) => asLost(state, reason));
 }
 
-/** Marks the node as lost. An existing fence reason is kept, since it is closer to the cause. */
+/**
+ * Marks the node as lost. An existing fence reason is kept, since the earlier reason is closer to
+ * the root cause.
+ */
 export function asLost(state: XmlElement, reason: string): XmlElement {
   const known = attribute(state, "fence-reason") ?? reason;
   return withoutFenceRequest(withFenceReason(setNodeStatus(state, "lost"), known));
 }
 
 /**
- * Handles a node that is still running after it was confirmed off. It must be fenced again, without
- * the devices that gave the false report (decision D5).
+ * Handles a node that is still running after it was confirmed off. The node must be fenced again,
+ * without the devices that gave the false report (decision D5).
  */
 function markContradicted(
   replica: Replica,

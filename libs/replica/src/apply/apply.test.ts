@@ -7,7 +7,10 @@ import type { Command } from "../state/command.ts";
 import { type Replica, createReplica } from "../state/replica.ts";
 import { historyOf, nodeState, transientAttributes } from "../state/status-section.ts";
 
-/** Nodes a, b, c; group g of g1 and g2, primitive r, clone k of ki, fence device f. */
+/**
+ * Returns a replica with the nodes a, b and c. The resources are group g (g1 and g2), primitive r,
+ * clone k of ki, and fence device f.
+ */
 function fresh(options = ""): Replica {
   const primitive = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="test" type="Dummy"/>`;
@@ -67,9 +70,13 @@ const results = (text: string | undefined): OperationResult[] =>
   text === undefined ? [] : text.split(",").map(resultOf);
 
 /**
- * Parses a step: `view:a1,b1,-c,~d` (DC first; -c lost, ~d left), `join:b1:S[:results]`,
- * `res:b:S:SEQUENCE:results`, `fence:ID:b1[:ACTION]` (plain `b` has no known boot id),
- * `ended:ID:OUTCOME`, `confirm:b`, `clean:r[:b]`, `attr:b:name[=value]`.
+ * Parses a script step into a command:
+ * - `view:a1,b1,-c,~d`: a view. The DC comes first, `-c` means c is lost, and `~d` means d left.
+ * - `join:b1:S[:results]`: node b, with boot id b1, joins with executor session S.
+ * - `res:b:S:SEQUENCE:results`: an executor's report.
+ * - `fence:ID:b1[:ACTION]`: a fence intent. A plain `b` means that the boot id is unknown.
+ * - `ended:ID:OUTCOME`: the outcome of a fencing.
+ * - `confirm:b`, `clean:r[:b]`, `attr:b:name[=value]`: a confirmation, cleanup or attribute.
  */
 function commandOf(step: string, atMs: number, requestId: string): Command {
   const [verb, first = "", second = "", third, fourth] = step.split(":");
@@ -465,7 +472,8 @@ describe("results", () => {
       };
       const windows: [number, number][] = [];
       for (let done = 0; done < stream.length;) {
-        const to = Math.max(1, Math.min(stream.length, done - 2 + prng.below(5))); // 0 to 2 new ones, or an old report again
+        // report 0 to 2 new results, or repeat an old report
+        const to = Math.max(1, Math.min(stream.length, done - 2 + prng.below(5)));
         windows.push([Math.min(to - 1, prng.below(Math.min(done, to) + 1)), to]);
         done = Math.max(done, to);
       }
@@ -540,7 +548,7 @@ describe("clean-up and node attributes", () => {
   ])("$name", ({ script, want }) => expect(trace(script)).toBe(want));
 });
 
-/** Steps after which b, which ran r and the group, is lost. */
+/** Steps after which node b, which ran r and the group g, is lost. */
 const LOST = `${UP}:r.start=0,g1.start=0,g2.start=0 .view:a1,-b`;
 const RAN = "r{last_0=start/0} g1{last_0=start/0} g2{last_0=start/0}";
 

@@ -1,5 +1,5 @@
 /**
- * Applies one log command to the replica. It is deterministic, and is the only code that changes a
+ * Applies one log command to the replica. Applying is deterministic, and no other code changes a
  * `Replica`. All events are derived here (decision D9).
  */
 import type { ClusterEvent, LogIndex } from "@quorate/core";
@@ -29,8 +29,8 @@ export function applyCommand(replica: Replica, index: LogIndex, command: Command
   if (requestId !== null && replica.requests.has(requestId))
     return { index, error: replica.requests.get(requestId)!, events: [] };
   const { events: drafts, error } = dispatch(replica, index, command);
-  // A rejected initial CIB may be fixed and proposed again. For other requests the first outcome is
-  // final.
+  // Remember each request's outcome, so that a duplicate gets the same answer. The exception is a
+  // rejected initial CIB, which may be fixed and proposed again.
   if (requestId !== null && (requestId !== INITIAL_CIB_REQUEST || error === null))
     remember(replica, requestId, error);
   const placed = (draft: EventDraft, ordinal: number): ClusterEvent =>

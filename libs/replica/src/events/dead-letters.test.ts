@@ -1,4 +1,7 @@
-/** Tests dead letters, from the alarm that creates one to its redelivery. */
+/**
+ * Tests dead letters (events whose delivery was abandoned), from their creation to their
+ * redelivery.
+ */
 import { emptyCib } from "@quorate/cib";
 import { DOCUMENTS_LEVEL } from "@quorate/core";
 import { expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /**
- * Dead letters are events whose delivery to a recipient was abandoned. They are kept apart from the
- * outbox, which is trimmed, until someone redelivers or discards them.
+ * Dead letters are events whose delivery to a recipient was abandoned. The outbox is trimmed
+ * regularly, so dead letters are stored separately until someone redelivers or discards them.
  */
 import {
   type ClusterEvent,
@@ -21,8 +21,9 @@ const LETTERS_MAX = 1_000;
 const CHARACTERS_MAX = 4 * 1_048_576;
 
 /**
- * Stores the event that a dead-letter alarm refers to. Returns true if the alarm should raise no
- * event: for a notifier's own events, that would cause an endless chain of failures.
+ * Stores the undelivered event that a dead-letter alarm refers to. Returns true if the alarm itself
+ * should raise no event. That applies when the undelivered event came from a notifier, because each
+ * failed delivery would otherwise create another event to deliver.
  */
 export function keepDeadLetter(replica: Replica, id: LogIndex, alarm: Alarm): boolean {
   if (alarm.type !== "notifier.dead-letter" || replica.featureLevel < DOCUMENTS_LEVEL) return false;
@@ -32,7 +33,7 @@ export function keepDeadLetter(replica: Replica, id: LogIndex, alarm: Alarm): bo
     const { deadLetters } = replica;
     const isSame = (letter: DeadLetter): boolean =>
       letter.recipient === recipient && eventPosition(letter.event) === eventPosition(event);
-    // Another notifier may have reported the same letter
+    // Another notifier may have reported the same undelivered event
     const others = deadLetters.filter((letter) => !isSame(letter));
     const letter = { id, sink, recipient, reason, atMs: alarm.atMs, event };
     deadLetters.splice(0, Infinity, ...newestOf([...others, letter]));

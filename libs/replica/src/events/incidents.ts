@@ -1,6 +1,6 @@
 /**
  * Groups related events into incidents, such as a lost node with its fencing and failover, or a
- * resource failure with its recovery. An incident is identified by its first event.
+ * resource failure with its recovery. Each incident is identified by its first event.
  */
 import {
   type ClusterEvent,
@@ -38,7 +38,10 @@ export function withIncident(replica: Replica, event: ClusterEvent): ClusterEven
   return { ...event, incident: found.began };
 }
 
-/** Nodes that are lost in the same view, for example through one switch, share an incident. */
+/**
+ * Tags a node-loss event with its incident. Nodes that are lost in the same view, for example
+ * because one switch failed, share an incident.
+ */
 function withLoss(replica: Replica, node: NodeName, event: ClusterEvent): ClusterEvent {
   const displaced = [...replica.displaced].filter(([, { from }]) => from === node);
   const subjects = [ofNode(node), ...displaced.map(([resource]) => ofResource(resource))];
@@ -72,7 +75,10 @@ function openIncident(replica: Replica, subject: string, nowMs: WallMs): Inciden
   return null;
 }
 
-/** Closes resource incidents after a completed transition, except those still awaiting failover. */
+/**
+ * Closes the incidents of resources after a completed transition, except for resources that are
+ * still waiting to fail over.
+ */
 function forgetFailures({ incidents, displaced }: Replica): void {
   const awaited = new Set([...displaced.keys()].map(ofResource));
   for (const subject of incidents.keys()) {

@@ -1,7 +1,8 @@
 /**
- * Trims the outbox. It keeps undelivered events up to a limit, and the newest events for later
- * queries. Warnings and errors are kept longer, so that routine events do not push out the last
- * failover. A recipient is notified if undelivered events are dropped.
+ * Trims the outbox (the replicated list of events). The outbox keeps undelivered events up to a
+ * limit, and the newest events for later queries. Warnings and errors are kept longer, so that
+ * routine events do not push out the last failover. A recipient is notified if events are dropped
+ * before delivery.
  */
 import { type ClusterEvent, DOCUMENTS_LEVEL, eventId } from "@quorate/core";
 import { type EventDraft, draft } from "../state/event-draft.ts";
@@ -9,12 +10,18 @@ import { OUTBOX_KEPT_MAX, OUTBOX_KEPT_MIN, type Replica } from "../state/replica
 
 /** Trimming scans the whole outbox, so it runs only once in this many log entries. */
 const TRIM_EVERY_ENTRIES = 50;
-/** Events are dropped in batches of at least this size, to limit the number of notifications. */
+/**
+ * Undelivered events are dropped in batches of at least this size, so that recipients get few
+ * notifications about dropped events.
+ */
 const DROPPED_MIN = 2_000;
 
 type Cursors = Replica["cursors"];
 
-/** Returns the events that notify recipients of dropped events. */
+/**
+ * Trims the outbox if that is due. Returns the events that notify recipients about undelivered
+ * events that were dropped.
+ */
 export function trimOutbox(replica: Replica): readonly EventDraft[] {
   const { outbox, cursors, applied, featureLevel } = replica;
   if (outbox.length < 2 * OUTBOX_KEPT_MIN || applied % TRIM_EVERY_ENTRIES !== 0) return [];
@@ -31,11 +38,14 @@ export function trimOutbox(replica: Replica): readonly EventDraft[] {
   const gone = new Set([...settled, ...dropped]);
   const kept = outbox.filter((event) => !gone.has(event));
   outbox.splice(0, outbox.length);
-  for (const event of kept) outbox.push(event); // too many for a spread call
+  for (const event of kept) outbox.push(event); // the events are too many for `push(...kept)`
   return dropped.length === 0 ? [] : eventsOf(dropped, cursors, kept.at(-1)?.atMs ?? 0);
 }
 
-/** Returns all events except the newest ones and the newest serious ones, oldest first. */
+/**
+ * Returns the events that may be dropped, oldest first. The newest `OUTBOX_KEPT_MIN` events are
+ * kept, and so are up to as many older warnings and errors.
+ */
 function droppableEvents(outbox: readonly ClusterEvent[]): readonly ClusterEvent[] {
   const past = outbox.slice(0, -OUTBOX_KEPT_MIN);
   const serious = new Set(past.filter(isSerious).slice(-OUTBOX_KEPT_MIN));
@@ -43,8 +53,9 @@ function droppableEvents(outbox: readonly ClusterEvent[]): readonly ClusterEvent
 }
 
 /**
- * True if events after `place` may have been dropped. Dropped events are always older than the
- * oldest retained `info` event. Index 0 means a new subscriber, which has no gap.
+ * True if events after the subscriber's position `place` may have been dropped. Dropped events are
+ * always older than the oldest retained `info` event. A subscriber at index 0 is new, and has
+ * missed nothing.
  */
 export function hasGapAfter(
   outbox: readonly ClusterEvent[],
@@ -92,7 +103,10 @@ function eventsOf(
   });
 }
 
-/** Trims as releases before 0.3.0 do, because all replicas must stay equal. */
+/**
+ * Trims the outbox exactly as releases before 0.3.0 do, because replicas of all versions must stay
+ * equal.
+ */
 function trimLikeOldReleases({ outbox, cursors }: Replica): void {
   const last = slowestCursorIndex(cursors);
   const newest = outbox.slice(0, -OUTBOX_KEPT_MIN);

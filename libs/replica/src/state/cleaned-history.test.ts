@@ -1,4 +1,7 @@
-/** An executor keeps failures that a cleanup removed from the CIB, and sends them to each new DC. */
+/**
+ * An executor still holds the failures that a cleanup removed from the CIB, and sends those
+ * failures to each new DC.
+ */
 import { parseCib } from "@quorate/cib";
 import { FEATURE_LEVEL } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";

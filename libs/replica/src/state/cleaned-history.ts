@@ -1,7 +1,8 @@
 /**
- * A cleanup removes operation history only from the CIB. The executor keeps its copy and sends it
- * to every new DC, so the node's record marks how far each resource's history was cleaned. Like the
- * executor's history, the marks last for one boot.
+ * A cleanup removes operation history only from the CIB. The executor keeps its own copy of the
+ * history and sends that copy to every new DC. So the node's record stores a cleanup mark per
+ * resource: the newest result that a cleanup removed. Like the executor's history, the marks last
+ * for one boot.
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
@@ -9,14 +10,14 @@ import type { OperationResult } from "@quorate/executor";
 import type { CleanupMark, NodeRecord } from "./replica.ts";
 
 /**
- * The most cleanup marks per node; the oldest are dropped. Marks of deleted resources stay until a
- * DC next reads the executor's history.
+ * The maximum number of cleaned-up resources to remember per node; the oldest entries are dropped.
+ * The entry of a deleted resource stays until a DC next reads the executor's history.
  */
 const MARKS_MAX = 4_096;
 
 /**
- * Adds a cleanup mark for each removed `lrm_resource` element that has a failure. Other history
- * needs no mark.
+ * Records in the node's record that the `lrm_resource` elements in `removed` were cleaned up. Only
+ * elements that contain a failure need to be recorded.
  */
 export function withCleanupMarks(record: NodeRecord, removed: readonly XmlElement[]): NodeRecord {
   const added = removed.filter(hasFailure).map(markOf);
@@ -27,8 +28,9 @@ export function withCleanupMarks(record: NodeRecord, removed: readonly XmlElemen
 }
 
 /**
- * Filters the history that an executor sent, and drops the marks that no longer cover any of it.
- * Successful results are removed as well: a resource without history is probed again.
+ * Removes the results that a cleanup has already cleared from the history that an executor sent,
+ * and forgets the cleanups that no longer match any result. Cleared successful results are removed
+ * too, because a resource without history is probed again.
  */
 export function withoutCleanedResults(
   record: NodeRecord,
@@ -48,8 +50,8 @@ export function withoutCleanedResults(
 }
 
 /**
- * True if the cleanup mark covers the result. A restarted executor may reuse call ids, so the times
- * are compared too.
+ * True if the cleanup that `mark` describes has removed this result. A restarted executor may reuse
+ * call ids, so the times are compared too.
  */
 function covers(mark: CleanupMark | undefined, result: OperationResult): boolean {
   if (mark === undefined) return false;

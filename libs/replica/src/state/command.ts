@@ -23,11 +23,12 @@ export interface ViewMember {
   readonly bootId: BootId;
 }
 
-/** A node that leaves the view, and the evidence. */
+/** A node that leaves the view, with the reason for its removal. */
 export interface LostNode {
   readonly node: NodeName;
   /**
-   * For people, for example "silent on nats, udp:san for 612 ms; suspected by node1, node3, node4".
+   * A human-readable reason, for example "silent on nats, udp:san for 612 ms; suspected by node1,
+   * node3, node4".
    */
   readonly reason: string;
   /**
@@ -35,7 +36,10 @@ export interface LostNode {
    * commands.
    */
   readonly how: "lost" | "left";
-  /** How long the node had been silent on all links. Absent if it was not silent, or if unknown. */
+  /**
+   * How long the node had been silent on all links. Absent if the node was not silent, or if the
+   * duration is unknown.
+   */
   readonly silentMs?: number;
 }
 
@@ -46,7 +50,7 @@ export interface ResourceReason {
   readonly from: NodeName | null;
   readonly to: NodeName | null;
   readonly causes: readonly string[];
-  /** Ranked nodes with their score arithmetic, one line each. */
+  /** The candidate nodes, best first. Each line shows how one node's score was calculated. */
   readonly candidates: readonly string[];
 }
 
@@ -59,7 +63,7 @@ export interface FenceOrder {
 export type MemberChange = "add" | "remove" | "replace" | "promote";
 
 export type Command =
-  /** A new view; its id is the index of this entry. */
+  /** A new view (the agreed list of members). The view's id is the log index of this entry. */
   | {
       readonly kind: "view";
       readonly atMs: WallMs;
@@ -68,8 +72,8 @@ export type Command =
       readonly gone: readonly LostNode[];
     }
   /**
-   * An executor has accepted the DC. The history that it reported replaces the node's history, and
-   * the node may now run resources.
+   * An executor has accepted the DC. The operation history that the executor reported replaces the
+   * node's stored history, and the node may now run resources.
    */
   | {
       readonly kind: "joined";
@@ -84,7 +88,8 @@ export type Command =
       readonly atMs: WallMs;
       readonly node: NodeName;
       readonly session: SessionId;
-      /** The number of the last report included. */ readonly reportSequence: number;
+      /** The sequence number of the last executor report in `results`. */
+      readonly reportSequence: number;
       readonly results: readonly OperationResult[];
     }
   | {
@@ -121,8 +126,8 @@ export type Command =
       readonly target: NodeName;
       readonly by: string;
       /**
-       * The reason why the leader rejected a request. Rejections of other kinds of request are
-       * encoded this way too: see rejection-entry.ts.
+       * If set, this entry is not a confirmation but the leader's rejection of a request, and the
+       * value is the reason. Requests of any kind are rejected this way: see rejection-entry.ts.
        */
       readonly refused?: string;
     }
@@ -150,8 +155,9 @@ export type Command =
       readonly by: string;
     }
   /**
-   * Sets a transient node attribute, or removes it if `value` is null. `order` is used only with
-   * `terminate`. For `dampenMs`, see attribute-dampening.ts.
+   * Sets a transient node attribute, or removes the attribute if `value` is null. `order` describes
+   * a manual fence request, and is used only with the attribute `terminate`. For `dampenMs`, see
+   * attribute-dampening.ts.
    */
   | {
       readonly kind: "attribute";
@@ -193,7 +199,9 @@ export type Command =
       readonly level: number;
       readonly by: string;
     }
-  /** A text that the cluster keeps beside the CIB: see apply-documents.ts. */
+  /**
+   * Writes a named text document that the cluster stores beside the CIB: see apply-documents.ts.
+   */
   | {
       readonly kind: "document";
       readonly atMs: WallMs;
@@ -204,7 +212,7 @@ export type Command =
       readonly text: string;
       readonly by: string;
     }
-  /** Redelivers or discards dead letters: see dead-letters.ts. */
+  /** Redelivers or discards events whose delivery was abandoned: see dead-letters.ts. */
   | {
       readonly kind: "letters";
       readonly atMs: WallMs;
@@ -213,7 +221,9 @@ export type Command =
       readonly forget: boolean;
       readonly by: string;
     }
-  /** A recipient has received all events up to and including this one. */
+  /**
+   * Records that a recipient has received all events up to and including the given log position.
+   */
   | {
       readonly kind: "cursor";
       readonly recipient: string;

@@ -1,4 +1,4 @@
-/** Builds events. Their log position is filled in when the entry is applied. */
+/** Builds events. An event's log position is filled in when the log entry is applied. */
 import type {
   ClusterEvent,
   EventFacts,

@@ -1,6 +1,7 @@
 /**
- * Counts how often a resource has failed in a row, at or soon after its start. The DC derives the
- * restart pause from this count, so a new DC continues with the same pause.
+ * Counts how often a resource has failed in a row, during or soon after its start. The DC derives
+ * the pause before the next restart from this replicated count, so a new DC continues with the same
+ * pause.
  */
 import { attribute, children, digestElement } from "@quorate/cib";
 import type { NodeName, ResourceId, WallMs } from "@quorate/core";
@@ -8,10 +9,16 @@ import type { OperationResult } from "@quorate/executor";
 import type { FailureStreak, Replica } from "./replica.ts";
 import { configuredId, resourceIndex } from "./resource-index.ts";
 
-/** A failure after this much healthy running starts a new streak. */
+/**
+ * If a resource has run without failure for this long, its next failure restarts the count of
+ * consecutive failures.
+ */
 const RAN_WELL_MS = 30_000;
 
-/** A failure this long after the previous one starts a new streak. */
+/**
+ * If the previous failure is at least this old, a new failure restarts the count of consecutive
+ * failures.
+ */
 const FORGOTTEN_MS = 10 * 60_000;
 
 export const STARTING_TASKS: ReadonlySet<string> = new Set(["start", "promote"]);
@@ -21,7 +28,7 @@ export interface ResourceOnNode {
   readonly node: NodeName;
 }
 
-/** Updates the failure streak. Call for every applied result. */
+/** Updates the resource's count of consecutive failures. Call for every applied result. */
 export function noteResult(
   replica: Replica,
   result: Pick<OperationResult, "operation" | "execMs">,
@@ -63,7 +70,10 @@ export function noteResult(
   });
 }
 
-/** Clears the matching streaks. A null `node` means all nodes. */
+/**
+ * Clears the counts of consecutive failures for the matching resources. A null `node` means all
+ * nodes.
+ */
 export function forgetFailures(
   replica: Replica,
   matches: (resource: ResourceId) => boolean,
@@ -79,7 +89,10 @@ export function streakKey({ resource, node }: ResourceOnNode): string {
   return `${resource} ${node}`;
 }
 
-/** Returns null if there is no streak, or if the resource was reconfigured or its node rebooted. */
+/**
+ * Returns the resource's consecutive failures on the node. Returns null if there are none, or if
+ * the resource was reconfigured or the node has rebooted since.
+ */
 export function currentStreak(replica: Replica, place: ResourceOnNode): FailureStreak | null {
   const streak = replica.failureRows.get(streakKey(place));
   if (streak === undefined || streak.bootId !== (replica.nodes.get(place.node)?.bootId ?? null))

@@ -1,6 +1,6 @@
 /**
- * Boots that have a fence intent are never admitted again (decision D5). The key includes the node
- * name, because nodes in containers on one machine share a boot id.
+ * A boot that has a fence intent is never admitted to the view again (decision D5). Such boots are
+ * recorded by boot id and node name, because nodes in containers on one machine share a boot id.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import type { Replica } from "./replica.ts";

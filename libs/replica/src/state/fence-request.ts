@@ -1,4 +1,6 @@
-/** Stores a request to fence a node: the transient attribute `terminate`, and who asked for it. */
+/**
+ * Stores a manual request to fence a node: the transient attribute `terminate`, and the requester.
+ */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Command } from "./command.ts";
 import type { Replica } from "./replica.ts";
@@ -30,8 +32,8 @@ export function applyFenceRequest(replica: Replica, command: AttributeChange): v
 
 /**
  * Removes the `terminate` attribute, which is needed only while the node is a member. Like
- * Pacemaker, the scheduler takes an offline node with this attribute as already fenced, and would
- * start its resources a second time.
+ * Pacemaker, the scheduler treats an offline node with this attribute as already fenced, and would
+ * start second copies of the node's resources.
  */
 export function withoutFenceRequest(state: XmlElement): XmlElement {
   const values = transientAttributes(state);

@@ -1,6 +1,6 @@
 /**
- * Finds the resources that cannot be active on a node that is leaving the view. Their starts need
- * not wait for its fencing.
+ * Finds the resources that cannot be active on a node that is leaving the view. These resources can
+ * be started without waiting for that node's fencing.
  */
 import { type XmlElement, attribute, child, children, parseBoolean } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
@@ -11,7 +11,10 @@ import { historyOf, nodeState } from "./status-section.ts";
 
 const COPIED: ReadonlySet<string> = new Set(["clone", "master", "bundle"]);
 
-/** Primitives that are certainly not active on a node that leaves the view now, sorted. */
+/**
+ * Returns the sorted ids of the primitives that are certainly not active on the node `lost`, which
+ * is leaving the view now.
+ */
 export function absentFrom(replica: Replica, lost: NodeName): readonly ResourceId[] {
   const { topOf, elementOf } = resourceIndex(replica);
   const here = activeIds(replica, lost);

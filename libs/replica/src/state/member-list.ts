@@ -2,7 +2,10 @@
 import type { LogIndex, NodeName } from "@quorate/core";
 
 export interface Member {
-  /** A different store under the same node name is not this member. */
+  /**
+   * The id of the member's store. A node with the same name but a different store does not count as
+   * this member.
+   */
   readonly storeId: string;
   readonly votes: boolean;
 }

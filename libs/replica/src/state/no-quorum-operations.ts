@@ -1,10 +1,13 @@
-/** Recognises the operations that a node ordered itself while it had no quorum. */
+/** Recognises the operations that a node ran on its own, without a DC, while it had no quorum. */
 import type { Operation } from "@quorate/executor";
 
-/** The session prefix in the transition keys of operations ordered without quorum. */
+/**
+ * The session prefix in the transition keys of operations that a node ran on its own without
+ * quorum.
+ */
 export const NO_QUORUM_SESSION_PREFIX = "alone-";
 
-/** Whether the node ordered the operation itself, while it had no quorum. */
+/** True if the node ran the operation on its own, without a DC, while it had no quorum. */
 export function isOrderedWithoutQuorum({ operation }: { readonly operation: Operation }): boolean {
   return operation.transitionKey.includes(`:${NO_QUORUM_SESSION_PREFIX}`);
 }

@@ -45,10 +45,11 @@ export function isUnexpectedProbeResult({ status, rc, operation }: OperationResu
 }
 
 /**
- * Adds a result to its resource's history. Cancelled and stateless operations are not recorded, and
- * a successful stop removes the recurring operations. A failed migration is recorded only as the
- * last failure, until the same task succeeds: the scheduler pairs the source's and target's
- * entries, and skips duplicates.
+ * Adds a result to its resource's history. Cancelled operations and those that say nothing about
+ * the resource's state are not recorded, and a successful stop removes the recurring operations. A
+ * failed migration is recorded only in the last-failure entry, until the same task succeeds. The
+ * reason is that the scheduler pairs the entries of the source and target nodes, and skips
+ * duplicate entries.
  */
 export function recordResult(resource: XmlElement | null, result: OperationResult): XmlElement {
   const { operation } = result;
@@ -125,7 +126,10 @@ function migrationEnds(result: OperationResult): Record<string, string> {
     : { migrate_source: source, migrate_target: target };
 }
 
-/** Returns the digest of the parameters. For a recurring operation it includes the timeout. */
+/**
+ * Returns the digest of the operation's parameters. For a recurring operation, the digest includes
+ * the timeout.
+ */
 function digestOf({ operation }: OperationResult): string {
   return operationDigest(operation.parameters, {
     recurringTimeoutMs: operation.intervalMs > 0 ? operation.timeoutMs : null,

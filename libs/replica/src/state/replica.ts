@@ -29,21 +29,25 @@ export interface View {
 }
 
 /**
+ * A node's condition in the replicated state.
  * - `pending`: never seen since bootstrap.
  * - `member`: in the view.
  * - `lost`: must be fenced before its resources start elsewhere.
- * - `fencing`: like `lost`, and its boot id will never be admitted again.
+ * - `fencing`: lost, with a committed fence intent. This boot will never be admitted again.
  * - `fenced`: confirmed off.
- * - `left`: left cleanly; it runs nothing and accepts no commands.
+ * - `left`: left cleanly; runs no resources and accepts no commands.
  */
 export type NodeCondition = "pending" | "member" | "lost" | "fencing" | "fenced" | "left";
 
 export interface NodeRecord {
   readonly condition: NodeCondition;
   readonly bootId: BootId | null;
-  /** The executor process that last accepted a DC in this boot. */
+  /**
+   * The id of the executor process that most recently accepted a DC during the node's current boot,
+   * or null if none has.
+   */
   readonly session: SessionId | null;
-  /** The number of that executor's last committed report. */
+  /** The sequence number of the last committed report from the executor process `session`. */
   readonly reportSequence: number;
   /** The reason why the node is out of the view. Empty for a member. */
   readonly reason: string;
@@ -52,9 +56,15 @@ export interface NodeRecord {
   readonly order?: FenceOrder;
   /** For a lost node, the primitives that were certainly not active there (inactive-on-lost-node.ts). */
   readonly absent?: readonly ResourceId[];
-  /** Set by a recovery: the node stays lost until it is confirmed off (recovered-state.ts). */
+  /**
+   * Set by `quorate recover` on every other node. The node stays lost until it is confirmed off
+   * (recovered-state.ts).
+   */
   readonly isCutOff?: true;
-  /** Marks for the operation history that cleanups removed in this boot (cleaned-history.ts). */
+  /**
+   * For each resource cleaned up during this boot, the newest result that the cleanup removed
+   * (cleaned-history.ts).
+   */
   readonly cleaned?: readonly CleanupMark[];
 }
 
@@ -103,7 +113,7 @@ export interface Displaced {
 }
 
 export interface StoredDocument {
-  /** Index of the entry that wrote it. */
+  /** The index of the log entry that wrote this document. */
   readonly version: LogIndex;
   readonly text: string;
 }
@@ -123,7 +133,10 @@ export interface FailureStreak {
   readonly definition: string;
   readonly count: number;
   readonly failedAtMs: WallMs;
-  /** When the resource was restarted after the last failure, or null if it has not been yet. */
+  /**
+   * When the resource was restarted after the last failure, or null if it has not been restarted
+   * yet.
+   */
   readonly startedAtMs: WallMs | null;
 }
 
@@ -143,8 +156,8 @@ export const FENCE_RECORDS_MAX = 200;
 export const DECISIONS_PER_RESOURCE_MAX = 20;
 export const OUTBOX_KEPT_MIN = 2_000;
 /**
- * The most events in the outbox. Beyond that, even undelivered events are dropped: see
- * outbox-trim.ts.
+ * The maximum number of events in the outbox. Above this limit, even undelivered events are
+ * dropped: see outbox-trim.ts.
  */
 export const OUTBOX_KEPT_MAX = 20_000;
 export const REQUESTS_REMEMBERED_MAX = 2_000;
@@ -152,13 +165,16 @@ export const FENCED_BOOT_IDS_MAX = 1_000;
 
 export interface Replica {
   applied: LogIndex;
-  /** See apply-feature-level.ts. Never goes down. */
+  /** The cluster's feature level, which never decreases: see apply-feature-level.ts. */
   featureLevel: number;
   /**
    * The cluster's creation time, used in event ids. Null if an older version created the cluster.
    */
   founding: string | null;
-  /** The member list. Null until it first changes; each store keeps the list from bootstrap. */
+  /**
+   * The member list, or null if the list has not changed since bootstrap. Each node keeps the
+   * bootstrap list in its own store.
+   */
   roster: Roster | null;
   cib: Cib;
   view: View;
@@ -171,22 +187,23 @@ export interface Replica {
   readonly decisions: Map<ResourceId, readonly DecisionRecord[]>;
   readonly displaced: Map<ResourceId, Displaced>;
   /**
-   * Nodes that a DC could not reach, causing a leadership transfer: see unreachable-executors.ts.
+   * Nodes that caused a leadership transfer because a DC could not reach them: see
+   * unreachable-executors.ts.
    */
   readonly unreached: Set<NodeName>;
-  /** Failure streaks: see failure-streaks.ts. */
+  /** The consecutive failures of each resource on each node: see failure-streaks.ts. */
   readonly failureRows: Map<string, FailureStreak>;
-  /** See apply-documents.ts. */
+  /** The text documents stored beside the CIB, by name: see apply-documents.ts. */
   readonly documents: Map<string, StoredDocument>;
-  /** See incidents.ts. */
+  /** The open incidents (groups of related events), by node or resource: see incidents.ts. */
   readonly incidents: Map<string, Incident>;
-  /** See dead-letters.ts. */
+  /** The events whose delivery was abandoned: see dead-letters.ts. */
   readonly deadLetters: DeadLetter[];
   transition: number;
   lastChange: { readonly atMs: WallMs; readonly by: string };
   /** Outcomes of requests by id, so that a proposal that arrives twice is applied once. */
   readonly requests: Map<string, CommandOutcome["error"]>;
-  /** Derived from the configuration; rebuilt when it changes. */
+  /** A cached index of the configured resources, rebuilt when the configuration changes. */
   index: ResourceIndex | null;
 }
 
@@ -246,7 +263,10 @@ export interface Applied {
   readonly error: CommandOutcome["error"];
 }
 
-/** Returns a summary for comparing nodes. It is equal on replicas that applied the same entries. */
+/**
+ * Returns a short summary of the replica, for comparing nodes. Replicas that applied the same
+ * entries have the same summary.
+ */
 export function replicaDigest(replica: Replica): string {
   return `${replica.applied}:${replica.view.id}:${replica.transition}:${replica.fences.length}:${replica.outbox.at(-1)?.index ?? 0}:${digestCib(replica.cib)}`;
 }

@@ -4,7 +4,10 @@ import type { NodeName, ResourceId } from "@quorate/core";
 import type { Replica } from "./replica.ts";
 import { historyOf, nodeState } from "./status-section.ts";
 
-/** Whether the newest entry of a resource's history says it is active; unknown counts as active. */
+/**
+ * True if the newest entry of a resource's history shows the resource as active. An unknown state
+ * counts as active.
+ */
 export function isActive(history: XmlElement): boolean {
   const newest = newestOperation(history);
   if (newest === undefined) return false;
@@ -13,7 +16,10 @@ export function isActive(history: XmlElement): boolean {
   return rc !== 7 && rc !== 5;
 }
 
-/** Whether the newest entry of a resource's history shows it running, with no stop or move begun. */
+/**
+ * True if the newest entry of a resource's history shows the resource as running, with no stop or
+ * migration begun.
+ */
 export function isHealthy(history: XmlElement): boolean {
   const newest = newestOperation(history);
   if (newest === undefined || attribute(newest, "rc-code") !== "0") return false;
@@ -22,7 +28,7 @@ export function isHealthy(history: XmlElement): boolean {
 
 /**
  * True if the resource's last operation on the node was a failed start. `ids` lists the ids under
- * which its history may be stored.
+ * which the resource's history may be stored.
  */
 export function hasFailedStart(cib: Cib, ids: readonly ResourceId[], node: NodeName): boolean {
   const state = nodeState(cib, node);
@@ -48,7 +54,9 @@ export function activeOn(replica: Replica, resource: ResourceId): NodeName[] {
   });
 }
 
-/** True if the fence device is started on the node, which shows that the node can reach it. */
+/**
+ * True if the fence device is started on the node, which shows that the node can reach the device.
+ */
 export function isStartedOn(replica: Replica, device: ResourceId, node: NodeName): boolean {
   return activeOn(replica, device).includes(node) && !hasFailedStart(replica.cib, [device], node);
 }

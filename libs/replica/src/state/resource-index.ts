@@ -6,11 +6,19 @@ import { type Cib, type XmlElement, attribute, child } from "@quorate/cib";
 import type { ResourceId } from "@quorate/core";
 
 export interface ResourceIndex {
-  /** The element from which the index was built. The index is rebuilt when it changes. */
+  /**
+   * The XML element from which the index was built. The index is rebuilt when this element changes.
+   */
   readonly source: XmlElement;
-  /** Top-level id of every resource id; instances (`id:0`) are looked up by their configured id. */
+  /**
+   * Maps each resource id to the id of its top-level resource. Look up a clone instance (`id:0`)
+   * without its instance number.
+   */
   readonly topOf: ReadonlyMap<ResourceId, ResourceId>;
-  /** Ids of the primitives at or below an id, in CIB order. */
+  /**
+   * Maps each resource id to the primitives that the resource contains, in CIB order. A primitive
+   * maps to itself.
+   */
   readonly primitivesOf: ReadonlyMap<ResourceId, readonly ResourceId[]>;
   readonly elementOf: ReadonlyMap<ResourceId, XmlElement>;
 }
@@ -29,7 +37,7 @@ export function resourceIndex(replica: Indexed): ResourceIndex {
   return replica.index;
 }
 
-/** `id` without the number of a clone instance. */
+/** Returns `id` without its clone instance number. */
 export function configuredId(id: ResourceId): ResourceId {
   return id.replace(/:\d+$/, "");
 }

@@ -22,7 +22,7 @@ type Kept =
   | "lastChange";
 type Listed = "nodes" | "cursors" | "decisions" | "displaced" | "failureRows" | "requests";
 
-/** Contains only JSON values. */
+/** The replicated state as a snapshot stores it, using only JSON values. */
 export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly [K in Listed]: Entries<Replica[K]>;
 } & {
@@ -30,7 +30,7 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
   readonly cib: Tree;
   readonly fencedBootIds: readonly string[];
   readonly unreached: readonly string[];
-  /** These are absent in snapshots of versions before feature level 4. */
+  /** The following fields are absent in snapshots from versions before feature level 4. */
   readonly founding?: string;
   readonly documents?: Entries<Replica["documents"]>;
   readonly incidents?: Entries<Replica["incidents"]>;
@@ -39,7 +39,10 @@ export type ReplicaState = Readonly<Pick<Replica, Kept>> & {
 
 const FORMAT = 1;
 
-/** The result shares objects with the replica, so serialise it before the next entry is applied. */
+/**
+ * Returns the replica's state for a snapshot. The result shares objects with the replica, so
+ * serialise the result before the next entry is applied.
+ */
 export function stateOf(replica: Replica): ReplicaState {
   const { applied, featureLevel, roster, view, fences, outbox, transition, lastChange } = replica;
   const { founding, deadLetters } = replica;
@@ -93,7 +96,8 @@ export function restoreReplica(replica: Replica, state: ReplicaState): void {
   replica.fences.splice(0, Infinity, ...state.fences);
   replica.deadLetters.splice(0, Infinity, ...(state.deadLetters ?? []));
   replica.outbox.length = 0;
-  for (const event of state.outbox) replica.outbox.push(event); // too many for a spread call
+  // the events are too many for `push(...state.outbox)`
+  for (const event of state.outbox) replica.outbox.push(event);
   refill(replica.nodes, state.nodes);
   refill(replica.cursors, state.cursors);
   refill(replica.decisions, state.decisions);
@@ -116,7 +120,7 @@ function reset<T>(set: Set<T>, values: readonly T[]): void {
   for (const value of values) set.add(value);
 }
 
-/** Drops source positions, which refer to the original XML text. */
+/** Converts an XML element to its snapshot form, without the positions in the original XML text. */
 function treeOf({ name, attributes, children }: XmlElement): Tree {
   return [name, attributes, children.map(treeOf)];
 }
@@ -126,8 +130,9 @@ function elementOf([name, attributes, children]: Tree): XmlElement {
 }
 
 /**
- * The state that replicas compare. Messages for people are left out: a new version may reword them,
- * and a replica keeps the wording of the version that applied each entry.
+ * Returns the part of the state that replicas compare. Human-readable messages are left out: a new
+ * version may reword a message, and each replica keeps the wording of the version that applied the
+ * entry.
  */
 export function comparableState(state: ReplicaState): ReplicaState {
   const blank = <T extends { readonly message: string }>(item: T): T => ({ ...item, message: "" });

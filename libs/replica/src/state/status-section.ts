@@ -1,6 +1,6 @@
 /**
- * Reads and writes the `status` section: `node_state` of each node with its history and transient
- * attributes.
+ * Reads and writes the CIB's `status` section: each node's `node_state` element, with the node's
+ * operation history and transient attributes.
  */
 import {
   type Cib,
@@ -34,7 +34,10 @@ export function nodeState(cib: Cib, node: NodeName): XmlElement | null {
   );
 }
 
-/** Updates a `node_state`, creating it if needed. `change` returns null to remove it. */
+/**
+ * Updates a node's `node_state` element, creating the element if needed. If `change` returns null,
+ * the element is removed.
+ */
 export function changeNodeState(
   cib: Cib,
   node: NodeName,
@@ -67,7 +70,10 @@ export function setNodeStatus(state: XmlElement, status: NodeStatus): XmlElement
   return { ...kept, attributes };
 }
 
-/** Sets the reason for fencing, which the scheduler reports as the cause. Null removes it. */
+/**
+ * Sets the reason that the scheduler reports as the cause of the node's fencing. A null `reason`
+ * removes the stored reason.
+ */
 export function withFenceReason(state: XmlElement, reason: string | null): XmlElement {
   return withAttribute(state, "fence-reason", reason);
 }
@@ -97,8 +103,8 @@ export function withHistory(state: XmlElement, resources: readonly XmlElement[])
 }
 
 /**
- * Changes the history of one resource on a node; `change` gets null when there is none and returns
- * null to remove it.
+ * Changes the operation history of one resource on a node. `change` receives null if the resource
+ * has no history, and returns null to remove the history.
  */
 export function changeResourceHistory(
   state: XmlElement,
@@ -132,7 +138,7 @@ export function transientAttribute(cib: Cib, node: NodeName, name: string): stri
   return state === null ? null : (transientAttributes(state).get(name) ?? null);
 }
 
-/** Returns a node attribute. A transient value takes precedence over a configured one. */
+/** Returns a node attribute. A transient value takes precedence over a configured value. */
 export function nodeAttribute(cib: Cib, node: NodeName, name: string): string | null {
   const state = nodeState(cib, node);
   const transient = state === null ? undefined : transientAttributes(state).get(name);

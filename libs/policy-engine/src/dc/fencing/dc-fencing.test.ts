@@ -21,7 +21,8 @@ function device(id: string, parameters: string): string {
 }
 
 /**
- * A replica with these devices, in which boot d1 of d is lost. `on` lists the nodes that run pdu.
+ * Returns a replica with the given fence devices, in which node d (boot id d1) is lost. `on` lists
+ * the nodes that run the device pdu.
  */
 function known(devices: string, on: readonly string[] = []): Replica {
   const status = on.map(

@@ -28,7 +28,7 @@ interface Fencing {
   readonly gatewayCount: number;
   /** The transition's action that waits for this fencing, or null if none does. */
   actionId: number | null;
-  /** Whether the target had a new boot at the last `advance`. */
+  /** True if the target had rebooted as of the last call to `advance`. */
   hasRebooted: boolean;
 }
 
@@ -43,7 +43,8 @@ interface Waiting {
 }
 
 /**
- * The end of a fencing or unfencing. `actionId` is the transition action waiting for it, if any.
+ * Reports the end of a fencing or unfencing. `actionId` is the transition action that waits for the
+ * outcome, if any.
  */
 export interface FenceCompletion {
   readonly target: NodeName;
@@ -59,14 +60,17 @@ export class DcFencing {
   readonly #gateways = new GatewaySelection();
   #counter = 0;
 
-  /** Records a fencing that a previous DC started, since its gateway may still be working on it. */
+  /**
+   * Records a fencing that a previous DC started, since the gateway may still be executing that
+   * fencing.
+   */
   inherit(fencing: Pick<FenceRecord, "target" | "bootId" | "gateway">): void {
     this.#gateways.inherit(fencing);
   }
 
   /**
-   * Requests a fencing for a transition action. Reuses one in progress for the same boot, so that a
-   * node is never fenced twice at once.
+   * Requests a fencing for a transition action. If the same boot of the target is already being
+   * fenced, the action waits for that fencing, so that a node is never fenced twice at once.
    */
   request(waiting: Waiting): void {
     const same = this.#fencings.find(
@@ -78,7 +82,7 @@ export class DcFencing {
     } else this.#waiting.push(waiting);
   }
 
-  /** Call when the transition ends. Drops queued fencings; those in progress continue. */
+  /** Call when the transition ends. Drops the queued fencings; fencings in progress continue. */
   detach(): void {
     this.#waiting = [];
     for (const fencing of this.#fencings) fencing.actionId = null;
@@ -149,7 +153,9 @@ export class DcFencing {
     return { effects, completions };
   }
 
-  /** The intent is committed, so the device may be touched. */
+  /**
+   * Call when the fence intent is committed. Only then may a request be sent to the fence device.
+   */
   onFenceStarted(fenceId: string, context: DcFencingContext, time: Time): readonly DcEffect[] {
     return this.#find(fenceId)?.operation.onIntentCommitted(context, time) ?? [];
   }
@@ -165,7 +171,9 @@ export class DcFencing {
     return fencing.operation.onReply(reply, { authority, target }, time);
   }
 
-  /** Call when the outcome is committed. Only then may the transition rely on it. */
+  /**
+   * Call when a fencing's outcome is committed. Only then may the transition rely on the outcome.
+   */
   onFenceEnded(
     command: Extract<Command, { kind: "fenceEnded" }>,
     time: Time,
@@ -252,8 +260,8 @@ function noDeviceText(replica: Replica, waiting: Waiting): string {
 }
 
 /**
- * Returns the devices that reported the target's current boot as off while it kept running. They
- * must control some other machine (decision D5).
+ * Returns the fence devices that reported the target as off while its current boot kept running.
+ * Such a device must be controlling some other machine (decision D5).
  */
 function disprovedDevices(replica: Replica, target: NodeName): ReadonlySet<string> {
   const bootId = replica.nodes.get(target)?.bootId ?? null;

@@ -1,7 +1,7 @@
 /**
- * Retries fence devices that have failed. A failed start bans a resource from its node until it is
- * cleaned up; for a fence device, whose outage is usually short and outside the cluster, the DC does
- * that itself, at growing intervals.
+ * Retries fence devices that have failed. A failed start bans a resource from its node until the
+ * resource is cleaned up. A fence device's outage is usually short and caused outside the cluster,
+ * so the DC cleans up failed fence devices automatically, at growing intervals.
  */
 import type { MonotonicMs, NodeName, ResourceId, Time } from "@quorate/core";
 import { fenceDevices } from "@quorate/fencing-gateway";
@@ -23,7 +23,7 @@ const FAIL_COUNT = /^fail-count-(.+)#[^#]*$/;
 
 interface Backoff {
   retries: number;
-  /** Null while no failure waits for a retry. */
+  /** When the next cleanup is due, or null while no failure is waiting for a retry. */
   dueAtMs: MonotonicMs | null;
   failedAtMs: MonotonicMs;
 }
@@ -75,7 +75,9 @@ export class DeviceRetries {
   }
 }
 
-/** For each fence device, the members on which it has failed and does not run. */
+/**
+ * Returns, for each fence device, the members on which the device has failed and is not running.
+ */
 function failedDevices(replica: Replica): ReadonlyMap<ResourceId, ReadonlySet<NodeName>> {
   const failed = new Map<ResourceId, Set<NodeName>>();
   const failures = replica.view.members.flatMap(({ node }) => {

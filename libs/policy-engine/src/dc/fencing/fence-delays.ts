@@ -3,8 +3,9 @@
  * fenced only after a delay. The scheduler marks the affected actions.
  *
  * The DC waits before it commits the fence intent, so a node that returns in time continues as
- * before. Fencing timeouts and device delays start after the wait. The delay runs once per loss,
- * across scheduler runs and DC changes. Manually requested fencing is not delayed.
+ * before. Fencing timeouts and device delays start after the wait. The delay runs once per node
+ * loss, and is not restarted by a new scheduler run or a new DC. Manually requested fencing is not
+ * delayed.
  */
 import type { MonotonicMs, NodeName, Time, WallMs } from "@quorate/core";
 import type { Action } from "@quorate/transition";

@@ -1,13 +1,17 @@
 /**
  * The state machine for one fencing of one node:
  *
- * 1. `committingIntent`
- * 2. `awaitingGateway`, once for each request
- * 3. `awaitingWatchdog`, only if the watchdog is the plan's last level
- * 4. `committingResult`
+ * 1. `committingIntent`: waits for the commit of the fence intent, which dc-fencing.ts proposes.
+ * 2. `awaitingGateway`: waits for the reply to one request, and is entered again for each request.
+ * 3. `awaitingWatchdog`: waits for the watchdog countdown, only if the watchdog is the last level.
+ * 4. `committingResult`: the outcome is proposed on entering this state.
  *
- * No device is touched before the intent is committed. Only `committingResult` carries an outcome,
- * and a timeout makes it `unknown`, never `succeeded`.
+ * The gateway switches the power and confirms the result
+ * (libs/fencing-gateway/src/gateway/attempt.ts). The `verify` step here is not that confirmation:
+ * in a level with several devices, it only re-reads the power supplies that were switched earlier.
+ *
+ * No device is touched before the intent is committed. A timeout counts as `unknown`, never as
+ * `succeeded`.
  */
 import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
@@ -26,7 +30,7 @@ import type { GatewaySelection } from "./gateway-selection.ts";
 import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countdown.ts";
 
 /**
- * The DC waits this much longer than the gateway's own timeout before it counts the outcome as
+ * The DC waits this much longer than the gateway's own timeout before counting the outcome as
  * unknown.
  */
 const REPLY_SLACK_MS = 2_000;
@@ -35,17 +39,17 @@ export interface DcFencingContext {
   readonly replica: Replica;
   readonly authority: Authority;
   readonly node: NodeName;
-  /** The nodes of the view. Each can act as a gateway. */
+  /** The nodes in the view. Each of them can act as a fencing gateway. */
   readonly members: readonly NodeName[];
   /** When each node's last heartbeat arrived. By default, no heartbeats are known. */
   readonly heartbeats?: LastHeartbeats;
 }
 
-/** Fixed when the intent is proposed. */
+/** The parameters of a fencing. They are fixed when the fence intent is proposed. */
 export interface FenceIntent {
   readonly fenceId: string;
   readonly target: NodeName;
-  /** The target's boot that this fencing must end. */
+  /** The boot id of the target that this fencing must end. */
   readonly bootId: BootId | null;
   readonly action: FenceAction;
   readonly plan: readonly FenceLevel[];
@@ -56,9 +60,15 @@ export interface FenceIntent {
 /** The state of a fencing whose intent has been committed. */
 interface Committed {
   readonly targetBootId: BootId | null;
-  /** The watchdog countdown. It starts at the commit, and runs while the devices are tried. */
+  /**
+   * The watchdog countdown, which starts when the fence intent is committed and runs while the
+   * devices are tried.
+   */
   readonly watchdog: WatchdogCountdown;
-  /** The DC's latest authority (term and view). Gateways refuse requests with an older one. */
+  /**
+   * The DC's latest authority (term and view). Gateways refuse requests that carry an older
+   * authority.
+   */
   authority: Authority;
 }
 
@@ -80,7 +90,10 @@ interface StepResult {
   readonly detail: string;
 }
 
-/** `rebooted`: the target has a new boot. `superseded`: another fencing waits for that boot. */
+/**
+ * Whether the target has rebooted since this fencing began. `rebooted`: the target has a new boot
+ * id. `superseded`: the target has a new boot id, and a fencing of that new boot is waiting.
+ */
 export type TargetStatus = "sameBoot" | "rebooted" | "superseded";
 
 export class FenceOperation {
@@ -161,7 +174,7 @@ export class FenceOperation {
    */
   supersede(time: Time): readonly DcEffect[] {
     if (!("committed" in this.#state)) return [];
-    // The gateway is still busy with this request
+    // Avoid this gateway for the next fencing, because it is still busy with the abandoned request
     this.#selection.failed(this.intent.target, this.#part, this.gateway);
     return [this.#endAfterReboot(time)];
   }
@@ -186,8 +199,8 @@ export class FenceOperation {
   }
 
   /**
-   * Resends the request through another gateway. If there is none, the current request is left to
-   * time out.
+   * Resends the request through another gateway. If no other gateway is available, the current
+   * request is left to time out.
    */
   #changeGateway(committed: Committed, context: DcFencingContext, time: Time): readonly DcEffect[] {
     const { target } = this.intent;
@@ -219,7 +232,8 @@ export class FenceOperation {
       const level = this.#position.level + 1;
       next = level < plan.length ? startOfLevel(level) : null;
     }
-    // The new boot keeps running, and must not be left with one of its power supplies off
+    // A target that has rebooted keeps running, so do not leave any of its power supplies switched
+    // off
     const restored = target === "rebooted" ? this.#powerOn(committed) : [];
     if (next === null) return [...restored, this.#end(this.#failure, device, time)];
     if (target !== "sameBoot") return [...restored, this.#endAfterReboot(time)];
@@ -233,8 +247,8 @@ export class FenceOperation {
   }
 
   /**
-   * Sends the current request. A reboot through several devices is sent as "off" to each, so that
-   * all power supplies are off together.
+   * Sends the current request. A reboot through several devices is sent as "off" to each device, so
+   * that all power supplies are off together.
    */
   #send(committed: Committed, { nowMs }: Time): readonly DcEffect[] {
     const { level, intent } = this;

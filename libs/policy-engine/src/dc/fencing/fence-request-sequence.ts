@@ -1,7 +1,8 @@
 /**
- * Tracks how far one fencing has got in its plan. Levels are tried in order until one succeeds. A
- * level consists of parts, with one gateway request each. After the last part, the status of the
- * earlier parts is checked again, because all power supplies must be off at the same time.
+ * Tracks the progress of one fencing through its plan. Fencing levels are tried in order until a
+ * level succeeds. A level consists of parts (such as one per power supply), with one gateway
+ * request for each part. After the last part, the status of the earlier parts is checked again,
+ * because all power supplies must be off at the same time.
  */
 import { type FenceAction, type FenceLevel, canConfirm } from "@quorate/fencing-gateway";
 
@@ -17,8 +18,8 @@ export function startOfLevel(level: number): PlanPosition {
 }
 
 /**
- * Returns the request that follows a successful one, or null if the level is complete. Devices that
- * cannot report their status are not verified.
+ * Returns the position of the next request after a successful request, or null if the level is
+ * complete. Devices that cannot report their status are not verified.
  */
 export function nextInLevel(
   position: PlanPosition,

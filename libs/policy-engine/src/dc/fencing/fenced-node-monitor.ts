@@ -1,7 +1,8 @@
 /**
  * Detects a node that keeps running after it was confirmed off, which means that its fence device
- * controls another machine (decision D5). Heartbeats from just before the power-off must not count,
- * however late they are reported, so the fenced boot must keep sending them for a while.
+ * controls another machine (decision D5). Heartbeats sent just before the power-off may be reported
+ * late, so a node counts as running only if the fenced boot keeps sending heartbeats for
+ * `STILL_RUNNING_MS`.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";

@@ -1,4 +1,4 @@
-/** A start waits only for the fencings that it depends on. */
+/** A resource start waits only for the fencing of nodes on which the resource may be active. */
 import { parseCib } from "@quorate/cib";
 import type { OperationResult } from "@quorate/executor";
 import { schedule } from "@quorate/scheduler";

@@ -1,12 +1,12 @@
 /**
  * Removes unnecessary dependencies on fencing. As in Pacemaker, the scheduler orders every start
  * after every fencing, and by default runs fencings one at a time. A device that hangs for one node
- * would then block the recovery of all others.
+ * would then block the recovery of all other lost nodes.
  *
- * A start need not wait for a node's fencing if its resource cannot be active on that node. That is
- * certain if the log showed the resource active elsewhere when the node was lost: no DC starts a
- * resource before its stop is committed, and no DC commands a node outside the view. Resources that
- * can migrate are excluded, because they run on two nodes during a migration.
+ * A start need not wait for a node's fencing if the resource cannot be active on that node. A
+ * resource is certainly inactive there if the log showed it active elsewhere when the node was
+ * lost: no DC starts a resource before its stop is committed, and no DC commands a node outside the
+ * view. Resources that can migrate always wait, because they run on two nodes during a migration.
  */
 import { clusterOption, parseBoolean } from "@quorate/cib";
 import type { Action, Graph } from "@quorate/transition";
@@ -16,7 +16,8 @@ const STARTING: ReadonlySet<string> = new Set(["start", "promote"]);
 
 export function withoutNeedlessFencing(graph: Graph, replica: Replica): Graph {
   if (!graph.actions.some(({ kind }) => kind === "fence")) return graph;
-  // Serialise fencings only if the option is explicitly false, unlike the default of Pacemaker 2.1
+  // Run fencings one at a time only if `concurrent-fencing` is explicitly false. In Pacemaker 2.1,
+  // false is the default
   const oneByOne = parseBoolean(clusterOption(replica.cib, "concurrent-fencing")) === false;
   const isNeedless = (action: Action, fence: Action): boolean => {
     if (fence.kind !== "fence" || fence.task === "on" || fence.node === null) return false;

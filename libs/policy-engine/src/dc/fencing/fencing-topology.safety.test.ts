@@ -1,6 +1,6 @@
 /**
- * A node is off only when all its power supplies are. Tests the requests of a fencing, and the
- * distrust of devices that reported wrongly (decision D5).
+ * A node is off only when all its power supplies are off. Tests the requests that a fencing sends,
+ * and that a device is no longer used after it wrongly reported a node as off (decision D5).
  */
 import { parseCib } from "@quorate/cib";
 import type { FenceAction } from "@quorate/fencing-gateway";
@@ -20,8 +20,8 @@ const BOTH = `<fencing-level id="f1" target="d" index="1" devices="left,right"/>
 const THEN_IPMI = `${BOTH}<fencing-level id="f2" target="d" index="2" devices="ipmi"/>`;
 
 /**
- * Devices left, right and ipmi all cover d, whose boot d1 is lost. `fabric` names the device that
- * only cuts off storage.
+ * Returns a replica in which the devices left, right and ipmi can all fence the lost node d (boot
+ * id d1). `fabric` names the device that only cuts off storage.
  */
 function known(topology: string, fabric = ""): Replica {
   const provides = (id: string): string =>
@@ -244,7 +244,10 @@ function startOn(replica: Replica, device: string, node: string): void {
   replica.nodes.set(node, { ...replica.nodes.get("a")!, bootId: `${node}1` });
 }
 
-/** d was fenced by these devices, then declared lost because it still sends heartbeats. */
+/**
+ * Returns a replica in which `devices` reported node d as fenced, and d was then declared lost
+ * again because it still sends heartbeats.
+ */
 function contradicted(topology: string, devices: string): Replica {
   const replica = known(topology);
   const apply = (command: Parameters<typeof applyCommand>[2]): readonly string[] =>
@@ -314,8 +317,8 @@ test("all devices are trusted again for the node's next boot", () => {
 });
 
 /**
- * d has two power supplies, and each device runs on one node. The gateway `lost` dies when it is
- * used.
+ * Node d has two power supplies, and each fence device runs on one node. The gateway named in
+ * `lost` dies when it gets a request.
  */
 test.each([
   {
@@ -383,7 +386,9 @@ test.each([
   expect(steps.join(" | ")).toBe(want);
 });
 
-/** A previous DC started the fencing through gateway c, which may still be working on it. */
+/**
+ * A previous DC started the fencing through gateway c, which may still be executing the request.
+ */
 test.each([
   { name: "the same boot", bootId: "d1", want: "c" },
   { name: "an earlier boot", bootId: "d0", want: "a" },

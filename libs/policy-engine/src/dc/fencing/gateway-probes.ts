@@ -16,7 +16,10 @@ export type ProbeOutcome =
 
 const PROBE_TIMEOUT_MS = 4_000;
 
-/** A request that touches no device. The gateway aborts its power checks, and answers at once. */
+/**
+ * Returns a probe: a request that touches no device. The gateway aborts its running power status
+ * checks, and answers at once.
+ */
 export function probeRequest(fenceId: string, authority: Authority): FenceRequest {
   const nothing = { target: null, targetBootId: null, devices: [] };
   const limits = { timeoutMs: PROBE_TIMEOUT_MS, isAdvisory: true } as const;

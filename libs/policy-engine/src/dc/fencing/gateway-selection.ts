@@ -1,7 +1,7 @@
 /**
  * Chooses the node whose fencing-gateway drives a device. Not every node can reach every device, so
- * each request is routed separately: to a node where the device is started, else to one where it
- * may run, else to any member.
+ * each request is routed separately: to a node where the device is started, else to a node where
+ * the device may run, else to any member.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import { type FenceDevice, nodesAllowedFor } from "@quorate/fencing-gateway";
@@ -10,31 +10,37 @@ import { type FenceRecord, type Replica, isStartedOn } from "@quorate/replica";
 export interface GatewayQuery {
   readonly replica: Replica;
   readonly target: NodeName;
-  /** Alternatives: any one of these devices is enough. */
+  /** Alternative fence devices. The request succeeds if any one of the devices succeeds. */
   readonly devices: readonly FenceDevice[];
   /** The DC's own node, which is preferred because it needs no network hop. */
   readonly node: NodeName;
   readonly members: readonly NodeName[];
-  /** Gateways that are already fencing. They are avoided, because an earlier command may hang. */
+  /**
+   * Gateways that are already executing a fence request. These gateways are avoided, because the
+   * earlier request may hang.
+   */
   readonly busy: readonly NodeName[];
 }
 
 /**
- * The most failed attempts to remember: enough to try every gateway of the largest cluster several
- * times.
+ * The maximum number of failed attempts to remember: enough to try every gateway of the largest
+ * cluster several times.
  */
 const FAILURES_MAX = 256;
 
 export class GatewaySelection {
   /**
-   * The gateway of each failed attempt, by target and devices. Every other gateway is tried before
-   * one is retried, even if the devices move in the meantime.
+   * The gateway of each failed attempt, by target and devices. A failed gateway is retried only
+   * after all other gateways were tried, even if the devices move in the meantime.
    */
   readonly #failures = new Map<NodeName, Map<string, readonly NodeName[]>>();
-  /** Fencings that a previous DC started. Their gateways may still be working on them. */
+  /**
+   * The fencings that a previous DC started, by target. Their gateways may still be executing the
+   * requests.
+   */
   readonly #inherited = new Map<NodeName, { bootId: BootId | null; gateway: NodeName }>();
 
-  /** Returns null if the target is the only member left. */
+  /** Returns the gateway to use, or null if the target is the only member left. */
   choose({ replica, target, devices, node, members, busy }: GatewayQuery): NodeName | null {
     const able = members.filter((member) => member !== target);
     const ready = able.filter((one) => devices.some(({ id }) => isStartedOn(replica, id, one)));
@@ -62,7 +68,10 @@ export class GatewaySelection {
     this.#inherited.delete(target);
   }
 
-  /** Keeps an in-flight fencing on its current gateway, so two gateways never drive one outlet. */
+  /**
+   * Records the gateway of a fencing that a previous DC started. A new fencing of the same boot
+   * prefers that gateway, so that two gateways never drive one outlet.
+   */
   inherit({ target, bootId, gateway }: Pick<FenceRecord, "target" | "bootId" | "gateway">): void {
     this.#inherited.set(target, { bootId, gateway });
   }

@@ -1,6 +1,7 @@
 /**
- * Asks the fence devices whether a suspected node still has power. The answer "off" only ends the
- * wait for the node, which is then declared lost and fenced as usual. Source: decision D14.
+ * Asks the fence devices whether a suspected node still has power. The answer "off" does not
+ * replace fencing: it only stops the DC from waiting for the node, which is then declared lost and
+ * fenced as usual. Source: decision D14.
  */
 import type { Authority, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
@@ -24,17 +25,17 @@ import { GatewaySelection } from "./gateway-selection.ts";
  */
 const PAUSES_MS: readonly number[] = [1_000, 2_000, 4_000, 8_000, 10_000];
 /**
- * The most checks per minute for one node and device, even if the node falls silent repeatedly.
- * Cloud APIs have rate limits.
+ * The maximum number of checks per minute for one node and device, even if the node falls silent
+ * repeatedly. The limit exists because cloud APIs have rate limits.
  */
 const CHECKS_PER_MINUTE_MAX = 12;
-/** The pause after a check that the gateway refused in favour of a fencing. */
+/** The pause before retrying a check that the gateway refused because a fencing had priority. */
 const REFUSED_PAUSE_MS = 300;
 const MINUTE_MS = 60_000;
 const TIMEOUT_MS_MAX = 20_000;
 /**
- * No check is started with less than this time left to wait for the node, because the answer would
- * come too late to help.
+ * No check is started if the node will be declared lost within this time anyway, because the answer
+ * would come too late to help.
  */
 const TIMEOUT_MS_MIN = 200;
 
@@ -47,7 +48,7 @@ export interface PowerCheckContext {
   readonly devicesInUse: ReadonlySet<string>;
 }
 
-/** One power supply of a node. Any one of its devices can report its status. */
+/** One power supply of a node. Any one of `devices` can report the supply's status. */
 interface Supply {
   readonly devices: readonly FenceDevice[];
   /** A key built from the node's name and the device ids. */
@@ -59,7 +60,10 @@ interface Supply {
   offBy: string | null;
 }
 
-/** The times of each supply's checks in the last minute. Kept across leadership terms. */
+/**
+ * The times at which each power supply was checked in the last minute. Kept across leadership
+ * terms.
+ */
 export type RecentChecks = Map<string, readonly MonotonicMs[]>;
 
 interface Watch {
@@ -78,8 +82,8 @@ export class PowerChecks {
   readonly #gateways = new GatewaySelection();
   readonly #watches = new Map<NodeName, Watch>();
   /**
-   * Running checks of nodes that are no longer suspected. They may still occupy a device that
-   * allows only one login.
+   * Power checks that are still running for nodes that are no longer suspected. Such a check may
+   * still occupy a device that allows only one login.
    */
   #abandoned: Supply[] = [];
   readonly #checkedAtMs: RecentChecks;
@@ -115,7 +119,10 @@ export class PowerChecks {
     return effects;
   }
 
-  /** Returns the suspect that this reply shows to be off, with the devices that say so. */
+  /**
+   * If this reply shows that a suspected node is powered off, returns the node and the devices that
+   * reported "off".
+   */
   onReply(
     reply: FenceReply,
     { nowMs }: Time,
@@ -164,8 +171,8 @@ export class PowerChecks {
   }
 
   /**
-   * Cancels a check whose device a fencing needs. The fencing may go through another gateway, which
-   * could not abort the check itself.
+   * Cancels a power check if a fencing needs the same device. The fencing may go through another
+   * gateway, which cannot abort this check.
    */
   #cancelIfInUse(supply: Supply, context: PowerCheckContext): readonly DcEffect[] {
     const { pending } = supply;

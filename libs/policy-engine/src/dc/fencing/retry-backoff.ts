@@ -1,6 +1,6 @@
 /**
- * Exponential backoff per node. If several gateways can be tried, the pause doubles only after a
- * full round of them.
+ * Exponential backoff per node. If several gateways can be tried, the pause doubles only after each
+ * gateway has been tried once.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 

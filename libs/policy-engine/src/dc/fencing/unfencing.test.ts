@@ -13,7 +13,7 @@ import type { FenceCompletion } from "./dc-fencing.ts";
 import type { DcEffect } from "../../io/effects.ts";
 import { Unfencing, type UnfencingContext } from "./unfencing.ts";
 
-/** How long after a command the device's status may take to confirm it. */
+/** How long a fence device's status may take to confirm a command. */
 const CONFIRM_MS = 20_000;
 const TIMEOUT_MS = 20_000;
 const BOTH = "scsi:fence_scsi:111,fabric:0:fence_brocade:222,";
@@ -24,7 +24,10 @@ function device(id: string, hosts: string): string {
   return `<primitive id="${id}" class="stonith" type="fence_x">${set}</primitive>`;
 }
 
-/** a and b are members. scsi and fabric cover both, and pdu covers only b. */
+/**
+ * Returns a replica with the members a and b. The devices scsi and fabric can fence both nodes, and
+ * pdu can fence only b.
+ */
 function known(): Replica {
   const devices = device("scsi", "a b") + device("fabric", "a b") + device("pdu", "b");
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>

@@ -1,13 +1,13 @@
 /**
  * Drives unfencing on the DC. Devices that cut off something other than power, such as a SCSI
  * reservation or a switch port, must readmit a node with `on` before resources that require
- * unfencing start there. The scheduler decides when and with which devices, and each device must
- * confirm.
+ * unfencing start there. The scheduler decides when to unfence and with which devices, and each
+ * device must confirm.
  *
  * The request goes to the target's own fencing-gateway, because such a device may register the
  * machine on which its agent runs. As in Pacemaker, the result is stored in transient attributes,
  * which are cleared when the node is fenced or reboots. A late `on` is harmless: dependent
- * resources do not start until it is confirmed, and a fenced boot is never readmitted.
+ * resources do not start until the `on` is confirmed, and a fenced boot is never readmitted.
  */
 import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
 import {
@@ -27,7 +27,7 @@ import { RetryBackoff } from "./retry-backoff.ts";
 
 const PAUSE_MAX_MS = 10_000;
 /**
- * The DC waits this much longer than the gateway's own timeout before it counts the outcome as
+ * The DC waits this much longer than the gateway's own timeout before counting the outcome as
  * unknown.
  */
 const REPLY_SLACK_MS = 2_000;
@@ -50,7 +50,10 @@ interface Order {
   actionId: number | null;
   /** The value of `stonith-timeout`. */
   readonly deviceTimeoutMs: number;
-  /** Node attributes that record the device parameters used. */
+  /**
+   * The node attributes to set after the unfencing: digests of the device parameters that were
+   * used.
+   */
   readonly digests: Readonly<Record<string, string>>;
 }
 
@@ -79,7 +82,10 @@ export class Unfencing {
   readonly #backoff = new RetryBackoff(PAUSE_MAX_MS);
   #counter = 0;
 
-  /** Reuses an unfencing in progress for the same boot and the same devices. */
+  /**
+   * Requests an unfencing for a transition action. If the same boot is already being unfenced with
+   * the same devices, the action waits for that unfencing.
+   */
   request({ id, node, timeoutMs, meta }: Action, replica: Replica): void {
     const target = node!;
     const bootId = replica.nodes.get(target)?.bootId ?? null;
@@ -90,7 +96,9 @@ export class Unfencing {
     else this.#orders.push(order);
   }
 
-  /** Call when the transition ends. Drops queued unfencings; those in progress continue. */
+  /**
+   * Call when the transition ends. Drops the queued unfencings; unfencings in progress continue.
+   */
   detach(): void {
     this.#orders = [];
     for (const running of this.#running) running.actionId = null;
@@ -102,7 +110,9 @@ export class Unfencing {
     this.#running = [];
   }
 
-  /** Starts the unfencings that are due, and fails those that timed out or lost their node. */
+  /**
+   * Starts the unfencings that are due. Fails any unfencing that timed out or whose target is gone.
+   */
   advance(context: UnfencingContext, time: Time): Step {
     const steps: Step[] = [];
     for (const running of this.#running) {
@@ -175,8 +185,8 @@ export class Unfencing {
   }
 
   /**
-   * Records the unfencing in node attributes. `#node-unfenced` is written last, so that the digests
-   * exist whenever it does.
+   * Records the unfencing in node attributes. `#node-unfenced` is written last, so that it never
+   * exists without the digest attributes.
    */
   #record(running: RunningOrder, { wallMs: atMs }: Time): Step {
     const { id, target, digests, devices } = running;
@@ -229,8 +239,8 @@ function digestsOf(meta: Action["meta"]): Readonly<Record<string, string>> {
 }
 
 /**
- * Returns the unfencing devices that the scheduler listed (`id:agent:digest,`) and that cover the
- * node. If it listed none, any device that covers the node is enough.
+ * Returns the unfencing devices that the scheduler listed (as `id:agent:digest,`) and that cover
+ * the node. If the scheduler listed no devices, any device that covers the node is enough.
  */
 function devicesOf({ target, digests }: Order, { cib }: Replica): FenceLevel {
   const able = fenceDevices(cib.root).filter(

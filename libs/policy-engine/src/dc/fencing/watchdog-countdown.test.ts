@@ -19,7 +19,7 @@ const PDU =
   '<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">' +
   '<nvpair id="l" name="pcmk_host_list" value="d"/></instance_attributes></primitive>';
 
-/** Boot d1 of node d is lost. */
+/** Returns a replica in which node d (boot id d1) is lost. */
 function replicaWith({ option = "-1", notice = NOTICE, devices = "" }: Given): Replica {
   const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
     <crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout"

@@ -21,12 +21,15 @@ export interface WatchdogOutcome {
 }
 
 /**
- * When the countdown ends, a heartbeat more recent than this shows that the watchdog did not reset
- * the node.
+ * If the node sent a heartbeat within this time before the end of the countdown, the watchdog has
+ * failed to reset the node.
  */
 const RECENT_HEARTBEAT_MS = 800;
 
-/** Appends the watchdog to the plan as its last level, if it can be relied on. */
+/**
+ * Appends the watchdog to the plan as the last fencing level, if the target's watchdog can be
+ * relied on.
+ */
 export function withWatchdog(
   plan: readonly FenceLevel[],
   replica: Replica,
@@ -39,8 +42,8 @@ export function withWatchdog(
 }
 
 /**
- * Returns a message suffix that says why the watchdog cannot fence the node. Empty if it can, or if
- * watchdog fencing is disabled.
+ * Returns a message suffix that says why the watchdog cannot fence the node. The suffix is empty if
+ * the watchdog can fence the node, or if watchdog fencing is disabled.
  */
 export function watchdogGap(replica: Replica, { target: node, bootId }: FenceTarget): string {
   const { root } = replica.cib;
@@ -53,9 +56,10 @@ export function isWatchdog(level: FenceLevel | undefined): boolean {
 }
 
 /**
- * Counts down until the watchdog must have reset the node. It uses the state at the moment the
- * fence intent is applied: the node can withdraw its promise to reset, and disarm its watchdog,
- * only through an earlier log entry.
+ * Counts down until the watchdog must have reset the node. The duration comes from the replicated
+ * state at the moment when the fence intent is applied. That state is conclusive, because the node
+ * can disarm its watchdog only if a log entry before the fence intent withdrew its promise to
+ * reset.
  */
 export class WatchdogCountdown {
   readonly #fenceTarget: FenceTarget;
@@ -70,8 +74,9 @@ export class WatchdogCountdown {
   }
 
   /**
-   * Starts the countdown one step after the intent was applied. A step reads the clock before its
-   * messages, so only a later step's time is certain to follow the commit.
+   * Starts the countdown one engine step after the fence intent was applied. Each step reads the
+   * clock before it handles messages, so only the time of a later step is certain to be after the
+   * commit.
    */
   tick(nowMs: MonotonicMs): void {
     this.#appliedAtMs ??= nowMs;

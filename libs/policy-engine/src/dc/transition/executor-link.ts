@@ -1,8 +1,8 @@
 /**
  * The DC's side of the protocol with one executor. The DC first claims the executor, which then
- * refuses older DCs. Numbered commands follow, each repeated until it is accepted. The protocol is
- * go-back-N: the executor accepts commands only in order, and says which one it expects next.
- * Source: decision D4.
+ * refuses older DCs. Numbered commands follow, and each command is repeated until the executor
+ * accepts it. The protocol is go-back-N: the executor accepts commands only in order, and reports
+ * which number it expects next. Source: decision D4.
  */
 import {
   type Authority,
@@ -15,7 +15,10 @@ import type { ExecutorReply, ExecutorRequest, Operation } from "@quorate/executo
 import type { OutgoingRequest } from "../../io/effects.ts";
 
 export type LinkEvent =
-  /** `restarted` is true if the executor is a new process, so running operations may be lost. */
+  /**
+   * The executor has accepted this DC. `restarted` is true if the executor is a new process, in
+   * which case running operations may be lost.
+   */
   | {
       readonly kind: "claimed";
       readonly reply: Extract<ExecutorReply, { kind: "claimed" }>;
@@ -27,7 +30,10 @@ export type LinkEvent =
   | { readonly kind: "restarted" }
   /** The executor has seen a newer authority (term and view), and no longer obeys this DC. */
   | { readonly kind: "deposed"; readonly authority: Authority }
-  /** The executor runs nothing, and has durably recorded that it accepts no more commands. */
+  /**
+   * The executor has no running operations, and has durably recorded that it accepts no more
+   * commands.
+   */
   | { readonly kind: "closed" }
   /** The executor permanently rejected the commands with these tags. */
   | { readonly kind: "refused"; readonly tags: readonly string[]; readonly message: string };
@@ -47,8 +53,9 @@ export interface ExecutorLinkOptions {
   readonly authority: Authority;
   readonly nextToken: () => number;
   /**
-   * Whether the node may be paused and resume as a member. Commands are then sent only in response
-   * to a reply, so that none waits in the buffers of a paused machine. Default: false.
+   * Returns true if the node may be paused and then resume as a member. In that case commands are
+   * sent only right after a reply from the executor, so that no command waits in the buffers of a
+   * paused machine. Default: false.
    */
   readonly mayBePaused?: () => boolean;
 }
@@ -68,7 +75,7 @@ export class ExecutorLink {
   readonly node: NodeName;
   #authority: Authority;
   #session: SessionId | null = null;
-  /** The executor process that was last claimed, or null if none was. */
+  /** The executor process that last accepted this DC, or null if none has yet. */
   #lastSession: SessionId | null = null;
   #nextSequence = 1;
   #pending: Pending[] = [];
@@ -76,21 +83,29 @@ export class ExecutorLink {
   #sentAtMs = Number.NEGATIVE_INFINITY;
   #receivedAtMs: MonotonicMs;
   readonly #nextToken: () => number;
-  /** Replies with a lower token belong to an earlier claim or process, and are ignored. */
+  /**
+   * Replies with a token below this value answer requests from before the latest claim of the
+   * executor, and are ignored.
+   */
   #firstToken = 0;
   /**
-   * The last retransmission. All commands after a gap are refused, but one resend covers them all.
+   * Where and when the last retransmission started. The executor refuses every command after a
+   * missing command, but those refusals need only one retransmission.
    */
   #wentBack: { readonly to: number; readonly atMs: MonotonicMs } | null = null;
 
   readonly #mayBePaused: () => boolean;
   #repliedAtMs = Number.NEGATIVE_INFINITY;
-  /** The first command that is held until the executor answers a ping, or null if none is held. */
+  /**
+   * The sequence number of the first command that is held until the executor answers a ping, or
+   * null if no command is held.
+   */
   #heldFrom: number | null = null;
 
   #isClosing = false;
   /**
-   * Tokens of the close requests sent in the current term and view. A reply to any of them counts.
+   * The tokens of the `close` requests (stop accepting commands) sent in the current term and view.
+   * A reply to any of these requests confirms the close.
    */
   #closeTokens: readonly number[] = [];
 
@@ -122,19 +137,23 @@ export class ExecutorLink {
     return nowMs - this.#receivedAtMs;
   }
 
-  /** Discounts `heldUpMs` of silence that was not the executor's fault. */
+  /**
+   * Subtracts `heldUpMs` from the executor's measured silence, for a delay that was not the
+   * executor's fault.
+   */
   excuse(heldUpMs: number, nowMs: MonotonicMs): void {
     this.#receivedAtMs = Math.min(this.#receivedAtMs + heldUpMs, nowMs);
   }
 
   /**
-   * Claims the executor for this DC's `authority` (term and view). Unaccepted commands are resent
-   * after the claim.
+   * Claims the executor: asks it to obey this DC's `authority` (term and view). Commands that the
+   * executor has not accepted yet are resent afterwards.
    */
   claim(authority: Authority, dc: NodeName, nowMs: MonotonicMs): OutgoingRequest {
     this.#authority = authority;
     this.#session = null;
-    this.#closeTokens = []; // after a new claim, the executor accepts commands again
+    // the executor accepts commands again once it has accepted the new authority
+    this.#closeTokens = [];
     this.#sentAtMs = nowMs;
     const request = this.#out({ kind: "claim", authority, dc });
     this.#firstToken = request.token;
@@ -149,14 +168,17 @@ export class ExecutorLink {
     this.#lastSession = null;
   }
 
-  /** Discards the current claim and repeats it after a pause. */
+  /**
+   * Discards the executor's acceptance of this DC, so that the claim request is sent again after a
+   * pause.
+   */
   reclaimLater(nowMs: MonotonicMs): void {
     this.#session = null;
     this.#sentAtMs = nowMs;
     this.#firstToken = this.#nextToken();
   }
 
-  /** Queues a command; it is sent at once when the executor is claimed. */
+  /** Queues a command. The command is sent at once if the executor has already accepted this DC. */
   send(tag: string, body: CommandBody, nowMs: MonotonicMs): OutgoingRequest[] {
     const pending = { sequence: this.#nextSequence++, tag, body };
     this.#pending.push(pending);
@@ -166,7 +188,10 @@ export class ExecutorLink {
     return this.#commandsFrom(pending.sequence, nowMs);
   }
 
-  /** Returns the commands from `first` on, or a ping whose reply will release them. */
+  /**
+   * Returns the requests for the queued commands from sequence number `first` on. If the node may
+   * be paused, returns a ping instead, and the commands are sent when the ping is answered.
+   */
   #commandsFrom(first: number, nowMs: MonotonicMs): OutgoingRequest[] {
     const from = Math.min(first, this.#heldFrom ?? first);
     const mustPing = nowMs > this.#repliedAtMs && this.#mayBePaused();
@@ -178,8 +203,8 @@ export class ExecutorLink {
   }
 
   /**
-   * Asks a leaving node's executor to stop accepting commands. The request repeats until it is
-   * confirmed.
+   * Asks a leaving node's executor to stop accepting commands. The request repeats until the
+   * executor confirms.
    */
   close(nowMs: MonotonicMs): OutgoingRequest[] {
     if (this.#isClosing) return [];
@@ -220,7 +245,7 @@ export class ExecutorLink {
     if (this.#session === null) {
       if (idle < RESEND_MS) return [];
       this.#sentAtMs = nowMs;
-      // a reply to the earlier claim request still counts
+      // the request is only repeated, so a reply to the earlier copy is still valid
       return [this.#out({ kind: "claim", authority: this.#authority, dc })];
     }
     if (this.#pending.length > 0 && idle >= RESEND_MS) {
@@ -229,14 +254,17 @@ export class ExecutorLink {
     }
     if (this.#pending.length === 0 && idle >= (this.#isClosing ? RESEND_MS : PING_MS)) {
       this.#sentAtMs = nowMs;
-      // A close request is answered only after the last agent exits, so also ping the executor
-      // to check that it is alive
+      // The executor answers a `close` request only after its last agent exits, so also send a ping
+      // to check that the executor is alive
       return [...this.acknowledge(this.#reportSequence), ...this.#closing()];
     }
     return [];
   }
 
-  /** Handles the reply to the request with this token. A late reply only proves liveness. */
+  /**
+   * Handles the reply to the request with this token. A reply to an outdated request only shows
+   * that the executor is alive.
+   */
   receive(
     token: number,
     reply: ExecutorReply,
@@ -311,7 +339,7 @@ export class ExecutorLink {
       case "no-quorum":
       case "overloaded":
         this.#wentBack = { to: reply.expected, atMs: nowMs };
-        // `tick` repeats the command until it is accepted or the node is lost
+        // `tick` repeats the command until the executor accepts it or the node is lost
         return { events: [], send: [] };
       case "closed":
       case "fenced":

@@ -30,9 +30,10 @@ export function timeoutFor(
 }
 
 /**
- * Returns the members whose executors report progress but do not answer, if they are at least two
- * and a majority of the other members. The fault then lies with this DC, and fencing them would
- * destroy the cluster, so their silence timers are reset. Otherwise returns an empty list.
+ * Detects that this DC, rather than the executors, is at fault: at least two executors, and a
+ * majority of the other members, report progress but do not answer this DC. Fencing those nodes
+ * would destroy the cluster, so this function resets their silence timers and returns the nodes.
+ * Otherwise it returns an empty list.
  */
 export function excuseUnreached(
   { replica, report, leading, rules }: Reach,

@@ -1,6 +1,7 @@
 /**
- * Manages the members' executors for one leadership term: claims each executor so that it obeys
- * this DC, commits its operation history, sends commands and receives results. Source: decision D4.
+ * Manages the members' executors for one leadership term. Claims each executor (makes it obey only
+ * this DC), commits the executor's operation history, sends commands and receives results. Source:
+ * decision D4.
  */
 import {
   type Authority,
@@ -25,7 +26,7 @@ export interface ExecutorsPorts {
     TransitionController,
     "isFencing" | "onFound" | "onNodeGone" | "onRefused" | "onTaken"
   >;
-  /** Returns a token that is unique across all leadership terms of this process. */
+  /** Returns a request token that is unique across all leadership terms of this process. */
   readonly nextToken: () => number;
   /** Whether a paused node may resume as a member. */
   readonly allowsPauses: () => boolean;
@@ -59,10 +60,10 @@ export class Executors {
   readonly closed: Set<NodeName> = new Set();
   readonly #options: ExecutorsOptions;
   /**
-   * This DC's authority (term and view). Null until this leader has committed a view of its own.
+   * This DC's authority (term and view). Null until this node has committed a view as the leader.
    */
   #authority: Authority | null = null;
-  /** Nodes whose history has been committed in this term. */
+  /** Nodes whose operation history has been committed in this term. */
   readonly #joined = new Set<NodeName>();
   readonly #joining = new Set<NodeName>();
   readonly #reportsProposed = new Map<NodeName, SeenReport>();
@@ -82,8 +83,8 @@ export class Executors {
   }
 
   /**
-   * The members whose operation history the scheduler still needs. While a fencing is pending, this
-   * omits nodes whose executor no DC has claimed in their current boot.
+   * The members whose operation history the scheduler still needs. While a fencing is pending, a
+   * node is not waited for if its executor has accepted no DC since the node booted.
    */
   get missing(): readonly NodeName[] {
     const { replica, ports } = this.#options;
@@ -95,7 +96,9 @@ export class Executors {
     return replica.view.members.map(({ node }) => node).filter(isMissing);
   }
 
-  /** Claims the executor of every member of a view that this leader has just committed. */
+  /**
+   * Call when this leader has committed a view. Asks the executor of every member to obey this DC.
+   */
   onView(index: LogIndex, view: readonly ViewMember[], time: Time): void {
     const { replica, term, node: dc } = this.#options;
     const authority: Authority = { term, view: index };
@@ -112,7 +115,7 @@ export class Executors {
     }
   }
 
-  /** The members whose history has not been committed in this term. */
+  /** The members whose operation history has not been committed in this term. */
   get unclaimed(): readonly NodeName[] {
     const { members } = this.#options.replica.view;
     return members.filter(({ node }) => !this.#joined.has(node)).map(({ node }) => node);
@@ -168,7 +171,7 @@ export class Executors {
     const { node, session, sequence } = report;
     const link = this.links.get(node);
     if (link === undefined || !link.claimed) return;
-    // Either the report is late or the executor has restarted. Ping the executor to find out
+    // Either the report is late or the executor has restarted. Ping the executor to find out which
     if (link.session !== session) return this.#request(link.acknowledge(0));
     if (!this.#joined.has(node) && !this.#joining.has(node)) return;
     const record = replica.nodes.get(node);
@@ -184,7 +187,7 @@ export class Executors {
     ports.emit({ kind: "propose", command: { kind: "results", ...command } });
   }
 
-  /** Acknowledges committed results, so that the executor stops repeating them. */
+  /** Acknowledges committed results, so that the executor stops resending them. */
   acknowledge({ node, session, sequence }: SeenReport & { readonly node: NodeName }): void {
     const link = this.links.get(node);
     if (link?.session === session) this.#request(link.acknowledge(sequence));
@@ -251,8 +254,8 @@ export class Executors {
   }
 
   /**
-   * Handles an executor restart, which may have lost commands: fails those commands, and reads the
-   * history again.
+   * Handles an executor restart, in which commands may have been lost. Marks the outstanding
+   * commands as failed, and reads the executor's operation history again.
    */
   #onRestarted({ node }: ExecutorLink, time: Time): void {
     const { ports } = this.#options;
@@ -265,7 +268,8 @@ export class Executors {
   }
 
   /**
-   * Proposes the executor's history, unless this term has already committed it for that process.
+   * Handles an executor's acceptance of this DC. Proposes the executor's operation history, unless
+   * the history of the same executor process was already committed in this term.
    */
   #onClaimed(link: ExecutorLink, reply: Claimed, time: Time): void {
     const { replica, ports } = this.#options;
@@ -275,7 +279,8 @@ export class Executors {
     if (replica.view.members.find((member) => member.node === node)?.bootId !== bootId) return;
     const known = replica.nodes.get(node)?.session === session;
     if (known && this.#joined.has(node)) return;
-    // The device may still power off the new boot, so start nothing there until the fencing ends
+    // The fence device may still power off the rebooted node, so start nothing on the node until
+    // the fencing ends
     if (ports.transitions.isFencing(node)) return link.reclaimLater(time.nowMs);
     ports.transitions.onFound(node, reply.inFlight);
     this.#joined.delete(node);

@@ -26,7 +26,10 @@ const ACTION: Action = {
   reason: "",
 };
 
-/** Sends the actions to a real executor core. Returns what it runs and what it rejects. */
+/**
+ * Sends the actions to a real executor core. Returns the operations that the executor runs or
+ * rejects.
+ */
 function carriedOut(actions: readonly Partial<Action>[]): string {
   const executor = createExecutorCore({
     node: "n",

@@ -1,6 +1,6 @@
 /**
- * Operations that were sent to executors and have no result yet. The scheduler must know of them: a
- * resource that is starting counts as active on that node.
+ * Operations that were sent to executors and have no result yet. The scheduler must know of these
+ * operations, because a resource that is starting counts as active on its node.
  */
 import { type Cib, type XmlElement, attribute } from "@quorate/cib";
 import type { NodeName, WallMs } from "@quorate/core";
@@ -10,7 +10,9 @@ import { changeNodeState, changeResourceHistory, recordResult } from "@quorate/r
 export interface OpenOperation {
   readonly node: NodeName;
   readonly operation: Operation;
-  /** The tag of its command, or null if a previous DC sent it. */
+  /**
+   * The tag of the command that started the operation, or null if a previous DC sent the command.
+   */
   readonly tag: string | null;
 }
 
@@ -18,8 +20,9 @@ export interface OpenOperation {
 const PENDING = { status: "-1", rc: "193", callId: "-1" } as const;
 
 /**
- * Returns the scheduler's input with running starts added as pending operations. They are dated
- * now, because `failure-timeout` counts from that time.
+ * Returns the scheduler's input, with each start in progress added as a pending operation. The
+ * pending operations are dated `nowMs`, because `failure-timeout` counts from an operation's
+ * timestamp.
  */
 export function withPending(cib: Cib, open: readonly OpenOperation[], nowMs: WallMs): Cib {
   return open

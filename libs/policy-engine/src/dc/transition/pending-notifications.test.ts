@@ -9,7 +9,10 @@ import { TransitionController } from "./transition-controller.ts";
 const TIME = { nowMs: 0, wallMs: 1_000 };
 const AGENT = { class: "ocf", provider: "test", type: "Database" };
 
-/** Two nodes with a clone `db`, and an address that comes after it. */
+/**
+ * Returns a replica with two nodes, a clone `db`, and an IP address resource that is ordered after
+ * `db`.
+ */
 function known(): ReturnType<typeof createReplica> {
   const primitive = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="test" type="Database"/>`;

@@ -1,7 +1,7 @@
 /**
  * Carries post-notifications of clones with `notify` over to the next transition. An aborted
- * transition must not drop them: a database replica that misses a promotion would follow no
- * primary.
+ * transition must not drop these notifications: a database replica that misses a promotion would
+ * follow no primary.
  */
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
@@ -13,15 +13,15 @@ import { tiedTo, topOf } from "./related-resources.ts";
 
 interface PendingChange {
   readonly clone: ResourceId;
-  /** start, stop, promote or demote. */
+  /** The operation that the notifications are about: start, stop, promote or demote. */
   readonly change: string;
-  /** The nodes on which the change has run or is running. */
+  /** The nodes on which that operation has run or is running. */
   readonly nodes: readonly NodeName[];
   /** The unsent notify actions, as originally planned. */
   readonly notifications: readonly Action[];
 }
 
-/** A transition that ended. */
+/** The final state of a transition that has ended. */
 export interface EndedRun {
   readonly graph: Graph;
   /** True if the action was started and has not failed. */
@@ -75,7 +75,7 @@ export class PendingNotifications {
     this.#sent = new Map();
   }
 
-  /** Drops the notifications for a change that failed. */
+  /** Drops the pending notifications about an operation that failed. */
   onFailure(node: NodeName, { operation }: OperationResult): void {
     this.#pending = this.#pending
       .map((one) =>
@@ -85,15 +85,16 @@ export class PendingNotifications {
   }
 
   /**
-   * Adds the pending notifications to a new transition. Actions related to the clone wait for them.
+   * Adds the pending notifications to a new transition. Actions related to a clone wait for that
+   * clone's notifications.
    */
   addTo({ graph, adopted, left }: Reconciled): Graph {
     const isAmong = (one: PendingChange, open: Iterable<OpenOperation>): boolean =>
       [...open].some(
         ({ node, operation }) => this.#isOf(one, operation) && one.nodes.includes(node),
       );
-    // Drop changes whose running operation the new transition adopts, since it includes their
-    // notifications
+    // If the new transition takes over a running operation, its graph already has that operation's
+    // notifications, so drop the saved copies
     const mine = this.#pending.filter((one) => !isAmong(one, adopted.values()));
     this.#pending = mine.filter((one) => isAmong(one, left));
     const members = new Set(this.#replica.view.members.map(({ node }) => node));
@@ -129,8 +130,8 @@ export class PendingNotifications {
 }
 
 /**
- * Removes pre-notifications for changes that are already running, because an agent would mistake
- * them for a new change.
+ * Removes the pre-notifications for operations that are already running, because an agent would
+ * take such a notification as the announcement of another operation.
  */
 export function withoutLateNotices(
   { graph, adopted }: Pick<Reconciled, "graph" | "adopted">,

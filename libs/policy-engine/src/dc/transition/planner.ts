@@ -1,4 +1,4 @@
-/** Decides when to run the scheduler, and handles its decision or failure. */
+/** Decides when to run the scheduler, and handles the scheduler's decision or failure. */
 import type { Cib } from "@quorate/cib";
 import type { SessionId, Time } from "@quorate/core";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
@@ -14,7 +14,7 @@ const CHANGES_EVERY_MS = 250;
 export interface PlannerOptions {
   readonly session: SessionId;
   readonly emit: (effect: DcEffect) => void;
-  /** Returns a token that is unique across all leadership terms of this process. */
+  /** Returns a request token that is unique across all leadership terms of this process. */
   readonly nextToken: () => number;
 }
 
@@ -26,8 +26,8 @@ export class Planner {
   #undecidedUntilMs: number | null = null;
   #recheckAtMs: number | null = null;
   /**
-   * The reason for the first configuration change that the rate limit has delayed since the last
-   * run, or null.
+   * The reason for a scheduler run that the rate limit on configuration changes is delaying, or
+   * null if no run is delayed. Only the first reason is kept.
    */
   #changed: string | null = null;
   #askedAtMs = Number.NEGATIVE_INFINITY;
@@ -41,14 +41,18 @@ export class Planner {
     return this.#wanted;
   }
 
-  /** Requests a scheduler run. The first reason is kept as the trigger. */
+  /**
+   * Requests a scheduler run. If several requests arrive before the run, the first `why` is
+   * recorded as the run's trigger.
+   */
   want(why: string): void {
     this.#wanted ??= why;
   }
 
   /**
-   * Handles a configuration change. It is not rate-limited while a transition is running
-   * (`isActing`), because actions planned before the change must not start after it.
+   * Requests a scheduler run after a configuration change. The rate limit does not apply while a
+   * transition is running (`isActing`), because actions planned before the change must not start
+   * after the change.
    */
   onChange(why: string, isActing: boolean, { nowMs }: Time): void {
     const mustWait = !isActing && this.#asked === null;
@@ -71,7 +75,7 @@ export class Planner {
     return this.#wanted !== null && this.#asked === null && nowMs >= (this.#undecidedUntilMs ?? 0);
   }
 
-  /** Starts a scheduler run. `transition` is the number that its transition will get. */
+  /** Starts a scheduler run. `transition` is the number that the resulting transition will get. */
   ask({ cib, transition }: { cib: Cib; transition: number }, { nowMs, wallMs }: Time): void {
     const { emit, nextToken } = this.#options;
     const trigger = this.#wanted ?? "";
@@ -83,7 +87,10 @@ export class Planner {
     emit({ kind: "schedule", token, cib, wallMs, about: { trigger, transition } });
   }
 
-  /** Returns the reason for the scheduler run, or null if its decision is no longer awaited. */
+  /**
+   * Handles the scheduler's decision. Returns the reason for the scheduler run, or null if the
+   * decision is no longer awaited.
+   */
   onDecision(token: number, decision: DecisionInBrief): string | null {
     const trigger = this.#takeAnswer(token);
     if (trigger === null) return null;

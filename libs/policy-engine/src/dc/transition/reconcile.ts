@@ -1,9 +1,10 @@
 /**
  * Adapts a new transition graph to operations that are still running from earlier transitions.
  *
- * - A running operation that the graph also contains is adopted, and its successors wait for it.
- * - Any other running operation is left to finish. Its resource and all resources tied to it by
- *   constraints are held, because their state is about to change.
+ * - If the graph contains a running operation, the new transition adopts the operation: its
+ *   successors wait for the result.
+ * - Any other running operation is left to finish. Actions for its resource, and for all resources
+ *   tied to that resource by constraints, are held back because their state is about to change.
  * - All other actions proceed at once.
  */
 import type { ResourceId } from "@quorate/core";
@@ -18,7 +19,7 @@ export interface Reconciled {
   readonly adopted: ReadonlyMap<ActionId, OpenOperation>;
   /** Running operations that are not part of the graph. */
   readonly left: readonly OpenOperation[];
-  /** Top-level resources that get no actions until the leftover operations have finished. */
+  /** Top-level resources that get no actions until the operations in `left` have finished. */
   readonly held: ReadonlySet<ResourceId>;
 }
 
@@ -81,8 +82,9 @@ function sameValues(
 }
 
 /**
- * True if the action follows another change of the same resource. For example, a start after a stop
- * is not the start that is already running.
+ * True if the action is ordered after another operation that changes the same resource. Such an
+ * action cannot be one that is already running: for example, a start that follows a stop is a new
+ * start.
  */
 function comesAfterChange(graph: Graph, action: Action): boolean {
   const seen = new Set<ActionId>();

@@ -11,7 +11,10 @@ export function topOf(replica: Replica, id: ResourceId): ResourceId {
   return resourceIndex(replica).topOf.get(configured) ?? configured;
 }
 
-/** Returns the top-level ids of `ids` and of all resources tied to them by order or colocation. */
+/**
+ * Returns the top-level resources that contain `ids`, and all top-level resources that are tied to
+ * those by order or colocation constraints.
+ */
 export function tiedTo(replica: Replica, ids: Iterable<ResourceId>): ReadonlySet<ResourceId> {
   const tied = new Set(Array.from(ids, (id) => topOf(replica, id)));
   if (tied.size === 0) return tied;
@@ -28,7 +31,7 @@ export function tiedTo(replica: Replica, ids: Iterable<ResourceId>): ReadonlySet
 function readTies(replica: Replica): readonly (readonly ResourceId[])[] {
   const { root } = replica.cib;
   const constraints = child(child(root, "configuration") ?? root, "constraints");
-  // A constraint may name a tag instead of the resources that have it
+  // A constraint may name a tag instead of the tagged resources
   const tagged = readTags(root);
   return (constraints?.children ?? [])
     .filter(({ name }) => TYING.has(name))

@@ -1,6 +1,6 @@
 /**
- * An executor omits superseded results from the history that it reports. That must not change the
- * resulting CIB.
+ * An executor omits superseded results from the history that it reports. The omission must not
+ * change the resulting CIB.
  */
 import { type Cib, attribute, emptyCib } from "@quorate/cib";
 import { Prng } from "@quorate/core";

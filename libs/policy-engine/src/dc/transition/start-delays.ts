@@ -1,7 +1,7 @@
 /**
- * Implements `start-delay` for non-recurring operations. The DC waits before it sends the command,
- * so that other actions are not blocked. If a new decision repeats the operation, its delay
- * continues instead of restarting.
+ * Implements `start-delay` for non-recurring operations. The delay runs on the DC before the
+ * command is sent, so that other actions are not blocked. If a new scheduler decision contains the
+ * same operation, the delay continues instead of restarting.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { startDelayMs } from "@quorate/executor";

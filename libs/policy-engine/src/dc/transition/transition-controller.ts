@@ -1,6 +1,6 @@
 /**
- * Owns the current transition, the operations left over from earlier ones, and the fencings. A new
- * transition does not wait for leftover operations: see reconcile.ts.
+ * Owns the current transition, the operations still running from earlier transitions, and the
+ * fencings. A new transition does not wait for those earlier operations: see reconcile.ts.
  */
 import type { Cib } from "@quorate/cib";
 import type { Authority, NodeName, SessionId, Time } from "@quorate/core";
@@ -44,7 +44,7 @@ export interface TransitionControllerPorts {
 
 export interface TransitionControllerOptions {
   readonly node: NodeName;
-  /** Identifies this policy-engine process. It appears in transition keys, with the term. */
+  /** Identifies this policy-engine process. Transition keys contain this id and the term. */
   readonly session: SessionId;
   /** The limit of concurrent operations per node, unless the CIB sets one. */
   readonly nodeActionLimit: number;
@@ -80,8 +80,8 @@ export class TransitionController {
   /** Running operations that are not part of the current transition. */
   #leftover: readonly OpenOperation[] = [];
   /**
-   * Operations that ended while the scheduler was running. Its decision assumes that they are still
-   * in progress.
+   * Operations that ended while the scheduler was running. The scheduler's decision assumes that
+   * these operations are still in progress.
    */
   #ended: OpenOperation[] = [];
   /** True while the scheduler is running. */
@@ -102,7 +102,7 @@ export class TransitionController {
     return this.#fencing.idle;
   }
 
-  /** Number of the transition that a decision made now would become. */
+  /** The number that the next transition will get. */
   get nextTransition(): number {
     return 1 + Math.max(this.#transition, this.#options.replica.transition);
   }
@@ -149,14 +149,14 @@ export class TransitionController {
     return withPending(known, this.#leftover, wallMs);
   }
 
-  /** Call for every new decision, even one that is discarded. */
+  /** Call for every new scheduler decision, even if the decision is discarded. */
   renewDelays(): void {
     this.#delays.renew();
   }
 
   /**
-   * Returns the session name for transition keys. It includes the term, because a later term may
-   * reuse transition numbers whose entries were never committed.
+   * Returns the session name for transition keys. The name includes the term, because a later term
+   * may reuse transition numbers whose entries were never committed.
    */
   nameOf(term: number): string {
     return `${this.#options.session}-${term}`;
@@ -231,7 +231,7 @@ export class TransitionController {
     this.#close({ outcome: "aborted", detail: why }, time);
   }
 
-  /** Records the operations that an executor is still running when this DC takes control of it. */
+  /** Records the operations that an executor is still running when it accepts this DC. */
   onFound(node: NodeName, operations: readonly Operation[]): void {
     const known = [...this.#leftover, ...(this.#run?.open ?? [])];
     const found = operations.map((operation) => ({ node, operation, tag: null }));
@@ -271,7 +271,8 @@ export class TransitionController {
 
   onTaken(tag: string, time: Time): void {
     this.#run?.onTaken(tag, time);
-    // Do not track a monitor with a start-delay: its first result may never arrive
+    // Stop tracking a monitor with a start-delay, because the monitor's first result may never
+    // arrive
     this.#leftover = this.#leftover.filter(
       (one) => one.tag !== tag || !hasDelayedFirstRun(one.operation),
     );
@@ -285,14 +286,18 @@ export class TransitionController {
     this.#options.ports.want(`${textOf(refused.operation)} was refused`);
   }
 
-  /** Call when the node leaves the view or its executor restarts. No more results will arrive. */
+  /**
+   * Call when the node leaves the view or its executor restarts. The node's running operations will
+   * then never report a result.
+   */
   onNodeGone(node: NodeName, time: Time): void {
     this.#leftover = this.#leftover.filter((one) => one.node !== node);
     this.#run?.onNodeGone(node, time);
   }
 
   /**
-   * Call when one of this DC's proposals is applied. Returns true if an action was waiting for it.
+   * Call when one of this DC's proposals is applied. Returns true if an action was waiting for the
+   * proposal.
    */
   onProposalApplied(requestId: string, time: Time): boolean {
     const unfenced = this.#unfencing.onApplied(requestId);
@@ -322,8 +327,8 @@ export class TransitionController {
   }
 
   /**
-   * Ends the fencings that a previous DC left pending with the outcome `unknown`. The scheduler
-   * then plans them again.
+   * Records the outcome `unknown` for every fencing that a previous DC left pending. The scheduler
+   * then plans those fencings again.
    */
   closeOpenFences({ wallMs }: Time): void {
     const { replica, ports } = this.#options;
@@ -396,7 +401,10 @@ export class TransitionController {
   }
 }
 
-/** Returns the reasons to record, without those for adopted operations or held resources. */
+/**
+ * Returns the explanations to record for `quorate why`. Omits operations that were already running,
+ * and resources whose actions are held back.
+ */
 function newReasons(
   decision: DecisionInBrief,
   { adopted, held }: Reconciled,

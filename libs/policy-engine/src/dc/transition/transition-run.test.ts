@@ -106,10 +106,13 @@ function proposalText(command: Command): string {
 }
 
 /**
- * Runs transition 7 of session S over the graph. Steps: `ID=RC` a result (`3=timeout`, `lost`,
- * `error`, `cancelled`), `KEY:ID=RC` one with another key (`6S` transition 6, `7T` session T),
- * `taken:ID`, `refused:ID`, `taken6:ID` (of transition 6), `applied:REQUEST`, `gone:b`,
- * `fenced:ID`, `unfenced:ID`.
+ * Runs transition 7 of session S over the graph. Script steps:
+ * - `ID=RC`: the result of action ID. RC may also be `timeout`, `lost`, `error` or `cancelled`.
+ * - `KEY:ID=RC`: a result with another transition key (`6S`: transition 6, `7T`: session T).
+ * - `taken:ID`, `refused:ID`: the executor accepts or refuses a command.
+ * - `taken6:ID`: the executor accepts a command of transition 6.
+ * - `applied:REQUEST`, `gone:b`: a proposal is applied, or node b is gone.
+ * - `fenced:ID`, `unfenced:ID`: the fence action succeeds or fails.
  */
 function trace(graph: string, script = "", replica = known()): string {
   let output: string[] = [];
@@ -291,7 +294,8 @@ describe("operations", () => {
 
 describe("start-delay", () => {
   /**
-   * The executor delays recurring monitors, and the DC delays starts. Records the commands sent.
+   * Starts a transition, and records the commands that it sends. A `start-delay` is applied by the
+   * executor for recurring monitors, and by the DC for starts.
    */
   function begin(graph: string): { run: TransitionRun; output: string[] } {
     const output: string[] = [];

@@ -1,6 +1,6 @@
 /**
- * Executes one transition graph. It holds no policy: it turns actions into commands, fence requests
- * and proposals, and feeds their results back into the graph walk.
+ * Executes one transition graph, without any policy of its own: turns actions into commands, fence
+ * requests and proposals, and feeds the results back into the graph traversal.
  */
 import { attribute } from "@quorate/cib";
 import { type NodeName, type Time, assert } from "@quorate/core";
@@ -12,12 +12,12 @@ import type { CommandBody } from "./executor-link.ts";
 import { actionIdOf, operationOf } from "../../io/action-to-operation.ts";
 import type { OpenOperation } from "./open-operations.ts";
 
-/** The effects that a transition needs. The DC implements them. */
+/** The effects that a transition needs, implemented by the DC. */
 export interface RunPorts {
   command(node: NodeName, tag: string, body: CommandBody, time: Time): void;
   fence(action: Action): void;
   emit(effect: DcEffect): void;
-  /** Lets a node leave; the action is done when the node is out of the view. */
+  /** Lets a node leave the cluster. The action completes when the node is out of the view. */
   leave(node: NodeName, time: Time): void;
   /** Returns an action's remaining delay. If this callback is absent, no action is delayed. */
   waitMs?(action: Action, time: Time): number;
@@ -129,8 +129,8 @@ export class TransitionRun {
   }
 
   /**
-   * Call when the executor accepts a command. That completes a cancel, a delete, or a monitor with
-   * a start-delay. Other operations complete when their result is committed.
+   * Call when the executor accepts a command. Acceptance completes a cancel, a delete, or a monitor
+   * with a start-delay. Other operations complete when their result is committed.
    */
   onTaken(tag: string, time: Time): void {
     const id = this.#actionOfTag(tag);
@@ -145,7 +145,7 @@ export class TransitionRun {
     if (id !== null) this.actionFailed(id, detail, time);
   }
 
-  /** True if the node's resources have stopped and it has not left the view yet. */
+  /** True if the node's resources have stopped but the node has not left the view yet. */
   isLeaving(node: NodeName): boolean {
     return this.#walk.inFlight().some((action) => action.task === LEAVE && action.node === node);
   }
@@ -160,8 +160,8 @@ export class TransitionRun {
   }
 
   /**
-   * Fails the node's running operations, since their results will never arrive, and completes its
-   * `do_shutdown` action.
+   * Fails the node's running operations, since their results will never arrive, and completes the
+   * node's `do_shutdown` action.
    */
   onNodeGone(node: NodeName, time: Time): void {
     for (const action of this.#walk.inFlight()) {

@@ -1,12 +1,13 @@
 /**
- * Keeps the cluster working while it waits for unresponsive members. Source: decision D14.
+ * Keeps the cluster working while the DC waits for unresponsive members. Source: decision D14.
  *
- * - Resources that do not already run on such a node are not placed there.
- * - Any part of the plan that needs such a node is held back, with all resources tied to it by
- *   constraints. Nothing is stopped for a start that cannot follow.
- * - An executor that this DC has not claimed may still obey a start from the previous DC. That DC
- *   can only have started resources that were not running elsewhere in the committed state, so only
- *   resources that were running may be started again.
+ * - No resource is placed on an unresponsive node unless it already runs there.
+ * - Actions that need an unresponsive node are held back, together with the actions of all
+ *   resources tied to them by constraints. No resource is stopped if its restart would be held
+ *   back.
+ * - An executor that has not accepted this DC may still obey a start from the previous DC. The
+ *   previous DC can only have started resources that the committed state showed as not running
+ *   elsewhere. So this DC may start only resources that were running elsewhere.
  */
 import { type Cib, attribute, child, makeElement, withChild } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
@@ -22,8 +23,8 @@ import {
 import { tiedTo, topOf } from "./related-resources.ts";
 
 /**
- * The committed state at the moment when this DC first noticed that an executor had not accepted it
- * as DC.
+ * The committed state at the moment when this DC first noticed that an executor had not accepted
+ * its leadership.
  */
 interface Baseline {
   readonly cib: Cib;
@@ -32,7 +33,10 @@ interface Baseline {
 
 export interface HeldPlan {
   readonly graph: Graph;
-  /** Top-level resources that are left alone until the nodes respond or are lost. */
+  /**
+   * Top-level resources that get no actions until the unresponsive nodes respond or are declared
+   * lost.
+   */
   readonly held: ReadonlySet<ResourceId>;
 }
 
@@ -52,7 +56,10 @@ export class UnresponsiveNodes {
     return this.#nodes.includes(node);
   }
 
-  /** Sets the members that are waited for. Returns why the scheduler must run, or null. */
+  /**
+   * Sets the unresponsive members that the DC is waiting for. Returns the reason for a new
+   * scheduler run, or null if no run is needed.
+   */
   update(nodes: readonly NodeName[]): string | null {
     const added = nodes.find((node) => !this.has(node));
     const removed = this.#nodes.find((node) => !nodes.includes(node));
@@ -62,7 +69,8 @@ export class UnresponsiveNodes {
   }
 
   /**
-   * Sets the members whose executors have not yet accepted this DC's claim. Call after every step.
+   * Sets the members whose executors have not yet accepted this DC's leadership. Call after every
+   * step.
    */
   noteUnclaimed(nodes: readonly NodeName[]): void {
     for (const node of this.#unclaimed.keys())
@@ -75,7 +83,8 @@ export class UnresponsiveNodes {
   }
 
   /**
-   * Returns the scheduler's input, with bans that keep other resources off the unresponsive nodes.
+   * Returns the scheduler's input, with bans that keep each unresponsive node from getting
+   * resources that it does not already run.
    */
   withBans(cib: Cib): Cib {
     if (this.#nodes.length === 0) return cib;
@@ -129,7 +138,8 @@ export class UnresponsiveNodes {
     const running = baselines.map((baseline) => this.#runningElsewhere(baseline));
     const { elementOf } = resourceIndex(this.#replica);
     const isSafe = (resource: ResourceId): boolean =>
-      // A running clone instance does not rule out a start or promotion of another instance
+      // Clones are never safe: while one instance runs, the previous DC may have started or
+      // promoted another instance
       MOVABLE.has(elementOf.get(topOf(this.#replica, resource))?.name ?? "") &&
       running.every((resources) => resources.has(resource));
     return starts.filter(({ resource }) => resource === null || !isSafe(resource));
@@ -142,8 +152,9 @@ export class UnresponsiveNodes {
 }
 
 /**
- * True if the rest of the plan stays valid without this action. That is not so for a probe: the
- * plan assumes that it finds nothing, and a promotion elsewhere does not wait for it.
+ * True if the rest of the plan stays valid when this action is skipped. A probe cannot be skipped:
+ * the plan assumes that the probe finds nothing, and a promotion elsewhere does not wait for the
+ * probe.
  */
 function isPassive({ task, intervalMs }: Action): boolean {
   return task === "cancel" || (task === "monitor" && intervalMs > 0);

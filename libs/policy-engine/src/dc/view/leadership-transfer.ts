@@ -2,13 +2,14 @@
  * Decides when the DC transfers leadership to a better-placed node. A DC never removes itself from
  * the view, so it hands over in these cases:
  *
- * - It cannot command its own executor or most of the others, or it must itself be fenced. It tries
- *   the peers in turn until one takes over.
- * - It cannot reach one node that other nodes can reach: see unreachable-executors.ts.
- * - A fencing is waiting for the history of a third node that only other nodes can reach.
- * - It is leaving the cluster, and another node stays.
+ * - The DC cannot command its own executor or most other executors, or must itself be fenced. The
+ *   peers are tried in turn until one takes over.
+ * - The DC cannot reach a node that other nodes can reach: see unreachable-executors.ts.
+ * - A fencing is waiting for the operation history of a third node that only other nodes can reach.
+ * - The DC is leaving the cluster, and another node stays.
  *
- * A node whose services are still starting causes no transfer, because no DC could command it yet.
+ * A node whose services are still starting causes no transfer, because no DC could command that
+ * node yet.
  */
 import type { BootId, NodeName, SessionId, Time } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -25,11 +26,14 @@ import {
 
 /** The time allowed for the next leader to take over, and for a log entry to be applied. */
 const TRANSFER_TIMEOUT_MS = 3_000;
-/** How long an unreachable node is spared from being declared lost. */
+/**
+ * How long an unreachable node is kept from being declared lost, so that a leadership transfer can
+ * be tried first.
+ */
 const SPARED_MS = 3 * TRANSFER_TIMEOUT_MS;
 /**
- * How long a node's services may be starting. It exceeds the longest announced restart of the
- * membership service.
+ * The time allowed for a node's services to start. This is longer than any restart that the
+ * membership service may announce.
  */
 const STARTING_MS = 20_000;
 
@@ -48,22 +52,26 @@ export interface LeadershipTransferInput {
   readonly report: MembershipReport;
   /** True if this node has a fence intent, so another DC must fence it. */
   readonly mustBeFenced: boolean;
-  /** True if this node is leaving and has stopped its resources. */
+  /** True if this node is leaving the cluster and has stopped its resources. */
   readonly leaves: boolean;
   /** Nodes that this DC cannot command. */
   readonly uncommandable: ReadonlyMap<NodeName, string>;
   /**
-   * Healthy nodes that this DC cannot reach. Empty unless they are a majority of the other members.
+   * Healthy nodes that this DC cannot reach. The list is empty unless such nodes are a majority of
+   * the other members.
    */
   readonly unreached: readonly NodeName[];
-  /** Nodes whose history this DC lacks while a fencing is pending. */
+  /** Nodes whose operation history this DC lacks while a fencing is pending. */
   readonly missing: readonly NodeName[];
 }
 
 interface Silence {
   readonly sinceMs: number;
   notedAtMs: number;
-  /** When the node's services were last seen starting. Its executor answers shortly afterwards. */
+  /**
+   * When the node's services were last seen starting. The node's executor should answer shortly
+   * afterwards.
+   */
   startingAtMs: number;
 }
 
@@ -101,7 +109,8 @@ export class LeadershipTransfer {
       .filter(({ progress }) => progress?.diskWaitMs === undefined)
       .filter(({ node }) => !uncommandable.has(node) && !witnesses.includes(node));
     const staying = able.filter(({ node }) => this.#stays(node));
-    // Two nodes that are both to be fenced would otherwise pass the leadership back and forth
+    // A DC that must be fenced at first skips successors that must be fenced too, so that two such
+    // nodes do not pass leadership back and forth
     this.#unableSinceMs ??= time.nowMs;
     const isEarly = input.mustBeFenced && time.nowMs - this.#unableSinceMs < TRANSFER_TIMEOUT_MS;
     const others = able.filter(({ node, bootId }) => !isEarly || !this.#isToBeFenced(node, bootId));
@@ -119,8 +128,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Transfers leadership to a node that can reach a member whose history is missing, so that a
-   * pending fencing can proceed.
+   * Transfers leadership to a node that can reach a member whose operation history is missing, so
+   * that a pending fencing can proceed.
    */
   #transferToConnectedPeer(
     { report, uncommandable, missing }: LeadershipTransferInput,
@@ -137,8 +146,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * False for a node that has left or is leaving the cluster, since it would only transfer
-   * leadership again.
+   * False for a node that has left or is leaving the cluster. As the DC, such a node would only
+   * transfer leadership again.
    */
   #stays(node: NodeName): boolean {
     const { view, cib } = this.#options.replica;
@@ -193,7 +202,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Clears the `unreached` record of nodes that answer again, so that a later outage starts afresh.
+   * Removes nodes that answer again from `replica.unreached`, so that a later outage can cause
+   * another leadership transfer.
    */
   #noteReached({ report, uncommandable }: LeadershipTransferInput, time: Time): void {
     for (const [node, silence] of this.#silences) {

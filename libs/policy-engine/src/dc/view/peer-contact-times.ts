@@ -1,4 +1,7 @@
-/** Tracks since when each peer's current boot has been reachable, and when each peer was added. */
+/**
+ * Tracks two times for each peer: when its current boot became reachable, and when the peer was
+ * added to the cluster.
+ */
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
 
@@ -26,7 +29,9 @@ export class PeerContactTimes {
     }
   }
 
-  /** Returns when this process learned of the node, or -Infinity if it was known at startup. */
+  /**
+   * Returns when this process learned of the node, or -Infinity if the node was known at startup.
+   */
   addedAt(node: NodeName): MonotonicMs {
     return this.#known?.get(node) ?? Number.NEGATIVE_INFINITY;
   }

@@ -1,18 +1,20 @@
 /**
  * Detects membership reports that queued up while this process was paused, for example during a
- * snapshot or migration of the machine. They describe the past, so no node is judged by them.
+ * snapshot or migration of the virtual machine. Such reports are out of date, so the DC does not
+ * use them to judge any node.
  */
 import type { MonotonicMs } from "@quorate/core";
 
 /**
- * A longer gap between steps counts as a pause. Even a busy process that takes over a large cluster
- * is faster.
+ * A gap between engine steps that is longer than this counts as a pause. Even a busy process that
+ * takes over a large cluster has shorter gaps.
  */
 const GAP_MS = 2_000;
-/** The time that it takes to read all queued reports after a pause. */
+/** The time allowed for reading all queued membership reports after a pause. */
 const SETTLE_MS = 100;
 /**
- * After this many consecutive gaps, reports are trusted again, so that a slow process still acts.
+ * After this many consecutive pauses, membership reports are trusted again, so that a process that
+ * is always slow can still act.
  */
 const GAPS_MAX = 8;
 

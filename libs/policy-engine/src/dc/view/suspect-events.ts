@@ -26,7 +26,10 @@ export interface SuspectEventsOptions {
 
 export class SuspectEvents {
   readonly #options: SuspectEventsOptions;
-  /** The suspects that were reported, with the start of their silence. */
+  /**
+   * The suspected nodes for which an event was raised, with the time at which each node fell
+   * silent.
+   */
   readonly #reported = new Map<NodeName, MonotonicMs>();
   #expiryAtMs = Number.NEGATIVE_INFINITY;
   #count = 0;

@@ -1,7 +1,7 @@
 /**
- * Handles members that are unresponsive but not yet lost: checks their power, raises events, and
- * tells the scheduler which nodes to avoid. pause-allowances.ts decides how long each one is waited
- * for. One instance lasts for one leadership term.
+ * Handles members that are unresponsive but not yet declared lost: checks their power, raises
+ * events, and tells the scheduler which nodes to avoid. pause-allowances.ts decides how long the DC
+ * waits for each node. An instance of this class lasts for one leadership term.
  */
 import type { Authority, NodeName, Time } from "@quorate/core";
 import type { FenceReply } from "@quorate/fencing-gateway";
@@ -48,8 +48,8 @@ export class SuspectMembers {
   }
 
   /**
-   * The unresponsive executors that another DC might reach. Excludes stalled disks and silent
-   * nodes.
+   * The nodes whose executors do not answer this DC but might answer another DC. Excludes nodes
+   * with a stalled disk, and nodes that send no heartbeats.
    */
   get unreachable(): Reasons {
     const { node: self, executors, allowances } = this.#options;
@@ -61,8 +61,8 @@ export class SuspectMembers {
   }
 
   /**
-   * Returns the nodes to declare lost because their executors do not answer. `givenUp` is the
-   * subset of `unreachable` that a leadership transfer would not help.
+   * Returns the nodes to declare lost because their executors do not answer. `givenUp` lists the
+   * nodes in `unreachable` for which a leadership transfer would not help.
    */
   lostExecutors(givenUp: Reasons, report: MembershipReport, { nowMs }: Time): Reasons {
     const { executors, allowances } = this.#options;
@@ -79,9 +79,9 @@ export class SuspectMembers {
   }
 
   /**
-   * Returns why the scheduler must run, or null. `gone` lists the nodes that are about to leave the
-   * view. They count as unresponsive until that is committed, because a scheduler run may already
-   * be in progress.
+   * Updates the set of unresponsive members. Returns the reason for a new scheduler run, or null.
+   * `gone` lists the nodes that are about to leave the view. Those nodes stay in the set until the
+   * new view is committed, because a scheduler run may already be in progress.
    */
   update(report: MembershipReport, gone: readonly LostNode[], time: Time): string | null {
     const { node: self, executors, allowances, emit } = this.#options;
@@ -110,7 +110,10 @@ export class SuspectMembers {
     for (const effect of this.#checks.advance(context, time)) emit(effect);
   }
 
-  /** Returns true if the reply ended the wait for a suspect. */
+  /**
+   * Handles the reply to a power check. Returns true if the reply ended the wait for a suspected
+   * node.
+   */
   onFenceReply(reply: FenceReply, time: Time): boolean {
     const { allowances } = this.#options;
     const off = this.#checks.onReply(reply, time);
@@ -125,7 +128,7 @@ export class SuspectMembers {
   }
 
   /**
-   * True if the DC should keep waiting for the node. False once it has rebooted, since its
+   * True if the DC should keep waiting for the node. False once the node has rebooted, since its
    * resources are then gone anyway.
    */
   #isTolerated(node: NodeName, { peers }: MembershipReport, nowMs: number): boolean {

@@ -1,8 +1,8 @@
 /**
- * Handles a node that its peers can reach but whose executor does not answer this DC. The path
- * between the two is probably broken, so leadership is transferred once per outage before the node
- * is declared lost. The attempt is recorded in the log: if the next DC cannot command the node
- * either, the node is declared lost.
+ * Handles a node that its peers can reach but whose executor does not answer this DC. The network
+ * path between the DC and the node is probably broken, so leadership is transferred once per outage
+ * before the node is declared lost. The transfer is recorded in the log: if the next DC cannot
+ * command the node either, the node is declared lost.
  */
 import type { NodeName, WallMs } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
@@ -13,12 +13,18 @@ type Alarm = Extract<Command, { readonly kind: "alarm" }>;
 export interface ReachNote {
   readonly dc: NodeName;
   readonly node: NodeName;
-  /** Starts with this policy-engine's session id, which marks the request as the DC's own. */
+  /**
+   * The request id starts with this policy-engine's session id, so that the DC recognises the
+   * request as its own.
+   */
   readonly requestId: string;
   readonly atMs: WallMs;
 }
 
-/** Returns the entry that records an unreachable node. Older versions apply it as a plain event. */
+/**
+ * Returns the log entry that records an unreachable node. Older versions apply the entry as a plain
+ * event.
+ */
 export function unreachedNote({ dc, node, requestId, atMs }: ReachNote): Alarm {
   const message = `${dc} cannot reach ${node}, but other nodes can: transferring leadership`;
   const head = { kind: "alarm", atMs, requestId, severity: "warning" } as const;
@@ -38,17 +44,18 @@ export function mayBeReached(
   { admitProgressMs }: { readonly admitProgressMs: number },
 ): boolean {
   if (majoritySuspects) return false;
-  // No heartbeat has ever arrived here: the path may have been broken before the node was added
+  // This node has never had a heartbeat from the peer: the path may have been broken since before
+  // the peer was added
   if (state === "pending") return heardBy.length > 0;
-  // The executor progress of a silent node is outdated, so ignore it
+  // A silent node's last report of executor progress is outdated, so ignore that report
   if (state === "suspected") return true;
   const age = progress?.executorAgeMs ?? null;
   return state === "alive" && age !== null && age <= admitProgressMs;
 }
 
 /**
- * True if the node's services are restarting: its membership service announced a pause, or is back
- * but has no report from the executor yet.
+ * True if the node's services are restarting: the node's membership service has announced a pause,
+ * or is running again but has no report from the executor yet.
  */
 export function isStarting({ state, majoritySuspects, progress, links }: PeerReport): boolean {
   if (state !== "alive" || majoritySuspects) return false;
@@ -56,7 +63,10 @@ export function isStarting({ state, majoritySuspects, progress, links }: PeerRep
   return isAway || progress?.executorAgeMs === null;
 }
 
-/** Returns the candidates for DC: peers with a two-way connection that also reach `unreached`. */
+/**
+ * Returns the candidates for DC: peers that have a two-way connection to this node and can also
+ * reach the node `unreached`.
+ */
 export function successorsFor(
   report: MembershipReport,
   unreached: PeerReport,

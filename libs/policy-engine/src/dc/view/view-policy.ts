@@ -1,7 +1,8 @@
 /**
- * Computes the next view (the agreed list of members) from this DC's current knowledge. Pure;
- * called at every step of the DC. Source: decisions D3 (removal needs suspicion by a majority of
- * voters), D4 (executors that do not answer the DC) and D5 (boot ids, cold start).
+ * Computes the next view (the agreed list of members) from this DC's current knowledge. The
+ * function is pure, and is called at every step of the DC. Source: decisions D3 (removal needs
+ * suspicion by a majority of voters), D4 (executors that do not answer the DC) and D5 (boot ids,
+ * cold start).
  */
 import { DOCUMENTS_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
@@ -28,16 +29,25 @@ export interface ViewInput {
    * service, whichever is later.
    */
   readonly startedAtMs: MonotonicMs;
-  /** Since when this node has led, and since when a peer has been reachable. Default: always. */
+  /**
+   * When this node became the leader, and when each peer became reachable. By default, both count
+   * as having always been so.
+   */
   readonly leadingSinceMs?: MonotonicMs;
   readonly reachableSinceMs?: (node: NodeName) => MonotonicMs;
-  /** Returns when a node was added, if that happened while this process ran. Default: never. */
+  /**
+   * Returns when a node was added to the cluster, if the node was added while this process ran. By
+   * default, no node counts as newly added.
+   */
   readonly addedAtMs?: (node: NodeName) => MonotonicMs;
-  /** Returns which store a peer uses, or null if it has sent no packet yet. Default: `known`. */
+  /**
+   * Returns whether a peer uses the store that the member list names (`known`), or null if the peer
+   * has sent no packet yet. Default: `known`.
+   */
   readonly storeOf?: (node: NodeName) => "known" | "other" | null;
   /**
-   * True if this DC committed the current view, and so has seen its members and claimed their
-   * executors.
+   * True if this DC committed the current view, and so has seen the view's members and asked their
+   * executors to obey it.
    */
   readonly ownView: boolean;
   /** Nodes whose executor did not answer a request from the DC in time, with the reason. */
@@ -46,7 +56,10 @@ export interface ViewInput {
   readonly contradicted?: ReadonlySet<NodeName>;
   /** Nodes that were asked to leave and whose executors have stopped accepting commands. */
   readonly closed?: ReadonlySet<NodeName>;
-  /** Says which unresponsive nodes are still waited for. By default, no node is waited for. */
+  /**
+   * Reports which unresponsive nodes the DC is still waiting for. By default, the DC waits for no
+   * node.
+   */
   readonly allowances?: Pick<PauseAllowances, "suspect" | "endedBy" | "toleratesExecutor">;
   readonly rules: ViewRules;
 }
@@ -104,7 +117,7 @@ export function viewDiffers(proposal: ViewProposal, replica: Replica, dc: NodeNa
   );
 }
 
-/** One node as the rules see it. */
+/** The information about one node that the view rules use. */
 interface Subject {
   readonly node: NodeName;
   readonly record: NodeRecord;
@@ -112,7 +125,7 @@ interface Subject {
   readonly inView: ViewMember | undefined;
 }
 
-/** Looks the node up in view-table.ts, and carries out the rule. */
+/** Finds the row of view-table.ts that matches the node, and applies that row's rule. */
 function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
   const record = input.replica.nodes.get(node)!;
   const inView = input.replica.view.members.find((member) => member.node === node);
@@ -152,7 +165,10 @@ function judge(input: ViewInput, node: NodeName, peer: PeerReport | undefined): 
   }
 }
 
-/** A node that has ever been a member may run resources, even if it is now listed as a witness. */
+/**
+ * Returns the node's role. A node that has ever been a member may be running resources, so it does
+ * not count as a witness even if it is now configured as one.
+ */
 function roleOf(input: ViewInput, { node, record, inView }: Subject): NodeFacts["role"] {
   const wasNeverMember = record.bootId === null && record.isCutOff !== true;
   if (wasNeverMember && input.rules.witnesses?.includes(node) === true) return "witness";
@@ -190,13 +206,13 @@ function healthOf(input: ViewInput, { node, peer }: Subject): NodeFacts["health"
 }
 
 /**
- * Judges a boot that is not in the view. It is admitted if it is connected both ways, is ready for
- * commands, and the node's previous boot has certainly ended.
+ * Judges a node whose current boot is not in the view. The node is admitted if it is connected both
+ * ways, is ready for commands, and its previous boot has certainly ended.
  *
- * A node that is reachable but not ready is awaited only for a limited time, so that one broken
- * executor cannot block the cluster's start. A node that boots late and completes the quorum gets
- * that time once more, because its services may start one by one. A rebooted member keeps its old
- * view entry in the meantime, except at a cold start, when it is awaited.
+ * The DC waits only a limited time for a node that is reachable but not ready, so that one broken
+ * executor cannot block the cluster's start. For a node that boots late and completes the quorum,
+ * that time starts again, because the node's services may start one by one. During the wait, a
+ * rebooted member keeps its old view entry; at a cold start it is listed as awaited instead.
  */
 function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
   const {
@@ -234,7 +250,7 @@ function judgeCandidate(input: ViewInput, peer: PeerReport): Verdict {
 
 /**
  * True if the peer is reachable from a member that has not rebooted since the view was committed.
- * In that case this is not a cold start: the peer is up, but has no path to this node.
+ * The cluster is then not in a cold start: the peer is up, but has no path to this node.
  */
 function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefined): boolean {
   const boots = new Map(report.peers.map(({ node, bootId }) => [node, bootId]));
@@ -245,8 +261,8 @@ function isVouchedFor({ replica, report }: ViewInput, peer: PeerReport | undefin
 }
 
 /**
- * True if the node was added so recently that this DC may not have seen a heartbeat yet. Always
- * false just after startup, when replaying the log makes old additions look new.
+ * True if the node was added so recently that this DC may not have seen its first heartbeat yet.
+ * Always false just after startup, when replaying the log makes old additions look new.
  */
 function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeName): boolean {
   const sinceMs = addedAtMs?.(node) ?? Number.NEGATIVE_INFINITY;
@@ -256,10 +272,10 @@ function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeNa
 }
 
 /**
- * Judges a node that has sent no heartbeat since this process started: it is awaited for the
- * initial dead time, then declared lost. If another node reaches it, the wait starts when this node
- * became leader, because the election may have been faster than the first heartbeat on a restored
- * link.
+ * Judges a node that has sent no heartbeat since this process started. The DC waits for the initial
+ * dead time, then declares the node lost. If another node can reach the silent node, the wait
+ * counts from when this node became leader, because on a restored link the election may finish
+ * before the first heartbeat arrives.
  */
 function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
   const { replica, nowMs, startedAtMs, leadingSinceMs = startedAtMs, rules } = input;
@@ -283,7 +299,10 @@ function lost(node: NodeName, reason: string): Verdict {
   return { kind: "gone", gone: { node, reason, how: "lost" } };
 }
 
-/** Judges a node that a majority suspects. `meanwhile` is the verdict while it is waited for. */
+/**
+ * Judges a node that a majority suspects. While the DC is still waiting for the node, the result is
+ * `meanwhile`.
+ */
 function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Verdict {
   const { allowances, replica } = input;
   const isMember = replica.nodes.get(peer.node)?.condition === "member";
@@ -297,7 +316,10 @@ function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Ve
   return { kind: "gone", gone: { node: peer.node, reason, how: "lost", ...more } };
 }
 
-/** Describes who suspects the node, and for how long. The DC itself may still reach it. */
+/**
+ * Describes which nodes suspect the peer, and how long the peer has been silent. The DC itself may
+ * still reach the peer.
+ */
 function silence({ report }: ViewInput, { links, state, suspectedBy }: PeerReport): string {
   const self = report.node;
   const suspecting = suspectedBy.join(", ");

@@ -1,27 +1,30 @@
 /**
  * The decision table that says whether a node belongs in the view, and therefore which nodes get
  * fenced. Exactly one row matches any combination of facts, so the order of the rows does not
- * matter. A row ignores the facts that it omits. view-policy.ts collects the facts and carries out
- * the rule.
+ * matter. A fact that a row omits may have any value. view-policy.ts collects the facts and applies
+ * the row's rule.
  */
 
 export const FACTS = {
-  /** `witness`: only votes, and was never a member. `stopped`: has completed a planned leave. */
+  /**
+   * The node's role. `witness`: the node only votes, and was never in the view. `stopped`: the node
+   * has completed a planned shutdown.
+   */
   role: ["ordinary", "witness", "stopped"],
   /**
-   * The boot from which this node has received heartbeats.
+   * The status of the boot that the node's heartbeats come from.
    * - `none`: no heartbeat yet, and nothing else shows that the node is up.
-   * - `vouched`: no heartbeat yet, but the node is in the view and others have seen it.
-   * - `unverified`: after `quorate recover`, it may be another machine with the same name.
+   * - `vouched`: no heartbeat yet, but the node is in the view and other nodes have seen it.
+   * - `unverified`: after `quorate recover`, the sender may be another machine with the same name.
    * - `fenceIntent`: the log holds a fence intent for this boot.
-   * - `contradicted`: the same, and it still sends heartbeats after a successful fencing.
-   * - `left`: it has left the cluster on request.
+   * - `contradicted`: this boot was fenced successfully, but still sends heartbeats.
+   * - `left`: this boot has left the cluster on request.
    * - `live`: any other boot.
    */
   boot: ["none", "vouched", "unverified", "fenceIntent", "contradicted", "left", "live"],
   /**
-   * The node's entry in the committed view. `expected`: it has none, but its record still says
-   * that it is a member.
+   * The node's entry in the committed view. `expected` means that the node has no entry, although
+   * its node record still says "member".
    */
   view: ["sameBoot", "otherBoot", "expected", "absent"],
   /**
@@ -35,12 +38,14 @@ export const FACTS = {
 export type NodeFacts = { readonly [Fact in keyof typeof FACTS]: (typeof FACTS)[Fact][number] };
 
 /**
- * - `keep`, `ignore`: the node stays in the view, or outside it.
- * - `admitIfReady`: it joins when it can be commanded.
- * - `awaitStart`: it is lost if it is not seen within the initial dead time.
- * - `awaitPause`: it is lost after the pause tolerance, or when its fence device reports "off".
- * - `left…`: it leaves the view without fencing.
- * - `lost…`: it leaves the view at once, and the scheduler then plans its fencing.
+ * What the DC does with a node.
+ * - `keep`: the node stays in the view.
+ * - `ignore`: the node stays outside the view.
+ * - `admitIfReady`: the node joins once its executor is ready for commands.
+ * - `awaitStart`: the node is lost unless it is seen within the initial dead time.
+ * - `awaitPause`: the node is lost after `pause-tolerance`, or when its fence device reports "off".
+ * - `left…`: the node leaves the view without fencing.
+ * - `lost…`: the node leaves the view at once, and the scheduler then plans its fencing.
  */
 export type ViewRule =
   | "keep"
@@ -75,7 +80,8 @@ const ORDINARY_NODES: readonly Row[] = [
   { boot: INTENT,           view: ["sameBoot"],                        rule: "lostBeingFenced" },
   { boot: ["contradicted"], view: OUTSIDE,                             rule: "lostStillRunning" },
   { boot: ["fenceIntent"],  view: OUTSIDE,                             rule: "ignore" },
-  // The previous DC admitted a later boot, from which this node has had no heartbeat yet
+  // The previous DC admitted a later boot of the node, and this DC has had no heartbeat from that
+  // boot yet
   { boot: INTENT,           view: ["otherBoot"], health: ["suspected"], rule: "awaitPause" },
   { boot: INTENT,           view: ["otherBoot"], health: ["noAnswer"],  rule: "lostNoAnswer" },
   { boot: INTENT,           view: ["otherBoot"], health: RESPONDS,      rule: "keep" },
