@@ -1,4 +1,7 @@
-/** Formats the output of `npm run sim -- --mutations`: one row per mutation, in 80 columns. */
+/**
+ * Formats the output of `npm run sim -- --mutations`: one row per mutation (deliberate bug), in 80
+ * columns.
+ */
 import { type FoundMutation, faultOf } from "@quorate/sim";
 
 const WIDTHS = [24, 23, 4, 23] as const;

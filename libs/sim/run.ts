@@ -2,8 +2,9 @@
  * The simulator's command line.
  *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
- * NAME] [--pause-tolerance MS] [--verbose]` runs seeds. Exits with 0 if all pass, or prints each
- * failing seed and exits with 1. With --mutation, the exit codes are reversed.
+ * NAME] [--pause-tolerance MS] [--verbose]` runs one simulation per seed. Exits with 0 if all seeds
+ * pass, or prints each failing seed and exits with 1. --mutation injects a deliberate bug that a
+ * seed is expected to detect, so the exit codes are reversed.
  *
  * `npm run sim -- --mutations` tries every mutation, and exits with 0 if all are detected.
  */
@@ -26,7 +27,7 @@ import { oneOf, readToolOptions, whole } from "../../scripts/tool-options.ts";
 import { HEADING, mutationRow } from "./mutation-table.ts";
 import { share } from "./worker-pool.ts";
 
-/** The fewest seeds that justify a worker thread. */
+/** The minimum number of seeds per worker thread. */
 const SEEDS_PER_JOB_MIN = 20;
 const PROGRESS_EVERY = 100;
 const SHOWN_MAX = 20;
@@ -59,7 +60,7 @@ process.exit(values.mutations ? await findAll() : await replay());
 
 async function replay(): Promise<number> {
   const failed: number[] = [];
-  /** With a mutation, stop at the first seed that detects it. */
+  /** If a mutation (deliberate bug) is injected, stop at the first seed that detects the bug. */
   const isFound = (): boolean => mutation !== null && failed.length > 0;
   function* orders(): Generator<ScenarioOptions, undefined> {
     for (let seed = start; seed < start + seeds && !isFound(); seed++)

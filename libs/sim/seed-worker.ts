@@ -9,7 +9,10 @@ import {
   runScenario,
 } from "@quorate/sim";
 
-/** A job: run one seed, or search seeds until one detects a mutation. */
+/**
+ * A job for the worker: either run one seed, or search for a seed that detects a mutation
+ * (deliberate bug).
+ */
 export type Order = ScenarioOptions | MutationSearch;
 export type Report = ScenarioResult | FoundMutation;
 

@@ -1,4 +1,7 @@
-/** Distributes jobs among worker threads. Each gets the next job when it finishes one. */
+/**
+ * Distributes jobs among worker threads. A thread gets the next job as soon as it finishes its
+ * current job.
+ */
 import { Worker } from "node:worker_threads";
 import type { Order, Report } from "./seed-worker.ts";
 

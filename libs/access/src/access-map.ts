@@ -1,7 +1,8 @@
 /**
  * Computes the access that a list of permissions gives to each element of a document. A permission
- * applies to an element and its descendants, unless a deeper one overrides it. On the same element,
- * deny wins over write, and write over read. Without a permission there is no access. Pure.
+ * applies to an element and its descendants, unless a permission on a descendant overrides it. On
+ * the same element, deny wins over write, and write over read. Without a permission there is no
+ * access. Pure.
  */
 import { type XmlElement, XpathError, findByXpath } from "@quorate/cib";
 
@@ -11,8 +12,8 @@ export interface Permission {
   readonly kind: PermissionKind;
   readonly xpath: string;
   /**
-   * If set, the permission allows writing only content that passes this test. Only built-in roles
-   * use it. An existing element that fails the test may still be removed or corrected.
+   * If set, the permission allows writing only elements that pass this test. An existing element
+   * that fails the test may still be removed or corrected. Only built-in roles set this field.
    */
   readonly accepts?: (element: XmlElement) => boolean;
 }

@@ -86,7 +86,8 @@ function admitRestricted(request: ChangeRequest): Result<CibOperation | null, Re
     refusalOfChange(cib, changed.value, caller) ??
     refusalOfEffects({ before: cib, after: changed.value }, caller, privateParameters);
   if (refused !== null) return err({ code: "QUORATE_FORBIDDEN", message: refused });
-  // Turn `force` off: a forced replace could undo changes that other users make after this check
+  // Turn `force` off: a forced replace could undo changes that other users make after this access
+  // check
   return ok(real.value.kind === "replace" ? { ...real.value, force: false } : real.value);
 }
 
@@ -132,9 +133,9 @@ export function mayHaveMask({ xml }: CibOperation): boolean {
 
 /**
  * Keeps clients from setting the <cib> attributes that the cluster maintains (`LIVE_ATTRIBUTES`). A
- * whole document may contain them, because the client received them when it read the CIB. A
- * `modify` may repeat their current values; these are stripped, because they can change before the
- * operation is applied.
+ * replacement CIB may contain these attributes, because the client received them when it read the
+ * CIB. A `modify` may repeat their current values, but the attributes are then stripped, because
+ * the values can change before the operation is applied.
  */
 function withoutLiveAttributes(
   operation: CibOperation,
@@ -158,7 +159,10 @@ function withoutLiveAttributes(
   return err({ code: "QUORATE_UNSAFE", message });
 }
 
-/** Unparsable XML is left unchanged. Applying it later reports the error with its position. */
+/**
+ * Applies `edit` to the operation's XML. Unparsable XML is left unchanged, so that applying the
+ * operation later reports the parse error with its position.
+ */
 function editXml(operation: CibOperation, edit: (root: XmlElement) => XmlElement): CibOperation {
   const parsed = parseXml(operation.xml);
   if (!parsed.ok) return operation;

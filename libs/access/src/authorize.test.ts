@@ -44,7 +44,7 @@ const idsRead = (cib: Cib, caller: Caller): string => {
     .join(" ");
 };
 
-// Pacemaker Explained, "Access Control Lists"
+// The expected results follow "Access Control Lists" in Pacemaker Explained
 test.each([
   { name: "nothing without an ACL entry", acls: "", want: "" },
   {

@@ -30,17 +30,19 @@ import { refusedChange } from "./write-access.ts";
 
 export type Caller =
   /**
-   * Connected through the node's main socket: its services, root, and users whom root gave access
-   * to the socket.
+   * A caller connected through the node's main socket: one of the node's services, root, or a user
+   * whom root gave access to the socket.
    */
   | { readonly kind: "local" }
-  /** Presented a certificate from the cluster's certificate authority. */
+  /** A node that presented a certificate from the cluster's certificate authority. */
   | { readonly kind: "node" }
   | { readonly kind: "user"; readonly user: User }
   /** An unauthenticated client. */
   | { readonly kind: "stranger" };
 
-/** The request fields that authorization depends on. Each call has only some of them. */
+/**
+ * The request fields that authorization depends on. Each gRPC call has only some of these fields.
+ */
 export interface CallSubject {
   readonly resource?: string | undefined;
   readonly node?: string | null | undefined;
@@ -53,8 +55,8 @@ const UNKNOWN_CALLER =
   "this cluster does not recognize your credentials; they may have been revoked";
 
 /**
- * Returns why the caller may not make the call, or null if it is allowed. `path` is the gRPC method
- * path. CIB changes are also checked by `admitChange`.
+ * Returns why the caller may not make the call, or null if the call is allowed. `path` is the gRPC
+ * method path. CIB changes are also checked by `admitChange`.
  */
 export function refusalOf(
   call: { readonly path: string; readonly subject: CallSubject },
@@ -119,7 +121,7 @@ export function readableCib(
   return readablePart(cib.root, accessMapOf(cib, caller), privateParameters);
 }
 
-/** Returns the elements that a restricted caller may not read. */
+/** Returns the CIB elements that a non-administrator may not read. */
 export function hiddenFrom(cib: Cib, caller: Caller): ReadonlySet<XmlElement> {
   return unreadableElements(cib.root, accessMapOf(cib, caller));
 }
@@ -140,7 +142,10 @@ export function refusalOfChange(before: Cib, after: Cib, caller: Caller): string
   return path === null ? null : `${user.name} may not change ${path}`;
 }
 
-/** Returns why the caller may not cause the indirect effects of a change, or null. */
+/**
+ * Returns why a change is refused because of its indirect effects, such as revealing a secret, or
+ * null if those effects are allowed.
+ */
 export function refusalOfEffects(
   { before, after }: { readonly before: Cib; readonly after: Cib },
   caller: Caller,
@@ -155,7 +160,7 @@ export function refusalOfEffects(
   return effect === null ? null : `${user.name} may not ${effect}`;
 }
 
-/** An administrator may write every element of the CIB, and is denied nothing. */
+/** True if the permissions allow writing every element of the CIB and include no deny rule. */
 function isAdministrator({ root }: Cib, permissions: readonly Permission[]): boolean {
   if (permissions.some(({ kind }) => kind === "deny")) return false;
   const map = accessMap(root, permissions);
@@ -203,22 +208,23 @@ function mayMaintain(root: XmlElement, permissions: readonly Permission[]): bool
 }
 
 interface StatusChange {
-  /** Null means all nodes. */
+  /** The node whose status is changed, or null for all nodes. */
   readonly node: string | null;
   /**
    * The nested elements to be written under `node_state`. The user needs write access to the
-   * innermost one.
+   * innermost element.
    */
   readonly branch: XmlElement;
   /**
-   * True if the branch holds the content to be written, and false if it only identifies a position.
+   * True if `branch` holds the content to be written, and false if `branch` only identifies a
+   * position.
    */
   readonly hasContent: boolean;
 }
 
 /**
- * Checks write access to a status element that may not exist yet, by evaluating the permissions on
- * a document that contains it.
+ * True if the user may write a status element. The element may not exist yet, so the permissions
+ * are evaluated on a copy of the document that contains the element.
  */
 function mayWriteStatus(
   root: XmlElement,

@@ -1,6 +1,6 @@
 /**
- * The built-in roles, as docs/access.md lists them. An `acl_role` with the same id in the CIB
- * replaces one. Pure.
+ * The built-in access roles, as listed in docs/access.md. If the CIB defines an `acl_role` with the
+ * same id, that definition replaces the built-in role. Pure.
  */
 import {
   BAN_PREFIX,
@@ -21,7 +21,7 @@ const NODE_MODE = "nvpair[@name='standby' or @name='maintenance']";
 const TRANSIENT = "/cib/status/node_state/transient_attributes";
 
 const TARGET_ROLE = /^(?:Started|Stopped|Promoted|Unpromoted|Master|Slave)$/i;
-/** The value that `quorate node expect-pause` writes. */
+/** Matches the node attribute value that `quorate node expect-pause` writes. */
 const EXPECTED_PAUSE = /^\d{1,10}ms\/[\w.-]{1,64}$/;
 
 const isBoolean = pairWith((value) => parseBoolean(value) !== null);

@@ -22,7 +22,9 @@ export type CallRight =
   | "operate"
   /** Needs write access to everything. */
   | "administer"
-  /** Allowed only through the node's main socket, for its services and administrators. */
+  /**
+   * Allowed only through the node's main socket, which the node's services and administrators use.
+   */
   | "local";
 
 const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
@@ -41,7 +43,7 @@ const CALLS: Readonly<Record<string, Readonly<Record<string, CallRight>>>> = {
     ChangeNode: "administer",
     FinishUpgrade: "administer",
     ListDecisions: "observe",
-    GetDecision: "administer", // includes the passwords stored at that time
+    GetDecision: "administer", // a decision holds its input CIB, including passwords
   },
   "policy.v1.OperateService": {
     MoveResource: "changeCib",

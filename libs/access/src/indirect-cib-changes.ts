@@ -64,8 +64,8 @@ function refusedReference({
   const resolveMasked = referenceResolver(maskSecrets(after, { privateParameters, hidden }));
   const isReadable = (reference: XmlElement): boolean => {
     const target = resolve(reference);
-    // Reject a reference to a missing or hidden target. A missing target could be created later
-    // with any content
+    // Reject a reference whose target is hidden from the user, or is missing and so could be
+    // created later with any content
     if (target === null || [...descendants(target)].some((one) => hidden.has(one))) return false;
     return equalElements(
       expandReferences(reference, resolve),
@@ -153,8 +153,8 @@ function disabledDevice(before: XmlElement, after: XmlElement): string | null {
 interface RoleSetting {
   readonly value: string;
   /**
-   * The score and rule of the attribute set that holds the setting. They decide whether the setting
-   * applies.
+   * The score and rule of the attribute set that holds the setting. The score and rule decide
+   * whether the setting applies.
    */
   readonly condition: readonly unknown[];
 }

@@ -9,15 +9,15 @@ import {
 import { type Access, type AccessMap, accessBelow, mayRead } from "./access-map.ts";
 
 export interface ReadableCib {
-  /** Null if nothing is readable. */
+  /** The filtered CIB, or null if the user may read nothing. */
   readonly root: XmlElement | null;
   /** True if elements were left out because the user may not read them. */
   readonly isPartial: boolean;
 }
 
 /**
- * Masks secrets and leaves out unreadable elements. An unreadable ancestor of a readable element
- * stays, with only its id.
+ * Masks secrets and leaves out unreadable elements. An unreadable element that has a readable
+ * descendant is kept, but with `id` as its only attribute.
  */
 export function readablePart(
   root: XmlElement,
@@ -25,8 +25,8 @@ export function readablePart(
   privateParameters: PrivateParameters,
 ): ReadableCib {
   let isPartial = false;
-  // Walk the original and the masked tree together. They have the same shape, but access can be
-  // looked up only for original elements
+  // Walk the original and the masked tree together. Both trees have the same shape, but access can
+  // be looked up only for elements of the original
   const visit = (original: XmlElement, masked: XmlElement, above: Access): XmlElement | null => {
     const access = accessBelow(map, original, above);
     const kept = original.children.flatMap(

@@ -1,13 +1,13 @@
 /**
- * The replicated document `users`, which lists the remote users and their keys. Their permissions
- * are in the CIB. Pure.
+ * The replicated document `users`, which lists the remote users and their keys. The users'
+ * permissions are stored in the CIB instead. Pure.
  */
 import { type Result, err, ok } from "@quorate/core";
 
 export interface UserKey {
   /** SHA-256 of the public key, as SPKI, in hexadecimal. */
   readonly key: string;
-  /** Milliseconds since the Unix epoch. */
+  /** When the key was added, in milliseconds since the Unix epoch. */
   readonly addedAt: number;
   /** The machine that holds the key, for display only. */
   readonly from: string;
@@ -26,7 +26,7 @@ export type UserList = Readonly<Record<string, KnownUser>>;
 
 export const USERS_DOCUMENT = "users";
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}$/;
-/** Beyond this many keys per user, the oldest key is dropped. */
+/** The maximum number of keys per user. Adding a further key drops the oldest key. */
 const KEYS_MAX = 16;
 
 /** Returns why a remote user cannot have this name, or null if it is valid. */
@@ -38,7 +38,7 @@ export function userNameProblem(name: string): string | null {
   return `"${name}" is not a valid user name: use at most 64 letters, digits and . _ @ -`;
 }
 
-/** `text` is null if the document does not exist yet. */
+/** Parses the replicated `users` document. `text` is null if the document does not exist yet. */
 export function parseUsers(text: string | null): Result<UserList, string> {
   if (text === null) return ok({});
   try {
@@ -47,7 +47,7 @@ export function parseUsers(text: string | null): Result<UserList, string> {
       return ok(read as UserList);
     }
   } catch {
-    // reported below
+    // invalid JSON is reported below as a corrupt document
   }
   return err(`the cluster's "${USERS_DOCUMENT}" document is corrupt`);
 }
@@ -65,7 +65,9 @@ export function userOfKey(users: UserList, key: string): string | null {
   return found?.[0] ?? null;
 }
 
-/** Adds a key to a user. A key belongs to one user, so it is removed from any other. */
+/**
+ * Adds a key to a user. A key belongs to only one user, so the key is removed from all other users.
+ */
 export function withUserKey(users: UserList, name: string, added: UserKey): UserList {
   const changed = Object.entries(users).map(([user, known]): [string, KnownUser] => {
     const others = known.certificates.filter(({ key }) => key !== added.key);

@@ -52,7 +52,8 @@ function refusedEdit(was: Side, is: Side, maps: Maps, above: string): string | n
   const [olds, news] = [byKey(was.element), byKey(is.element)];
   const isChanged = !sameAttributes(was.element, is.element) || isReordered(olds, news);
   if (isChanged && (was.access !== "write" || is.access !== "write")) return path;
-  // Removing a child can give a writable element a form that the user may not write
+  // Refuse the change if the element was writable before but is no longer writable afterwards,
+  // which removing a child can cause
   if (was.access === "write" && is.access !== "write") return path;
   for (const [key, element] of olds) {
     const side = { element, access: accessBelow(maps.before, element, was.access) };
@@ -96,8 +97,8 @@ function refusedSubtree(
 
 /**
  * True if a new element is only a container: it has children and no attribute other than an id,
- * like the set around a new `nvpair`. Creating it needs no permission, because its children are
- * checked instead.
+ * like the set around a new `nvpair`. Creating a container needs no permission, because its
+ * children are checked instead.
  */
 function isScaffolding(element: XmlElement, path: string): boolean {
   return (
@@ -119,14 +120,20 @@ function sameAttributes(a: XmlElement, b: XmlElement): boolean {
 
 type Keyed = ReadonlyMap<string, XmlElement>;
 
-/** True if the remaining children changed their order, which matters for the members of a group. */
+/**
+ * True if the children that exist both before and after the change are in a different order. The
+ * order matters for the members of a group.
+ */
 function isReordered(olds: Keyed, news: Keyed): boolean {
   const before = [...olds.keys()].filter((key) => news.has(key));
   const after = [...news.keys()].filter((key) => olds.has(key));
   return before.some((key, at) => key !== after[at]);
 }
 
-/** Keys the children by name and id. Equal keys are numbered in document order. */
+/**
+ * Indexes an element's children by name and id. Children with the same name and id are numbered in
+ * document order.
+ */
 function byKey({ children }: XmlElement): Keyed {
   const keyed = new Map<string, XmlElement>();
   const counts = new Map<string, number>();

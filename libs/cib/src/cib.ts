@@ -58,7 +58,9 @@ export function serializeCib(cib: Cib): string {
   return serializeXml(cib.root, { indent: true });
 }
 
-/** Reads the version attributes. A missing or unparsable attribute counts as 0. */
+/**
+ * Reads the CIB version from the root's attributes. A missing or unparsable attribute counts as 0.
+ */
 export function readVersion(root: XmlElement): CibVersion {
   const part = (name: string): number =>
     Math.max(0, leadingInteger(attribute(root, name) ?? "") ?? 0);

@@ -1,7 +1,8 @@
 /**
- * A document fingerprint, so that replicas can compare their CIBs. It consists of two 32-bit FNV-1a
- * hashes with different primes ("lanes"). Both cover the element names, the attributes sorted by
- * name, and the children. Source positions and attribute order are ignored. Not cryptographic.
+ * Computes a fingerprint of a document, so that replicas can compare their CIBs. The fingerprint
+ * consists of two 32-bit FNV-1a hashes with different primes, called lanes in the code. Both hashes
+ * cover the element names, the attributes sorted by name, and the children. Source positions and
+ * attribute order are ignored. Not cryptographic.
  */
 import type { Cib, XmlElement } from "./types.ts";
 
@@ -34,7 +35,7 @@ function fingerprint(element: XmlElement): Digest {
     lanes.text(name);
     lanes.text(element.attributes[name] ?? "");
   }
-  // Separates attributes from children, so that the two cannot be confused.
+  // Hash a separator, so that attributes and children cannot be confused.
   lanes.unit(0x10001);
   for (const inner of element.children) lanes.digest(fingerprint(inner));
   const result = lanes.result();

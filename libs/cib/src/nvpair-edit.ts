@@ -32,7 +32,10 @@ export function nodeAttributeXml(root: XmlElement, setting: NodeSetting): string
   return serializeXml(makeElement("node", { id, uname: setting.node }, [pairIn(root, node, pair)]));
 }
 
-/** Returns the nvpairs that define a permanent node attribute. The first one takes effect. */
+/**
+ * Returns the nvpairs that define a permanent node attribute. The first nvpair in the list takes
+ * effect.
+ */
 export function nodeAttributePairs(
   root: XmlElement,
   { node, name }: { readonly node: string; readonly name: string },

@@ -29,8 +29,8 @@ export function readNvpairs(set: XmlElement): ReadonlyMap<string, string> {
 }
 
 /**
- * Returns the sets of one kind in order of precedence: higher score first, then later in the
- * document first.
+ * Returns the attribute sets with the given element name, in order of precedence. A higher score
+ * comes first. Among equal scores, the set that is later in the document comes first.
  */
 export function setsByPrecedence(parent: XmlElement, name: string): readonly XmlElement[] {
   return children(parent, name)

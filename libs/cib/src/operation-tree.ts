@@ -1,6 +1,6 @@
 /**
- * Implements replace, modify, create and delete within one section. Each returns the same section
- * object if nothing changes.
+ * Implements replace, modify, create and delete within one CIB section. Each function returns the
+ * original section object if nothing changes.
  */
 import type { Issue, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
@@ -24,9 +24,9 @@ export function modifyIn(section: XmlElement, xml: XmlElement, allowCreate: bool
 }
 
 /**
- * Adds `xml` under the parent, which defaults to the section. If `xml` is the section element, its
- * children are added. If the new element defines an id, that id must be unique within `scope`. Any
- * other element must be unique among its siblings.
+ * Adds `xml` under the parent, which defaults to the section. If `xml` is the section element
+ * itself, the children of `xml` are added. If a new element defines an id, that id must be unique
+ * within `scope`. An element that defines no id must be unique among its siblings.
  */
 export function createIn(
   section: XmlElement,
@@ -71,8 +71,8 @@ function ownerOfId(scope: XmlElement, element: XmlElement): XmlElement | null {
 }
 
 /**
- * Removes the elements that match `xml` by name and id, or by name and attributes if it has no id.
- * If `xml` is the section element, its children are the patterns.
+ * Removes the elements that match `xml` by name and id, or by name and attributes if `xml` has no
+ * id. If `xml` is the section element itself, each child of `xml` is matched instead.
  */
 export function deleteIn(section: XmlElement, xml: XmlElement): TreeChange {
   const patterns = xml.name === section.name ? xml.children : [xml];

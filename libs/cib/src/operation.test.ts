@@ -448,7 +448,10 @@ const aSection = fc.constantFrom<CibSection>(
   "tags",
   "status",
 );
-/** Generates an XML fragment with a section, usually the one that it belongs to. */
+/**
+ * Generates an XML fragment and a CIB section, which is usually the section that the fragment
+ * belongs in.
+ */
 const content: fc.Arbitrary<readonly [CibSection, string]> = fc.oneof(
   anId.map((id) => ["resources", `<primitive id="${id}" ${DUMMY}/>`] as const),
   fc

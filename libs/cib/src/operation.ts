@@ -63,8 +63,8 @@ export function updateStatus(cib: Cib, change: (status: XmlElement) => XmlElemen
 export const LIVE_ATTRIBUTES: readonly string[] = ["crm_feature_set", "have-quorum", "dc-uuid"];
 
 /**
- * Replaces the whole document. The version always grows: it becomes the new document's version if
- * that is newer, and otherwise the next epoch.
+ * Replaces the whole document. The CIB version always increases: the new document's version is used
+ * if it is newer than the current version, and otherwise the current epoch is incremented.
  */
 function replaceAll(cib: Cib, root: XmlElement, force: boolean): Result<Cib, CibError> {
   const loaded = loadCib(
@@ -137,8 +137,8 @@ function changeElement(
 }
 
 /**
- * Validates the changed document, unless only its status changed, and increments the right version
- * counter.
+ * Validates the changed document and increments its `epoch`. If only the status section changed,
+ * skips validation and increments `num_updates` instead.
  */
 function finish(cib: Cib, changed: XmlElement): Result<Cib, CibError> {
   if (changed === cib.root) return ok(cib);

@@ -6,7 +6,7 @@
 
 export type Instruction =
   | { readonly kind: "character"; readonly accepts: (character: string) => boolean }
-  /** Continues at several instructions. The first has priority. */
+  /** Continues matching at each of the instructions in `to`. The first of these has priority. */
   | { readonly kind: "fork"; to: readonly number[] }
   | { readonly kind: "mark"; readonly index: number }
   | { readonly kind: "start" | "end" };
@@ -15,7 +15,10 @@ export type Instruction =
 type Part = (out: Instruction[]) => void;
 
 const REPEAT_MAX = 255;
-/** Limits the number of instructions, because nested repeats multiply it. */
+/**
+ * The maximum number of instructions in a compiled pattern. Nested repeats multiply the number of
+ * instructions.
+ */
 const LENGTH_MAX = 5_000;
 const DEPTH_MAX = 50;
 
@@ -42,7 +45,10 @@ const ESCAPES: Readonly<Record<string, RegExp>> = {
 
 class InvalidPattern extends Error {}
 
-/** Returns null if the pattern is invalid. `groups` is the number of capture groups. */
+/**
+ * Compiles a pattern, or returns null if the pattern is invalid. In the result, `groups` is the
+ * number of capture groups.
+ */
 export function readPattern(
   text: string,
   ignoreCase: boolean,

@@ -91,7 +91,7 @@ test("property: matches at the same position as JavaScript's RegExp", () => {
     const theirs = new RegExp(pattern).exec(text),
       ours = compilePattern(pattern)?.match(text) ?? null;
     expect(ours === null, `${pattern} in ${text}`).toBe(theirs === null);
-    // JavaScript returns the first match found, and POSIX the longest
+    // JavaScript returns the first match that it finds, whereas POSIX returns the longest match
     if (ours !== null && theirs !== null)
       expect(ours[0]?.startsWith(theirs[0]), `${pattern} in ${text}: ${ours[0]}`).toBe(true);
   }

@@ -69,8 +69,8 @@ function better(old: readonly number[] | null, found: readonly number[]): readon
 }
 
 /**
- * The threads that are reachable at one text position without consuming a character. If several
- * reach the same instruction, the first wins.
+ * The NFA threads that are reachable at one text position without consuming a character. If several
+ * threads reach the same instruction, only the first thread is kept.
  */
 class ThreadList {
   readonly threads: Thread[] = [];

@@ -3,8 +3,8 @@ import type { XmlElement } from "./types.ts";
 import { attribute, descendants, withChildren } from "./xml/element.ts";
 
 /**
- * Returns the target of a reference, the element itself if it has no `id-ref`, or null if the
- * reference dangles.
+ * Returns the target of the element's `id-ref`, or null if the target does not exist. An element
+ * without `id-ref` is returned unchanged.
  */
 export type ResolveReference = (element: XmlElement) => XmlElement | null;
 

@@ -1,14 +1,18 @@
 /** Suggests the existing name that a misspelt name probably means. */
 import { editDistance } from "@quorate/core";
 
-/** Longer names are not compared: they are unlikely to be typos, and the cost is quadratic. */
+/**
+ * The maximum length of a name that is compared. Longer names are unlikely to be typos, and the
+ * cost is quadratic in the length.
+ */
 const LENGTH_MAX = 64;
 /** Minimum length for a substring match. Shorter substrings occur in too many names. */
 const PART_MIN = 4;
 
 /**
- * Returns the closest name, ignoring case, `_` and `-`, or null if none is similar. If no name is
- * close, a substring match is enough: `netmask` finds `cidr_netmask`.
+ * Returns the name closest to `given`, ignoring case, `_` and `-`. If no name is within a few
+ * typos, falls back to a substring match, so that `netmask` finds `cidr_netmask`. Returns null if
+ * that fails too.
  */
 export function similarName(given: string, names: Iterable<string>): string | null {
   const plain = plainOf(given);
@@ -37,8 +41,8 @@ function distanceOf(name: string, given: string): number {
 }
 
 /**
- * Returns the number of typos to tolerate. A two-letter name must be a prefix of the input: `ipp`
- * suggests `ip`, but `io` does not.
+ * Returns the number of typos to tolerate. A name shorter than three letters is suggested only if
+ * the input starts with that name: `ipp` suggests `ip`, but `io` does not.
  */
 function typosAllowed(name: string, given: string): number {
   if (name.length < 3) return given.startsWith(name) ? 1 : 0;

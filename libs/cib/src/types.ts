@@ -17,8 +17,8 @@ export interface XmlElement {
 }
 
 /**
- * Fields are compared in this order. A document never replaces one with a higher version unless
- * forced.
+ * The version of a CIB. Versions are compared field by field, in the order below. An older CIB
+ * never replaces a newer CIB unless the replacement is forced.
  */
 export interface CibVersion {
   readonly adminEpoch: number;
@@ -58,7 +58,8 @@ export type CibSection =
   | "status";
 
 /**
- * One change, applied identically by every replica. The XML is text so that it fits in a log entry.
+ * One CIB change, applied identically by every replica. The XML is held as text, so that the
+ * operation can be stored in a log entry.
  */
 export type CibOperation =
   /**

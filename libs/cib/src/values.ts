@@ -51,9 +51,10 @@ export interface HealthScores {
 const NO_HEALTH: HealthScores = { red: 0, yellow: 0, green: 0 };
 
 /**
- * Parses a score in the range -1000000 to 1000000. `INFINITY` must be in capitals, and a colour
- * gives its health score. Otherwise the leading integer is used. The result is 0 if the text is
- * missing, has no leading integer, or exceeds 64 bits.
+ * Parses a score in the range -1000000 to 1000000. `INFINITY` must be in capitals, and a
+ * node-health colour such as `red` gives the score configured for that colour. Otherwise the
+ * leading integer is used. The result is 0 if the text is missing, has no leading integer, or
+ * exceeds 64 bits.
  */
 export function parseScore(text: string | null, health: HealthScores = NO_HEALTH): number {
   if (text === null) return 0;
@@ -132,7 +133,7 @@ const INT64_MAX = 2n ** 63n - 1n;
  * it exceeds 64 bits.
  */
 export function leadingInteger(text: string): number | null {
-  if (/^-?\d{1,15}$/.test(text)) return Number(text) + 0; // no negative zero
+  if (/^-?\d{1,15}$/.test(text)) return Number(text) + 0; // `+ 0` turns -0 into 0
   const found = /^[ \t\r\n\v\f]*([+-]?)(\d+)/.exec(text);
   if (found?.[2] === undefined) return null;
   const size = readDigits(found[2]);
@@ -140,7 +141,10 @@ export function leadingInteger(text: string): number | null {
   return found[1] === "-" ? -Number(size) : Number(size);
 }
 
-/** Caps the number at 20 digits. Longer numbers are slow to parse and overflow 64 bits anyway. */
+/**
+ * Parses digits, capping the result at the largest 20-digit number. Longer numbers are slow to
+ * parse and overflow 64 bits anyway.
+ */
 function readDigits(digits: string): bigint {
   const start = /^0*/.exec(digits)![0].length;
   return BigInt(digits.length - start > 20 ? "9".repeat(20) : digits.slice(start));
@@ -156,8 +160,8 @@ function readTime(text: string | null): bigint | null {
 }
 
 /**
- * Returns the microseconds per unit. Units match by prefix, as in `seconds`, and default to
- * seconds.
+ * Returns the number of microseconds in a time unit. A unit is recognized by its first letters, so
+ * `seconds` means `s`. An empty unit means seconds.
  */
 function unitFactor(unit: string): bigint | null {
   if (unit === "") return 1_000_000n;

@@ -13,8 +13,8 @@ import { attribute, child, children } from "./xml/element.ts";
 export interface WatchdogNotice {
   readonly bootId: BootId;
   /**
-   * Once the cluster has committed its decision to fence this node, the machine resets within this
-   * time, as measured by its own clocks.
+   * The maximum time from the commit of the decision to fence this node until the machine resets,
+   * as measured by the machine's own clocks.
    */
   readonly resetsWithinMs: number;
 }
@@ -30,7 +30,8 @@ const SLACK_MS = 1_000;
 const DRIFT = 0.01;
 
 /**
- * Returns the minimum time that another node must wait for the reset, measured by its own clock.
+ * Returns the minimum time that another node must wait, by the waiting node's clock, to be sure
+ * that the watchdog has reset the machine.
  */
 export function leastWaitMs(notice: Pick<WatchdogNotice, "resetsWithinMs">): number {
   return Math.ceil(notice.resetsWithinMs * (1 + DRIFT)) + SLACK_MS;
@@ -47,13 +48,16 @@ export function noticeText({ bootId, resetsWithinMs: withinMs }: WatchdogNotice)
 
 /**
  * Returns the value of the watchdog attribute for a node that no longer offers its watchdog for
- * fencing but has not yet closed the device. `parseNotice` rejects this value.
+ * fencing but has not yet closed the device. `parseNotice` returns null for this value.
  */
 export function disarmingText(bootId: BootId): string {
   return `disarming/${bootId}`;
 }
 
-/** True if the attribute value shows that the watchdog device is still running in this boot. */
+/**
+ * True if the value of the watchdog attribute shows that the watchdog device is still armed in the
+ * boot `bootId`.
+ */
 export function isWatchdogArmed(text: string | null, bootId: BootId | null): boolean {
   if (bootId === null) return false;
   return text === disarmingText(bootId) || parseNotice(text)?.bootId === bootId;
@@ -84,9 +88,9 @@ export function noticeOf(root: XmlElement, node: NodeName): WatchdogNotice | nul
 }
 
 /**
- * Returns `stonith-watchdog-timeout`. 0 disables watchdog fencing. A negative value gives "as
- * needed": Quorate then derives the wait from the reset time that the node announced, while
- * Pacemaker uses twice the device's timeout.
+ * Returns `stonith-watchdog-timeout` in milliseconds; 0 disables watchdog fencing. Returns "as
+ * needed" for a negative value, which makes Quorate derive the wait from the reset time that the
+ * node announced. (Pacemaker uses twice the device's timeout instead.)
  */
 export function configuredWait(root: XmlElement): number | "as needed" {
   const waitMs = clusterValue(makeCib(root), "stonith-watchdog-timeout");
@@ -121,7 +125,7 @@ export function watchdogWait(
   return { ok: true, waitMs: configured };
 }
 
-/** True if the node's watchdog can fence it when no fence device does. */
+/** True if the node can be fenced by its own watchdog when no fence device fences the node. */
 export function isSelfFencing(root: XmlElement, node: NodeName): boolean {
   const notice = noticeOf(root, node);
   return notice !== null && watchdogWait(root, { node, bootId: notice.bootId }).ok;

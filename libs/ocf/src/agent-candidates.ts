@@ -6,8 +6,8 @@ export interface CandidateName {
 }
 
 /**
- * Maps the scripts that the 2007 PVFS2 guide told administrators to copy to each node. Each maps to
- * an equivalent agent that is installed as standard.
+ * Maps each script that the 2007 PVFS2 guide had administrators copy to every node to an equivalent
+ * agent that is installed by default.
  */
 const FALLBACKS: ReadonlyMap<string, CandidateName> = new Map([
   ["Filesystem", { provider: "heartbeat", type: "Filesystem" }],

@@ -49,7 +49,8 @@ export function operationDigest(
 }
 
 /**
- * Caches digests by text. Most operations share a few texts, which recur in every scheduler run.
+ * Caches digests by the text that is hashed. Most operations share a few such texts, which recur in
+ * every scheduler run.
  */
 const KNOWN = new Map<string, string>();
 const KNOWN_MAX = 20_000;
@@ -75,7 +76,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "\r": "\\r",
 };
 
-/** Matches values that need no escaping, which is nearly all of them. */
+/** Matches values that need no escaping. Nearly all values match. */
 const PLAIN = /^[ !#-%(-;=?-~]*$/;
 
 /**

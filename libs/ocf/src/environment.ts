@@ -42,7 +42,10 @@ export interface AgentHost {
 
 export const AGENT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** The Pacemaker feature set that agents may assume. A `crm_feature_set` parameter overrides it. */
+/**
+ * The Pacemaker feature set that agents may assume, unless the resource has a `crm_feature_set`
+ * parameter.
+ */
 const CRM_FEATURE_SET = "3.16.2";
 
 export function operationEnvironment(call: AgentCall, host: AgentHost): Record<string, string> {
@@ -76,8 +79,8 @@ export function operationEnvironment(call: AgentCall, host: AgentHost): Record<s
 }
 
 /**
- * Skips a variable with `=` in its name or a NUL anywhere, because the kernel would truncate or
- * misread it.
+ * Adds a variable to the environment. Skips a variable with `=` in its name or a NUL anywhere,
+ * because the kernel would truncate or misread such a variable.
  */
 function put(environment: Record<string, string>, name: string, value: string): void {
   if (!name.includes("=") && !`${name}${value}`.includes("\0")) environment[name] = value;

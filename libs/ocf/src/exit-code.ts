@@ -74,9 +74,10 @@ const LSB_ACTION: Readonly<Record<number, number>> = {
 };
 
 /**
- * Maps an init script's exit code to an OCF code. `status` has its own codes: 3 is stopped, 1 and 2
- * are stopped with a leftover pid or lock file, and 4 (unknown) is an error, like any undefined
- * code. For other actions the two standards agree. Source: LSB 5.0, "Init Script Actions".
+ * Maps an init script's exit code to an OCF code. The `status` action has its own codes: 3 is
+ * stopped, 1 and 2 are stopped with a leftover pid or lock file, and 4 (unknown) is an error, like
+ * any undefined code. For other actions, LSB and OCF use the same codes. Source: LSB 5.0, "Init
+ * Script Actions".
  */
 export function ocfCodeOfLsb(action: string, code: number): number {
   return (action === "status" ? LSB_STATUS[code] : LSB_ACTION[code]) ?? OCF_EXIT.error;

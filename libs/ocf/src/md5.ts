@@ -1,6 +1,7 @@
 /**
- * MD5, as Pacemaker's CIB uses it for operation digests. They only detect changed parameters, and
- * have no security role. Pure libraries cannot import `node:crypto`.
+ * MD5, as Pacemaker's CIB uses it for operation digests. The digests only detect changed
+ * parameters, and have no security role. `node:crypto` is not used, because pure libraries cannot
+ * import it.
  */
 import { md5 } from "@noble/hashes/legacy.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";

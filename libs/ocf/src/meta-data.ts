@@ -11,7 +11,7 @@ export interface AgentMetaData {
   readonly version: string;
   readonly shortDescription: string;
   readonly longDescription: string;
-  /** In the order in which the agent lists them. */
+  /** The agent's parameters, in the order in which the agent lists them. */
   readonly parameters: readonly AgentParameter[];
   readonly actions: readonly AgentAction[];
 }

@@ -19,8 +19,9 @@ test.each([
     "ERROR: validate: /usr/bin/redis-server does not exist or is not executable",
     { name: "/usr/bin/redis-server", package: "redis-server" },
   ],
-  ["/srv/shared/db does not exist or is not executable", null], // may be on another node's disk
-  ["Setup problem: couldn't find command: crm_master", null], // the executor provides it
+  // the path may be on a shared disk that another node has mounted
+  ["/srv/shared/db does not exist or is not executable", null],
+  ["Setup problem: couldn't find command: crm_master", null], // the executor provides crm_master
   ["the configuration is not installed", null],
   ["couldn't find command: $(reboot)", null],
   ["", null],

@@ -12,8 +12,8 @@ export interface MissingProgram {
 }
 
 /**
- * The first pattern matches `check_binary` in the OCF shell functions. The others match individual
- * agents.
+ * Exit reasons that name a missing program. The first pattern matches the message of `check_binary`
+ * in the OCF shell functions, and the other patterns match the messages of individual agents.
  */
 const REASONS: readonly RegExp[] = [
   /couldn't find command: (\S+)/i,

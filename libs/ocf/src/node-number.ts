@@ -1,13 +1,13 @@
 /**
- * Derives a numeric node id. Quorate's node ids are names, but Pacemaker's are numbers and agents
- * rely on that: `sg_persist` builds its reservation key from the id, and a name would give key 0,
- * which protects nothing. Pure.
+ * Derives a numeric node id. Quorate's node ids are names, but agents expect numbers, as in
+ * Pacemaker. For example, `sg_persist` builds its reservation key from the id, and a name would
+ * give key 0, which protects nothing. Pure.
  */
 import { md5Hex } from "./md5.ts";
 
 /**
- * The number of hexadecimal digits to use. 60 bits are few enough for shell arithmetic, and enough
- * to avoid collisions.
+ * The number of hexadecimal digits of the hash that form the node number. 60 bits fit in shell
+ * arithmetic, and are enough to avoid collisions.
  */
 const DIGITS = 15;
 

@@ -51,7 +51,7 @@ function takenRows(
 ): readonly PreflightRow[] {
   const reported = reportedFacts(input);
   const holders = reported.filter(({ facts }) =>
-    // Ignore `lo`, where the address only receives packets forwarded by a load balancer.
+    // Ignore `lo`, because an address on `lo` only receives packets forwarded by a load balancer.
     facts.interfaces.some(({ name: nic, addresses }) => {
       return nic !== "lo" && addresses.some(({ address }) => isSameAddress(address, name));
     }),
@@ -88,7 +88,8 @@ function takenRows(
     ];
   }
   const machine = foreign.answeredBy;
-  // The MAC address could belong to a node that did not report its interfaces.
+  // Unless all nodes reported their interfaces, the MAC address could still belong to a cluster
+  // node.
   const isCertain = reported.length === input.nodes.length;
   const who = isCertain ? "a machine outside the cluster" : "an unidentified machine";
   const text = `${name} (${resource}) is used by ${who} with the hardware address ${machine}`;

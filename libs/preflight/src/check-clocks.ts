@@ -6,11 +6,13 @@
 import type { PreflightInput } from "./preflight-input.ts";
 import type { PreflightRow } from "./report-row.ts";
 
-/** Above this skew, the order of events in the logs of two nodes is ambiguous. */
+/** Above this clock skew, the order of events in the logs of two nodes is ambiguous. */
 const LOGS_MS = 1_000;
-/** Above this skew, short-lived tokens may be rejected. */
+/** Above this clock skew, short-lived tokens may be rejected. */
 const TOKENS_MS = 60_000;
-/** Above this skew, certificates may be rejected: they are backdated by one day. */
+/**
+ * Above this clock skew, certificates may be rejected, because they are backdated by only one day.
+ */
 const CERTIFICATES_MS = 86_400_000;
 
 const REMEDY = "synchronise the clocks on all nodes: apt install chrony, then chronyc makestep";
@@ -18,7 +20,8 @@ const REMEDY = "synchronise the clocks on all nodes: apt install chrony, then ch
 export function checkClocks({ nodes, newcomer }: PreflightInput): readonly PreflightRow[] {
   const known = nodes.flatMap(({ node, clock }) => (clock === null ? [] : [{ node, ...clock }]));
   const members = known.filter(({ node }) => node !== newcomer);
-  // Compare with the median clock, so that one wrong clock does not implicate the others.
+  // Compare each clock with the median clock, so that one wrong clock does not make the other
+  // clocks look wrong.
   const sorted = members.toSorted((a, b) => a.aheadMs - b.aheadMs);
   const middle = sorted[Math.floor((sorted.length - 1) / 2)];
   if (middle === undefined) return [];

@@ -80,7 +80,10 @@ function isKnown({ disk, content }: DeviceFacts): boolean {
 /** Matches kernel device names, which depend on detection order and can change on reboot. */
 const KERNEL_NAME = /^\/dev\/(?:(?:sd|vd|xvd|hd)[a-z]+\d*|nvme\d+n\d+(?:p\d+)?)$/;
 
-/** Picks the device that most members agree on. On a tie, the first node wins. */
+/**
+ * Picks the reference device, which is the device that most members report. On a tie, the first
+ * node's device is used.
+ */
 function referenceOf(found: readonly Found[], newcomer: string | undefined): Found | null {
   const members = found.filter(({ node }) => node !== newcomer);
   const equals = ({ device }: Found): number =>
@@ -124,7 +127,7 @@ function isOtherDisk(one: string | null, other: string | null): boolean {
   return a !== b && kindOf(a) === kindOf(b);
 }
 
-/** `mpath-36001405...` is the device-mapper's name for `naa.6001405...`. */
+/** Converts a multipath name such as `mpath-36001405...` to the disk's WWN, `naa.6001405...`. */
 function worldwideName(disk: string): string {
   return disk.replace(/^mpath-3/, "naa.").toLowerCase();
 }

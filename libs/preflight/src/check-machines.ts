@@ -9,8 +9,8 @@ const GIB = 1_073_741_824;
  */
 const LOW_BYTES = GIB / 2;
 /**
- * Report an error if less disk space than this is free. The services then start to use the space
- * that they reserved.
+ * Report an error if less disk space than this is free. Below this limit, the services start to use
+ * their reserved disk space.
  */
 const FULL_BYTES = GIB / 8;
 

@@ -40,7 +40,7 @@ function agentRows(input: PreflightInput): readonly PreflightRow[] {
 
 /**
  * Reports systemd units that start a resource's daemon at boot. Checks every node except witnesses,
- * because resources are probed even on nodes where they may not run.
+ * because a resource is probed even on nodes where it is not allowed to run.
  */
 function enabledUnitRows(input: PreflightInput): readonly PreflightRow[] {
   return workers(input).flatMap(({ node, facts }) =>
@@ -90,7 +90,10 @@ function fenceAgentRow(
   });
 }
 
-/** Checks the alert agents on all nodes, because any node can become the DC, which runs them. */
+/**
+ * Checks the alert agents on all nodes, because the DC runs alert agents and any node can become
+ * the DC.
+ */
 function alertAgentRows(input: PreflightInput): readonly PreflightRow[] {
   return reportedFacts(input).flatMap(({ node, facts }) =>
     facts.alertAgents

@@ -13,19 +13,28 @@ export interface NodeFacts {
   readonly hostname: string;
   /** The machine's uptime. */
   readonly upMs: number;
-  /** Absent or null if the node's version does not report it. */
+  /**
+   * The machine's platform, such as a VM. Absent or null if the node's Quorate version does not
+   * report the platform.
+   */
   readonly platform?: Platform | null;
   readonly space: SpaceFacts;
   readonly interfaces: readonly InterfaceFacts[];
   readonly names: readonly NameFacts[];
-  /** Null if the membership service is not running, as on a machine that has not joined yet. */
+  /**
+   * The heartbeat status of each peer. Null if the membership service is not running, as on a
+   * machine that has not joined yet.
+   */
   readonly peers: readonly PeerFacts[] | null;
   readonly devices: readonly DeviceFacts[];
   readonly volumeGroups: readonly DefinitionFacts[];
   readonly drbd: readonly DefinitionFacts[];
   readonly addresses: readonly AddressFacts[];
   readonly agents: readonly AgentFacts[];
-  /** Absent or empty if the node's version does not report them. */
+  /**
+   * The systemd units that start a resource's daemon at boot. Absent or empty if the node's Quorate
+   * version does not report units.
+   */
   readonly enabledUnits?: readonly EnabledUnitFacts[];
   readonly fenceAgents: readonly FenceAgentFacts[];
   readonly alertAgents: readonly AlertAgentFacts[];
@@ -89,8 +98,8 @@ export interface ContentFacts {
 }
 
 /**
- * A volume group or DRBD resource. `id` should match on all nodes, and is null if it is not defined
- * on this node.
+ * A volume group or DRBD resource. `id` should match on all nodes, and is null if this node does
+ * not define the volume group or resource.
  */
 export interface DefinitionFacts {
   readonly name: string;
@@ -128,7 +137,7 @@ export interface ProgramFacts {
 export interface FenceAgentFacts {
   readonly agent: string;
   readonly isThere: boolean;
-  /** The agent's error output if it failed to print its metadata, or null if it works. */
+  /** The fence agent's error output if the agent failed to print its metadata, otherwise null. */
   readonly failure: string | null;
   /**
    * Missing programs that the agent calls, each with the parameter that overrides its path, such as

@@ -23,7 +23,10 @@ export const DMI_FIELDS = [
 export type DmiData = Readonly<Partial<Record<(typeof DMI_FIELDS)[number], string>>>;
 
 export interface PlatformEvidence {
-  /** Output of `systemd-detect-virt`, such as `kvm` or `none`; null if it gave no answer. */
+  /**
+   * The output of `systemd-detect-virt`, such as `kvm` or `none`, or null if the command gave no
+   * answer.
+   */
   readonly virtualization: string | null;
   readonly dmi: DmiData;
   /** The container runtime that left a marker file, if any. */
@@ -37,7 +40,8 @@ type Signature = readonly [name: string, field: keyof DmiData, pattern: RegExp];
 const CLOUDS: readonly Signature[] = [
   ["AWS", "sys_vendor", /^Amazon EC2$/],
   ["AWS", "bios_version", /\.amazon$/], // older instance types, on Xen
-  // Vendor and product are those of any Hyper-V guest; only the asset tag identifies Azure.
+  // Azure has the same vendor and product as any Hyper-V guest, so only the asset tag identifies
+  // Azure.
   ["Azure", "chassis_asset_tag", /^7783-7084-3265-9085-8269-3286-77$/],
   ["Google Cloud", "product_name", /^Google Compute Engine$/],
   ["Oracle Cloud", "chassis_asset_tag", /^OracleCloud\.com$/],
@@ -73,8 +77,8 @@ const CONTAINERS =
   /^(?:docker|podman|lxc|lxc-libvirt|systemd-nspawn|openvz|rkt|wsl|proot|pouch|container-other)$/;
 
 /**
- * Classifies the platform. A container on a cloud instance counts as "cloud", because it is paused
- * whenever the instance is.
+ * Classifies the platform. A container on a cloud instance counts as "cloud", because pausing the
+ * instance also pauses the container.
  */
 export function classifyPlatform(evidence: PlatformEvidence): Platform {
   const { virtualization, dmi } = evidence;
@@ -108,7 +112,9 @@ const PLACES: Readonly<Record<PlatformKind, string>> = {
   cloud: "in a public cloud",
 };
 
-/** Completes "this node runs ...", for example "on a virtual machine (kvm)". */
+/**
+ * Returns a phrase that completes "this node runs ...", for example "on a virtual machine (kvm)".
+ */
 export function platformText({ kind, name }: Platform): string {
   return name === "" ? PLACES[kind] : `${PLACES[kind]} (${name})`;
 }

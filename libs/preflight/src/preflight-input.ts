@@ -36,7 +36,7 @@ export interface LinkNeed {
 
 export interface PreflightInput {
   readonly needs: PreflightNeeds;
-  /** Sorted by name. */
+  /** One report per node, sorted by node name. */
   readonly nodes: readonly NodeReport[];
   /** The name of a joining node. If set, only that node's problems are reported. */
   readonly newcomer?: string;
@@ -44,8 +44,8 @@ export interface PreflightInput {
   /** Absent if the fence devices were not queried. */
   readonly fencing?: readonly FenceCheckResult[];
   /**
-   * True if the CIB sets `pause-tolerance`, even to 0. A value is recommended only if this field is
-   * false.
+   * True if the CIB sets `pause-tolerance`, even to 0. The preflight report recommends a tolerance
+   * only if this field is false.
    */
   readonly hasPauseTolerance?: boolean;
 }
@@ -59,7 +59,7 @@ export function reportedFacts({ nodes }: PreflightInput): readonly ReportedFacts
   return nodes.flatMap(({ node, facts }) => (facts === null ? [] : [{ node, facts }]));
 }
 
-/** Returns the facts of the nodes that run resources, which excludes witnesses. */
+/** Returns the facts of all nodes except witnesses, which run no resources. */
 export function workers(input: PreflightInput): readonly ReportedFacts[] {
   const witnesses = input.needs.nodes.filter(({ isWitness }) => isWitness).map(({ name }) => name);
   return reportedFacts(input).filter(({ node }) => !witnesses.includes(node));

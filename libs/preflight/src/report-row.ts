@@ -17,8 +17,8 @@ export const PREFLIGHT_CHECKS = [
 export type PreflightCheck = (typeof PREFLIGHT_CHECKS)[number];
 
 /**
- * `error` means that something will fail or data is at risk. `warning` means that it might, or
- * could not be checked.
+ * `error` means that something will fail or data is at risk. `warning` means that something might
+ * fail, or could not be checked.
  */
 export type PreflightLevel = "ok" | "warning" | "error";
 
@@ -27,9 +27,12 @@ export interface PreflightRow {
   /** Null if the finding is not about a single node. */
   readonly node: string | null;
   readonly level: PreflightLevel;
-  /** The human-readable finding. The node name is printed separately, before it. */
+  /** The human-readable finding. The report prints the node name separately, before this text. */
   readonly text: string;
-  /** The suggested fix, or null if none is needed. At level `ok` it is only a recommendation. */
+  /**
+   * The suggested fix, or null if none is needed. If `level` is `ok`, the fix is only a
+   * recommendation.
+   */
   readonly remedy: string | null;
 }
 

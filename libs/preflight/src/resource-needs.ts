@@ -57,7 +57,7 @@ export interface AgentNeed extends ResourceNeed {
 }
 
 export interface DeviceNeed extends ResourceNeed {
-  /** True if another resource creates the device when it starts, so it need not exist yet. */
+  /** True if another resource creates the device on start, so the device need not exist yet. */
   readonly isMade: boolean;
 }
 

@@ -26,7 +26,7 @@ export interface Pvfs2Check {
 
 export function checkPvfs2(config: Pvfs2Config, facts: ClusterFacts): Pvfs2Check {
   const { cib, budget, addressesOf = () => [] } = facts;
-  // If no server was found, the input could not be parsed, so skip the remaining checks
+  // If parsing reported problems and found no server, skip the remaining checks
   if (config.servers.length === 0 && config.findings.length > 0) {
     return { findings: inOrder(config.findings), unchecked: [] };
   }

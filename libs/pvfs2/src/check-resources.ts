@@ -1,6 +1,6 @@
 /**
- * Checks that the cluster moves everything a server needs along with it: the address that clients
- * use, and the file system that holds its storage space.
+ * Checks that the cluster moves a PVFS2 server together with its IP address and the file system
+ * that holds its storage space.
  */
 import { type ClusterPart, type ClusterParts, clusterParts } from "./cib-resources.ts";
 import type { Cib } from "@quorate/cib";
@@ -85,8 +85,8 @@ interface ServerFacts {
   readonly parts: ClusterParts;
   readonly addressesOf: AddressesOf;
   /**
-   * Returns true if several servers keep their data in `path`. A separate check reports that
-   * problem.
+   * Returns true if several servers keep their data in `path`. A separate check reports shared
+   * paths.
    */
   readonly isShared: (path: string) => boolean;
 }
@@ -120,8 +120,8 @@ class ServerCheck {
   }
 
   /**
-   * Finds the server's resource by its alias. PVFS2 2.6 resources have none, and are matched by
-   * configuration file or address.
+   * Finds the server's CIB resource by its `alias` parameter. PVFS2 2.6 resources have no alias,
+   * and are matched by configuration file or address.
    */
   #daemonAt({ host, port }: ServerAddress): ClusterPart | undefined {
     const { daemons } = this.#parts;
@@ -146,7 +146,8 @@ class ServerCheck {
     const known = this.#addressesOf(host);
     const isVirtual = this.#parts.addresses.some((one) => known.includes(ipOf(one)));
     if (known.length === 0) {
-      // Report nothing if a server resource has no `alias`, because it might belong to this server
+      // Report nothing if any server resource has no `alias`, because that resource might belong to
+      // this server
       if (this.#parts.daemons.some(({ parameters }) => !parameters.has("alias"))) return;
     } else if (!isVirtual) {
       const message =

@@ -43,7 +43,8 @@ export function checkRetries(config: Pvfs2Config, budget: FailoverTime | null): 
       message:
         `clients retry a lost server only every ${durationText(now.delayMs)}, ` +
         "however quick the failover is",
-      // Raise the limit too, or the shorter delay would make clients give up sooner
+      // Raise the retry limit too, because a shorter retry delay alone would make clients give up
+      // sooner
       instead: changes({ ...better, limit: now.limit, delayMs: now.delayMs }, better),
     });
   }
@@ -64,8 +65,8 @@ export function checkRetries(config: Pvfs2Config, budget: FailoverTime | null): 
 }
 
 /**
- * If the failover time is unknown, suggested settings keep clients retrying as long as they do now,
- * but no longer than this.
+ * If the failover time is unknown, the suggested settings keep the clients' current total retry
+ * time, capped at this value.
  */
 const UNKNOWN_MS_MAX = 600_000;
 
@@ -86,8 +87,8 @@ function countText({ limit, delayMs }: ClientRetries): string {
 }
 
 /**
- * Returns a function that gives an option's file and line, or those of `<Defaults>` if it is not
- * set.
+ * Returns a function that gives an option's file and line. For an option that is not set, the
+ * function gives the file and line of `<Defaults>`.
  */
 function placeOf(config: Pvfs2Config): (name: string) => Pick<Finding, "file" | "line"> {
   return (name) => {

@@ -15,7 +15,7 @@ export interface ClusterPart {
   readonly id: string;
   readonly line: number | null;
   readonly parameters: ReadonlyMap<string, string>;
-  /** The id of the resource's group, or its own id if it has none. */
+  /** The id of the resource's group, or the resource's own id if it is not in a group. */
   readonly top: string;
 }
 

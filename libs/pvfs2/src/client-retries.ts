@@ -24,19 +24,19 @@ export const DEFAULT_RETRIES: ClientRetries = {
 };
 
 /**
- * The suggested delay between client retries. It lengthens every outage that a client sees, so it
- * must be much shorter than a failover.
+ * The suggested delay between client retries. The delay lengthens every outage that a client sees,
+ * so it must be much shorter than a failover.
  */
 const DELAY_MS = 250;
 const DELAY_MS_MAX = 1_000;
 /**
- * The suggested client timeout, which is how long a client may hang on a lost server. With less, a
- * busy server would look failed.
+ * The suggested client timeout, which is how long a client may hang on a lost server. With a
+ * shorter timeout, clients would mistake a busy server for a failed server.
  */
 const WAIT_MS = 5_000;
 /**
- * Retries must last one tenth longer than the computed failover time. This covers delays that the
- * computation omits, such as an Ethernet switch learning that the address has moved.
+ * Retries must last one tenth longer than the computed failover time. The margin covers delays that
+ * the computation omits, such as an Ethernet switch learning that the address has moved.
  */
 const MARGIN = 10;
 

@@ -42,7 +42,7 @@ export interface ClusterDescription {
   readonly devices: readonly DeviceDescription[];
 }
 
-/** The maximum number of voters in a cluster. */
+/** The maximum number of nodes, which is Quorate's limit on voting nodes. */
 const NODES_MAX = 64;
 const DEVICES_MAX = 128;
 

@@ -13,13 +13,14 @@ interface TextRule {
   readonly expected: string;
 }
 
-/** No real name, path or password is longer. */
+/** The maximum length of a text field. Real names, paths and passwords are shorter. */
 const TEXT_MAX = 4096;
 /** The maximum number of parameters or outlets of one device. */
 const ENTRIES_MAX = 256;
 
 /**
- * An invalid field is read as an empty value, so that the remaining fields can still be checked.
+ * Reads fields and collects their problems. An invalid field is read as an empty value, so that the
+ * remaining fields can still be checked.
  */
 export class FieldReader {
   readonly #problems: FieldProblem[] = [];

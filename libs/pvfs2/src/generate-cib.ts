@@ -14,7 +14,10 @@ import {
 /** The path of the file system's configuration on every node. */
 export const CONF_PATH: string = "/etc/pvfs2/pvfs2-fs.conf";
 
-/** `pauseTolerance` is the value of the cluster property, such as `3s`. */
+/**
+ * Returns the CIB as XML. `pauseTolerance` is the value of the `pause-tolerance` property, such as
+ * `3s`.
+ */
 export function generateCib(description: ClusterDescription, pauseTolerance: string): string {
   const { servers, devices } = description;
   const nodes = nodesOf(description);
@@ -71,8 +74,8 @@ const HEAD = `<!--
 `;
 
 /**
- * The score of a server's preference for its usual node. It is lower than the stickiness, so that a
- * server is not interrupted a second time just to move back.
+ * The score of a server's preference for its usual node. The score is lower than the stickiness, so
+ * that a server is not interrupted a second time just to move back.
  */
 const HOME_SCORE = "100";
 const STICKINESS = "200";
@@ -85,7 +88,7 @@ function clusterOptions(pauseTolerance: string): XmlElement {
     "stonith-action": "reboot",
     "stonith-timeout": "60s",
     "pause-tolerance": pauseTolerance,
-    // After a failover, this places the lost node's group on a node that runs no group yet
+    // After a failover, `balanced` places the lost node's group on a node that runs no group yet
     "placement-strategy": "balanced",
   });
 }
@@ -163,8 +166,9 @@ function isBmc({ outlets }: DeviceDescription): boolean {
 }
 
 /**
- * A PDU is monitored from every node, and a BMC from one other node. Both get the lowest priority,
- * so that a node with only fence devices counts as an idle spare.
+ * Builds a fence device resource. A PDU is monitored from every node, and a BMC from one node other
+ * than its own. Every fence device gets the lowest priority, so that a node with only fence devices
+ * counts as an idle spare.
  */
 function fenceDevice(device: DeviceDescription, nodes: readonly string[]): XmlElement {
   const { name: id, agent: type, parameters, outlets, nodes: fed } = device;
@@ -195,9 +199,9 @@ function escapePlug(plug: string): string {
 }
 
 /**
- * Builds a node's fencing levels; a node with one device needs none. The BMC is tried first,
- * because it is quicker. All PDUs share one level, because each feeds one of the node's power
- * supplies and all must be switched off.
+ * Builds a node's fencing levels; a node with one device needs no levels. The BMC is tried first,
+ * because it is quicker. All PDUs share one level, because each PDU feeds one of the node's power
+ * supplies and all supplies must be switched off.
  */
 function fencingLevels(node: string, devices: readonly DeviceDescription[]): readonly XmlElement[] {
   const own = devices.filter(({ nodes }) => nodes.includes(node));

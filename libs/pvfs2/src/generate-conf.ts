@@ -4,7 +4,10 @@ import type { ClusterDescription } from "./cluster-description.ts";
 import { aliasOf } from "./generate-cib.ts";
 import { handleRanges } from "./handle-ranges.ts";
 
-/** `failoverMs` is the longest time that a failover may take. Client retries must outlast it. */
+/**
+ * Returns the text of the file system's configuration. Client retries are set to outlast
+ * `failoverMs`, the longest time that a failover may take.
+ */
 export function generateConf(description: ClusterDescription, failoverMs: number): string {
   const { fileSystem, port, servers } = description;
   const { limit, delayMs, answerMs, transferMs } = betterRetries(DEFAULT_RETRIES, failoverMs);
@@ -70,8 +73,8 @@ export function generateConf(description: ClusterDescription, failoverMs: number
 }
 
 /**
- * Derives the file system id from an FNV-1a hash, so that it is reproducible. pvfs2-genconfig picks
- * it at random.
+ * Derives the file system id from an FNV-1a hash, so that the id is reproducible. (pvfs2-genconfig
+ * picks a random id.)
  */
 function identityOf(text: string): number {
   let hash = 0x811c9dc5;

@@ -24,7 +24,7 @@ export interface ConfOption {
 
 /** A section such as `<Defaults>`. The whole file is a section with an empty name. */
 export interface ConfSection {
-  /** In lower case. */
+  /** The section's name, in lower case. */
   readonly name: string;
   readonly line: number;
   readonly depth: number;
@@ -97,8 +97,8 @@ function unclosed(inner: ConfSection, outer: ConfSection): ConfProblem[] {
 const BYTE_ORDER_MARK = "\uFEFF";
 
 /**
- * Reports a byte order mark, which some Windows editors write. pvfs2-server would treat it as part
- * of the first word.
+ * Reports a byte order mark, which some Windows editors write. pvfs2-server would treat the mark as
+ * part of the first word.
  */
 function markProblems(text: string): readonly ConfProblem[] {
   if (!text.startsWith(BYTE_ORDER_MARK) || !/^[^\s#]/.test(text.slice(1, 2))) return [];

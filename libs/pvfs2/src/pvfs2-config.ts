@@ -32,7 +32,8 @@ export interface Pvfs2Server {
   readonly file: string;
   readonly line: number;
   /**
-   * The options that apply to this server, in the order in which it reads them. The last one wins.
+   * The options that apply to this server, in the order in which the server reads them. If an
+   * option is repeated, the last value wins.
    */
   readonly settings: readonly Setting[];
   /** The server's own configuration files (PVFS2 2.6). */
@@ -105,8 +106,8 @@ const NOTHING = {
 } as const;
 
 /**
- * The maximum number of servers. It limits the run time, because every server is matched against
- * every option.
+ * The maximum number of servers. The limit bounds the run time, because every server is matched
+ * against every option.
  */
 const SERVERS_MAX = 1024;
 

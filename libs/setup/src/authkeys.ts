@@ -11,7 +11,10 @@ export interface AuthKey {
 
 const METHODS = ["crc", "md5", "sha1"];
 
-/** Returns the selected key. Error messages never include a key. */
+/**
+ * Parses an authkeys file and returns the key that its `auth` line selects. Error messages never
+ * include a key.
+ */
 export function readAuthkeys(text: string): Result<AuthKey, readonly Issue[]> {
   const issues: Issue[] = [];
   const keys = new Map<number, AuthKey>();

@@ -6,7 +6,10 @@ import { isIpv4 } from "./ip-address.ts";
 
 const WITHOUT_HIGH_BIT = 0x7fff_ffff;
 
-/** Returns the possible ids in decimal, as in the CIB. Empty unless the address is IPv4. */
+/**
+ * Returns the node ids that Corosync may have derived from this address, in decimal as in the CIB.
+ * Returns an empty list unless the address is IPv4.
+ */
 export function automaticNodeIds(address: string): readonly string[] {
   if (!isIpv4(address)) return [];
   const bytes = address.split(".").map(Number);

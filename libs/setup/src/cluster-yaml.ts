@@ -1,6 +1,6 @@
 /**
- * Generates the quorate.yaml that `quorate init` and `join` write. It lists no addresses or keys,
- * because the cluster manages them.
+ * Generates the quorate.yaml that `quorate init` and `quorate join` write. The file lists no
+ * addresses or keys, because the cluster manages both.
  */
 import type { NodeName } from "@quorate/core";
 import { yamlScalar } from "./yaml-scalar.ts";

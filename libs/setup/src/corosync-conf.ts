@@ -88,7 +88,9 @@ function numberIn(
   return null;
 }
 
-/** Returns the ring numbers on which any node has an address. Corosync 3 does not need ring 0. */
+/**
+ * Returns the ring numbers on which any node has an address. In Corosync 3, ring 0 may be unused.
+ */
 function ringsOf(root: Section): readonly number[] {
   const nodes = sectionsAt(root, "nodelist.node");
   const all = Array.from({ length: NETWORKS_MAX }, (_, ring) => ring);
@@ -118,7 +120,8 @@ function readNodes(root: Section, rings: readonly number[], issues: Issue[]): re
 }
 
 /**
- * Returns one network per ring or link, with its multicast group. Rings used by nodes come first.
+ * Returns one network per Corosync ring or link, with its multicast group. Rings on which nodes
+ * have addresses come first.
  */
 function readNetworks(
   totem: readonly Section[],

@@ -3,7 +3,7 @@ import type { ImportNote } from "./old-cluster.ts";
 
 export interface SettingNoteRule extends Pick<ImportNote, "kind" | "text"> {
   readonly of: RegExp;
-  /** Skip this rule if the setting has this value. */
+  /** The rule does not apply if the setting has the value given here. */
   readonly unless?: string;
 }
 

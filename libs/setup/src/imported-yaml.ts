@@ -10,8 +10,8 @@ import { yamlScalar } from "./yaml-scalar.ts";
 
 /** Returns the same file as `quorate init` writes, plus the nodes' initial addresses. */
 export function secureYaml(setup: NodeSetup): string {
-  // Sort the nodes as the cluster does. Otherwise the network that the cluster stores would seem to
-  // differ from this file
+  // Sort the nodes by name, as the cluster does. Otherwise the network configuration that the
+  // cluster stores would seem to differ from this file
   const nodes = setup.nodes.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const links = setup.links
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
@@ -35,7 +35,7 @@ export function secureYaml(setup: NodeSetup): string {
   return `${clusterYaml(setup)}${lines.join("\n")}\n`;
 }
 
-/** Returns the format for an unencrypted cluster, where each node's file lists all addresses. */
+/** Returns quorate.yaml for an unencrypted cluster, where each node's file lists all addresses. */
 export function plainYaml(setup: NodeSetup): string {
   const { cluster, node, nodes, links } = setup;
   const own = nodes.filter(({ name }) => name === node);

@@ -12,7 +12,7 @@ export function isIpv4(text: string): boolean {
   return IPV4.test(text) && !text.endsWith(".");
 }
 
-/** Also accepts a zone after `%`, as in `fe80::1%eth0`. */
+/** True for an IPv6 address, which may have a zone after `%`, as in `fe80::1%eth0`. */
 function isIpv6(text: string): boolean {
   const [address = "", zone = "none", ...more] = text.split("%");
   const halves = address.split("::");

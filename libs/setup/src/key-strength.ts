@@ -5,8 +5,8 @@ const LENGTH_MIN = 20;
 const DIFFERENT_MIN = 8;
 
 /**
- * Returns a phrase that completes "the key ...", or null if the key is strong. The phrase never
- * includes the key.
+ * Returns why the key is weak, as a phrase that completes "the key ...", or null if the key is
+ * strong. The phrase never includes the key.
  */
 export function weaknessOfKey(key: string | Uint8Array): string | null {
   if (key.length === 0) return "is missing, so anyone can derive the new secrets";

@@ -1,8 +1,8 @@
 /** Checks the custom settings that administrators add to the generated nats-server.conf. */
 
 /**
- * Settings that Quorate manages, because they control authentication and routing. A second
- * definition would replace Quorate's entirely.
+ * The nats-server settings that Quorate manages, because they control authentication and routing. A
+ * custom definition of such a setting would replace Quorate's definition entirely.
  */
 const OWN: ReadonlySet<string> = new Set([
   "accounts",
@@ -20,8 +20,8 @@ const OWN: ReadonlySet<string> = new Set([
   "tls",
 ]);
 /**
- * Settings that every supported nats-server can change on a reload. Changing most others, such as
- * `http`, makes it reject that reload and every later one.
+ * Settings that every supported nats-server can change on a reload. If most other settings, such as
+ * `http`, are changed, nats-server rejects that reload and all later reloads.
  */
 const RELOADABLE: ReadonlySet<string> = new Set([
   "debug",
@@ -52,7 +52,10 @@ export function ownNatsSettings(text: string): readonly string[] {
   return [...new Set(keys)].filter((key) => OWN.has(key));
 }
 
-/** Returns the lines whose change needs a nats-server restart. Unrecognized lines are included. */
+/**
+ * Returns the lines whose change needs a nats-server restart. Unrecognized lines are assumed to
+ * need a restart.
+ */
 export function restartOnlySettings(text: string): readonly string[] {
   const found: string[] = [];
   let depth = 0;

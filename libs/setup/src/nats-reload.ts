@@ -3,22 +3,24 @@
 export type ReloadRemedy = "wait" | "reload" | "restart" | "report";
 
 /**
- * The number of probes that must find the old configuration before a reload is requested. Probes
- * are at least a second apart. Counting probes instead of time means that a pause of the machine
- * triggers no reload or restart.
+ * A reload is requested after this many probes have found nats-server still using its old
+ * configuration. Probes are at least a second apart. Probes are counted instead of elapsed time, so
+ * that a pause of the machine triggers no reload or restart.
  */
 const RELOAD_AFTER_PROBES = 5;
 /**
- * The number of such probes before nats-server is restarted. That is well within the 40 s for which
- * the other nodes still accept the previous cluster key.
+ * nats-server is restarted after this many probes have found it still using its old configuration.
+ * The restart then comes well within the 40 s for which the other nodes still accept the previous
+ * cluster key.
  */
 const RESTART_AFTER_PROBES = 12;
 const REPORT_AFTER_PROBES = 20;
 const DOWN_AFTER_PROBES = 15;
 
 /**
- * `staleProbes` counts the probes that found an outdated configuration since the last successful
- * probe. The server is restarted at most once, because a second restart would read the same files.
+ * Decides what to do about a nats-server that still uses an outdated configuration. `staleProbes`
+ * counts the probes that found the outdated configuration since the last successful probe. The
+ * server is restarted at most once, because a second restart would read the same files.
  */
 export function reloadRemedy(staleProbes: number): ReloadRemedy {
   if (staleProbes >= REPORT_AFTER_PROBES) return "report";

@@ -25,15 +25,15 @@ export interface NatsUser {
   readonly name: string;
   readonly password: string;
   /**
-   * "node" has the permissions of all services combined. "observer" is for external clients that
-   * read events. "jetstream" removes departed servers from JetStream, and exists only with
-   * `observersApart`.
+   * The role that decides the user's permissions. "node" has the permissions of all services
+   * combined. "observer" is for external clients that read events. "jetstream" removes departed
+   * servers from JetStream, and exists only if `observersApart` is set.
    */
   readonly role: NatsRole;
   /**
-   * The user receives replies under `_INBOX.<inbox>`. If this is set for a service, the service is
-   * always permitted to reply to the policy-engines. If not, nats-server permits one reply per
-   * request, and forgets those permissions when it reloads its configuration.
+   * The user receives replies under `_INBOX.<inbox>`. A service that has `inbox` set is always
+   * permitted to reply to the policy-engines. Without `inbox`, nats-server permits one reply per
+   * request, and forgets the pending permissions when it reloads its configuration.
    */
   readonly inbox?: string;
 }
@@ -45,16 +45,21 @@ export interface NatsServerOptions {
   readonly cluster: string;
   /** "host:port" for clients. */
   readonly listen: string;
-  /** "host:port" for routes; null runs a single server. */
+  /** The "host:port" on which other servers connect, or null for a standalone server. */
   readonly clusterListen: string | null;
   /**
    * The "host:port" advertised to other servers, needed if `clusterListen` is a wildcard address.
    */
   readonly clusterAdvertise?: string;
-  /** The `clusterListen` address of every server. May include this server's. */
+  /**
+   * The `clusterListen` address of every server. The list may include this server's own address.
+   */
   readonly routes: readonly string[];
   readonly storeDir: string;
-  /** If omitted, clients are not authenticated. That is only safe on loopback. */
+  /**
+   * The users that may connect. If omitted, clients are not authenticated, which is safe only on
+   * loopback.
+   */
   readonly users?: readonly NatsUser[];
   /**
    * Puts observers in a separate NATS account. Otherwise an observer could have JetStream send a
@@ -66,8 +71,8 @@ export interface NatsServerOptions {
   readonly routeUser?: { readonly user: string; readonly password: string };
   readonly tls?: NatsTls;
   /**
-   * With `tls`, whether clients must present a certificate (other servers always must). Defaults to
-   * true.
+   * Whether clients must present a certificate when `tls` is set. Defaults to true. Other servers
+   * must always present a certificate.
    */
   readonly clientCertificates?: boolean;
   /** Whether to enable JetStream. Defaults to true. */
@@ -90,8 +95,8 @@ const OBSERVER_STREAM_CALLS = ["INFO", "MSG.GET"];
 /** Subjects for listing JetStream's servers and for removing a server permanently. */
 const SERVERS_API = ["$SYS.REQ.SERVER.PING.JSZ", "$JS.API.SERVER.REMOVE"];
 /**
- * The JetStream API prefix that observers pass to their client library. `$JS.API` would address the
- * observers' own account.
+ * The JetStream API prefix that observers pass to their client library. The default prefix,
+ * `$JS.API`, would address the observers' own NATS account, which does not hold the event stream.
  */
 const OBSERVERS_API = "EVENTS.API";
 
@@ -136,8 +141,8 @@ export function natsServerConfig(options: NatsServerOptions): string {
   const lines = [
     `server_name: ${quote(options.name)}`,
     `listen: ${quote(options.listen)}`,
-    // Frequent pings detect a dead route within seconds, even if it is idle. Servers before 2.9.16
-    // delay the ping while they are sending on the route.
+    // Frequent pings detect a dead route within seconds, even if the route is idle. Versions of
+    // nats-server before 2.9.16 delay the ping while they are sending on the route.
     `ping_interval: "1s"`,
     `ping_max: 2`,
     `write_deadline: "2s"`,

@@ -78,7 +78,8 @@ function addressesIn(
   const own = nodes.find(({ name }) => name === here);
   const other = [...found].find(([name]) => name !== here)?.[1];
   if (own === undefined || other === undefined) return found;
-  // The local host name often resolves to loopback, or to all of the machine's addresses
+  // The local host name often resolves to loopback, or to all of the machine's addresses. If the
+  // address is uncertain, use the local address in the other nodes' subnet
   const isSure = given.get(own.name)?.[index] !== undefined || candidates(own).length === 1;
   if (!isSure) put(own.name, localAddressInSubnet(other));
   return found;

@@ -2,12 +2,12 @@
 import type { Issue } from "@quorate/core";
 
 export interface OldCluster {
-  /** The cluster name, or null if the file has none. */
+  /** The cluster name, or null if the file sets no name. */
   readonly cluster: string | null;
   /** The old cluster manager's default cluster name. */
   readonly clusterDefault: string;
   readonly nodes: readonly OldNode[];
-  /** In file order. The first network carries the nodes' main addresses. */
+  /** The networks, in file order. The first network carries the nodes' main addresses. */
   readonly networks: readonly OldNetwork[];
   readonly times: OldTimes;
   /** The watchdog device path, if any. */
@@ -30,8 +30,8 @@ export interface OldNetwork {
   readonly name: string;
   readonly groups: readonly MulticastGroup[];
   /**
-   * Node addresses on this network (from `ucast` lines). The file does not say which node has
-   * which.
+   * Node addresses on this network, from `ucast` lines. The file does not say which address belongs
+   * to which node.
    */
   readonly peers: readonly string[];
 }
@@ -66,7 +66,9 @@ export interface OldTimes {
  */
 export interface ImportNote {
   readonly kind: "taken" | "changed" | "missing" | "unneeded";
-  /** The setting's name in the file. Never its value, which may be a secret. */
+  /**
+   * The name of the setting in the file. The value is never included, because it may be a secret.
+   */
   readonly subject: string;
   /** The line number, or null if the note is not about one line. */
   readonly line: number | null;

@@ -72,8 +72,9 @@ export function secureNatsConfig(server: SecureNatsServer): string {
 }
 
 /**
- * Listens on all interfaces, so that an address change needs no restart. Nodes that share a machine
- * each listen on their own loopback address.
+ * Returns the address for nats-server to listen on. Normally this is the wildcard address, so that
+ * an address change needs no restart. A loopback address is kept, so that several nodes can share a
+ * machine.
  */
 function listenHost(address: string): string {
   if (isLoopbackAddress(address)) return address;

@@ -10,7 +10,7 @@ import { plainYaml, secureYaml } from "./imported-yaml.ts";
 
 /**
  * The names of the secrets that all nodes share. Each name is an input to the key derivation, so
- * changing it changes the secret.
+ * changing a name changes the secret.
  */
 const SECRET_PURPOSES = [
   "cluster key",
@@ -22,7 +22,7 @@ const SECRET_PURPOSES = [
 export type SecretPurpose = (typeof SECRET_PURPOSES)[number];
 
 export interface SetupFile {
-  /** Relative to the configuration directory. */
+  /** The file's path, relative to the configuration directory. */
   readonly path: string;
   readonly text: string;
   /** True if the file must be readable only by its owner. */
@@ -44,8 +44,8 @@ export function secureFiles(
 
 /**
  * Placeholder contents for nats-server.conf and nats.password. The files must exist, because
- * scripts written for 0.2.0 copy both and append to nats-server.conf. The include path must match
- * the systemd unit.
+ * scripts written for Quorate 0.2.0 copy both files and append to nats-server.conf. The include
+ * path must match the path in the systemd unit.
  */
 const NATS_INCLUDE_STUB = `# Quorate writes the configuration of this node's nats-server itself. Settings of your own belong in
 # nats-server-more.conf, beside this file.

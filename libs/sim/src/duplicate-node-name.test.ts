@@ -1,7 +1,8 @@
 /**
- * A node is silent, and no device confirms that it is off. A new boot under its name proves that
- * its resources have stopped only if it is the same machine: a second machine may have been set up
- * with the same configuration while the first still runs.
+ * A node is silent, and no fence device confirms that the node is off. If a node with that name
+ * then appears with a new boot id, the old resources have stopped only if the same machine
+ * rebooted. A second machine may instead have been set up with the same configuration while the
+ * first machine still runs.
  */
 import type { NodeName } from "@quorate/core";
 import { expect, test } from "vitest";

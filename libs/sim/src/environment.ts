@@ -1,4 +1,6 @@
-/** The simulated world, as a machine and its services see it. */
+/**
+ * The interface through which a simulated machine and its services use the rest of the simulation.
+ */
 import type { Finding, LogFields, NodeName, Prng, Time } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, Operation } from "@quorate/executor";
 import type { FenceRequest } from "@quorate/fencing-gateway";
@@ -31,17 +33,17 @@ export interface Environment {
   // Configuration shared by all nodes
   /** The nodes that bootstrapped the cluster. */
   readonly initialNodes: readonly NodeName[];
-  /** The machines in service. */
+  /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
   readonly witnesses: readonly NodeName[];
   readonly cibText: string;
   readonly snapshots: SnapshotLimits;
-  /** The number of log entries between the nodes' own replica comparisons. */
+  /** The nodes compare their replicas with each other once per this many log entries. */
   readonly comparedEvery: number;
   readonly watchdogs: boolean;
-  /** The fence devices have monitors, and a failed start bans a resource from its node. */
+  /** If true, the fence devices have monitors, and a failed start bans a resource from its node. */
   readonly monitoredDevices: boolean;
-  /** The policy engines run their background tasks and send proxy heartbeats. */
+  /** If true, the policy-engines run their background tasks and send proxy heartbeats. */
   readonly backgroundTasks: boolean;
   /** The problems that nodes find on their own machines. */
   readonly ownProblems: ReadonlyMap<NodeName, readonly Finding[]>;
@@ -54,7 +56,7 @@ export interface Environment {
   /** Called when a node becomes leader, before its first messages are sent. */
   readonly onLeader: (node: NodeName) => void;
   note(text: string): void;
-  /** Adds a service's log line to the notes. */
+  /** Adds a service's log line to the trace of the simulation run. */
   noteLog(node: NodeName, fields: LogFields, message: string): void;
   /** Ends the run with this error, even if the caller catches exceptions. */
   fail(error: unknown): void;
@@ -68,7 +70,10 @@ export interface Environment {
   readonly busy: boolean;
   /** The chance, per thousand, that the watchdog daemon hangs just before it feeds the device. */
   readonly heldUp: number;
-  /** Returns an injected exit code for the operation, or null if the agent should work. */
+  /**
+   * Returns the exit code of an injected failure for the operation, or null if the agent should run
+   * normally.
+   */
   agentFault(operation: Operation): number | null;
   /** Reboots a machine whose watchdog has expired. */
   resetByWatchdog(name: NodeName): void;

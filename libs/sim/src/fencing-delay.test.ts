@@ -4,7 +4,10 @@ import { expect, test } from "vitest";
 import { World } from "./world.ts";
 
 const DELAY_MS = 8_000;
-/** The longest time from a silence to the first fence command, without a delay. */
+/**
+ * The maximum time from a node falling silent to the first fence command, if no fencing delay
+ * applies.
+ */
 const SOON_MS = 2_000;
 const SEEDS = [1, 2, 3, 4, 5, 6];
 
@@ -73,7 +76,7 @@ test.each(SEEDS)(
     const split = new Split(seed);
     split.world.network.part(new Set(["n2"]), split.world.names);
     split.run(DELAY_MS / 2);
-    // A new decision must not restart the delay
+    // Trigger a new scheduler run, which must not restart the fencing delay
     split.world.nodes.get("n1")!.kill("g0-fs");
     split.run(2 * DELAY_MS);
     expect(split.shots).toMatchObject([{ node: "n2" }]);

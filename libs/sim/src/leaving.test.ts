@@ -65,7 +65,7 @@ describe.each([
       expect(running(world).filter((place) => place.endsWith(`@${leaver}`))).toEqual([]);
       const moved = running(world);
 
-      // Its services still run, but that does not make it a member again
+      // The departed node's services still run, but the node must not become a member again
       world.run(world.queue.nowMs + 5_000);
       expect(conditionOf(world, leaver)).toBe("left");
 
@@ -89,7 +89,8 @@ test("a stopped node rejoins on request", () => {
   ask(world, dcOf(world), { node: leaver, value: null });
   world.run(world.queue.nowMs + 5_000);
   expect(conditionOf(world, leaver)).toBe("member");
-  // Its executor accepts commands again, so it takes over when the others stop
+  // The restarted node's executor accepts commands again, so that node takes over when the other
+  // nodes stop
   for (const name of world.names) {
     if (name !== leaver) ask(world, leaver, { node: name, value: "1" });
   }

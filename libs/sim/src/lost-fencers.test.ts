@@ -77,7 +77,8 @@ test.each(["off", "reboot"] as const)("%s", (action) => {
   const resources = cluster.groupsOf(target);
   const { bootId } = victim;
 
-  // The target is alive but partitioned, and its second supply cannot be switched yet
+  // The target is alive but partitioned, and the device for its second power supply is not
+  // reachable yet
   for (const device of ["right", "board"]) world.power.fail(device, "unreachable");
   world.network.part(new Set([target]), world.names);
   cluster.until(() => commands.some(({ device }) => device === "right"), 10_000);

@@ -1,4 +1,4 @@
-/** A node as its services, its clients and the checkers see it. */
+/** The interface of a simulated node that its services, its clients and the checkers use. */
 import type { BootId, ClusterEvent, Log, NodeName, SessionId, Time } from "@quorate/core";
 import type { Position } from "@quorate/notifier";
 import type { Answer, Engine, PolicyLoop, RequestCommand } from "@quorate/policy-engine";
@@ -9,7 +9,7 @@ import type { MachineClock } from "./world/machine-clock.ts";
 
 export interface Machine {
   readonly name: NodeName;
-  /** The id of the current boot, or of the last one if the machine is off. */
+  /** The id of the current boot, or of the last boot if the machine is off. */
   readonly bootId: BootId;
   readonly powered: boolean;
   /** True if the node has been unfenced since it booted. */
@@ -17,28 +17,36 @@ export interface Machine {
   readonly disk: NodeDisk;
   readonly clock: MachineClock;
   readonly agents: Agents;
-  /** The services' log, which is included in the notes of a failing seed. */
+  /** The services' log, which is included in the trace printed for a failing seed. */
   readonly log: Log;
-  /** The `nodes` list in its configuration file, read at the next start. */
+  /**
+   * The `nodes` list in the node's configuration file, which the services read at their next start.
+   */
   readonly listed: readonly NodeName[];
-  /** True if its services are started. */
+  /** True if the node's services are started. */
   readonly up: boolean;
-  /** True if its services are impaired by a daemon fault, a hang or a disk fault. */
+  /** True if the node's services are impaired by a daemon fault, a hang or a disk fault. */
   readonly isImpaired: boolean;
-  /** True if it sends no heartbeats because the machine is paused or membership hangs. */
+  /**
+   * True if the node sends no heartbeats, because the machine is paused or the membership service
+   * hangs.
+   */
   readonly isHeld: boolean;
-  /** True if one of its daemons is down or hangs while others run. */
+  /** True if one of the node's daemons is down or hangs while other daemons run. */
   readonly hasDaemonFault: boolean;
-  /** Identifies the membership process. Null while it is down. */
+  /** The id of the membership process, or null while that process is down. */
   readonly session: SessionId | null;
-  /** Null while the policy-engine is down. */
+  /** The id of the policy-engine process, or null while that process is down. */
   readonly engineSession: SessionId | null;
   readonly engine: Engine | null;
   /** The policy-engine, or null while it does not answer calls. */
   readonly reachableEngine: EngineCalls | null;
   /** The resources that are really running. */
   readonly active: ReadonlySet<string>;
-  /** The time since the executor last knew of connected quorum, or 0 while it has quorum. */
+  /**
+   * The time since the executor last knew that the node was connected to a quorum, or 0 while the
+   * node is connected to a quorum.
+   */
   readonly quorumLostForMs: number;
   /** Returns the key of the agent run in progress on this resource, or null. */
   runningOn(resource: string): string | null;
@@ -47,12 +55,15 @@ export interface Machine {
   reboot(): void;
 }
 
-/** The policy-engine as other services of the machine call it. */
+/** The interface through which the machine's other services call the policy-engine. */
 export interface EngineCalls {
   readonly process: Process;
   readonly engine: Engine | null;
   readonly loop: PolicyLoop | null;
-  /** `onAnswer` is never called if this process exits before the outcome is known. */
+  /**
+   * Submits a client's request. `onAnswer` is never called if the policy-engine exits before the
+   * outcome is known.
+   */
   request(
     requestId: string,
     command: RequestCommand,

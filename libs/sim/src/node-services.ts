@@ -1,6 +1,6 @@
 /**
- * The daemons of one simulated node, and the local connections between them. Each has a process of
- * its own, so it can be killed, hang or restart alone.
+ * The daemons of one simulated node, and the local connections between them. Each daemon has its
+ * own process, so a single daemon can be killed, hang or restart.
  */
 import type { SessionId } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
@@ -43,13 +43,16 @@ export class NodeServices {
   readonly #node: Host;
   readonly #world: Environment;
   #notifier: Process | null = null;
-  /** Runs the timers that belong to no single daemon. Null while all are down. */
+  /**
+   * The process that runs the timers that belong to no single daemon. Null while all daemons are
+   * down.
+   */
   #supervisor: Process | null = null;
   #engineRuns: EngineSupervisor<EngineRun> | null = null;
   readonly #killed = new Set<Daemon>();
   /**
-   * The disk wait in the executor's last progress signal, or null if it has sent none since the
-   * last report.
+   * The time spent waiting for the disk, according to the executor's last progress signal. Null if
+   * the executor has sent no signal since the last report.
    */
   #executorProgress: number | null = null;
   /** The members that the policy engine last passed to the membership service. */
@@ -84,7 +87,10 @@ export class NodeServices {
     return all.flatMap((process) => process ?? []);
   }
 
-  /** The time since the executor last knew of connected quorum, or 0 while it has quorum. */
+  /**
+   * The time since the executor last knew that the node was connected to a quorum, or 0 while the
+   * node is connected to a quorum.
+   */
   get quorumLostForMs(): number {
     return this.#hasQuorum ? 0 : this.#world.queue.nowMs - this.#quorumAtMs;
   }
@@ -117,7 +123,10 @@ export class NodeServices {
     this.#killed.clear();
   }
 
-  /** SIGKILL. The other daemons see their connections to it close. */
+  /**
+   * Kills one daemon, like SIGKILL. The other daemons see their connections to the killed daemon
+   * close.
+   */
   kill(daemon: Daemon): void {
     if (this.#supervisor !== null) this.#killed.add(daemon);
     this.processOf(daemon)?.end();
@@ -204,7 +213,10 @@ export class NodeServices {
     new Notifier(this.#node, this.#world, this.#notifier);
   }
 
-  /** Starts the policy engine. On a damaged store it stays down, and the other daemons continue. */
+  /**
+   * Starts the policy-engine. If its store is damaged, the policy-engine stays down while the other
+   * daemons keep running.
+   */
   #startEngine(supervisor: Process): void {
     const node = this.#node;
     const world = this.#world;
@@ -265,7 +277,7 @@ export class NodeServices {
     this.#expected = [];
   }
 
-  // Local connections.
+  // Calls the local membership service, if it is running.
 
   #toMembership(call: (loop: MembershipLoop) => void): void {
     const { membership } = this;
@@ -292,7 +304,10 @@ export class NodeServices {
     if (diskWaitMs !== null) this.#toMembership((loop) => loop.progress("executor", diskWaitMs));
   }
 
-  /** A daemon that opens the report stream gets the current report at once. */
+  /**
+   * Resends the current membership report, because a daemon that opens the report stream gets that
+   * report at once.
+   */
   #resendReport(): void {
     this.#toMembership((loop) => {
       const report = loop.report();

@@ -7,7 +7,7 @@ const RESOURCES = ["g0-ip", "g0-fs", "g1-ip", "g1-fs"];
 
 class Flapping {
   readonly world = new World({ seed: 7, nodes: 3, groups: 2, mutation: null });
-  /** When g0-fs began to run, in virtual seconds. */
+  /** The virtual times, in seconds, at which the resource g0-fs started. */
   readonly starts: number[] = [];
   dies = false;
 
@@ -54,7 +54,7 @@ test("restarts back off, and do not delay other recoveries", () => {
   expect(cluster.starts.length).toBeLessThan(14);
   expect(pauses.at(-1)).toBeGreaterThanOrEqual(30);
 
-  // While the restart is delayed, another resource fails, and then its node dies
+  // While the restart is delayed, another resource fails, and then that resource's node dies
   const other = cluster.placeOf("g1-fs")!;
   cluster.world.nodes.get(other)!.kill("g1-fs");
   expect(cluster.until(() => cluster.placeOf("g1-fs") !== null, 10_000)).toBeLessThan(5_000);

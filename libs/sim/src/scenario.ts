@@ -21,7 +21,7 @@ import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-fault
 export interface ScenarioResult {
   readonly seed: number;
   readonly profile: Profile;
-  /** Null when every invariant held and the cluster converged. */
+  /** The first violation, or null if every invariant held and the cluster converged. */
   readonly violation: string | null;
   /** The time from the end of the faults until convergence. */
   readonly restMs: number;
@@ -34,24 +34,31 @@ export interface ScenarioResult {
 export interface ScenarioOptions {
   readonly seed: number;
   readonly mutation?: Mutation | null;
-  /** If null, the profile is drawn from the seed. */
+  /** The fault profile. If null, the profile is chosen at random from the seed. */
   readonly profile?: Profile | null;
   /** Whether nodes must be unfenced. Default: no. */
   readonly unfencing?: boolean;
-  /** Fence device settings. Missing ones are drawn from the seed. */
+  /** Fence device settings. Omitted settings are chosen at random from the seed. */
   readonly fencing?: FencingOptions;
-  /** The initial `pause-tolerance`; 0 leaves it unset. If null, it is drawn from the seed. */
+  /**
+   * The initial `pause-tolerance`; 0 leaves the property unset. If null, the value is chosen at
+   * random from the seed.
+   */
   readonly pauseToleranceMs?: number | null;
   /**
-   * Runs the background tasks, and adds faults of single daemons. Default: always in the profile
-   * `daemons`, and in a third of the runs that draw their profile.
+   * Whether to run the background tasks and inject faults of single daemons. By default, this is
+   * done in every run of the `daemons` profile, and in a third of the runs whose profile is chosen
+   * at random.
    */
   readonly backgroundTasks?: boolean;
 }
 
 const FAULTS_MS = 30_000;
 const ADMINISTRATED_ONE_OF = 4;
-/** In these profiles some runs have devices that are monitored, or allow one login at a time. */
+/**
+ * The fault profiles in which some runs have fence devices that are monitored, or that allow only
+ * one login at a time.
+ */
 const FRAIL_DEVICES: ReadonlySet<Profile> = new Set(["mixed", "pauses", "suspects"] as const);
 
 export function runScenario(options: ScenarioOptions): ScenarioResult {
@@ -100,8 +107,8 @@ function play({
   });
   const hasOneLogin = isFrail();
   if (hasOneLogin) world.power.allowOneLogin();
-  // With unfencing, allow only the `drops` fault, because an outlet's status cannot confirm an
-  // unfencing
+  // With unfencing, the only allowed device fault is `drops` (a broken connection), because an
+  // outlet's status cannot confirm an unfencing
   world.power.onlyFault = fencing.fault ?? (unfencing ? "drops" : null);
   const { layout, action } = world.power.plan;
   const devices = `fence devices: ${layout} (${action})`;
@@ -146,7 +153,10 @@ function play({
   }
 }
 
-/** Adds an administrator to some runs. Uses a separate PRNG, so that other runs do not change. */
+/**
+ * Adds a simulated administrator to some runs. Uses a separate PRNG, so that the random sequence of
+ * the remaining runs is unaffected.
+ */
 function drawAdministrator(
   world: World,
   { seed, profile }: { seed: number; profile: Profile },

@@ -1,4 +1,4 @@
-/** `no-quorum-policy=suicide` in a cluster whose fence device refuses. */
+/** Tests `no-quorum-policy=suicide` in a cluster whose fence device refuses all requests. */
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
 

@@ -41,18 +41,20 @@ export class SimNode implements Machine {
   /** The current pause. */
   #pause: Pause | null = null;
   #bufferedSinceMs: number | null = null;
-  /** The services' log, which is included in the notes of a failing seed. */
+  /** The services' log, which is included in the trace printed for a failing seed. */
   readonly log: Log;
   powered = false;
   /** True if the node has been unfenced since it booted. */
   isUnfenced = false;
   /** True while the machine is being serviced or is retired, and cannot be powered on. */
   unplugged = false;
-  /** The `nodes` list in its configuration file, read at the next start. */
+  /**
+   * The `nodes` list in the node's configuration file, which the services read at their next start.
+   */
   listed: readonly NodeName[];
-  /** True if its configuration file is invalid. */
+  /** True if the node's configuration file is invalid. */
   hasBadConfig = false;
-  /** How far its wall clock is ahead. */
+  /** How far the node's wall clock is ahead of the true time. */
   clockSkewMs = 0;
 
   constructor(name: NodeName, world: Environment, listed: readonly NodeName[]) {
@@ -86,7 +88,10 @@ export class SimNode implements Machine {
     return this.agents.running(resource);
   }
 
-  /** The time since the executor last knew of connected quorum, or 0 while it has quorum. */
+  /**
+   * The time since the executor last knew that the node was connected to a quorum, or 0 while the
+   * node is connected to a quorum.
+   */
   get quorumLostForMs(): number {
     return this.services.quorumLostForMs;
   }
@@ -115,7 +120,7 @@ export class SimNode implements Machine {
     return this.services.engine;
   }
 
-  /** Null while the policy-engine is down. */
+  /** The id of the policy-engine process, or null while that process is down. */
   get engineSession(): SessionId | null {
     return this.#engine?.session ?? null;
   }
@@ -130,7 +135,7 @@ export class SimNode implements Machine {
     return engine === null || engine.engine === null || engine.process.isSuspended ? null : engine;
   }
 
-  /** True if its services are impaired by a daemon fault, a hang or a disk fault. */
+  /** True if the node's services are impaired by a daemon fault, a hang or a disk fault. */
   get isImpaired(): boolean {
     const { slowMs, isFull, isStalled } = this.#disk;
     const isStuck = this.hasDaemonFault || this.services.processes.some((one) => one.isSuspended);
@@ -142,7 +147,8 @@ export class SimNode implements Machine {
   }
 
   /**
-   * The start of the last pause while its buffered messages are being delivered, otherwise null.
+   * While the messages buffered during a pause are being delivered, the time at which that pause
+   * began. Otherwise null.
    */
   get bufferedSinceMs(): number | null {
     return this.#bufferedSinceMs;
@@ -153,7 +159,7 @@ export class SimNode implements Machine {
     return { nowMs: this.clock.nowMs, wallMs: wallMs + this.clockSkewMs };
   }
 
-  /** Powers the machine on by hand, including its outlets. */
+  /** Powers the machine on as an operator would, and also switches on its power outlets. */
   powerOn(): void {
     if (this.powered || this.unplugged) return;
     this.#world.power.plugIn(this.name);
@@ -187,7 +193,7 @@ export class SimNode implements Machine {
     this.#world.network.release(this.name);
   }
 
-  /** kill -9 of all daemons. */
+  /** Kills all daemons, like `kill -9`. */
   crash(): void {
     this.services.killAll();
   }
@@ -260,7 +266,7 @@ export class SimNode implements Machine {
     this.agents.lose(resource);
   }
 
-  /** Mutation: runs an operation without the executor's check of the DC's term and view. */
+  /** Deliberate bug: runs an operation without the executor's check of the DC's term and view. */
   forceRun(operation: Operation, authority: Authority): void {
     if (this.services.executor === null) return;
     this.#world.checker.spawned(this, { operation, authority });
@@ -281,7 +287,7 @@ export class SimNode implements Machine {
     });
   }
 
-  // Network input.
+  // Delivers a heartbeat from the network to the membership service.
 
   onBeat(link: string, beat: Beat): void {
     const { membership } = this.services;

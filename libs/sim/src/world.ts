@@ -36,11 +36,11 @@ import { FenceDevices } from "./world/power.ts";
 const NOTES_MAX = 400;
 const BOOT_MS = { least: 500, more: 6_000 };
 /**
- * More simulation events than this, per second and pair of nodes, count as a message storm. About
- * 50 is normal.
+ * The simulation reports a message storm above this many simulation events per second and pair of
+ * nodes. About 50 is normal.
  */
 const STORM = 1_000;
-/** Added to the gateway's own timeout before the request counts as lost. */
+/** A fence request counts as lost once the gateway's own timeout plus this margin has passed. */
 const FENCE_SLACK_MS = 1_000;
 const VERBS: Partial<Record<FenceRequest["action"], string>> = {
   on: "switch on",
@@ -60,13 +60,18 @@ export interface WorldOptions {
   readonly watchdogs?: boolean;
   /** Whether the CIB has fence devices. Default: yes. */
   readonly fenceDevice?: boolean;
-  /** Default: one fence device for all, which every node reaches. */
+  /**
+   * The wiring of the fence devices. Default: one device that fences all nodes and that every node
+   * can reach.
+   */
   readonly plan?: DevicePlan;
-  /** `pause-tolerance` in the first CIB. Default: 0, the property is absent. */
+  /** The value of `pause-tolerance` in the initial CIB. The default, 0, omits the property. */
   readonly pauseToleranceMs?: number;
   /** If true, a fence device's resource fails while the device has a fault. Default: no. */
   readonly monitoredDevices?: boolean;
-  /** The policy engines run their background tasks and send proxy heartbeats. Default: no. */
+  /**
+   * If true, the policy-engines run their background tasks and send proxy heartbeats. Default: no.
+   */
   readonly backgroundTasks?: boolean;
 }
 
@@ -90,16 +95,25 @@ export class World implements Environment {
   readonly recipients: Recipients;
   readonly cibText: string;
   readonly witnesses: readonly NodeName[];
-  /** Half of the runs use tiny limits, so that snapshots are taken. */
+  /**
+   * The log size limits that trigger a Raft snapshot. Half of the runs use tiny limits, so that
+   * snapshots are taken.
+   */
   readonly snapshots: SnapshotLimits;
-  /** Only one run in five compares replicas often, as that costs as much as a snapshot. */
+  /**
+   * The number of log entries between replica comparisons. Only one run in five compares often,
+   * because a comparison costs as much as a snapshot.
+   */
   readonly comparedEvery: number;
   readonly groups: number;
   readonly watchdogs: boolean;
   readonly monitoredDevices: boolean;
   readonly backgroundTasks: boolean;
   readonly ownProblems: Map<NodeName, readonly Finding[]> = new Map();
-  /** The notes are formatted lazily, because most runs pass and never print them. */
+  /**
+   * The trace of the run. Lines are formatted lazily, because most runs pass and never print the
+   * trace.
+   */
   #notes: (() => string)[] = [];
   /** The chance, per thousand, that an agent's start fails. */
   agentFaults = 0;
@@ -109,11 +123,17 @@ export class World implements Environment {
   heldUp = 0;
   /** Called when a node becomes leader, before its first messages are sent. */
   onLeader: (node: NodeName) => void = () => {};
-  /** The delay until a fenced node is powered on again. If null, that is not automatic. */
+  /**
+   * The range of the delay until a fenced node is powered on again, or null if fenced nodes are not
+   * powered on automatically.
+   */
   repairMs: { readonly least: number; readonly most: number } | null = null;
   readonly #mutation: Mutation | null;
   readonly #health: Health;
-  /** For the `one-gateway` mutation: the first gateway of each fencing, by fence id. */
+  /**
+   * The first gateway used for each fencing, by fence id. Needed for the deliberate bug
+   * `one-gateway`.
+   */
   readonly #firstGateways = new Map<string, NodeName>();
   #number = 0;
 
@@ -187,7 +207,10 @@ export class World implements Environment {
     this.checker.needsUnfencing = this.cibText.includes(`value="unfencing"`);
   }
 
-  /** `pause-tolerance` now; while it is being changed, the lowest value that any node has. */
+  /**
+   * The current `pause-tolerance`. While the property is being changed, this is the lowest value on
+   * any node.
+   */
   get pauseToleranceMs(): number {
     return this.tolerance.silences.toleranceMs.least;
   }
@@ -234,7 +257,10 @@ export class World implements Environment {
     this.#keep(() => text);
   }
 
-  /** Adds a service's log line to the notes. Skips events, which are noted when published. */
+  /**
+   * Adds a service's log line to the trace of the run. Skips log lines about cluster events, which
+   * are traced when they are published.
+   */
   noteLog(node: NodeName, fields: LogFields, message: string): void {
     if (fields["event"] !== undefined) return;
     this.#keep(() => `${node}: ${message} ${JSON.stringify(fields)}`);
@@ -271,7 +297,10 @@ export class World implements Environment {
     this.queue.nowMs = Math.max(this.queue.nowMs, untilMs);
   }
 
-  /** Returns an injected exit code for the operation, or null if the agent should work. */
+  /**
+   * Returns the exit code of an injected failure for the operation, or null if the agent should run
+   * normally.
+   */
   agentFault({ task, agent, resource, intervalMs }: Operation): number | null {
     const asksDevice = agent.class === "stonith" && (task === "start" || intervalMs > 0);
     const [device = ""] = resource.split(":");
@@ -295,7 +324,10 @@ export class World implements Environment {
     });
   }
 
-  /** Mutation: a suspicion always applies to the suspect's current boot. */
+  /**
+   * Deliberate bug: applies each suspicion to the suspected node's current boot, even if an earlier
+   * boot was suspected.
+   */
   #accusePresent(beat: Beat): Beat {
     const suspectedLives: Record<NodeName, BootId> = {};
     for (const name of beat.suspects) {
@@ -395,7 +427,10 @@ export class World implements Environment {
     return first;
   }
 
-  /** Checks a successful reply. With two supplies, one outlet may be off while the machine runs. */
+  /**
+   * Checks that a node is really down when a gateway reports a successful fencing. A machine with
+   * two power supplies may still run while one outlet is off.
+   */
   #checkFenced({ action, target, targetBootId }: FenceRequest, reply: FenceReply): void {
     const node = target === null ? undefined : this.nodes.get(target);
     const { device, outcome } = reply;
@@ -406,8 +441,8 @@ export class World implements Environment {
   }
 
   /**
-   * Mutation: fakes the executor's answer to the DC's claim, so the executor never learns of the
-   * new DC.
+   * Deliberate bug: fakes the executor's answer when a new DC takes control, so the executor never
+   * learns of the new DC.
    */
   #forgeClaim(
     node: NodeName,
@@ -448,7 +483,7 @@ export class World implements Environment {
   }
 }
 
-/** Mutation: fakes a successful reply to a fence request. */
+/** Deliberate bug: fakes a successful reply to a fence request. */
 function trusted({ fenceId, devices }: FenceRequest): FenceReply {
   const [device] = devices;
   const nothing = { detail: "no answer", powered: null, targets: [], elapsedMs: 0 };

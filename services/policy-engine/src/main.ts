@@ -19,6 +19,7 @@ await runUntilSignal({
   stop: [
     // Refuse new calls, and finish the log write in progress
     ["stop intake", () => policyEngine.stopIntake()],
-    ["close", () => policyEngine.close()], // bus and store last, as replies still need them
+    // close the bus and the store last, because replies still need both
+    ["close", () => policyEngine.close()],
   ],
 });

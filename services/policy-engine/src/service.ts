@@ -19,8 +19,9 @@ export interface PolicyEngine {
 }
 
 /**
- * Takes the service lock first, because two processes voting from one store could elect two
- * leaders. The lock is held across in-process restarts.
+ * Creates the policy-engine service. The service takes its lock before anything else, because two
+ * processes voting from one store could elect two leaders. The lock is held across in-process
+ * restarts.
  */
 export function createPolicyEngine(options: PolicyEngineOptions): PolicyEngine {
   const { config, log, locked } = options;

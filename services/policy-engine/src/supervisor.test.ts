@@ -7,7 +7,10 @@ import { type Restartable, createSupervisor } from "./supervisor.ts";
 const FULL = new QuorateError("QUORATE_STORE_FAILED", "the disk is full");
 const PAUSE_MS = { first: 1, max: 4 };
 
-/** Creates fake instances that record their calls. `failures` has the error of each start. */
+/**
+ * Creates a supervisor with fake instances that record their calls. `failures` has the error to
+ * throw at each start, or null for success.
+ */
 function setUp(failures: readonly (Error | null)[] = []): {
   readonly supervisor: Restartable;
   readonly story: string[];

@@ -39,8 +39,8 @@ export function moveConstraint(move: MoveSpec): XmlElement {
 }
 
 /**
- * Returns the operation that creates the constraint, or replaces an existing one with the same id.
- * Merging into the existing constraint would keep its old rule.
+ * Returns the operation that creates the constraint, or replaces an existing constraint with the
+ * same id. Merging into the existing constraint would keep its old rule.
  */
 export function putConstraint(root: XmlElement, constraint: XmlElement): CibOperation {
   const xml = serializeXml(constraint);

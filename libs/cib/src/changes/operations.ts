@@ -15,8 +15,9 @@ import { movesInForce } from "./list-move-constraints.ts";
 import { metaAttributeXml, movesOf } from "./edit-helpers.ts";
 
 /**
- * Returns the operations for a move. The new constraint is written first, so that the resource does
- * not move twice. Then expired or conflicting move constraints are removed.
+ * Returns the CIB operations that move a resource. The first operation writes the new constraint,
+ * and only then are expired or conflicting move constraints removed. In the opposite order, the
+ * resource could move twice.
  */
 export function moveOperations(
   root: XmlElement,

@@ -1,7 +1,7 @@
 /**
- * Validates resources against their agents' metadata: misspelt agents and parameters, wrong values
- * and missing parameters. These are only warnings, because existing scripts may load configurations
- * with such mistakes and must keep working.
+ * Validates resources against their agents' metadata, to find misspelt agents and parameters, wrong
+ * values and missing parameters. All findings are only warnings, because existing scripts may load
+ * configurations with such mistakes and must keep working.
  */
 import { type Issue, maskValue } from "@quorate/core";
 import { similarName } from "../similar-name.ts";
@@ -152,7 +152,8 @@ function parameterWarnings(
     return { ...issue, place: place ?? issue.place };
   });
   const found = [...misspelt, ...wrong];
-  // A template may omit required parameters, because the primitives that use it may supply them.
+  // A template may omit required parameters, because the primitives based on the template may
+  // supply those parameters.
   if (resource.name === "template") return found;
   const missing = missingNames(root, resource, parameters).filter((name) => !meant.has(name));
   if (missing.length === 0) return found;
@@ -189,8 +190,8 @@ const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bu
 
 /**
  * Returns the names of all parameters that the resource may receive: its own, its template's and
- * those of an enclosing group, clone or bundle. Rules are ignored. Returns null if a dangling
- * `id-ref` makes the set unknown.
+ * those of an enclosing group, clone or bundle. Rules are ignored. Returns null if the names are
+ * unknown because an `id-ref` has no target.
  */
 function givenNames(root: XmlElement, resource: XmlElement): ReadonlySet<string> | null {
   const resources = child(child(root, "configuration") ?? root, "resources") ?? root;
@@ -219,7 +220,8 @@ function givenNames(root: XmlElement, resource: XmlElement): ReadonlySet<string>
 }
 
 /**
- * Resolves `id-ref`. Returns the element itself if it has none, and null if the reference dangles.
+ * Returns the target of the element's `id-ref`, or null if the target does not exist. An element
+ * without `id-ref` is returned unchanged.
  */
 function referred(root: XmlElement, element: XmlElement): XmlElement | null {
   const reference = attribute(element, "id-ref");

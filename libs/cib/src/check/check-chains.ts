@@ -15,7 +15,10 @@ const ENDS: Readonly<Record<string, readonly [string, string]>> = {
   rsc_order: ["first", "then"],
 };
 
-/** `position` must point to the `constraints` section. */
+/**
+ * Reports colocation and order chains that are too long. `position` must point to the `constraints`
+ * section.
+ */
 export function checkChains(position: Position, issues: IssueList): void {
   for (const [name, ends] of Object.entries(ENDS)) {
     const constraints = children(position.element, name);
@@ -52,8 +55,9 @@ function readEdges(
 }
 
 /**
- * Returns the resource ids that a set contributes to a chain. For a non-sequential set this is only
- * the first member, because its members do not depend on each other.
+ * Returns the resource ids that a resource set contributes to a chain of constraints. A
+ * non-sequential set contributes only its first member, because its members do not depend on each
+ * other.
  */
 function readRow(set: XmlElement): (string | null)[] {
   const ids = children(set, "resource_ref").map((reference) => attribute(reference, "id"));

@@ -27,8 +27,8 @@ export interface CheckOptions {
 }
 
 /**
- * Returns the issues found. The tree is usable if none is an error. With `validate-with="none"`,
- * only the size limits are checked.
+ * Validates the CIB and returns the issues found. The CIB is usable if no issue is an error. With
+ * `validate-with="none"`, only the size limits are checked.
  */
 export function checkCib(root: XmlElement, options: CheckOptions = {}): Issue[] {
   const issues = new IssueList();

@@ -125,8 +125,8 @@ function unknownName(name: string, names: Names): string {
 }
 
 /**
- * True if `given` looks like a misspelling of `known`: `_` for `-`, different case, or an edit
- * distance of up to 2.
+ * True if `given` looks like a misspelling of `known`: the names differ in `_` versus `-`, in
+ * letter case, or by an edit distance of up to 2.
  */
 function isSimilar(known: string, given: string): boolean {
   const plain = given.toLowerCase().replaceAll("_", "-");

@@ -1,7 +1,7 @@
 /**
- * Checks that ids are unique and that references resolve. A constraint on a missing resource is a
- * warning, because the scheduler ignores it, as Pacemaker does. A primitive whose template is
- * missing is an error.
+ * Checks that ids are unique and that references resolve. A constraint on a missing resource is
+ * only a warning, because the scheduler ignores such a constraint, as Pacemaker does. A primitive
+ * whose template is missing is an error.
  */
 import { definesId } from "../schema/schema-configuration.ts";
 import type { XmlElement } from "../types.ts";
@@ -31,7 +31,8 @@ export interface Definitions {
   /** Maps each tag to its members: element ids and node names. */
   readonly tags: ReadonlyMap<string, readonly string[]>;
   /**
-   * Cluster, remote and guest nodes, in lower case; empty when the document lists no cluster node.
+   * The lower-case names of all cluster, remote and guest nodes. Empty if the document lists no
+   * cluster node.
    */
   readonly nodes: ReadonlySet<string>;
 }

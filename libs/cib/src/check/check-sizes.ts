@@ -1,6 +1,6 @@
 /**
- * Rejects sizes far beyond any real cluster. Scheduling them would take minutes and stall the
- * cluster.
+ * Rejects configurations far larger than any real cluster's. Scheduling such a configuration would
+ * take minutes and stall the cluster.
  */
 import { checkChains } from "./check-chains.ts";
 import type { IssueList, Position } from "./issue-list.ts";
@@ -11,15 +11,18 @@ interface SizeLimit {
 }
 
 /**
- * Limits by parent element. The scheduler scores every node for every resource, and all members of
- * a group depend on each other.
+ * The maximum number of children, by parent element. The limits are needed because the scheduler
+ * scores every node for every resource, and all members of a group depend on each other.
  */
 const LIMITS: Readonly<Record<string, SizeLimit>> = {
   nodes: { item: "node", most: 500 },
   group: { item: "primitive", most: 500 },
 };
 
-/** Checks the node, resource and constraint sections, even if schema validation is off. */
+/**
+ * Checks the size limits of the node, resource and constraint sections, even if schema validation
+ * is off.
+ */
 export function checkSizes(position: Position, issues: IssueList): void {
   const { element } = position;
   const limit = Object.hasOwn(LIMITS, element.name) ? LIMITS[element.name] : undefined;

@@ -30,8 +30,8 @@ export function checkStructure(
   const problems = valueDependentProblems(element);
   if (problems.length > 0)
     problems.forEach((problem) => report(options, position, "error", problem));
-  // Indexed loop: a large status section has tens of thousands of elements, and iterators would be
-  // a third of the cost
+  // Use an indexed loop: a large status section has tens of thousands of elements, and iterators
+  // would account for a third of the run time
   for (let at = 0; at < element.children.length; at += 1) {
     const inner = element.children[at]!;
     if (inner.name === options.stopAt) continue;

@@ -4,7 +4,10 @@ import { WORDS, isWordKind } from "../schema/schema-notation.ts";
 import type { ValueKind } from "../schema/schema-notation.ts";
 import { parseTimeMs, readIntervalMs } from "../values.ts";
 
-/** An invalid value. It is a "warning" if a default applies, and an "error" otherwise. */
+/**
+ * Describes an invalid attribute value. The severity is "warning" if a default value is used
+ * instead, and "error" otherwise.
+ */
 export interface ValueProblem {
   readonly severity: "error" | "warning";
   readonly expected: string;

@@ -1,7 +1,7 @@
 /**
- * Incremental validation of a changed CIB. Elements are immutable, so results are cached per
- * element and the cost depends only on the size of the change. It applies the rules of
- * check-cib.ts, which must be run to get error messages.
+ * Validates a changed CIB incrementally. Elements are immutable, so results are cached per element
+ * and the cost depends only on the size of the change. The rules are those of check-cib.ts, but
+ * only check-cib.ts produces error messages.
  */
 import { CONFIGURATION_SCHEMA, definesId } from "../schema/schema-configuration.ts";
 import type { XmlElement } from "../types.ts";
@@ -22,8 +22,8 @@ interface Ids {
 }
 
 /**
- * True if `checkCib` would find no error outside the status section. False means that it might find
- * one.
+ * True if `checkCib` would certainly find no error outside the status section. False means that
+ * `checkCib` must be run to find out.
  */
 export function isKnownValid(root: XmlElement): boolean {
   if (root.name !== "cib" || attribute(root, "validate-with") === "none") return false;

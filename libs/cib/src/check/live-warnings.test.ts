@@ -21,8 +21,8 @@ interface Given {
 }
 
 /**
- * Returns the warnings as `LINE: first words`. Options are on line 3, resources start on line 5,
- * and other sections on line 7.
+ * Returns each warning as its line number and first words, `LINE: first words`. In the test CIB,
+ * options are on line 3, resources start on line 5, and other sections start on line 7.
  */
 function warningsOf({
   option = ["cluster-name", "x"],

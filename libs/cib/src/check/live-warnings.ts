@@ -1,7 +1,7 @@
 /**
  * Warns about valid CIB features that a live cluster accepts but does not implement in this
- * release. Users migrating from Pacemaker would otherwise rely on them. Rejected features are in
- * unsupported-features.ts.
+ * release. Without a warning, users migrating from Pacemaker would rely on these features. Features
+ * that are rejected outright are in unsupported-features.ts.
  */
 import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
@@ -43,8 +43,8 @@ function elementGap(element: XmlElement): string | null {
 }
 
 /**
- * Warns about an alert with rules in its attribute sets. The notifier service reads alerts only
- * when they change, so it cannot evaluate time-based rules.
+ * Warns about an alert with rules in its attribute sets. The notifier service reads an alert only
+ * when the alert changes, so the service cannot evaluate time-based rules.
  */
 function ruleGap(alert: XmlElement): string | null {
   const sets = children(alert).filter((set) => child(set, "rule") !== null);

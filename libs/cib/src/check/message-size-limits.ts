@@ -1,6 +1,7 @@
 /**
- * Rejects parameters that are too long to pass to an agent, or too large in total to send over the
- * bus. If accepted, they would show up as failures of healthy nodes. Lengths are in UTF-8 bytes.
+ * Rejects resource parameters that are too long to pass to an agent, or too large in total to send
+ * over the bus. If such parameters were accepted, healthy nodes would appear to fail. Lengths are
+ * in UTF-8 bytes.
  */
 import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
@@ -11,8 +12,8 @@ import { liveIssue } from "./live-issue.ts";
 /** Linux's limit for one environment string, including the final NUL (MAX_ARG_STRLEN). */
 const VARIABLE_BYTES_MAX = 131_072;
 /**
- * Size limit for the parameters of one resource. A command to the executor carries all of them and
- * must fit in one message on the bus.
+ * The maximum total size of one resource's parameters. A command to the executor carries all of the
+ * parameters and must fit in one message on the bus.
  */
 const RESOURCE_BYTES_MAX = 768 * 1024;
 /**
@@ -99,8 +100,9 @@ function setBytes(elements: readonly XmlElement[]): number {
 }
 
 /**
- * Returns an error if a node's history report would be too large. The report has each resource's
- * last result, last failure and one result per monitor, and each of these repeats the parameters.
+ * Returns an error if the message in which a node reports its operation history would be too large.
+ * For each resource, the message holds the last result, the last failure and one result per
+ * monitor, and every result repeats the resource's parameters.
  */
 function historyError(resources: XmlElement, sizes: readonly PrimitiveSize[]): Issue[] {
   const bytes = sizes.reduce((sum, size) => {

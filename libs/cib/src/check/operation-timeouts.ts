@@ -12,7 +12,10 @@ export interface AdvisedOperation {
   readonly timeoutMs: number | null;
   readonly intervalMs: number | null;
   readonly role: string | null;
-  /** The monitor depth. Values above 0 mean thorough checks, which run only if configured. */
+  /**
+   * The monitor depth (OCF_CHECK_LEVEL). A monitor with a depth above 0 is a thorough check that
+   * runs only if it is configured.
+   */
   readonly depth: number;
 }
 
@@ -51,8 +54,8 @@ export function timeoutWarnings(root: XmlElement, advice: Advice): Issue[] {
 const ALWAYS: ReadonlySet<string> = new Set(["start", "stop"]);
 
 /**
- * Describes a timeout that is too short, such as `60 s for stop (timeout is 20 s)`. Returns null if
- * it is long enough.
+ * Describes a timeout that is shorter than the agent advises, such as `60 s for stop (timeout is 20
+ * s)`. Returns null if the timeout is long enough.
  */
 function shortText(
   advised: AdvisedOperation,
@@ -71,8 +74,8 @@ function shortText(
 }
 
 /**
- * True if the advice applies to the operation's role. Monitors may have a different timeout for
- * each role.
+ * True if the agent's advised timeout applies to the operation's role. An agent may advise a
+ * different monitor timeout for each role.
  */
 function appliesToRole(operation: XmlElement, { role }: AdvisedOperation): boolean {
   const own = attribute(operation, "role");

@@ -32,8 +32,8 @@ export function expectedValue(
   }
   const [pattern, expected] = Object.hasOwn(TYPES, type) ? TYPES[type]! : [];
   if (pattern === undefined || expected === undefined || pattern.test(value)) return null;
-  // Some agents declare the wrong type, so skip the check if the agent's own default value fails
-  // it.
+  // Some agents declare the wrong type, so skip the type check if the agent's own default value
+  // does not match the declared type.
   const isMeant = (defaultValue ?? "") === "" || pattern.test(defaultValue!.trim());
   return isMeant ? expected : null;
 }

@@ -49,8 +49,9 @@ function metaPairs(owner: XmlElement): readonly XmlElement[] {
 }
 
 /**
- * Says why the clone seems meant to be promoted, or returns null. A constraint on the Promoted role
- * is reported first, because it is the only reason that also keeps other resources from starting.
+ * Returns the evidence that the clone is meant to be promoted, or null if there is none. A
+ * constraint on the Promoted role is preferred over other evidence, because only such a constraint
+ * also keeps other resources from starting.
  */
 function reasonOf(clone: XmlElement, asked: ReadonlyMap<string, string>): string | null {
   const parts = [...descendants(clone)];

@@ -1,7 +1,7 @@
 /**
  * Finds valid CIB features that a live cluster does not support in this release (docs/limits.md).
- * `cib verify` reports them, as errors with `--live`, and the policy-engine rejects a document that
- * uses them.
+ * `cib verify` reports these features (as errors if `--live` is given), and the policy-engine
+ * rejects a document that uses them.
  */
 import type { Issue } from "@quorate/core";
 import { makeCib } from "../cib.ts";
@@ -14,7 +14,7 @@ import { liveIssue } from "./live-issue.ts";
 import { sizeErrors } from "./message-size-limits.ts";
 import { promotionWarnings } from "./promotion-warnings.ts";
 
-/** Agents that need Corosync membership, as "provider type". */
+/** The resource agents that need Corosync membership, each written as "PROVIDER TYPE". */
 const COROSYNC_AGENTS: ReadonlySet<string> = new Set([
   "pacemaker controld",
   "pacemaker o2cb",

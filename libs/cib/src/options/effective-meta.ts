@@ -19,8 +19,8 @@ export function effectiveMeta({ root }: Cib, resource: string, name: string): st
 }
 
 /**
- * Returns a meta attribute set directly on `owner`. Sets with rules are skipped, because they
- * depend on the time.
+ * Returns a meta attribute set directly on `owner`. Attribute sets with rules are skipped, because
+ * rules can depend on the time.
  */
 export function ownMeta(owner: XmlElement, name: string): string | null {
   for (const set of setsByPrecedence(owner, "meta_attributes")) {

@@ -1,8 +1,8 @@
 /** Names of options that have no effect, either in Quorate or in any current Pacemaker version. */
 
 /**
- * Valid options that have no effect in Quorate. The value describes what Quorate does instead, or
- * is "" if there is nothing to add.
+ * Valid options that have no effect in Quorate. Each option maps to a description of what Quorate
+ * does instead, or to "" if no description is needed.
  */
 export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
   ["cluster-delay", ""],
@@ -30,8 +30,8 @@ export const OPTIONS_WITHOUT_EFFECT: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Option names from Heartbeat 2 and early Pacemaker. They are obsolete, or the schema upgrade
- * renames them.
+ * Option names from Heartbeat 2 and early Pacemaker. Each option is either obsolete or renamed by
+ * the schema upgrade.
  */
 export const LEGACY_CLUSTER_OPTIONS: ReadonlySet<string> = new Set([
   "cluster_recheck_interval",

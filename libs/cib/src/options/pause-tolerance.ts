@@ -1,6 +1,6 @@
 /**
- * Validates and writes the cluster property `pause-tolerance`. The checks apply to changes and to
- * `cib verify`, not to loading: a stored CIB loads whatever value it has.
+ * Validates and writes the cluster property `pause-tolerance`. The value is validated when the CIB
+ * is changed and by `cib verify`. A stored CIB is loaded even if its value is invalid.
  */
 import type { Issue } from "@quorate/core";
 import { liveIssue } from "../check/live-issue.ts";
@@ -14,8 +14,8 @@ export const PAUSE_TOLERANCE_MS_MAX = 600_000;
 const NAME = "pause-tolerance";
 const BOOTSTRAP_SET = "cib-bootstrap-options";
 /**
- * The largest value accepted without a unit, in seconds. A larger number was probably meant as
- * milliseconds, as in corosync.conf.
+ * The largest value that is accepted without a unit, and read as seconds. A larger number was
+ * probably meant as milliseconds, as in corosync.conf.
  */
 const BARE_SECONDS_MAX = 60;
 /**
@@ -37,7 +37,7 @@ export function pauseToleranceProblem(value: string): string | null {
   return "must be at most 10min; announce a longer pause with `quorate node expect-pause`";
 }
 
-/** Returns an error for each invalid value in the document, in document order. */
+/** Returns an error for each invalid `pause-tolerance` value in the document, in document order. */
 export function pauseToleranceErrors(root: XmlElement): Issue[] {
   const options = child(child(root, "configuration") ?? root, "crm_config");
   return [...(options === null ? [] : descendants(options))].flatMap((pair) => {
@@ -49,12 +49,14 @@ export function pauseToleranceErrors(root: XmlElement): Issue[] {
   });
 }
 
-/** Formats a duration as a value of the property: `30s` or `8030ms`. */
+/** Formats a duration as a value of `pause-tolerance`, such as `30s` or `8030ms`. */
 export function pauseToleranceText(ms: number): string {
   return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`;
 }
 
-/** Returns the operation that adds the property to a document that lacks it. */
+/**
+ * Returns the operation that adds `pause-tolerance` to a CIB that does not set the property yet.
+ */
 export function addPauseToleranceOperation(root: XmlElement, value: string): CibOperation {
   const id = freeId(root, `${BOOTSTRAP_SET}-${NAME}`);
   const pair = makeElement("nvpair", { id, name: NAME, value });

@@ -79,7 +79,7 @@ function read({ kind, defaultValue, older = [] }: Option, text: Text): Option["d
   return parseOption(kind, text) ?? parseWord(text, older) ?? defaultValue;
 }
 
-/** Pacemaker keeps counts and delays in 31 bits. */
+/** Pacemaker stores counts and delays as signed 32-bit integers. */
 const INT_MAX = 2 ** 31 - 1;
 
 /** Parses an option value. Returns null if the text is not a valid value of the given `kind`. */

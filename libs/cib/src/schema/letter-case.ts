@@ -1,7 +1,8 @@
 /**
  * Normalizes the letter case of enum attributes such as `on-fail="Block"` or `role="master"`.
- * Pacemaker's scheduler accepts any case, but its schema does not. Normalizing before validation
- * and before sending a change keeps the stored CIB valid for both.
+ * Pacemaker's scheduler accepts any case, but Pacemaker's schema does not. The case is normalized
+ * before validation and before a change is sent, so that the stored CIB is valid for the schema
+ * too.
  */
 import type { XmlElement } from "../types.ts";
 import { parseWord } from "../values.ts";

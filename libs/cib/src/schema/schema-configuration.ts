@@ -207,8 +207,8 @@ export const CONFIGURATION_SCHEMA: Schema = readSchema({
 });
 
 /**
- * True if this element type's `id` defines a document-wide unique id, and false if it is a name or
- * a reference.
+ * True if the `id` attribute of this element type must be unique in the document. False if the
+ * attribute is only a name or a reference.
  */
 export function definesId(elementName: string): boolean {
   return CONFIGURATION_SCHEMA.get(elementName)?.attributes.get("id")?.kind === "id";

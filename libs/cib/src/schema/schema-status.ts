@@ -1,7 +1,8 @@
 /**
  * The schema of the `status` section. Programs write this section and may add their own attributes
- * and elements, so unknown ones are allowed and violations are only warnings: a cluster must never
- * reject its own state. The notation is described in schema-notation.ts.
+ * and elements, so unknown attributes and elements are allowed. Violations are only warnings,
+ * because a cluster must never reject its own state. The notation is described in
+ * schema-notation.ts.
  */
 import { readSchema } from "./schema-notation.ts";
 import type { Schema } from "./schema-notation.ts";

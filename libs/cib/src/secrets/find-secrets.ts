@@ -9,15 +9,15 @@ import type { XmlElement } from "../types.ts";
 import { attribute, child, children, descendants } from "../xml/element.ts";
 
 /**
- * The parameters that the agent of a primitive or template marks `private`. "unknown" means that
- * its metadata cannot be read, so any parameter may be private.
+ * Returns the parameters that the agent of a primitive or template marks `private`. Returns
+ * "unknown" if the agent's metadata cannot be read, so that any parameter may be private.
  */
 export type PrivateParameters = (definition: XmlElement) => ReadonlySet<string> | "unknown";
 
 export interface SecretUses {
   /**
-   * Extra information for `maskValue`, for each element that is secret because of how it is used
-   * and not because of its own name or value.
+   * The elements that are secret because of where their value is used, although their own name and
+   * value look harmless. Each maps to the context that `maskValue` needs.
    */
   readonly contexts: ReadonlyMap<XmlElement, ValueContext>;
   /** The `nvpair` elements that each primitive receives as parameters, by resource id. */

@@ -17,18 +17,21 @@ export interface MaskOptions {
 /** The XML attributes that can hold credentials. Bundles have `options` and `run-command`. */
 export const VALUE_ATTRIBUTES: readonly string[] = ["value", "options", "run-command"];
 
-/** These are unsalted hashes of all parameters, so a password could be guessed from them. */
+/**
+ * Operation digests are unsalted hashes of all parameters, so a password could be guessed from a
+ * digest.
+ */
 const OPERATION_DIGESTS = ["op-digest", "op-restart-digest", "op-secure-digest"] as const;
 export const DEVICE_DIGESTS: ReadonlySet<string> = new Set(["#digests-all", "#digests-secure"]);
 
 const NO_NAMES: ReadonlySet<string> = new Set();
 
-/** Returns the tree with its secrets masked. Subtrees without secrets are shared. */
+/** Returns the tree with its secrets masked. Subtrees without secrets are reused, not copied. */
 export function maskSecrets(root: XmlElement, options: MaskOptions = {}): XmlElement {
   return scan(root, options).masked;
 }
 
-/** The secret values in the tree, for removing them from free text. */
+/** Returns the secret values in the tree, so that the caller can remove them from free text. */
 export function secretValues(root: XmlElement, options: MaskOptions = {}): readonly string[] {
   return scan(root, options).secrets;
 }
@@ -49,8 +52,8 @@ function scan(
     if (hidesDigests) own = maskDigests(own);
     const isSensitive =
       element.name === "lrm_resource" &&
-      // Treat a deleted resource as sensitive: its history may hold the digest of a password still
-      // in use.
+      // Treat the history of a deleted resource as sensitive, because it may hold the digest of a
+      // password that is still in use.
       (parameters.get(configuredId(element))?.some(holdsSecret) ?? true);
     const inner = element.children.map((one) => visit(one, isSensitive));
     return inner.every((one, at) => one === element.children[at]) ? own : withChildren(own, inner);
@@ -58,7 +61,9 @@ function scan(
   return { masked: visit(root, false), secrets };
 }
 
-/** Masks the element's own attributes, and adds what it removed to `secrets`. */
+/**
+ * Masks the element's own attributes, and appends the secret values that were masked to `secrets`.
+ */
 function maskElement(element: XmlElement, context: ValueContext, secrets: string[]): XmlElement {
   const name = element.name === "nvpair" ? (attribute(element, "name") ?? "") : "";
   if (DEVICE_DIGESTS.has(name)) return withAttribute(element, "value", SECRET_MASK);
@@ -80,7 +85,10 @@ function maskDigests(operation: XmlElement): XmlElement {
   );
 }
 
-/** The history of a clone instance has an id such as `db:1`. */
+/**
+ * Returns the configured resource id of a history entry, without a clone instance suffix: `db:1`
+ * gives `db`.
+ */
 function configuredId(history: XmlElement): string {
   return (attribute(history, "id") ?? "").replace(/:\d+$/, "");
 }

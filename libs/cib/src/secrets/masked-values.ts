@@ -8,7 +8,7 @@ import { attribute, withAttribute, withChildren } from "../xml/element.ts";
 import { VALUE_ATTRIBUTES } from "./mask-secrets.ts";
 
 export interface KeptValues {
-  /** The element with its real values restored. It is the input object if nothing was masked. */
+  /** The element with its real values restored, or the input element if nothing was masked. */
   readonly element: XmlElement;
   /** One error for each masked value that matches no current value. */
   readonly issues: readonly Issue[];

@@ -1,4 +1,4 @@
-/** Masks node attributes after they were evaluated, as status and metrics show them. Pure. */
+/** Masks secrets in the evaluated node attributes that the status and the metrics show. Pure. */
 import { isSecretName, maskValue } from "@quorate/core";
 import { referenceResolver } from "../references.ts";
 import type { XmlElement } from "../types.ts";

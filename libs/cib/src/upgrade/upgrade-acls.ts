@@ -29,7 +29,7 @@ function upgradeEntry(position: Position, notes: UpgradeNotes): readonly XmlElem
   if (entry.name !== "acl_user") return [{ ...entry, children: inner }];
   const target = { ...entry, name: "acl_target" };
   if (!inner.some((sub) => sub.name === "acl_permission")) return [{ ...target, children: inner }];
-  // A user with direct permissions gets a generated role that holds them.
+  // If a user holds permissions directly, move the permissions into a generated role for that user.
   const role = `auto-${attribute(entry, "id") ?? ""}`;
   return [
     { ...target, children: [makeElement("role", { id: role })] },

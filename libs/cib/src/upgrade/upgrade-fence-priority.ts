@@ -1,7 +1,8 @@
 /**
  * Preserves Heartbeat 2's "spares first" behaviour, where a lost node's resources go to an idle
- * node. The scheduler counts the resources already assigned to each node, including fence devices.
- * So fence devices get the lowest priority and are assigned last. Unlike node capacities, this also
+ * node. The scheduler balances by the number of resources already assigned to each node, so a node
+ * with only a fence device would not look idle. This upgrade step therefore gives fence devices the
+ * lowest priority, so that they are assigned last. Unlike setting node capacities, this method also
  * works for nodes that join later.
  */
 import type { Position } from "../check/issue-list.ts";
@@ -11,12 +12,13 @@ import { attribute, child, descendants, makeElement, withChildren } from "../xml
 import { below, definesName, makeNvpair, mapChild, mapChildren, pairs } from "./upgrade-notes.ts";
 import type { UpgradeNotes } from "./upgrade-notes.ts";
 
-/** The maximum number of devices listed in a note. */
+/** The maximum number of fence devices named in an upgrade warning. */
 const NAMED_MAX = 5;
 
 /**
- * `upgraded` is the result of the earlier upgrade steps. Does nothing unless the placement strategy
- * is `balanced`, and keeps explicit device priorities.
+ * Gives fence devices the lowest priority, unless they have an explicit priority. Does nothing
+ * unless the placement strategy is `balanced`. `old` is the original CIB, and `upgraded` is the
+ * result of the earlier upgrade steps.
  */
 export function placeFenceDevicesLast(
   old: XmlElement,

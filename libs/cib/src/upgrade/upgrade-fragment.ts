@@ -1,8 +1,8 @@
 /**
  * Upgrades a CIB fragment in Heartbeat 2.0 syntax, as passed to create, modify, replace or delete.
- * The fragment is embedded in a skeleton document, upgraded with it, and extracted again. If it
- * cannot be upgraded in isolation, the result is an error with the reason: nothing is dropped or
- * guessed.
+ * The fragment is embedded in a skeleton document, the document is upgraded, and the fragment is
+ * extracted again. A fragment that cannot be upgraded in isolation gives an error with the reason:
+ * nothing is dropped or guessed.
  */
 import type { Issue } from "@quorate/core";
 import { IssueList } from "../check/issue-list.ts";
@@ -150,7 +150,7 @@ function errorAt(element: XmlElement, message: string): Issue {
 
 /**
  * Gives each `<op>` without an interval an empty placeholder interval. Otherwise the upgrade would
- * set it to 0, and modifying an `<op>` would overwrite its current interval.
+ * set the interval to 0, and modifying an `<op>` would overwrite its current interval.
  */
 function withOpenIntervals(xml: XmlElement): XmlElement {
   const inner = mapChildren(xml, (part) => [withOpenIntervals(part)]);
@@ -165,8 +165,8 @@ function withoutOpenIntervals(xml: XmlElement): XmlElement {
 }
 
 /**
- * Reports renamed cluster options. A whole-document upgrade renames them silently, but a user who
- * sets one will look for it by name.
+ * Warns about each renamed cluster option. The upgrade of a whole document renames options
+ * silently, but a user who sets a single option will later look for it under the old name.
  */
 function noteRenamedOptions(document: XmlElement, notes: UpgradeNotes): void {
   const configuration = child(document, "configuration");

@@ -86,9 +86,9 @@ function upgradeScore(element: XmlElement): XmlElement {
 }
 
 /**
- * Converts a Heartbeat 2 order constraint. Its `from` resource comes first if `type` is "before",
- * and second otherwise. `action` is the action of the `from` resource, and `to_action` that of the
- * `to` resource.
+ * Converts a Heartbeat 2 order constraint. The `from` resource is ordered first if `type` is
+ * "before", and second otherwise. `action` applies to the `from` resource, and `to_action` applies
+ * to the `to` resource.
  */
 function upgradeOrder(order: XmlElement): XmlElement {
   const get = (name: string): string | null => attribute(order, name);

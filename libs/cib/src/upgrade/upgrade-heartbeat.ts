@@ -53,8 +53,8 @@ const SET_NAMES = new Set([
 ]);
 
 /**
- * True if the document uses Heartbeat 2.0 syntax: it names a 0.6 schema, or names no schema and
- * contains an old construct.
+ * True if the document uses Heartbeat 2.0 syntax: either `validate-with` names a 0.6 schema, or
+ * `validate-with` is absent and the document contains a Heartbeat 2 construct.
  */
 export function isHeartbeat(root: XmlElement): boolean {
   const schema = attribute(root, "validate-with");

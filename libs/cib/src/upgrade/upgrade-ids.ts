@@ -1,7 +1,7 @@
 /**
  * Gives every element a valid, unique id. Heartbeat 2 did not require unique ids, but the current
- * schema does. Resources, templates and tags keep their ids because other elements refer to them.
- * Nodes and references keep theirs too, because their `id` is only a name. The result is
+ * schema does. Resources, templates and tags keep their ids, because other elements refer to those
+ * ids. Nodes and references keep their ids too, because their `id` is only a name. The result is
  * deterministic.
  */
 import { definesId } from "../schema/schema-configuration.ts";
@@ -11,7 +11,10 @@ import { mapChildren } from "./upgrade-notes.ts";
 
 const KEPT = new Set(["primitive", "group", "clone", "master", "bundle", "template", "tag"]);
 
-/** Generates empty and missing ids. With `repair`, also replaces invalid and duplicate ids. */
+/**
+ * Generates an id wherever the id is empty or missing. If `repair` is true, also replaces invalid
+ * and duplicate ids.
+ */
 export function completeIds(configuration: XmlElement, repair: boolean): XmlElement {
   const used = new Set<string>();
   reserve(configuration, used, repair);
@@ -21,7 +24,10 @@ export function completeIds(configuration: XmlElement, repair: boolean): XmlElem
 interface Ids {
   readonly used: Set<string>;
   readonly repair: boolean;
-  /** The ids seen so far, in document order. The first element with an id keeps it. */
+  /**
+   * The ids seen so far, in document order. If several elements have the same id, the first element
+   * keeps that id.
+   */
   readonly seen: Set<string>;
 }
 

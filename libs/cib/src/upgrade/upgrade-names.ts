@@ -4,8 +4,8 @@
  */
 
 /**
- * A cluster option that was renamed, moved or removed. If `name` is null, it is dropped for the
- * reason in `why`.
+ * A cluster option that was renamed, moved or removed. If `name` is null, the option is dropped for
+ * the reason in `why`.
  */
 export interface OptionChange {
   readonly name: string | null;
@@ -111,8 +111,9 @@ export const HEARTBEAT_META_NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Heartbeat 2.0 meta-attributes whose names an agent might also use. Among a primitive's
- * parameters, they are copied instead of moved.
+ * Heartbeat 2.0 meta-attributes whose names an agent might also use for a parameter. If a primitive
+ * has such a parameter, the upgrade copies the parameter to the meta-attributes instead of moving
+ * it.
  */
 export const HEARTBEAT_SHARED_META_NAMES: ReadonlySet<string> = new Set([
   "priority",

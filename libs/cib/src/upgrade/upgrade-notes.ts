@@ -34,7 +34,8 @@ export function renameAttributes(
   const attributes: Record<string, string> = {};
   for (const name of Object.keys(element.attributes)) {
     const target = names.has(name) ? names.get(name) : name;
-    // If an element has both the old and the new name, the first wins.
+    // If an element has an attribute under both its old and its new name, the attribute that comes
+    // first wins.
     if (target !== null && target !== undefined && !Object.hasOwn(attributes, target))
       setAttribute(attributes, target, element.attributes[name] ?? "");
   }

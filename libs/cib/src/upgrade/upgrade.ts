@@ -56,7 +56,8 @@ function schemaAge(schema: string | null): number | null {
 }
 
 /**
- * pacemaker-3.10 is accepted because it differs from 3.9 only in parts that Quorate does not read.
+ * The newest accepted minor version for each major schema version. pacemaker-3.10 is accepted
+ * because it differs from 3.9 only in parts that Quorate does not read.
  */
 const NEWEST_MINOR: Readonly<Record<number, number>> = { 0: 7, 1: 3, 2: 10, 3: 10 };
 

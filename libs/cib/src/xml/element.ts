@@ -48,8 +48,8 @@ export function findById(root: XmlElement, id: string): XmlElement | null {
 }
 
 /**
- * Returns the element with an attribute set, or removed if `value` is null. An existing attribute
- * keeps its position, and a new one is appended.
+ * Returns a copy of the element with the attribute set to `value`, or without the attribute if
+ * `value` is null. An existing attribute keeps its position, and a new attribute is appended.
  */
 export function withAttribute(element: XmlElement, name: string, value: string | null): XmlElement {
   if (attribute(element, name) === value) return element;
@@ -134,7 +134,7 @@ export function equalElements(a: XmlElement, b: XmlElement): boolean {
   return a.children.every((own, at) => equalElements(own, b.children[at] as XmlElement));
 }
 
-/** Sets an attribute safely: plain assignment would lose one named `__proto__`. */
+/** Sets an attribute safely. A plain assignment would lose an attribute named `__proto__`. */
 export function setAttribute(
   attributes: Record<string, string>,
   name: string,

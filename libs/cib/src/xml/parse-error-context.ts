@@ -71,8 +71,8 @@ function readAttribute(
     return { attribute: { name, at, end: open, value: "unquoted" }, text: "" };
   const close = text.indexOf(quote, open + 1);
   const inside = text.slice(open + 1, close < 0 ? text.length : close);
-  // A value cannot contain `<`. If it seems to, its closing quote is missing and the quote found
-  // belongs to a later attribute
+  // An attribute value cannot contain `<`. If the value seems to contain `<`, its closing quote is
+  // missing, and the quote that was found belongs to a later attribute
   const isComplete = close >= 0 && !inside.includes("<");
   const end = close < 0 ? text.length : close + 1;
   return {
@@ -126,7 +126,7 @@ function attributeProblem(
   if (parserMessage.startsWith("Duplicate attribute"))
     return { at, message: `${named} is given twice` };
   if (value === "complete") return null;
-  // After a `>`, the `<` most likely starts the next tag
+  // If the value contains a `>` before the `<`, the `<` most likely starts the next tag
   const isStray = text[index] === "<" && !text.slice(at, index).includes(">");
   if (isStray)
     return { at: index, message: `"<" is not allowed in the value of ${named}: write &lt;` };

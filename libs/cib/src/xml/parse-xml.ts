@@ -116,8 +116,8 @@ function refuse(text: string, at: number, message: string): Result<XmlElement, I
 }
 
 /**
- * Explains a parse error. Mismatched tags are reported from the tag scan, which finds them all. An
- * earlier error is reported with the parser's message.
+ * Explains a parse error. Mismatched tags are reported from `scan`, which lists all of them. An
+ * error that precedes the first mismatched tag is reported with the parser's own message.
  */
 function explain(text: string, error: XmlError, scan: TagScan): Issue[] {
   const first = scan.findings[0];
@@ -167,7 +167,7 @@ class PlaceReader {
     this.#feed = text.indexOf("\n");
   }
 
-  /** `index` must not decrease between calls. */
+  /** Returns the line and column of a text offset. `index` must not decrease between calls. */
   at(index: number): Place {
     while (this.#feed >= 0 && this.#feed < index) {
       this.#line += 1;
@@ -187,7 +187,10 @@ function convert(root: ParsedElement, text: string): Result<XmlElement, Issue[]>
 
 const TEXT_ISSUES_MAX = 20;
 
-/** The recursion depth equals the document depth, which `depthMax` bounds. */
+/**
+ * Converts the parser's element to an `XmlElement`. The recursion depth equals the document depth,
+ * which `depthMax` limits.
+ */
 function convertElement(
   parsed: ParsedElement,
   places: PlaceReader,

@@ -1,8 +1,9 @@
 /**
  * A fast parser for plain, machine-written documents: elements and attributes with ASCII names, and
- * no references, text, comments or declarations except the XML declaration. For anything else,
- * whether ill-formed or just unusual, it returns null and the full parser takes over. Whenever it
- * returns a tree, the tree equals the full parser's (the tests compare both). Source: ADR 0015.
+ * no references, text, comments or declarations except the XML declaration. For any other document,
+ * whether ill-formed or just unusual, the fast parser returns null and the full parser takes over.
+ * A tree from the fast parser always equals the full parser's tree (the tests compare both).
+ * Source: ADR 0015.
  */
 import type { Place } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
@@ -13,26 +14,26 @@ export interface PlainLimits {
 }
 
 /**
- * The attributes of the previous element with a given name. The next one usually has the same
- * attributes in the same order.
+ * The attributes of the most recent element with a given name. The next element with that name
+ * usually has the same attributes in the same order.
  */
 interface Shape {
   readonly keys: readonly string[];
   /** The text that starts each attribute, from the leading space to the opening quote. */
   readonly openings: readonly string[];
   /**
-   * The previous value of each attribute. Most values repeat, and then need no scan and no new
-   * string.
+   * The previous value of each attribute. Most values repeat, and a repeated value needs no scan
+   * and no new string.
    */
   readonly values: string[];
   /**
-   * The previous element's attribute object. Copying it is cheaper than adding properties one by
-   * one.
+   * The previous element's attribute object. Copying the object is cheaper than adding properties
+   * one by one.
    */
   attributes: Readonly<Record<string, string>>;
 }
 
-/** An element that gets its children when its end tag is read. */
+/** An element whose end tag has not been read yet. `children` is set when the end tag is read. */
 interface Open extends XmlElement {
   children: readonly XmlElement[];
 }
@@ -74,8 +75,9 @@ class PlainReader {
   /** For each open element, the index in `#closed` at which its children start. */
   readonly #before: number[] = [];
   /**
-   * Finished elements whose parent is still open. The parent then gets an exactly sized array: a
-   * grown array reserves 16 spare slots, and most elements have one child.
+   * Finished elements whose parent is still open. Collecting them here lets the parent get an array
+   * of the exact size. An array grown with `push` reserves 16 spare slots, although most elements
+   * have only one child.
    */
   readonly #closed: XmlElement[] = [];
   /** Interned names by hash. On a collision, the later name wins. */
@@ -115,7 +117,7 @@ class PlainReader {
   }
 
   #code(): number {
-    return this.#text.charCodeAt(this.#at); // NaN at the end
+    return this.#text.charCodeAt(this.#at); // NaN at the end of the text
   }
 
   #passSpace(): boolean {
@@ -183,8 +185,8 @@ class PlainReader {
   }
 
   /**
-   * Reads attributes for as long as they match the previous element with this name. Returns false
-   * if a value needs the full parser.
+   * Reads attributes as long as their names match those of the previous element with the same tag
+   * name. Returns false if a value needs the full parser.
    */
   #readExpected({ keys, openings, values }: Shape): boolean {
     const text = this.#text;
@@ -242,8 +244,8 @@ class PlainReader {
   }
 
   /**
-   * Builds the attribute object by copying that of the previous element with the same name and
-   * attribute names (`shape`), and updates `shape`.
+   * Builds the current element's attribute object by copying the object cached in `shape`, which
+   * has the same attribute names. Also updates `shape` with the new values.
    */
   #copyOf(shape: Shape): Record<string, string> {
     const attributes: Record<string, string> = { ...shape.attributes };
@@ -297,7 +299,8 @@ class PlainReader {
   }
 
   /**
-   * Returns the current line and column. Calls come in text order, so all positions cost one pass.
+   * Returns the current line and column. Each call continues counting from the previous call, so
+   * the text is scanned only once.
    */
   #place(): Place {
     while (this.#feed >= 0 && this.#feed < this.#at) {

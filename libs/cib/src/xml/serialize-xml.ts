@@ -28,8 +28,8 @@ function write(element: XmlElement, lead: string): string {
 }
 
 /**
- * Matches printable ASCII except `&<>"`. Most values match, and the test is much faster than the
- * replacement.
+ * Matches printable ASCII except `&<>"`. Most values match, and testing for a match is much faster
+ * than escaping the value.
  */
 const PLAIN = /^[ !#-%'-;=?-~]*$/;
 const SPECIAL = /[&<>"\t\n\r]|[^ -\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu;
@@ -39,7 +39,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "<": "&lt;",
   ">": "&gt;",
   '"': "&quot;",
-  // Unescaped, these three would be parsed as spaces.
+  // Unless they are escaped, tabs and line breaks in an attribute value are parsed as spaces.
   "\t": "&#9;",
   "\n": "&#10;",
   "\r": "&#13;",

@@ -1,8 +1,8 @@
 /**
- * A fast scan of a text's tags that finds the nesting depth, the node count and mismatched tags. It
- * runs before the parser, which recurses and would overflow the stack on a very deep document, and
- * it helps to explain parse errors. It checks nothing else, so a text without findings may still be
- * ill-formed.
+ * A fast scan of a text's tags that finds the nesting depth, the node count and mismatched tags.
+ * The scan runs before the recursive parser, which would overflow the stack on a very deep
+ * document. The scan also helps to explain parse errors. Nothing else is checked, so a text without
+ * findings may still be ill-formed.
  */
 import type { Issue, Place } from "@quorate/core";
 
@@ -90,8 +90,8 @@ export function tagIssues(text: string, findings: readonly TagFinding[]): Issue[
 }
 
 /**
- * Scans the markup that starts with `<` at `at`. Returns the offset after it, or -1 if it is
- * unterminated (the parser reports that).
+ * Scans the markup that starts with the `<` at offset `at`. Returns the offset after the markup, or
+ * -1 if the markup is unterminated (the parser reports that error).
  */
 function passMarkup(scan: Scan, at: number): number {
   const { text } = scan;
@@ -109,8 +109,8 @@ function offsetAfter(text: string, mark: string, from: number): number {
 }
 
 /**
- * Finds the end of a DOCTYPE as the parser does: it skips quoted identifiers, and an internal
- * subset ends at the first `]` followed by `>`.
+ * Finds the end of a DOCTYPE in the same way as the parser: quoted identifiers are skipped, and an
+ * internal subset ends at the first `]` followed by `>`.
  */
 function offsetAfterDoctype(text: string, at: number): number {
   for (let index = at; index < text.length; index += 1) {
@@ -163,8 +163,8 @@ function passEndTag(scan: Scan, at: number): number {
     scan.findings.push({ at, path: pathOf(scan), message: strayMessage(scan, name) });
     return end;
   }
-  // The matching start tag belongs to an outer element, so all elements opened after it lack their
-  // end tags.
+  // This end tag closes an outer element, so all elements that are still open inside that element
+  // lack their end tags.
   scan.findings.push({ at, path: pathOf(scan), message: `${expectation(scan)}, found </${name}>` });
   open.length = partner;
   return end;
@@ -191,7 +191,10 @@ function reportUnclosed(scan: Scan): void {
   });
 }
 
-/** `<group id="server0">`, or `<group>` for a tag without a short id. */
+/**
+ * Formats a tag for a message, as `<group id="server0">`, or as `<group>` if the id is missing or
+ * long.
+ */
 function describe(scan: Scan, tag: OpenTag): string {
   const id = idOf(scan, tag);
   return id === null ? `<${tag.name}>` : `<${tag.name} id="${id}">`;

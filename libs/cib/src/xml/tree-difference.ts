@@ -1,12 +1,13 @@
 /**
- * Computes and applies the difference between a tree and a modified version of it. Elements that
- * both trees share are counted instead of copied, so the difference is as small as the change.
- * Another thread can apply it to its copy of the first tree and keep its own unchanged elements.
+ * Computes and applies the difference between an old tree and a modified version of it. Elements
+ * that both trees share are counted instead of copied, so the difference is as small as the change.
+ * Another thread can apply the difference to its own copy of the old tree, reusing the unchanged
+ * elements of that copy.
  */
 import type { XmlElement } from "../types.ts";
 
 export type TreeDifference =
-  /** An element that has no counterpart in the first tree. */
+  /** An element that has no counterpart in the old tree. */
   | { readonly kind: "new"; readonly element: XmlElement }
   /**
    * A modified element. `first` and `last` are the numbers of unchanged children at the start and
@@ -19,8 +20,8 @@ export type TreeDifference =
       readonly first: number;
       readonly last: number;
       /**
-       * One entry for each child between the unchanged ends. Null means that the child is
-       * unchanged.
+       * One entry for each child between the `first` leading and the `last` trailing children. Null
+       * means that the child is unchanged.
        */
       readonly between: readonly (TreeDifference | null)[];
     };
@@ -56,7 +57,10 @@ export function differenceOf(before: XmlElement, after: XmlElement): TreeDiffere
   };
 }
 
-/** Applies a difference to `before`, which must be the first tree or a copy of it. */
+/**
+ * Applies a difference to `before`, which must equal the tree that the difference was computed
+ * from.
+ */
 export function withDifference(before: XmlElement, difference: TreeDifference): XmlElement {
   if (difference.kind === "new") return difference.element;
   const { attributes, place, first, last, between } = difference;

@@ -281,7 +281,10 @@ function filtered(all: readonly XpathMatch[], { conditions }: Step): readonly Xp
 
 const known = new WeakMap<XpathMatch, readonly XpathMatch[]>();
 
-/** Returns the same objects on each call, because matches are compared by identity. */
+/**
+ * Returns the children of a match. The result is cached, because matches are compared by object
+ * identity.
+ */
 function childrenOf(match: XpathMatch): readonly XpathMatch[] {
   const found = known.get(match);
   if (found !== undefined) return found;

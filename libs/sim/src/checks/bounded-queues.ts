@@ -3,7 +3,10 @@ import type { NodeName } from "@quorate/core";
 import type { EngineInput } from "@quorate/policy-engine";
 import { Violation } from "./violation.ts";
 
-/** `inputs` is the batch that was queued for one step of the policy-engine. */
+/**
+ * Checks that `inputs`, the batch queued for one step of the policy-engine, has not accumulated
+ * timer ticks.
+ */
 export function checkTicksCoalesced(node: NodeName, inputs: readonly EngineInput[]): void {
   if (inputs.length < 2) return;
   const ticks = inputs.filter(({ kind }) => kind === "tick").length;

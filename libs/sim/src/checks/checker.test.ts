@@ -12,8 +12,8 @@ function settled(seed: number): { world: World; node: SimNode } {
   return { world, node: node! };
 }
 
-// The executor is killed while it stores a new DC's claim. Half of the time the claim reaches
-// the disk but is never answered.
+// The executor is killed while it stores a new DC's claim (the DC's term and view). Half of the
+// time, the claim reaches the disk but the DC gets no answer.
 test.each([1, 2, 3, 4, 5, 6])(
   "a claim that reached the disk counts, even if it was never answered: seed %i",
   (seed) => {
@@ -25,7 +25,7 @@ test.each([1, 2, 3, 4, 5, 6])(
     );
     node.crash();
     world.queue.after(100, () => node.start());
-    world.run(25_000); // its monitors resume
+    world.run(25_000); // long enough for the node's monitors to resume
     expect(answers).toEqual([]);
     expect(node.active).toContain("g0-ip");
   },

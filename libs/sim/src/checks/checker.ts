@@ -24,21 +24,29 @@ import { Violation } from "./violation.ts";
 
 /** Wall time at virtual time 0. */
 export const WALL_START_MS = 1_700_000_000_000;
-/** A suspicion older than this no longer justifies removing a node from the view. */
+/**
+ * Once a node was last suspected longer ago than this, the suspicion no longer justifies removing
+ * the node from the membership view.
+ */
 const SUSPICION_MEMORY_MS = 5_000;
 /**
- * The time allowed between the executor's decision to run an operation and the agent's start,
- * including a disk write.
+ * The maximum delay from the executor's decision to run an operation until the agent starts. The
+ * delay includes a disk write.
  */
 const SPAWN_LAG_MS = 200;
-/** The number of log entries between replica comparisons. */
+/** The checker compares the replicas once per this many log entries. */
 const COMPARE_EVERY = 8;
 const ALLOWED_WITHOUT_QUORUM: ReadonlySet<string> = new Set(["stop", "demote", "monitor"]);
 
-/** True if the given devices (default: any) wrongly reported this boot as off. */
+/**
+ * Returns true if one of the given fence devices (default: any device) wrongly reported the machine
+ * as off during the boot `bootId`.
+ */
 type LiedAbout = (bootId: BootId | null, devices?: readonly string[]) => boolean;
 
-/** The authority (term and view) that an executor holds before any DC has claimed it. */
+/**
+ * The DC's term and view that an executor holds before any DC has taken control of the executor.
+ */
 const NOBODY: Authority = { term: 0, view: 0 };
 
 export class Checker {
@@ -46,9 +54,12 @@ export class Checker {
   readonly #health: Health;
   readonly #nodes: () => readonly Machine[];
   readonly #leaders = new Map<number, NodeName>();
-  /** The candidate that each store voted for in each term, keyed by `store/term`. */
+  /**
+   * The candidate that each voter chose in each term, keyed by `storeId/term`. A voter is
+   * identified by the id of its Raft store.
+   */
   readonly #votes = new Map<string, NodeName>();
-  /** Committed entries by index, as the first node applied them. */
+  /** The committed log entries by index, as seen by the first node that applied each entry. */
   readonly #log = new Map<number, string>();
   /** For each Raft term, the highest log index that was first applied during that term. */
   readonly #newestIn = new Map<number, number>();
@@ -71,7 +82,7 @@ export class Checker {
   >();
   /** The DC's authority (term and view) as stored on each executor's disk. */
   readonly #claimed = new Map<NodeName, Authority>();
-  /** `observer>target` -> when the observer last suspected the target. */
+  /** When each observer last suspected each target node, keyed by `observer>target`. */
   readonly #suspected = new Map<string, number>();
 
   readonly #liedAbout: LiedAbout;
@@ -107,10 +118,11 @@ export class Checker {
   }
 
   /**
-   * Invariant 1: a new leader has the votes of a majority of its newest committed member list, each
-   * cast by the store that the list names. Its own vote is never sent. It also has every entry
-   * applied up to its term. Later terms are exempt, because a paused node may learn of its election
-   * late.
+   * Invariant 1: a new leader has the votes of a majority of its newest committed member list, and
+   * each vote comes from the Raft store that the list records for the voter. The leader's vote for
+   * itself counts although it is never sent. The leader's log also holds every entry that any node
+   * applied in the leader's term or earlier. Entries applied in later terms are exempt, because a
+   * paused node may learn of its election late.
    */
   #checkElection(node: NodeName, term: number): void {
     const { log } = this.#nodes().find(({ name }) => name === node)!.disk;
@@ -144,11 +156,12 @@ export class Checker {
       );
   }
 
-  /** Invariant 1: at most one vote per store and term. */
+  /** Invariant 1: each voter, identified by its Raft store, grants at most one vote per term. */
   sent(packet: Packet): void {
     if (packet.kind !== "raft" || packet.message.kind !== "voteReply" || !packet.message.granted)
       return;
-    if (packet.message.doubt !== undefined) return; // a stale store's vote is not counted
+    // a vote from a node whose store is stale is not counted
+    if (packet.message.doubt !== undefined) return;
     const { from, to, term } = packet.message;
     const key = `${packet.storeId ?? from}/${term}`;
     const known = this.#votes.get(key) ?? to;
@@ -270,8 +283,8 @@ export class Checker {
   }
 
   /**
-   * Invariant 4: the authority (term and view) that an executor has stored never decreases. Called
-   * when a DC's claim reaches the disk, whether or not it is answered.
+   * Invariant 4: the DC's term and view that an executor has stored never decrease. Called when the
+   * executor has written a new DC's term and view to disk, whether or not the DC gets an answer.
    */
   claimed(node: NodeName, authority: Authority): void {
     const known = this.#claimed.get(node) ?? NOBODY;
@@ -291,8 +304,8 @@ export class Checker {
   }
 
   /**
-   * Invariant 4: an executor must store a DC's claim durably before it answers, because the DC
-   * relies on it to refuse older DCs.
+   * Invariant 4: an executor must store a new DC's term and view durably before it answers that DC,
+   * because the DC relies on the executor to refuse older DCs from then on.
    */
   claimAnswered(node: NodeName, authority: Authority): void {
     const known = this.#claimed.get(node) ?? NOBODY;
@@ -303,9 +316,9 @@ export class Checker {
   }
 
   /**
-   * Invariant 4: an operation runs only for the DC (term and view) that last claimed the executor.
-   * Without connected quorum, a node only stops, demotes and monitors. Operations on one resource
-   * never overlap on a node.
+   * Invariant 4: an executor runs operations only for the DC (term and view) that most recently
+   * took control of the executor. A node that is not connected to a quorum only stops, demotes and
+   * monitors. Operations on one resource never overlap on a node.
    */
   spawned(
     node: Machine,
@@ -336,7 +349,10 @@ export class Checker {
       if (state === "suspected") this.#suspected.set(`${observer}>${node}`, this.#now());
   }
 
-  /** Records the suspicions in a heartbeat, which may precede the sender's own report. */
+  /**
+   * Records the nodes that a heartbeat lists as suspected. The heartbeat may be sent before the
+   * sender's own membership report lists those nodes.
+   */
   accused(observer: NodeName, suspects: readonly NodeName[]): void {
     for (const node of suspects) this.#suspected.set(`${observer}>${node}`, this.#now());
   }
@@ -362,8 +378,8 @@ export class Checker {
   }
 
   /**
-   * Checks that a node's loss was justified when it was proposed, because another leader may commit
-   * it much later.
+   * Checks that declaring a node lost was justified at the time of the proposal. The commit time is
+   * not used, because another leader may commit the proposal much later.
    */
   #onLost(node: NodeName, { index, message }: ClusterEvent): void {
     const decidedAtMs = this.#decidedAtMs.get(index) ?? this.#now();
@@ -371,7 +387,10 @@ export class Checker {
     if (/silent on|not heard by/.test(message)) this.#checkLoss(node, decidedAtMs);
   }
 
-  /** Invariant 3: when a gateway reports success, the target's boot has really ended. */
+  /**
+   * Invariant 3: when a fencing-gateway reports success, the target machine is really off or has
+   * rebooted.
+   */
   fenced(node: Machine, bootId: string | null): void {
     if (node.powered && node.bootId === bootId)
       throw new Violation(

@@ -18,7 +18,9 @@ export interface Change {
   readonly kind: ChangeKind;
   readonly name: string;
   readonly value: string;
-  /** For a `swap`, the applied index at which the document was read. */
+  /**
+   * For a `swap` (replacement of the whole CIB), the log index at which the client read the CIB.
+   */
   readonly readAt: LogIndex;
   readonly askedAtMs: number;
 }
@@ -34,16 +36,21 @@ interface Answer {
 interface Look {
   readonly applied: LogIndex;
   readonly values: Values;
-  /** The newest change that the same process had confirmed before this read. */
+  /**
+   * The id of the newest change that the policy-engine process answering this read had already
+   * confirmed.
+   */
   readonly confirmed: string | null;
 }
 
 export class CibHistory {
   readonly #changes = new Map<string, Change>();
   readonly #answers = new Map<string, Answer>();
-  /** The changes in log order. Only the first occurrence of each counts. */
+  /**
+   * The changes in log order. If a change is in the log twice, only the first occurrence counts.
+   */
   readonly #order: { readonly id: string; readonly index: LogIndex }[] = [];
-  /** The reads, by the process that answered them. */
+  /** The CIB reads, grouped by the policy-engine process that answered them. */
   readonly #looks = new Map<string, Look[]>();
   readonly #confirmed = new Map<string, string>();
 

@@ -12,16 +12,22 @@ import { outOfReach } from "./unfenceable-nodes.ts";
 import { unfinishedTasks } from "./background-tasks.ts";
 
 /**
- * The time allowed for convergence: four times what the slowest of many seeds needed. A
- * policy-engine whose disk was full may pause for 30 s.
+ * The maximum time for the cluster to converge, which is four times the longest time measured over
+ * many seeds. A policy-engine whose disk was full may pause for 30 s.
  */
 const CONVERGE_MS = 60_000;
-/** The time allowed for the administrator's last task, which waits for the cluster. */
+/**
+ * The maximum time for the simulated administrator to finish the last task, which may have to wait
+ * for the cluster.
+ */
 const TASK_MS = 120_000;
 const POLL_MS = 500;
 /** The number of consecutive polls that must find the cluster converged. */
 const STABLE_POLLS = 4;
-/** The most transitions allowed after the faults end. Expiring failures cause some. */
+/**
+ * The maximum number of scheduler transitions after the faults end. Some transitions are expected,
+ * because resource failures expire.
+ */
 const TRANSITIONS_MAX = 100;
 
 export interface Healed {
@@ -97,8 +103,8 @@ function poll(world: World): void {
   }
   for (const name of world.names) {
     const node = world.nodes.get(name)!;
-    // Clocks were corrected when the faults ended, but a machine that was still paused then
-    // falls behind again
+    // Reset the clock skew. Clocks were corrected when the faults ended, but the clock of a machine
+    // that was still paused at that time has fallen behind again
     node.clockSkewMs = 0;
     if (!node.powered) node.powerOn();
     else if (!node.up) node.start();
@@ -107,7 +113,7 @@ function poll(world: World): void {
   world.run(world.queue.nowMs + POLL_MS);
 }
 
-/** Redelivers all dead letters, like `quorate notify retry --all` on any node. */
+/** Redelivers all dead letters (undeliverable events), like `quorate notify retry --all`. */
 function retryLetters(world: World): void {
   const node = world.nodes.get(world.names[0]!)!;
   const letters = node.engine?.replica.deadLetters ?? [];
@@ -134,7 +140,10 @@ function shortLease({ watchdogs, names, nodes, pauseToleranceMs }: World): strin
   return names.find(isShort) ?? null;
 }
 
-/** A monitored device that has failed must come back without an operator's cleanup. */
+/**
+ * Reports a monitored fence device whose resource is not running. A failed device must recover
+ * without a cleanup by an operator.
+ */
 function stoppedDevice({ monitoredDevices, power, names, nodes }: World): string | null {
   if (!monitoredDevices) return null;
   const running = names.flatMap((name) => [...nodes.get(name)!.active]);

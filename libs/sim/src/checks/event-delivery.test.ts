@@ -22,7 +22,8 @@ function told(...indexes: number[]): Recipients {
 
 test("reports an undelivered event for each recipient that subscribes to it", () => {
   const recipients = told(4);
-  recipients.committed(event(5, "resource.started")); // filtered out for "mail"
+  // the "mail" recipient does not subscribe to this event
+  recipients.committed(event(5, "resource.started"));
   recipients.deliver("mail", event(4));
   expect(recipients.missing).toBe("everything did not receive event 4.0 (node.lost)");
   for (const index of [4, 5]) recipients.deliver("everything", event(index));

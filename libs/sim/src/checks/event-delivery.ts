@@ -21,7 +21,7 @@ export type RecipientFault = "none" | "away" | "mute" | "picky";
 interface Owed {
   readonly event: ClusterEvent;
   readonly sink: string;
-  /** If true, later events may be delivered before this one. */
+  /** True if the recipient refused this event, so later events may be delivered first. */
   isRefused: boolean;
 }
 
@@ -30,7 +30,10 @@ export class Recipients {
   /** Committed events that have not been delivered yet, by sink and id. */
   readonly #owed = new Map<string, Owed>();
   readonly #known = new Set<string>();
-  /** Events delivered before `committed` was called, which a slow disk can delay. */
+  /**
+   * Events that were delivered before this checker learned of their commit, because a slow disk
+   * delayed the call to `committed`.
+   */
   readonly #early = new Set<string>();
   fault: RecipientFault = "none";
 
@@ -51,7 +54,10 @@ export class Recipients {
     }
   }
 
-  /** Returns the outcome that the notifier sees. One delivery in four succeeds despite a fault. */
+  /**
+   * Simulates a delivery, and returns the outcome that the notifier sees. While the recipients have
+   * a fault, one delivery in four still succeeds.
+   */
   deliver(sink: string, event: ClusterEvent): DeliveryOutcome {
     const hasFault = this.fault !== "none" && this.#prng.below(4) > 0;
     if (hasFault && this.fault === "picky") return this.#refused(sink, event);

@@ -1,8 +1,8 @@
 /**
- * Checks the handling of a node that survives a successful fencing, because its fence device
- * switched another machine. The DC must notice the node's heartbeats and report it. It must then
- * start nothing until the node is off or restarted, and not use that device for it again. Until the
- * DC notices, resources may run twice (decision D5).
+ * Checks the handling of a node that keeps running after a reportedly successful fencing, because
+ * its fence device switched another machine. The DC must notice the node's heartbeats and report
+ * the survival. The DC must then start nothing until the node is off or restarted, and must not use
+ * that device for that node again. Until the DC notices, resources may run twice (decision D5).
  */
 import type { Replica } from "@quorate/replica";
 import type { BootId, NodeName } from "@quorate/core";
@@ -15,12 +15,12 @@ import type { Network } from "../world/network.ts";
 import { Violation } from "./violation.ts";
 
 /**
- * The time allowed for the DC to notice that a fenced node is still running. The DC itself waits 3
- * s, to ignore heartbeats still in flight.
+ * The maximum time that the DC may take to detect that a fenced node is still running. This
+ * includes 3 s in which the DC ignores heartbeats that may still have been in flight.
  */
 const NOTICED_MS = 6_000;
 
-/** The parts of the world that this checker reads. */
+/** The parts of the simulation that this checker reads. */
 interface Observed {
   readonly queue: EventQueue;
   readonly network: Network;
@@ -29,7 +29,10 @@ interface Observed {
 
 export class FencingSurvivors {
   readonly #world: Observed;
-  /** For each boot that the log records as fenced: since when the DC has seen it alive. */
+  /**
+   * Since when the DC has been receiving heartbeats from a node that the log records as fenced,
+   * keyed by the node's boot id.
+   */
   readonly #heard = new Map<BootId, { readonly dc: string; readonly sinceMs: number }>();
 
   constructor(world: Observed) {
@@ -69,7 +72,10 @@ export class FencingSurvivors {
     throw new Violation(`invariant 3: start of ${resource} although ${node} survived its fencing`);
   }
 
-  /** Checks that a device that gave a false report is not used again for that boot. */
+  /**
+   * Checks that a fence device that wrongly reported a node as off is not used for that node again
+   * until the node reboots.
+   */
   asked({ target, devices, action }: FenceRequest, replica: Replica): void {
     if (action === "on") return;
     const life = replica.nodes.get(target ?? "")?.bootId ?? null;

@@ -11,17 +11,20 @@ import type { MemberLists } from "./member-lists.ts";
 import { Violation } from "./violation.ts";
 
 const SAMPLE_MS = 100;
-/** How long after its end a fault may still have consequences for a node. */
+/** How long after a fault has ended it may still affect a node. */
 const AFTERMATH_MS = 12_000;
-/** The longest time from a node's loss to the start of its fencing, without other faults. */
+/**
+ * The maximum time from declaring a node lost until its fencing starts, if there are no other
+ * faults.
+ */
 const FENCE_START_MS = 4_000;
 
-/** The parts of the world that this checker reads. */
+/** The parts of the simulation that this checker reads. */
 interface Observed {
   readonly queue: EventQueue;
   readonly network: Network;
   readonly power: FenceDevices;
-  /** Machines in service. */
+  /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
   readonly checker: { readonly lists: MemberLists };
@@ -38,7 +41,7 @@ export class Health {
   readonly #faultyAtMs = new Map<NodeName, number>();
   /** When each node last could not reach a leader. */
   readonly #unledAtMs = new Map<NodeName, number>();
-  /** The process incarnations of each node's services at the last sample. */
+  /** An id of each node's service processes at the last sample, used to detect restarts. */
   readonly #lives = new Map<NodeName, string | null>();
   #losses: Loss[] = [];
 
@@ -92,8 +95,9 @@ export class Health {
   }
 
   /**
-   * True if the node has a fault. A broken network path does not count while the node still reaches
-   * a majority of voters, excluding nodes that await fencing.
+   * True if the node has a fault. A broken network path is not a fault of the node as long as the
+   * node still reaches a majority of the voters. Voters that await fencing do not count towards
+   * that majority.
    */
   #isFaulty(name: NodeName): boolean {
     const { nodes, network, checker } = this.#world;

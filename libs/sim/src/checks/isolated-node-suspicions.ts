@@ -1,14 +1,15 @@
 /**
- * Invariant 10: an isolated node's suspicions do not count. A node that lost all peers at once in a
- * total outage withdraws all its suspicions when the first peer is reachable again.
+ * Invariant 10: a node that was cut off from all peers must not get those peers declared lost. If a
+ * node lost all peers at once in a total network outage, the node withdraws all its suspicions as
+ * soon as the first peer is reachable again.
  */
 import type { Beat } from "@quorate/membership";
 import type { Network } from "../world/network.ts";
 import { Violation } from "./violation.ts";
 
-/** Suspicions that begin within this time have one cause. */
+/** Suspicions that begin within this time of each other are assumed to have the same cause. */
 const TOGETHER_MS = 100;
-/** The node must have suspected no peer for this long, to be sure that it reached them all. */
+/** A node that has suspected no peer for this long is assumed to have reached all its peers. */
 const QUIET_MS = 1_500;
 
 /** Observes the heartbeats that one membership process sends. */
@@ -16,8 +17,8 @@ export class IsolatedAccuser {
   readonly #network: Network;
   #quietSinceMs: number | null = null;
   /**
-   * Since when this node has been suspecting peers. Null if it suspects none, or if no quiet period
-   * came before.
+   * When this node began to suspect peers. Null if the node suspects no peer, or if it had already
+   * suspected a peer in the preceding `QUIET_MS`.
    */
   #accusingSinceMs: number | null = null;
   #isIsolated = false;

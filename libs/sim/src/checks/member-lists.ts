@@ -10,7 +10,8 @@ interface Term {
 }
 
 /**
- * How long a node may still use the previous list, until its membership process has the new one.
+ * How long after a member list change a node may still use the previous list, because its
+ * membership process has not received the new list yet.
  */
 const PROPAGATION_MS = 5_000;
 
@@ -23,7 +24,10 @@ export class MemberLists {
     this.#terms = [{ changedAt: 0, sinceMs: 0, members: initialNodes }];
   }
 
-  /** Called once per entry, before any node applies it. A node in the view is not removed. */
+  /**
+   * Updates the member list for a committed entry. Called once per entry, before any node applies
+   * the entry. A request to remove a node that is in the membership view has no effect.
+   */
   committed(
     index: LogIndex,
     command: Command,
@@ -45,7 +49,10 @@ export class MemberLists {
     return votersOf(this.latest);
   }
 
-  /** Returns the list that the given entry created, or undefined if it created none. */
+  /**
+   * Returns the member list that the log entry at `changedAt` created, or undefined if that entry
+   * created no list.
+   */
   madeAt(changedAt: LogIndex): MemberList | undefined {
     return this.#terms.find((term) => term.changedAt === changedAt)?.members;
   }

@@ -1,6 +1,7 @@
 /**
- * Invariant 10: a gateway does not cut power while one of its power checks still uses the device.
- * On a device that allows one login at a time, that would delay the fencing.
+ * Invariant 10: a fencing-gateway does not send a power-off to a device while one of the gateway's
+ * power status checks still uses that device. On a device that allows one login at a time, the
+ * overlap would delay the fencing.
  */
 import type { DeviceRun, FenceRequest } from "@quorate/fencing-gateway";
 import { Violation } from "./violation.ts";
@@ -27,7 +28,7 @@ export class CheckRuns {
     if (isCheck && action === "status") this.#checks.add(run);
   }
 
-  /** Records that the run has ended and released its login. */
+  /** Records that a device command has ended and released its login on the fence device. */
   ended(run: DeviceRun): void {
     this.#checks.delete(run);
   }

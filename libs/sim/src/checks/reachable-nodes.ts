@@ -1,6 +1,7 @@
 /**
- * Checks that a node is not declared lost if the DC receives its heartbeats and it has not failed
- * since it booted. Neither a suspicion of its previous boot nor a late boot justifies a loss.
+ * Checks that a node is not declared lost if the DC receives the node's heartbeats and the node has
+ * not failed since it booted. Having been suspected before a reboot, or having booted late, does
+ * not justify declaring the node lost.
  */
 import { type Command, type Replica, hasFenceIntent } from "@quorate/replica";
 import type { BootId, NodeName, SessionId } from "@quorate/core";
@@ -8,22 +9,24 @@ import type { MembershipReport } from "@quorate/membership";
 import { CALM, type Network } from "../world/network.ts";
 import { Violation } from "./violation.ts";
 
-/** The true state of a node. */
+/** The real state of a node, as opposed to the state that the cluster believes. */
 export interface NodeLife {
   readonly name: NodeName;
   readonly powered: boolean;
   readonly bootId: BootId;
-  /** Null while its daemons are down. */
+  /** The id of the node's membership process, or null while the node's daemons are down. */
   readonly session: SessionId | null;
-  /** True if its services run but are impaired, so they may act on old information. */
+  /**
+   * True if the node's services run but are impaired, so that they may act on outdated information.
+   */
   readonly isImpaired: boolean;
 }
 
 /** Messages delayed by a bad network or a hung node may arrive this long after the fault. */
 const AFTERMATH_MS = 6_000;
 /**
- * The shortest pause that gets a node suspected: with one heartbeat interval on each side, it
- * reaches the dead time.
+ * The shortest pause that can get a node suspected. This pause plus one heartbeat interval before
+ * and one after it equals the dead time.
  */
 const SUSPECTED_PAUSE_MS = 400;
 /**
@@ -36,9 +39,15 @@ export class ReachableNodes {
   readonly #now: () => number;
   readonly #nodes: () => readonly NodeLife[];
   readonly #network: Network;
-  /** `observer>target` -> the target's session, as the observer's policy-engine knows it. */
+  /**
+   * The id of each target's membership process as each observer's policy-engine knows it, keyed by
+   * `observer>target`.
+   */
   readonly #heard = new Map<string, SessionId | null>();
-  /** The first session seen for each boot. A different session means that its daemons restarted. */
+  /**
+   * The first session (membership process id) seen for each boot. A different session in the same
+   * boot means that the node's daemons restarted.
+   */
   readonly #first = new Map<BootId, SessionId | null>();
   readonly #resumedAtMs = new Map<NodeName, number>();
   #faultyAtMs = Number.NEGATIVE_INFINITY;
@@ -74,7 +83,10 @@ export class ReachableNodes {
     }
   }
 
-  /** Called when the DC proposes a view, as a node may really fail before the commit. */
+  /**
+   * Checks the nodes that a proposed membership view declares lost. The check runs at proposal
+   * time, because a node may really fail before the view is committed.
+   */
   proposed(dc: NodeName, command: Command, known: Pick<Replica, "fencedBootIds">): void {
     if (command.kind !== "view" || this.#now() - this.#faultyAtMs < AFTERMATH_MS) return;
     for (const { node, reason, how } of command.gone) {
@@ -82,9 +94,11 @@ export class ReachableNodes {
       if (how !== "lost" || reason.includes("being fenced") || life?.powered !== true) continue;
       const isResuming = this.#now() - (this.#resumedAtMs.get(node) ?? -Infinity) < RESUMING_MS;
       if (isResuming && reason.startsWith("not heard by")) continue;
-      // This boot has a fence intent, and a device falsely reported it as off
+      // Skip a node that the cluster has already decided to fence. The node is still running only
+      // because a device falsely reported it as off
       if (hasFenceIntent(known, { node, bootId: life.bootId })) continue;
-      // The DC acted on an earlier report, in which the node's previous boot was silent
+      // The DC acted on an earlier membership report, from when the node was silent before its
+      // reboot
       if (reason.startsWith("silent on")) continue;
       const { session, bootId } = life;
       const isHeard = session !== null && this.#heard.get(`${dc}>${node}`) === session;

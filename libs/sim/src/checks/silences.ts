@@ -1,6 +1,7 @@
 /**
- * Samples the true state of each node for invariant 10 (tolerance.ts): whether it is silent, for
- * how long, and whether anything else has happened that justifies its loss.
+ * Samples the real state of each node for invariant 10 (tolerance.ts): whether the node's
+ * heartbeats are interrupted (a silence), for how long, and whether any other fault justifies
+ * declaring the node lost.
  */
 import { type Cib, type XmlElement, child, clusterValue } from "@quorate/cib";
 import type { BootId, NodeName } from "@quorate/core";
@@ -12,15 +13,17 @@ import type { FenceDevices } from "../world/power.ts";
 import type { MemberLists } from "./member-lists.ts";
 
 /**
- * Observers overestimate a silence by up to this much, since they measure from the last heartbeat
- * before it to the first one after it.
+ * Peers overestimate a node's silence by up to this much, because they measure from the last
+ * heartbeat before the silence to the first heartbeat after the silence.
  */
 const MEASURING_ERROR_MS = 500;
-/** Two silences with a shorter gap count as one. */
+/**
+ * Two silences of a node count as a single silence if the gap between them is shorter than this.
+ */
 const GAP_MS = 1_000;
 /**
- * Nodes may not notice a total outage shorter than this. A switch port that stays down then counts
- * as an ordinary silence.
+ * Nodes might not detect a total network outage shorter than this. If a node's switch port stays
+ * down after such a short outage, the node counts as silent in the ordinary way.
  */
 const NOTICED_OUTAGE_MS = 1_500;
 const NEVER = Number.NEGATIVE_INFINITY;
@@ -29,7 +32,7 @@ export interface Observed {
   readonly queue: EventQueue;
   readonly network: Network;
   readonly power: FenceDevices;
-  /** Machines in service. */
+  /** The names of the machines that have not been retired. */
   readonly names: readonly NodeName[];
   readonly nodes: ReadonlyMap<NodeName, Machine>;
   readonly checker: { readonly lists: MemberLists };
@@ -40,11 +43,11 @@ export interface Silence {
   lastAtMs: number;
   /** The lowest `pause-tolerance` that any node had in its CIB during the silence. */
   toleranceMs: number;
-  /** True if the only cause is a total network outage. */
+  /** True if a total network outage is the only cause of the silence. */
   isOutage: boolean;
   /**
-   * The end of the pause that was announced before this silence. It lies in the past if no pause
-   * was announced.
+   * The end of the pause that an operator announced before this silence, or a time in the past if
+   * no pause was announced.
    */
   readonly announcedUntilMs: number;
 }
@@ -55,9 +58,15 @@ export interface NodeHistory {
   stalledAtMs: number;
   /** When the node last had any fault. */
   disturbedAtMs: number;
-  /** Undisturbed time since the last fault that justifies declaring the node lost. */
+  /**
+   * The time since the last fault that justifies declaring the node lost, counting only time in
+   * which the cluster could commit.
+   */
   sinceLossCauseMs: number;
-  /** Undisturbed time since the last fault that justifies stops for lack of quorum. */
+  /**
+   * The time since the last fault that justifies stopping the node's resources for lack of quorum,
+   * counting only time in which the cluster could commit.
+   */
   sinceStopCauseMs: number;
   life: string | null;
   /**
@@ -73,7 +82,10 @@ export class Silences {
   readonly #tolerances = new WeakMap<XmlElement, number>();
   #sampledAtMs = 0;
   #voters = "";
-  /** The range of `pause-tolerance` over all replicas. They differ while it is being changed. */
+  /**
+   * The lowest and highest `pause-tolerance` among all replicas. The two values differ while the
+   * property is being changed.
+   */
   toleranceMs: { readonly least: number; readonly most: number } = { least: 0, most: 0 };
   /** The replica that has applied the most entries. */
   newest: Replica | null = null;
@@ -106,8 +118,8 @@ export class Silences {
     const voterNames = voters.join(" ");
     const isRegrouped = voterNames !== this.#voters;
     this.#voters = voterNames;
-    // Count only time in which the cluster can commit, because a fault's consequences may be
-    // delayed until then
+    // Count only time in which the cluster can commit log entries, because the cluster cannot react
+    // to a fault at other times
     const isWorking =
       machines.some(({ engine, isHeld }) => engine?.raftStatus.role === "leader" && !isHeld) &&
       !machines.some(({ disk }) => disk.isStalled);

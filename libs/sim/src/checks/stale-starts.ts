@@ -1,6 +1,7 @@
 /**
- * Invariant 10: a machine that resumes starts no resource because of a command that waited in its
- * buffers. If the DC sends the command again afterwards, the machine may obey that copy.
+ * Invariant 10: a machine that resumes from a pause does not obey a start command that waited in
+ * its receive buffers during the pause. If the DC resends the command after the pause, the machine
+ * may obey the resent command.
  */
 import type { NodeName } from "@quorate/core";
 import type { ExecutorRequest, Operation } from "@quorate/executor";
@@ -8,7 +9,10 @@ import type { FenceRequest } from "@quorate/fencing-gateway";
 import type { Machine } from "../machine.ts";
 import { Violation } from "./violation.ts";
 
-/** A command sent this soon after the pause began may be based on the node's last message. */
+/**
+ * A command that the DC sends within this time after a node's pause began may be a response to the
+ * node's last message before the pause.
+ */
 const IN_FLIGHT_MS = 10;
 
 export interface Arrival {
@@ -25,7 +29,8 @@ export interface Arrival {
 export class StaleStarts {
   /**
    * For each node and start command, how long after the node's pause began the command was sent.
-   * Null if the node may obey it, for example because it was resent after the pause.
+   * Null if the node may obey the command, for example because the DC resent the command after the
+   * pause.
    */
   readonly #lateMs = new Map<string, number | null>();
 

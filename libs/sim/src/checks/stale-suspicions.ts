@@ -1,6 +1,7 @@
 /**
- * Invariant 10: a machine that resumes from a pause ignores the suspicions in buffered heartbeats
- * whose sender already suspected that machine too.
+ * Invariant 10: a machine that resumes from a pause reads the heartbeats buffered during the pause.
+ * If such a heartbeat lists the paused machine as suspected, the heartbeat is stale, and the
+ * machine must ignore all suspicions in it.
  */
 import type { NodeName } from "@quorate/core";
 import type { Beat, MembershipReport } from "@quorate/membership";
@@ -10,7 +11,10 @@ export class StaleSuspicions {
   /** The `receiver<sender` pairs whose last delivered heartbeat was stale. */
   readonly #stale = new Set<string>();
 
-  /** `beat` is the original heartbeat. `hasWaited` is true if it was buffered during a pause. */
+  /**
+   * Records the delivery of a heartbeat. `beat` is the heartbeat as it was sent, and `hasWaited` is
+   * true if the heartbeat was buffered during a pause.
+   */
   arrived(to: NodeName, beat: Beat, hasWaited: boolean): void {
     if (!hasWaited && this.#stale.size === 0) return;
     const isStale = hasWaited && beat.suspects.includes(to) && beat.echoes[to] !== undefined;
@@ -18,7 +22,10 @@ export class StaleSuspicions {
     else this.#stale.delete(`${to}<${beat.from}`);
   }
 
-  /** Called with each report that a node makes while it reads its buffers. */
+  /**
+   * Checks a membership report that a node makes while it reads the messages buffered during its
+   * pause.
+   */
   reported({ node, peers }: MembershipReport): void {
     for (const { node: target, suspectedBy } of peers) {
       const sender = suspectedBy.find((one) => this.#stale.has(`${node}<${one}`));

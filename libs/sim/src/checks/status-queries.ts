@@ -8,19 +8,20 @@ const QUERIES_MAX = 12;
 
 export class StatusQueries {
   /**
-   * The send times of the last minute's queries: by DC, target and device, and then by query id.
+   * The send times of the power status queries of the last minute. The outer key is the DC, target
+   * and device, and the inner key is the query id.
    */
   readonly #sent = new Map<string, Map<string, number>>();
   readonly #lastAtMs = new Map<string, number>();
 
-  /** When any DC last asked for the status of this node. */
+  /** Returns when any DC last queried the power status of this node. */
   lastAtMs(node: string): number {
     return this.#lastAtMs.get(node) ?? Number.NEGATIVE_INFINITY;
   }
 
   asked(dc: SessionId, request: FenceRequest, nowMs: number): void {
     const { isAdvisory, target, devices, fenceId } = request;
-    // The status that a fencing reads to confirm its result is part of that fencing
+    // Do not count a status query that only confirms the result of a fencing
     if (isAdvisory !== true || target === null) return;
     this.#lastAtMs.set(target, nowMs);
     for (const { id } of devices) {

@@ -1,7 +1,8 @@
 /**
- * Invariant 10: a slow machine is not a dead machine. A node is not lost or fenced for a silence
- * below `pause-tolerance`, a disk stall or a total network outage, and a silence below the tolerance
- * stops none of its resources. A machine that is dead is still declared lost in time.
+ * Invariant 10: a slow machine is not a dead machine. A node is not declared lost or fenced because
+ * of a disk stall, a total network outage, or a heartbeat gap (silence) shorter than
+ * `pause-tolerance`. Such a short silence also stops none of the node's resources. A machine that
+ * is really dead is still declared lost in time.
  */
 import type { BootId, NodeName } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
@@ -14,21 +15,27 @@ import { QUERY_WINDOW_MS, StatusQueries } from "./status-queries.ts";
 import { Violation } from "./violation.ts";
 
 const SAMPLE_MS = 100;
-/** After this much undisturbed time, a fault no longer justifies declaring the node lost. */
+/**
+ * Once the cluster has been undisturbed for this long after a node's fault, the fault no longer
+ * justifies declaring the node lost.
+ */
 const SETTLED_MS = 6_000;
 /**
- * A node that is declared lost more than this long after a silence or stall is checked by invariant
- * 8 instead.
+ * If a node is declared lost more than this long after a silence or disk stall, health.ts
+ * (invariant 8) checks the decision instead.
  */
 const AFTERMATH_MS = 12_000;
 /** `deadTimeMs` of the simulated nodes. */
 const SUSPECTED_MS = 600;
-/** The time allowed for the power status query, the DC's decision and its commit. */
+/**
+ * Extra time allowed for declaring a dead machine lost. It covers the power status query, the DC's
+ * decision and the commit of that decision.
+ */
 const MARGIN_MS = 1_000;
-/** The time allowed for an election if the dead machine was the DC. */
+/** Extra time allowed for electing a new DC if the dead machine was the DC. */
 const ELECTION_MS = 2_500;
 
-/** A machine that stopped while nothing else was wrong. */
+/** A machine that died while the cluster had no other fault. */
 interface Death {
   readonly bootId: BootId;
   readonly atMs: number;
@@ -49,12 +56,15 @@ export class Tolerance {
   readonly suspicions: StaleSuspicions = new StaleSuspicions();
   readonly #world: Observed;
   /**
-   * Violations, keyed by the text of the proposed command. They count only if that command is
-   * committed.
+   * Violations found in proposed commands, keyed by the command's text. A violation is reported
+   * only if its command is committed.
    */
   readonly #unjustified = new Map<string, string>();
   readonly #deaths = new Map<NodeName, Death>();
-  /** When an announced pause of the node ends at the latest; Infinity until it is applied. */
+  /**
+   * The latest time at which each node's announced pause ends. Infinity until all nodes have
+   * applied the announcement.
+   */
   readonly #announcedUntilMs = new Map<NodeName, number>();
 
   constructor(world: Observed) {
@@ -72,7 +82,7 @@ export class Tolerance {
     this.#announcedUntilMs.set(node, Number.POSITIVE_INFINITY);
   }
 
-  /** Every node has applied the announcement that was sent at `sentAtMs`. */
+  /** Records that every node has applied the pause announcement that was sent at `sentAtMs`. */
   announced({ name, bootId }: Machine, pause: { sentAtMs: number; forMs: number }): void {
     this.#announcedUntilMs.set(name, this.#world.queue.nowMs + pause.forMs);
     this.silences.of(name).announced = { bootId, untilMs: pause.sentAtMs + pause.forMs };
@@ -118,7 +128,7 @@ export class Tolerance {
       this.#unjustified.set(text, `invariant 10: ${node} is ${what} after ${disturbance}`);
   }
 
-  /** Describes the node's recent silence or stall; null if it had neither. */
+  /** Describes the node's recent silence or disk stall, or returns null if the node had neither. */
   #disturbance(node: NodeName): string | null {
     const { silence, stalledAtMs } = this.silences.of(node);
     const sinceMs = this.#world.queue.nowMs - AFTERMATH_MS;

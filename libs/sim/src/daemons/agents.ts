@@ -1,6 +1,6 @@
 /**
- * The simulated resources and resource agents of a node. They survive a daemon crash, but not a
- * power loss.
+ * The simulated resources and resource agents of a node. Resources and agents survive a daemon
+ * crash, but not a power loss.
  */
 import type { Prng } from "@quorate/core";
 import type { Operation } from "@quorate/executor";
@@ -12,7 +12,10 @@ export interface AgentRun {
   readonly operation: Operation;
 }
 
-/** The longest slow run. Stays below the timeouts of the simulated resources. */
+/**
+ * The maximum duration of a slow agent run. It is below the operation timeouts of the simulated
+ * resources.
+ */
 const SLOW_MS = 4_500;
 
 export class Agents {
@@ -20,9 +23,9 @@ export class Agents {
   readonly #prng: Prng;
   /** The resources that are really running. */
   readonly active: Set<string> = new Set();
-  /** The chance, per thousand, that a run takes up to `SLOW_MS`. */
+  /** The chance, per thousand, that an agent run is slow and takes up to `SLOW_MS`. */
   slow = 0;
-  /** Runs that have not ended, by resource. */
+  /** The key of the agent run in progress on each resource. */
   readonly #running = new Map<string, string>();
 
   constructor(clock: MachineClock, prng: Prng) {
@@ -40,15 +43,16 @@ export class Agents {
   }
 
   /**
-   * Runs the agent and calls `done` with its exit code, unless it is killed. If `fault` returns an
-   * exit code, the agent does no work.
+   * Runs the agent and calls `done` with the exit code, unless the agent is killed first. If
+   * `fault` returns an exit code, the agent exits with that code and does no work.
    */
   run({ key, operation }: AgentRun, fault: () => number | null, done: (rc: number) => void): void {
     const { resource, task } = operation;
     this.#running.set(resource, key);
     const isSlow = this.slow > 0 && this.#prng.below(1_000) < this.slow;
     this.#clock.afterWork(5 + this.#prng.below(isSlow ? SLOW_MS : 60), () => {
-      if (this.#running.get(resource) !== key) return; // killed or powered off: no effect
+      // the agent was killed or the node lost power
+      if (this.#running.get(resource) !== key) return;
       this.#running.delete(resource);
       done(fault() ?? this.#work(resource, task));
     });

@@ -1,4 +1,7 @@
-/** Connects a policy engine's background tasks and proxy heartbeats to the simulated world. */
+/**
+ * Connects a policy-engine's background tasks and proxy heartbeats (sent while the membership
+ * service cannot send its own) to the simulation.
+ */
 import { DEFAULT_PORTS, type SessionId, type Timers, networkText } from "@quorate/core";
 import {
   BackgroundTasks,
@@ -22,7 +25,10 @@ export interface EngineProcess {
 }
 
 const DEVICE_CHECK_INTERVAL_MS = 60_000;
-/** More machines than any run has, so that the network configuration can list them all. */
+/**
+ * The number of machines to list in the network configuration. No simulation run has this many
+ * machines.
+ */
 const MACHINES_MAX = 16;
 
 export function startBackgroundTasks(parts: EngineProcess, loop: PolicyLoop): BackgroundTasks {

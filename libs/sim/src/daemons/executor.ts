@@ -42,8 +42,8 @@ export function startExecutor({
   const losesInput = (): boolean => world.mutated("executor-loses-input") && writer.isBusy;
 
   /**
-   * Saves the executor's records. A DC's claim counts once it is stored, even if the process dies
-   * before it answers.
+   * Saves the executor's records, and passes any DC term and view in them to the checker. A stored
+   * term and view count even if the executor dies before it answers the DC.
    */
   function save(records: readonly StoredRecord[]): null {
     disk.saveExecutor(records);
@@ -87,7 +87,7 @@ export function startExecutor({
 }
 
 interface AgentParts extends Pick<ExecutorParts, "node" | "world" | "process"> {
-  /** True if the `executor-loses-input` mutation should drop this input. */
+  /** Returns true if the deliberate bug `executor-loses-input` should drop the current input. */
   readonly losesInput: () => boolean;
 }
 

@@ -20,7 +20,7 @@ export interface SimGateway {
 }
 
 const CHANCES = 1_000;
-/** The time from aborting a run until its login is released. */
+/** The time from aborting a device command until the fence device releases the command's login. */
 const LOGOUT_MS = 20;
 
 export function startGateway(node: Machine, world: Environment, process: Process): SimGateway {
@@ -82,8 +82,8 @@ export function startGateway(node: Machine, world: Environment, process: Process
 }
 
 /**
- * Checks that a power-off is in the ledger before the device runs, so that a restarted gateway
- * knows of it.
+ * Checks that the gateway has recorded a power-off in its on-disk ledger before sending the command
+ * to the device, so that a restarted gateway knows about the power-off.
  */
 function checkLedger({ ledger }: StoredFencing, { action, target }: DeviceRun): void {
   const isOff = action === "off" || action === "reboot";

@@ -13,7 +13,10 @@ import type { Process } from "./process.ts";
 
 export const BEAT_MS = 100;
 export const DEAD_MS = 600;
-/** Longer than in production, because ticks dominate the cost of a run. */
+/**
+ * The tick interval is longer than in production, because ticks dominate the CPU cost of a
+ * simulation run.
+ */
 const TICK_MS = 50;
 const LINKS = ["udp:lan", "nats"] as const;
 
@@ -69,7 +72,7 @@ export function startMembership({
   return loop;
 }
 
-/** Mutation: treats one node's suspicion as that of a majority. */
+/** Deliberate bug: treats a peer that one node suspects as if a majority suspected that peer. */
 export function minorityReport(report: MembershipReport): MembershipReport {
   const peers = report.peers.map((peer) =>
     peer.state === "suspected" ? { ...peer, majoritySuspects: true } : peer,
@@ -77,7 +80,10 @@ export function minorityReport(report: MembershipReport): MembershipReport {
   return { ...report, connectedQuorum: true, peers };
 }
 
-/** Mutation: hides the heartbeats of fenced boots. */
+/**
+ * Deliberate bug: hides the heartbeats of nodes that are still running although they were recorded
+ * as fenced.
+ */
 export function withoutFenced(
   report: MembershipReport,
   fenced: ReadonlySet<string>,

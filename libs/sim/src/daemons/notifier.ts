@@ -1,6 +1,6 @@
 /**
- * Runs the notifier loop with simulated recipients. The notifier on the DC's node delivers, and
- * reads the outbox of its local policy-engine.
+ * Runs the notifier loop with simulated recipients. Only the notifier on the DC's node delivers
+ * events, which it reads from the outbox of the local policy-engine.
  */
 import { type ClusterEvent, QuorateError } from "@quorate/core";
 import {
@@ -23,7 +23,9 @@ import type { Process } from "./process.ts";
 const REOPEN_MS = 500;
 /** The timeout of a call to the policy-engine. */
 const CALL_MS = 3_000;
-/** Short retry delays, so that a run ends soon after the last failure. */
+/**
+ * The retry delays are short, so that a simulation run ends soon after the last delivery failure.
+ */
 const RETRY_MS = { first: 500, max: 4_000 };
 
 export class Notifier {
@@ -170,7 +172,10 @@ export class Notifier {
     this.#node.reachableEngine?.request(requestId, command, ({ error }) => done(error));
   }
 
-  /** Returns a callback that passes on only the first answer, or a timeout error. */
+  /**
+   * Returns a callback that forwards only its first call to `take`. If the callback is not called
+   * in time, `take` gets a timeout error.
+   */
   #once(take: (failure: unknown) => void): (failure: unknown) => void {
     let isDone = false;
     const done = (failure: unknown): void => {

@@ -1,4 +1,4 @@
-/** One incarnation of the policy-engine: its loop on the simulated disk and network. */
+/** One policy-engine process, which runs the production loop on the simulated disk and network. */
 import {
   type Answer,
   type BackgroundTasks,
@@ -40,10 +40,15 @@ import { Writer, afterSync } from "./writer.ts";
 import { startBackgroundTasks, startProxyHeartbeats } from "./background-tasks.ts";
 
 const TICK_MS = 50;
-/** The length of a simulated event loop turn. Inputs within one turn share a step. */
+/**
+ * The duration of a simulated event loop turn. Inputs that arrive within one turn are processed in
+ * a single engine step.
+ */
 const TURN_MS = 0.2;
 
-/** Calls to this node's membership and executor, if they are running. */
+/**
+ * Functions that call this node's membership service and executor, if those services are running.
+ */
 export interface EngineNeighbours {
   readonly seed: (members: readonly NodeName[]) => void;
   readonly executeLocal: (operation: Operation) => void;
@@ -79,7 +84,7 @@ export class PolicyEngine {
     );
   }
 
-  /** Null until the store has been read. */
+  /** The engine, or null until the store has been read. */
   get engine(): Engine | null {
     return this.#loop?.engine ?? null;
   }
@@ -109,7 +114,10 @@ export class PolicyEngine {
     if (!isLost) this.#loop?.post(input);
   }
 
-  /** `onAnswer` is never called if this process exits before the outcome is known. */
+  /**
+   * Submits a client's request. `onAnswer` is never called if this process exits before the outcome
+   * is known.
+   */
   request(requestId: string, command: RequestCommand, onAnswer: (outcome: Outcome) => void): void {
     this.#loop?.ask({ kind: "request", requestId, command }, onAnswer);
   }
@@ -197,8 +205,8 @@ export class PolicyEngine {
         const reports = inputs.flatMap((input) =>
           input.kind === "membership" ? input.report : [],
         );
-        // Record only the first report before the step, because the engine may decide before it
-        // reads the later reports
+        // Before the step, pass only the first membership report to the checker, because the engine
+        // may make a decision before it reads the later reports
         for (const report of reports.slice(0, 1)) world.heard.read(node.name, report);
         const effects = engine.step(inputs, time);
         for (const report of reports.slice(-1)) world.heard.read(node.name, report);
@@ -225,7 +233,7 @@ export class PolicyEngine {
     };
   }
 
-  // Disk access.
+  // Writes a batch of records to the simulated disk.
 
   #write(batch: readonly RecordChange[], written: Written): void {
     const { node, world } = this.#host;
@@ -268,7 +276,7 @@ export class PolicyEngine {
     return { ...stored, identity: withRosterOf(stored.identity, node.listed) };
   }
 
-  // Log encoding, observed by the checkers.
+  // Returns the codec for log entries, wrapped so that the checkers see the commands.
 
   #codec(): CommandCodec {
     const { node, world } = this.#host;
@@ -293,7 +301,10 @@ export class PolicyEngine {
     return world.mutated("snapshot-incomplete") ? { ...state, fencedBootIds: [] } : state;
   }
 
-  /** Entries are decoded once each, in order, just before they are applied. */
+  /**
+   * Decodes a log entry and passes it to the checkers. This relies on each entry being decoded
+   * once, in log order, just before it is applied.
+   */
   #observe(bytes: Uint8Array): Command {
     const { command, text } = decode(bytes);
     const { replica, raftStatus } = this.running;
@@ -317,7 +328,10 @@ export class PolicyEngine {
   }
 }
 
-/** The timings of services/policy-engine, except where shorter ones speed up a run. */
+/**
+ * Returns the engine configuration. Timings are those of services/policy-engine, except for some
+ * that are shortened to speed up the simulation.
+ */
 function engineConfig(
   { name, listed }: Machine,
   world: Environment,

@@ -1,11 +1,14 @@
 /**
- * A process in virtual time. Its callbacks run only while it is alive. While the process is stopped
- * or its machine is paused, they are queued and run afterwards.
+ * A simulated process in virtual time. The process's callbacks run only while the process is alive.
+ * While the process is suspended or its machine is paused, the callbacks are queued to run
+ * afterwards.
  */
 import type { Prng, Time, Timers } from "@quorate/core";
 import type { MachineClock } from "../world/machine-clock.ts";
 
-/** The most messages buffered for a stopped process. Further ones are dropped. */
+/**
+ * The maximum number of messages buffered for a suspended process. Further messages are dropped.
+ */
 const BACKLOG_MAX = 2_000;
 
 export class Process {
@@ -31,7 +34,9 @@ export class Process {
     this.#clock.after(delayMs, () => this.do(act));
   }
 
-  /** Returns the process's timers. Periodic ones start at a random phase, and skip missed ticks. */
+  /**
+   * Returns the process's timers. Periodic timers start at a random phase, and skip missed ticks.
+   */
   timers(time: () => Time, prng: Prng): Timers {
     return {
       nowMs: () => time().nowMs,

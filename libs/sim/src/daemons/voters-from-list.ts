@@ -1,4 +1,7 @@
-/** Mutation: a node takes the voters from its configuration file instead of its store. */
+/**
+ * Deliberate bug: a node takes the list of voters from its configuration file instead of from its
+ * store.
+ */
 import type { NodeName } from "@quorate/core";
 import { type Replica, createReplica } from "@quorate/replica";
 import type { StoredIdentity } from "@quorate/policy-engine";
@@ -15,7 +18,7 @@ export function withRosterOf(
   return { ...identity, roster: Object.fromEntries(stores) };
 }
 
-/** Restores all nodes in the replicated state, so that the mutation affects only voting. */
+/** Restores all nodes in the replicated state, so that the deliberate bug affects only voting. */
 export function restoreNodes(replica: Replica, names: readonly NodeName[]): void {
   const all = createReplica(names, replica.cib).nodes;
   replica.nodes.clear();

@@ -44,7 +44,8 @@ test("resources of a partitioned node start elsewhere only after its watchdog re
   const { bootId } = node;
   cutOff(started);
   world.run(world.queue.nowMs + 2_000);
-  // Without quorum it has stopped the resource itself, but the others cannot know that
+  // The node has lost quorum and stopped the resource itself, but the other nodes cannot know that
+  // the resource has stopped
   expect([node.bootId, placesOf(world, resource)]).toEqual([bootId, []]);
   // The node reboots, and is still partitioned
   world.run(world.queue.nowMs + 9_000);

@@ -1,7 +1,7 @@
 /**
- * A simulated watchdog device, and the loop of the daemon that feeds it. The device keeps counting
- * if the daemon exits, hangs or writes late. It also counts while the machine is paused, because a
- * watchdog that pauses with its machine cannot be used for fencing.
+ * A simulated watchdog device, and the loop of the daemon that feeds the device. The device keeps
+ * counting down if the daemon exits, hangs or writes late. The device also counts down while the
+ * machine is paused, because a watchdog that pauses with its machine cannot be used for fencing.
  */
 import { type PolicyLoop, WatchdogQueries, type WatchdogQueryLoop } from "@quorate/policy-engine";
 import {
@@ -123,7 +123,10 @@ export class Watchdog {
     });
   }
 
-  /** Mutation: reports a third of the real reset time to the cluster. */
+  /**
+   * Injects a deliberate bug, if enabled: the node reports only a third of its real reset time to
+   * the cluster.
+   */
   #spoilt(loop: PolicyLoop): WatchdogQueryLoop {
     if (!this.#world.mutated("watchdog-counted-early")) return loop;
     return {

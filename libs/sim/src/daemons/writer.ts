@@ -23,7 +23,7 @@ export class Writer {
   readonly #process: Process;
   readonly #disk: NodeDisk;
   readonly #prng: Prng;
-  /** The queued writes. The first is in progress. */
+  /** The queued writes. The first write is in progress. */
   #writes: Write[] = [];
 
   constructor(process: Process, disk: NodeDisk, prng: Prng) {

@@ -1,8 +1,8 @@
 /**
- * A simulated administrator who adds machines, replaces disks and retires machines during other
- * faults. Tasks run one at a time, like `quorate node add`, `replace` and `remove`, and never
- * destroy a store that the cluster needs. A node that gets an empty store also gets a current node
- * list, because it contacts the listed nodes.
+ * A simulated administrator who adds machines, replaces disks and retires machines while other
+ * faults occur. Tasks run one at a time, act like `quorate node add`, `replace` and `remove`, and
+ * never destroy a store that the cluster needs. A node that gets an empty store also gets a current
+ * node list, because the node finds the cluster by contacting the listed nodes.
  */
 import type { MemberChange } from "@quorate/replica";
 import type { RequestCommand } from "@quorate/policy-engine";
@@ -10,7 +10,10 @@ import type { NodeName, Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 
-/** A task. Each yielded number is a delay in milliseconds. */
+/**
+ * An administrator's task, written as a generator that yields the delays between its steps in
+ * milliseconds.
+ */
 type Task = Generator<number, void>;
 
 type Order = OrderOf<"members"> | OrderOf<"attribute"> | OrderOf<"fenceConfirmed">;
@@ -21,19 +24,22 @@ type OrderOf<K extends RequestCommand["kind"]> = Omit<
 
 const MACHINES_MAX = 7;
 const POLL_MS = 100;
-/** Longer than the policy-engine's own request timeout. */
+/**
+ * The maximum wait for the answer to a request. It is longer than the policy-engine's own request
+ * timeout.
+ */
 const ANSWER_MS_MAX = 11_000;
 const RETRY_MS = 1_000;
 /** After this time, the administrator manually confirms that an unfenceable machine is off. */
 const VOUCHED_AFTER_MS = 30_000;
 /**
- * The time within which every node sends each peer the highest write count that it has seen from
- * that peer.
+ * Within this time, every node sends each peer the highest store write count that the node has seen
+ * from that peer. The count lets a peer detect that its store was rolled back.
  */
 const REMINDED_MS = 11_000;
 /** The time until all nodes see a powered-off machine as silent. */
 const SILENT_MS = 3_000;
-/** The longest wait for a node to leave. */
+/** The maximum time to wait for a node to leave the cluster. */
 const LEAVE_MS_MAX = 10_000;
 
 export class Administrator {
@@ -42,7 +48,10 @@ export class Administrator {
   /** The current task, or "" if idle. */
   task = "";
   #isAtWork = true;
-  /** Nodes that were asked to leave but did not in time. The request may still reach them. */
+  /**
+   * Nodes that were asked to leave the cluster but did not leave in time. The request may still
+   * take effect later.
+   */
   readonly #stopped = new Set<NodeName>();
 
   readonly #onlyBackups: boolean;
@@ -112,7 +121,10 @@ export class Administrator {
     yield* this.#vote(node);
   }
 
-  /** Removes a node. Half of the time, it is powered on again afterwards with its old store. */
+  /**
+   * Removes a node from the cluster. Half of the time, the node is powered on again afterwards with
+   * its old store.
+   */
   *#remove(): Task {
     const node = this.#anyNode();
     this.#begin(`removes ${node.name}`);
@@ -137,7 +149,7 @@ export class Administrator {
     this.#send(`confirm that ${target} is off`, { kind: "fenceConfirmed", target, by });
   }
 
-  /** Reboots a node cleanly: it leaves first. */
+  /** Reboots a node cleanly: the node leaves the cluster first. */
   *#reboot(): Task {
     const node = this.#anyNode();
     this.#begin(`reboots ${node.name}`);
@@ -157,8 +169,9 @@ export class Administrator {
   }
 
   /**
-   * Returns each node once that left because of a delayed request, so the caller can restart it.
-   * Such a request waited in a hung node, and took effect on the next boot.
+   * Returns the nodes that left the cluster because of a delayed stop request, so that the caller
+   * can restart them. Each node is returned only once. Such a request was stuck in a hung node, and
+   * took effect only after the target had booted again.
    */
   takeLateLeavers(): readonly SimNode[] {
     const late = [...this.#world.nodes.values()].filter(
@@ -168,7 +181,7 @@ export class Administrator {
     return late;
   }
 
-  /** True if the node has left during its current boot, not an earlier one. */
+  /** True if the node has left the cluster since it last booted. */
   #hasLeft({ name, bootId }: SimNode): boolean {
     return this.#world.names.some((other) => {
       const known = this.#world.nodes.get(other)!.engine?.replica.nodes.get(name);
@@ -176,7 +189,7 @@ export class Administrator {
     });
   }
 
-  /** Replaces as many disks at once as the cluster can lose. */
+  /** Replaces the disks of the largest possible minority of the nodes at once. */
   *#replaceDisks(): Task {
     const lost = this.#shuffled().slice(0, Math.floor((this.#world.names.length - 1) / 2));
     this.#begin(`replaces the disks of ${lost.map(({ name }) => name).join(" ")}`);
@@ -212,8 +225,8 @@ export class Administrator {
   }
 
   /**
-   * Restores a backup of the disk, or a machine snapshot (a rollback that only peers can detect).
-   * Sometimes all machines are powered off during the restore.
+   * Restores a node's disk from a backup or from a machine snapshot. Only the node's peers can
+   * detect the rollback to a snapshot. Sometimes all machines are powered off during the restore.
    */
   *#restoreDisk(): Task {
     const node = this.#anyNode();
@@ -247,8 +260,9 @@ export class Administrator {
   }
 
   /**
-   * True if a majority without this node has all of its entries and its term. Otherwise no node may
-   * be left to notice the rollback (docs/adr/0025-old-stores.md).
+   * True if a majority of the nodes, not counting this node, have all of this node's log entries
+   * and its Raft term. Otherwise a rollback of this node's disk might go undetected
+   * (docs/adr/0025-old-stores.md).
    */
   #isCovered({ name, disk }: SimNode): boolean {
     const { lastIndex, term } = disk.log;
@@ -280,7 +294,10 @@ export class Administrator {
     yield* this.#takeIn(node);
   }
 
-  /** Flips a bit on the disk. If the next start detects it, the store is discarded. */
+  /**
+   * Flips a bit in a node's store. If the next start detects the corruption, the store is
+   * discarded.
+   */
   *#repairStore(): Task {
     const node = this.#anyNode();
     if (!node.disk.log.spoil(this.#prng)) return;
@@ -307,7 +324,10 @@ export class Administrator {
     yield* this.#vote(node);
   }
 
-  /** Powers the node off and confirms that by hand, as its previous boot cannot be fenced. */
+  /**
+   * Powers the node off and manually confirms its fencing, because no device can fence the node's
+   * previous boot.
+   */
   *#vouchForLast(node: SimNode): Task {
     node.unplugged = true;
     node.powerOff();

@@ -1,6 +1,7 @@
 /**
- * A fault: one node's services restart with an invalid configuration. They must fall back to the
- * last good configuration (decision D13), so the effect should be that of an ordinary restart.
+ * A fault: one node's services restart with an invalid configuration. The services must fall back
+ * to the last good configuration (decision D13), so the fault should have the same effect as an
+ * ordinary restart.
  */
 import { Prng } from "@quorate/core";
 import type { World } from "../world.ts";
@@ -8,7 +9,10 @@ import type { World } from "../world.ts";
 const ONE_RUN_OF = 6;
 const WITHIN_MS = 25_000;
 
-/** Injects the fault in some runs. Uses a separate PRNG, so that other runs do not change. */
+/**
+ * Breaks one node's configuration in some simulation runs. Uses a separate PRNG, so that the random
+ * sequence of the remaining runs is unaffected.
+ */
 export function breakOneConfig(world: World, seed: number): void {
   const prng = new Prng(seed ^ 0x5b01);
   if (prng.below(ONE_RUN_OF) !== 0) return;

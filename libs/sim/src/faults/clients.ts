@@ -9,7 +9,7 @@ import { type Change, type ChangeKind, CibHistory, type Values } from "../checks
 import type { PolicyEngine } from "../daemons/policy-engine.ts";
 import type { World } from "../world.ts";
 
-/** Few names, so that changes conflict. */
+/** The option names that the clients change. There are only a few, so that changes conflict. */
 const NAMES = ["a", "b", "c"] as const;
 const KINDS: readonly ChangeKind[] = ["create", "create", "modify", "delete", "swap"];
 const CLIENTS = 3;
@@ -64,7 +64,7 @@ export class Clients {
     const command = { kind: "cib", requestId: id, by: "a client", operation } as const;
     const { wallMs } = node.time();
     engine.request(id, { ...command, atMs: wallMs }, ({ error }) => {
-      if (error?.code === "QUORATE_NO_QUORUM") return; // it may still be applied
+      if (error?.code === "QUORATE_NO_QUORUM") return; // the change may still be applied later
       const answer = { refusal: error?.code ?? null, atMs: this.#world.queue.nowMs };
       this.history.answered(id, engine.session, answer);
       this.#look(engine);

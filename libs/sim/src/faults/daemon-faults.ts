@@ -23,15 +23,21 @@ const KINDS: readonly Kind[] = ["is killed", "hangs", "restarts"];
  */
 const TARGETS: readonly Daemon[] = [...DAEMONS, "membership", "membership", "policy-engine"];
 /**
- * The longest fault that must be tolerated. Peers accept proxy heartbeats, and the DC waits for an
- * executor, for five seconds.
+ * The longest daemon fault that the cluster must tolerate. It is below the five seconds for which
+ * peers accept proxy heartbeats and the DC waits for an executor.
  */
 const TOLERATED_MS = 3_000;
-/** An announced restart of membership may take 15 s. */
+/**
+ * The longest announced restart of the membership service that the cluster must tolerate. It is
+ * below the 15 s for which peers wait.
+ */
 const TOLERATED_RESTART_MS = 10_000;
 const SETTLE_MS = 4_000;
 const CALM_RUN_MS = 25_000;
-/** A new DC checks the first fence device after 10 s, and then one node every 2 s. */
+/**
+ * How long to run so that fence devices get checked. A new DC makes its first device check after 10
+ * s, and then checks one node's device every 2 s.
+ */
 const DEVICE_CHECKS_MS = 30_000;
 const PROBLEM_MS = 12_000;
 
@@ -53,8 +59,8 @@ export function injectDaemonFaults(
 }
 
 /**
- * Invariant 11: a brief fault of one daemon in a healthy cluster gets no node declared lost. Unless
- * the daemon is an executor, it stops no resource either. The faults come one at a time.
+ * Injects brief daemon faults into a healthy cluster, one at a time, and checks invariant 11: no
+ * node is declared lost, and no resource stops unless the faulty daemon is an executor.
  */
 export function injectToleratedFaults(world: World, prng: Prng): void {
   const { queue } = world;
@@ -77,7 +83,10 @@ export function injectToleratedFaults(world: World, prng: Prng): void {
   if (prng.below(3) === 0) checkBackgroundTasks(world, prng);
 }
 
-/** In a healthy cluster a lasting problem is announced once, and the fence devices are checked. */
+/**
+ * Checks that a healthy cluster announces a persistent problem exactly once, and that the cluster
+ * checks its fence devices.
+ */
 function checkBackgroundTasks(world: World, prng: Prng): void {
   const { text } = raiseProblem(world, prng);
   world.run(world.queue.nowMs + DEVICE_CHECKS_MS);
@@ -86,7 +95,8 @@ function checkBackgroundTasks(world: World, prng: Prng): void {
   );
   if (length !== 1) throw new Violation(`invariant 11: "${text}" was announced ${length} times`);
   const replica = world.tolerance.silences.newest!;
-  // A check through a node without a route to the device takes 30 s to time out
+  // Skip the assertion if a node cannot reach a fence device, because a device check through that
+  // node takes 30 s to time out
   if (world.power.plan.devices.some(({ unreachedFrom }) => unreachedFrom.size > 0)) return;
   if (world.names.every((name) => lastDeviceCheck(replica, name) === null))
     throw new Violation("invariant 11: no fence device was checked");

@@ -1,6 +1,7 @@
 /**
- * Faults that make a machine look dead, and real failures for contrast: pauses, disk stalls, total
- * network outages, power losses and wrong power status. They use a separate PRNG.
+ * Injects faults that make a machine look dead, and real failures for contrast: pauses, disk
+ * stalls, total network outages, power losses and wrong power status. These faults use a separate
+ * PRNG.
  */
 import { Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
@@ -10,11 +11,14 @@ import { Operator } from "./operator.ts";
 import type { Profile } from "./profile.ts";
 
 const LONGEST_MS = 25_000;
-/** The longest spread between the recovery of switch ports. It is less than `initialDeadTimeMs`. */
+/**
+ * The maximum time between the first and the last switch port coming back after an outage. It is
+ * less than `initialDeadTimeMs`.
+ */
 const PORTS_APART_MS = 5_000;
 /**
- * The quiet time at the start of a run, because the checkers expect nothing of a cluster that has
- * only just started.
+ * No disturbance is injected for this long at the start of a run, because the checkers skip a
+ * cluster that has only just started.
  */
 const QUIET_MS = 5_000;
 const WATCH_MS = 4;
@@ -85,7 +89,10 @@ class Disturbances {
     if (prng.below(10) === 0) this.#world.queue.after(prng.below(lastsMs), () => this.#cut(node));
   }
 
-  /** The DC pauses just as it starts a group on its own node, which is then moved elsewhere. */
+  /**
+   * Pauses the DC just as it starts a resource group on its own node, and then moves the group to
+   * another node.
+   */
   pauseDcInMidMove(): void {
     const { queue } = this.#world;
     const machines = this.#machines();
@@ -102,8 +109,8 @@ class Disturbances {
   }
 
   /**
-   * Loses one machine and pauses another. The paused one may be the fencing gateway for the first,
-   * or may need the same device.
+   * Makes one machine fail and pauses a second machine. The paused machine may be the fencing
+   * gateway for the failed machine, or may need the same fence device.
    */
   loseOneAndPauseAnother(): void {
     const machines = this.#machines();
@@ -131,7 +138,10 @@ class Disturbances {
     this.#work(node, lastsMs);
   }
 
-  /** The switch forwards nothing. Its ports come back together, or one by one. */
+  /**
+   * Simulates a total outage of the network switch. The switch ports come back together, or one by
+   * one.
+   */
   cutNetwork(): void {
     const { network, nodes } = this.#world;
     if (network.outageMs > 0) return;
@@ -175,7 +185,7 @@ class Disturbances {
     else this.#cut(node);
   }
 
-  /** Refuses logins for long enough that the device monitors notice. */
+  /** Makes fence devices refuse logins for long enough that their monitor operations fail. */
   refuseLogins(): void {
     const { power, queue } = this.#world;
     const lastsMs = 3_000 + this.#prng.below(12_000);
@@ -193,7 +203,7 @@ class Disturbances {
     node.pause({ lastsMs, stopsClock, buffered, readsFirst: prng.below(2) === 0 });
   }
 
-  /** Cuts the node's power. Usually the fence device can see that. */
+  /** Cuts the node's power, usually in a way that the fence device reports as off. */
   #cut(node: SimNode): void {
     const world = this.#world;
     const lastsMs = 1_000 + this.#prng.below(14_000);
@@ -226,7 +236,8 @@ class Disturbances {
   }
 
   /**
-   * Picks the length of a silence. If `pause-tolerance` is set, most silences are shorter than it.
+   * Picks how long a node stays silent. If `pause-tolerance` is set, most silences are shorter than
+   * the tolerance.
    */
   #silenceMs(longestMs: number): number {
     const isShort = this.#prng.below(3) > 0;

@@ -9,7 +9,10 @@ import type { World } from "../world.ts";
 const ONE_RUN_OF = 6;
 const WITHIN_MS = 25_000;
 
-/** Injects the fault in some runs. Uses a separate PRNG, so that other runs do not change. */
+/**
+ * Edits one node's `nodes` list in some simulation runs. Uses a separate PRNG, so that the random
+ * sequence of the remaining runs is unaffected.
+ */
 export function editOneList(world: World, seed: number): void {
   const prng = new Prng(seed ^ 0x115_7ed);
   if (prng.below(ONE_RUN_OF) !== 0) return;
@@ -31,7 +34,10 @@ function restartWith(
   world.queue.after(downMs, () => node.start());
 }
 
-/** Returns only the node itself, or a random subset, sometimes with a nonexistent node. */
+/**
+ * Returns a wrong node list: either only the node itself, or a random subset of the nodes,
+ * sometimes with a nonexistent node added.
+ */
 function editedList(own: NodeName, names: readonly NodeName[], prng: Prng): readonly NodeName[] {
   if (prng.below(2) === 0) return [own];
   const kept = names.filter((name) => name === own || prng.below(2) === 0);

@@ -1,4 +1,4 @@
-/** Searches for a seed that detects a mutation. */
+/** Searches for a seed whose simulation run detects a mutation (deliberate bug). */
 import { runScenario } from "../scenario.ts";
 import { type Mutation, faultOf } from "./mutation.ts";
 
@@ -10,12 +10,12 @@ export interface MutationSearch {
 
 export interface FoundMutation {
   readonly mutation: Mutation;
-  /** Null if no seed detected the mutation. */
+  /** The seed that detected the deliberate bug, or null if no seed did. */
   readonly seed: number | null;
   readonly violation: string;
 }
 
-/** A seed counts only if it passes without the mutation. */
+/** Searches for a seed that fails with the mutation (deliberate bug) and passes without it. */
 export function findMutation({ mutation, start, seeds }: MutationSearch): FoundMutation {
   const { profile, fencing = {} } = faultOf(mutation);
   for (let seed = start; seed < start + seeds; seed++) {

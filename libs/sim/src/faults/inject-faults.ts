@@ -94,10 +94,12 @@ function begin(
     case "stalls":
     case "outage":
     case "suspects":
-      // The specific faults of these profiles are in disturbances.ts
+      // disturbances.ts injects the faults specific to these profiles, so only an occasional random
+      // fault is added here
       return times(prng.below(4) === 0 ? 1 : 0, () => injectRandomFault(context));
     case "daemons":
-      // The specific faults of this profile are in daemon-faults.ts
+      // daemon-faults.ts injects the faults specific to this profile, so only general faults are
+      // added here
       times(prng.below(3), () => crashResource(context));
       return times(prng.below(3), () => injectRandomFault(context));
     case "path":
@@ -220,7 +222,7 @@ function slowDown({ world, prng }: FaultContext, lasts: number): void {
   });
 }
 
-/** Makes one node's writes take up to several seconds. */
+/** Makes one node's disk writes take up to several seconds. */
 function slowDisk(context: FaultContext): void {
   const { world, prng } = context;
   const { disk, name } = victim(context);
@@ -232,7 +234,7 @@ function slowDisk(context: FaultContext): void {
     world.queue.after(prng.below(lasts), () => losePower(context, world.nodes.get(name)!));
 }
 
-/** Makes the writes of one node's policy-engine fail. */
+/** Simulates a full disk, so that the writes of one node's policy-engine fail. */
 function fullDisk(context: FaultContext): void {
   const { world, prng } = context;
   const { disk, name } = victim(context);
@@ -273,7 +275,10 @@ function victim(context: FaultContext): SimNode {
   return context.prng.below(2) === 0 ? leader(context) : anyNode(context);
 }
 
-/** Breaks the path between two nodes in one or both directions. One is usually the leader. */
+/**
+ * Breaks the network path between two nodes in one or both directions. One of the two nodes is
+ * usually the leader.
+ */
 function breakPath(context: FaultContext): void {
   const { world, prng } = context;
   const one = prng.below(3) === 0 ? anyNode(context) : leader(context);
@@ -323,8 +328,8 @@ function cutOff({ world }: FaultContext, { name }: SimNode, lasts: number): void
 }
 
 /**
- * Crashes resources so that the DC sends commands, then takes out a node, usually the DC. A new
- * view then forms while old commands are in flight.
+ * Crashes resources so that the DC sends commands, then makes a node fail, usually the DC. A new
+ * membership view then forms while the old commands are in flight.
  */
 function depose(context: FaultContext): void {
   const { world, prng } = context;
@@ -372,8 +377,8 @@ function loseFencers(context: FaultContext): void {
 }
 
 /**
- * Cuts off a new leader before its first message, and crashes other nodes, which must remember
- * their votes after restarting.
+ * Cuts off a new leader before it sends its first message, and crashes other nodes. The crashed
+ * nodes must remember their votes after restarting.
  */
 function ambush({ world, prng }: FaultContext, leader: NodeName): void {
   if (prng.below(2) === 0) return;
@@ -399,7 +404,7 @@ function blackout({ world, prng }: FaultContext): void {
   }
 }
 
-/** Cuts the power of all nodes. One boots 1 to 20 s after the others. */
+/** Cuts the power of all nodes. One node then boots 1 to 20 s after the other nodes. */
 function bootOneLate(context: FaultContext): void {
   const { world, prng } = context;
   const late = anyNode(context);

@@ -1,6 +1,6 @@
 /**
- * Mutations of rules that lie deep inside the policy-engine. Each replaces a method of a class for
- * one run, so production code needs no test switch.
+ * Mutations (deliberate bugs) in logic deep inside the policy-engine. Each mutation replaces a
+ * method of a class for one simulation run, so production code needs no test switch.
  */
 import { CoreLoop } from "@quorate/core";
 import { Isolation, LocalProgress, MembershipLoop } from "@quorate/membership";
@@ -107,7 +107,10 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
     ),
 };
 
-/** Applies the mutation if `PATCHES` has an entry for it. Returns the function that undoes it. */
+/**
+ * Injects the mutation (deliberate bug) if `PATCHES` has an entry for it. Returns a function that
+ * removes the mutation again.
+ */
 export function applyPatch(mutation: Mutation | null): Undo {
   return (mutation === null ? undefined : PATCHES[mutation]?.()) ?? ((): void => {});
 }

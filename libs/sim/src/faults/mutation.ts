@@ -1,5 +1,5 @@
 /**
- * Mutations: deliberate bugs that the checkers must detect, which tests the checkers. `profile` is
+ * Mutations are deliberate bugs that test the checkers, which must detect each bug. `profile` is
  * the fault profile that exposes the bug soonest.
  */
 import type { FencingOptions } from "../world/power.ts";

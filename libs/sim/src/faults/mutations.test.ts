@@ -1,4 +1,7 @@
-/** One detecting seed per mutation. `npm run sim -- --mutations` searches for others. */
+/**
+ * For each mutation (deliberate bug), one seed that detects the bug. `npm run sim -- --mutations`
+ * searches for such seeds.
+ */
 import { expect, test } from "vitest";
 import { runScenario } from "../scenario.ts";
 import { MUTATIONS, faultOf } from "./mutation.ts";
@@ -176,7 +179,10 @@ test("every mutation has a seed here", () => {
   expect(FOUND.map(({ mutation }) => mutation)).toEqual(MUTATIONS);
 });
 
-/** Scenarios that passed without a mutation. Runs are deterministic, so each is needed once. */
+/**
+ * Scenarios that have already passed without a mutation. Runs are deterministic, so each scenario
+ * needs to run only once.
+ */
 const passed = new Set<string>();
 
 test.each(FOUND)(

@@ -50,7 +50,10 @@ export class Operator {
     else this.#change({ kind: "modify", section, xml, allowCreate: false });
   }
 
-  /** Calls `onKnown` when every node has applied the announcement, if that happens in time. */
+  /**
+   * Announces a pause of the node. Calls `onKnown` once every node has applied the announcement,
+   * unless the wait times out.
+   */
   announcePause(node: SimNode, forMs: number, onKnown: () => void): void {
     const world = this.#world;
     const { name, bootId } = node;
@@ -89,7 +92,7 @@ export class Operator {
     this.#send(requestId, (atMs) => ({ kind: "cib", atMs, requestId, by, operation }));
   }
 
-  /** Sends the request through a random responsive node. It may be refused or get lost. */
+  /** Sends the request through a random responsive node. The request may be refused or get lost. */
   #send(requestId: string, command: (atMs: number) => RequestCommand): void {
     const { names, nodes } = this.#world;
     const usable = names

@@ -7,15 +7,17 @@ export interface SimulatedCibOptions {
   readonly nodes: readonly NodeName[];
   readonly groups: number;
   readonly plan: DevicePlan;
-  /** Mutation: omits the fencing topology that groups the devices of redundant supplies. */
+  /**
+   * Deliberate bug: omits the fencing topology that groups the devices of redundant power supplies.
+   */
   readonly withoutTopology?: boolean;
   /** Enables watchdog self-fencing. Default: no. */
   readonly watchdogs?: boolean;
   /** Whether to configure fence devices. Default: yes. */
   readonly fenceDevice?: boolean;
-  /** Default: 0, the property is absent. */
+  /** The value of `pause-tolerance`. The default, 0, omits the property. */
   readonly pauseToleranceMs?: number;
-  /** The devices have a monitor, and their failures do not expire. Default: no. */
+  /** If true, the fence devices have a monitor, and their failures do not expire. Default: no. */
   readonly monitoredDevices?: boolean;
 }
 
@@ -52,7 +54,10 @@ export function simulatedCib({
   return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="${OPTIONS_SET}"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/><nvpair id="o3" name="placement-strategy" value="balanced"/><nvpair id="o4" name="stonith-timeout" value="5s"/>${watchdog}${tolerance}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan, monitoredDevices) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1"><nvpair id="d2" name="resource-stickiness" value="10"/><nvpair id="d3" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults></configuration><status/></cib>`;
 }
 
-/** A single device for all nodes is cloned. Otherwise each device is a plain primitive. */
+/**
+ * Returns the XML of the fence devices. A single device that fences all nodes is cloned. Otherwise
+ * each device is a plain primitive.
+ */
 function devicesXml({ layout, devices }: DevicePlan, isMonitored: boolean): string {
   const all = devices.map(({ id, feeds }) => {
     const hosts = `<nvpair id="${id}-hosts" name="pcmk_host_list" value="${feeds.join(" ")}"/>`;
@@ -88,7 +93,10 @@ export function withUnfencing(cib: string): string {
 
 /** The CIB of a node before its first log entry. */
 export const EMPTY_CIB: Cib = emptyDocument("");
-/** The scheduler reads the fail counts of operations only in a CIB that has a feature set. */
+/**
+ * An empty CIB with `crm_feature_set`, without which the scheduler ignores per-operation fail
+ * counts.
+ */
 export const EMPTY_CIB_WITH_FAIL_COUNTS: Cib = emptyDocument(' crm_feature_set="3.16.1"');
 
 function emptyDocument(attributes: string): Cib {

@@ -43,7 +43,7 @@ export const storeCodec: LogStoreOptions["codec"] = {
   decodeText: textOf,
 };
 
-/** Encodes two bytes per UTF-16 unit, which is reversible and needs no TextEncoder. */
+/** Encodes text as two bytes per UTF-16 unit, which is reversible and needs no TextEncoder. */
 function bytesOf(text: string): Uint8Array {
   const { length } = text;
   const units = new Uint16Array(length);
@@ -51,7 +51,10 @@ function bytesOf(text: string): Uint8Array {
   return new Uint8Array(units.buffer);
 }
 
-/** Well below the number of arguments that a call can take. */
+/**
+ * The number of code units decoded per call, well below JavaScript's limit on the number of
+ * arguments.
+ */
 const CHUNK_UNITS = 8_192;
 
 function textOf(bytes: Uint8Array): string {

@@ -22,11 +22,14 @@ export interface DevicePlan {
   /** The value of `stonith-action`. */
   readonly action: "off" | "reboot";
   readonly devices: readonly PlannedDevice[];
-  /** Groups of device ids. A machine has power while one device in every group powers it. */
+  /**
+   * The power circuits, each a list of device ids. A machine has power as long as, in every
+   * circuit, at least one device supplies the machine.
+   */
   readonly circuits: readonly (readonly string[])[];
 }
 
-/** Every machine that a run may add. Each has an outlet. */
+/** The names of all machines that a run may use. Each machine has a power outlet. */
 const MACHINES: readonly NodeName[] = Array.from({ length: 64 }, (_, index) => `n${index + 1}`);
 
 export interface DevicePlanOptions {
@@ -72,7 +75,7 @@ export function devicePlan({ layout, action, initialNodes, prng }: DevicePlanOpt
   }
 }
 
-/** Draws a plan from the seed, with a separate PRNG. */
+/** Chooses a random wiring of the fence devices from the seed, with a separate PRNG. */
 export function drawPlan(seed: number, nodes: number, wanted?: Layout): DevicePlan {
   const initialNodes = MACHINES.slice(0, nodes);
   const prng = new Prng(seed ^ 0x8_a79);

@@ -16,9 +16,12 @@ export class NodeDisk {
   fencing: StoredFencing = { authority: null, ledger: [] };
   /** The longest duration of a write while the disk is slow, or 0 if it is not slow. */
   slowMs = 0;
-  /** True if the policy-engine has used up its reserve, so that its writes fail. */
+  /**
+   * True if the disk is full and the policy-engine has used up its reserved space, so that its
+   * writes fail.
+   */
   isFull = false;
-  /** Stalls that have begun and not ended. */
+  /** The disk stalls in progress. */
   readonly #stalls = new Set<object>();
   /** Writes that are waiting for all stalls to end. */
   readonly #waiting: (() => void)[] = [];
@@ -27,7 +30,10 @@ export class NodeDisk {
     this.log = log;
   }
 
-  /** Returns a backup of the disk. For `isNoticed`, see `copy` in record-disk.ts. */
+  /**
+   * Returns a backup of the disk. If `isNoticed` is true, a policy-engine that starts from the
+   * backup detects that its store is a copy.
+   */
   copy(isNoticed: boolean): NodeDisk {
     const copy = new NodeDisk(this.log.copy(isNoticed));
     for (const [key, value] of this.executor) copy.executor.set(key, value);
@@ -39,7 +45,7 @@ export class NodeDisk {
     return this.#stalls.size > 0;
   }
 
-  /** No write completes until the returned function is called. */
+  /** Stalls the disk: no write completes until the returned function is called. */
   stall(): () => void {
     const stall = {};
     this.#stalls.add(stall);
@@ -65,7 +71,10 @@ export class NodeDisk {
     return prng.below(40) === 0 ? 20 + prng.below(60) : 0.5 + prng.below(30) / 10;
   }
 
-  /** True if the gateway's ledger has an unfinished attempt to switch this node. */
+  /**
+   * True if the fencing-gateway's ledger on this disk has an unfinished attempt to switch the power
+   * of `node`.
+   */
   isFencing(node: NodeName): boolean {
     return this.fencing.ledger.some(({ target, action, reply, powerOn }) => {
       const isRebooting = action === "reboot" && reply?.outcome === "succeeded" && powerOn === null;

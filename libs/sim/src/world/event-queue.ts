@@ -14,7 +14,7 @@ export class EventQueue {
     this.#push({ atMs: this.nowMs + Math.max(0, delayMs), order: this.#order++, fire });
   }
 
-  /** Fires the next timer; false when there is none before `untilMs`. */
+  /** Fires the next timer. Returns false if no timer is due by `untilMs`. */
   next(untilMs: number): boolean {
     const first = this.#heap[0];
     if (first === undefined || first.atMs > untilMs) return false;

@@ -1,6 +1,6 @@
 /**
- * Mutations that sit between a fencing-gateway and its devices. Each one trusts a device too much,
- * in a way that one of the faults in power.ts exposes.
+ * Mutations (deliberate bugs) between a fencing-gateway and its devices. Each mutation trusts a
+ * device too much, in a way that one of the device faults in power.ts exposes.
  */
 import type { NodeName } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
@@ -45,7 +45,10 @@ export class NaiveGateway {
     ask(run, answer);
   }
 
-  /** Answers the status read from the last acknowledged command, without asking the device. */
+  /**
+   * Deliberate bug: answers a power status query from the last acknowledged command, without asking
+   * the device.
+   */
   #believe(
     key: string,
     run: DeviceRun,

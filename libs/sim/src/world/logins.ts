@@ -2,10 +2,15 @@
 import type { DeviceRun } from "@quorate/fencing-gateway";
 
 export class Logins {
-  /** By device. A device drops a session when its run times out. */
+  /**
+   * The open session on each fence device. A device drops a session when the session's command
+   * times out.
+   */
   readonly #sessions = new Map<string, { readonly run: DeviceRun; readonly untilMs: number }>();
 
-  /** Returns false if another run is logged in. */
+  /**
+   * Logs in to the device for this command. Returns false if another command is still logged in.
+   */
   open(run: DeviceRun, nowMs: number): boolean {
     const other = this.#sessions.get(run.device.id);
     if (other !== undefined && nowMs < other.untilMs) return false;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { EventQueue } from "./event-queue.ts";
 import { MachineClock } from "./machine-clock.ts";
 
-/** A timer and some work, both of 300 ms, and a pause from 100 ms to 1,100 ms. */
+/** Traces a 300 ms timer and 300 ms of work on a machine that is paused from 100 ms to 1,100 ms. */
 function trace(stopsClock: boolean, { losesPower = false } = {}): readonly string[] {
   const queue = new EventQueue();
   const clock = new MachineClock(queue);

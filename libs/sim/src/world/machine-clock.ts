@@ -6,13 +6,15 @@ import type { EventQueue } from "./event-queue.ts";
 
 export interface ClockPause {
   readonly lastsMs: number;
-  /** If true, the machine cannot tell afterwards that it was paused. */
+  /**
+   * If true, the clock stops during the pause, so the machine cannot detect the pause afterwards.
+   */
   readonly stopsClock: boolean;
 }
 
 export class MachineClock {
   readonly #queue: EventQueue;
-  /** Sum of all pauses, including the whole of the current one. */
+  /** The total duration of all pauses, including the full duration of the current pause. */
   #pausedMs = 0;
   /** Sum of the pauses that stopped the clock. */
   #stoppedMs = 0;
@@ -67,7 +69,7 @@ export class MachineClock {
     this.#behindMs += lastsMs;
   }
 
-  /** `first` runs before anything that became due during the pause. */
+  /** Ends the pause. Calls `first`, and then the callbacks that became due during the pause. */
   resume(first: () => void): void {
     const due = this.#due ?? [];
     this.#due = null;

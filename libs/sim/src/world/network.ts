@@ -5,12 +5,12 @@
 import type { NodeName, Prng } from "@quorate/core";
 import type { EventQueue } from "./event-queue.ts";
 
-/** Chances are in thousandths. */
+/** The chance of each network fault, per thousand messages. */
 export interface NetworkFaults {
   readonly drop: number;
-  /** A second copy arrives, up to `slowMs` later. */
+  /** The chance that a second copy of a message arrives, up to `slowMs` later. */
   readonly duplicate: number;
-  /** A message takes up to `slowMs` instead of a few milliseconds. */
+  /** The chance that a message takes up to `slowMs` instead of a few milliseconds. */
   readonly slow: number;
   readonly slowMs: number;
 }
@@ -18,8 +18,9 @@ export interface NetworkFaults {
 export const CALM: NetworkFaults = { drop: 0, duplicate: 0, slow: 0, slowMs: 0 };
 
 /**
- * `command` is a request to an executor or gateway, or its reply. Commands have separate fault
- * settings, because their late delivery is the most dangerous.
+ * The kind of network traffic. `command` is a request to an executor or gateway, or the reply to
+ * such a request. Commands have separate fault settings, because a late command is more dangerous
+ * than any other late message.
  */
 export type Traffic = "message" | "command";
 
@@ -27,7 +28,7 @@ export class Network {
   readonly #queue: EventQueue;
   readonly #prng: Prng;
   readonly faults: Record<Traffic, NetworkFaults> = { message: CALM, command: CALM };
-  /** Directed pairs `from>to` that are cut. */
+  /** The network paths that are cut, each written as `from>to` for one direction. */
   readonly cut: Set<string> = new Set();
   /** Nodes whose switch port is down. */
   readonly #dark = new Set<NodeName>();
@@ -41,8 +42,8 @@ export class Network {
   }
 
   /**
-   * Delivers a message after a delay; it may also be lost or duplicated. It is dropped if the path
-   * is cut when it is sent or when it arrives.
+   * Delivers a message after a delay, subject to random loss and duplication. The message is
+   * dropped if the path is cut at the time of sending or of arrival.
    */
   send(from: NodeName, to: NodeName, deliver: () => void, traffic: Traffic = "message"): void {
     if (from === to) return this.#queue.after(0.1, deliver);
@@ -73,7 +74,10 @@ export class Network {
     return this.#dark.size === 0 ? 0 : this.#outageMs;
   }
 
-  /** Takes all switch ports down. Each comes back after `lastsMs` plus its own delay in `ports`. */
+  /**
+   * Takes all switch ports down. Each port comes back after `lastsMs` plus that port's delay in
+   * `ports`.
+   */
   beginOutage(lastsMs: number, ports: ReadonlyMap<NodeName, number>): void {
     this.#outageMs = lastsMs;
     for (const [node, delayMs] of ports) {
@@ -82,12 +86,15 @@ export class Network {
     }
   }
 
-  /** Keeps up to `room` messages that arrive for the node, and drops the rest. */
+  /**
+   * Starts buffering the messages that arrive for a paused node. Keeps up to `room` messages, and
+   * drops the rest.
+   */
   hold(node: NodeName, room: number): void {
     this.#buffers.set(node, { room, held: [] });
   }
 
-  /** Ends `hold`. Returns the deliveries that waited, in order. */
+  /** Stops buffering messages for the node. Returns the buffered deliveries in order of arrival. */
   release(node: NodeName): readonly (() => void)[] {
     const held = this.#buffers.get(node)?.held ?? [];
     this.#buffers.delete(node);
@@ -100,7 +107,10 @@ export class Network {
     return this.cut.size > 0 && this.cut.has(`${from}>${to}`);
   }
 
-  /** Cuts every pair between the two sides, both ways. */
+  /**
+   * Partitions the network: cuts all paths between the nodes in `side` and the other nodes, in both
+   * directions.
+   */
   part(side: ReadonlySet<NodeName>, all: readonly NodeName[]): void {
     for (const a of all)
       for (const b of all) if (side.has(a) !== side.has(b)) this.cut.add(`${a}>${b}`);

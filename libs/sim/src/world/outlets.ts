@@ -17,14 +17,20 @@ interface Change {
   readonly isOn: boolean;
 }
 
-/** The history kept per outlet. A stale status is only a few seconds old. */
+/**
+ * The maximum number of state changes remembered per outlet. A few are enough, because a stale
+ * status is only seconds old.
+ */
 const CHANGES_MAX = 16;
 
 export class Outlets {
   readonly #plan: DevicePlan;
   readonly #now: () => number;
   readonly #machines: PowerSwitch;
-  /** `device/node` -> the outlet's changes, oldest first. An outlet is initially on. */
+  /**
+   * The state changes of each outlet, oldest first, keyed by `device/node`. An outlet is initially
+   * on.
+   */
   readonly #changes = new Map<string, readonly Change[]>();
 
   constructor(options: { plan: DevicePlan; now: () => number; machines: PowerSwitch }) {
@@ -41,8 +47,8 @@ export class Outlets {
   }
 
   /**
-   * Switches an outlet. A machine goes off when the last outlet of any circuit does, and starts
-   * when all circuits have power.
+   * Switches an outlet. A machine loses power when all of its outlets in any one circuit are off,
+   * and boots when every circuit has power again.
    */
   set(device: string, node: NodeName, isOn: boolean): void {
     this.#note(device, node, isOn);

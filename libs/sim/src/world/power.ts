@@ -1,4 +1,7 @@
-/** The fence devices of the simulated cluster, which fail and lie as real ones do. */
+/**
+ * The fence devices of the simulated cluster, which fail and report wrong results as real devices
+ * do.
+ */
 import type { BootId, NodeName, Prng } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { DevicePlan, Layout } from "./device-plan.ts";
@@ -40,7 +43,7 @@ export type DeviceFault = (typeof DEVICE_FAULTS)[number];
 export const STATUS_FAULTS = ["slow-status", "false-off", "false-on"] as const;
 export type StatusFault = (typeof STATUS_FAULTS)[number];
 
-/** With these faults the start and the monitor of the device's primitive fail. */
+/** The device faults that make the start and monitor operations of the device's resource fail. */
 const FAILS_MONITOR: ReadonlySet<DeviceFault | undefined> = new Set([
   "login",
   "unreachable",
@@ -48,7 +51,7 @@ const FAILS_MONITOR: ReadonlySet<DeviceFault | undefined> = new Set([
   "garbage",
 ] as const);
 
-/** Fixes the fence device settings of a run, instead of drawing them. */
+/** Fence device settings for a run, which would otherwise be chosen at random. */
 export interface FencingOptions {
   readonly layout?: Layout;
   /** The only fault that devices may have. */
@@ -62,7 +65,7 @@ export interface SwitchCommand {
   readonly action: "off" | "on";
   readonly gateway: NodeName;
   readonly atMs: number;
-  /** Null while there is no answer. */
+  /** When the device answered, or null if it has not answered yet. */
   endedAtMs: number | null;
 }
 
@@ -80,7 +83,10 @@ export class FenceDevices {
   readonly #outlets: Outlets;
   readonly #faults = new Map<string, DeviceFault>();
   readonly #staleMs = new Map<string, number>();
-  /** Boots that were falsely reported as off, and the devices that did so. */
+  /**
+   * The fence devices that falsely reported a running machine as off, keyed by the machine's boot
+   * id.
+   */
   readonly #liars = new Map<BootId, Set<string>>();
   readonly plan: DevicePlan;
   /** The only fault that devices may have, or null for any. */
@@ -122,17 +128,17 @@ export class FenceDevices {
     return this.#faults.size > 0;
   }
 
-  /** True if any device has had a fault or distorted a status in this run. */
+  /** True if any device has had a fault or given a wrong or delayed power status in this run. */
   get hasEverFailed(): boolean {
     return this.#hasEverFailed;
   }
 
-  /** From now on each device refuses a request while it serves another one. */
+  /** Makes each device refuse a request while the device is serving another request. */
   allowOneLogin(): void {
     this.#logins = new Logins();
   }
 
-  /** Releases the login of a run that the gateway has aborted. */
+  /** Releases the login of a device command that the gateway has aborted. */
   logOut(run: DeviceRun): void {
     this.#logins?.close(run);
   }
@@ -141,12 +147,17 @@ export class FenceDevices {
     return FAILS_MONITOR.has(this.#faults.get(device));
   }
 
-  /** When a device last answered that this node is off, rightly or not. */
+  /**
+   * Returns when a device last reported this node as off, whether or not the report was correct.
+   */
   shownOffAtMs(node: NodeName): number {
     return this.#shownOffAtMs.get(node) ?? Number.NEGATIVE_INFINITY;
   }
 
-  /** Cuts the machine's power in a way that all its devices can see. */
+  /**
+   * Cuts the machine's power at its outlets, so that all its fence devices report the machine as
+   * off.
+   */
   unplug(node: NodeName): void {
     this.#outlets.unplug(node);
   }
@@ -178,7 +189,10 @@ export class FenceDevices {
     this.#outlets.plugIn(node);
   }
 
-  /** True if the given devices (default: any) undetectably reported a running boot as off. */
+  /**
+   * True if one of the given devices (default: any device) reported the machine as off while the
+   * boot `bootId` was still running, in a way that the gateway could not detect.
+   */
   liedAbout(bootId: BootId | null, devices: readonly string[] | null = null): boolean {
     const liars = bootId === null ? undefined : this.#liars.get(bootId);
     return liars !== undefined && (devices === null || devices.some((id) => liars.has(id)));
@@ -190,8 +204,8 @@ export class FenceDevices {
   }
 
   /**
-   * True if the gateway can reach the device. Restrictions are lifted if fewer than two machines in
-   * service would reach it.
+   * True if the gateway can reach the device. If the plan would leave fewer than two machines in
+   * service that reach the device, every gateway can reach the device.
    */
   isReachedFrom(gateway: NodeName, device: string): boolean {
     const far = this.plan.devices.find(({ id }) => id === device)?.unreachedFrom;
@@ -297,8 +311,8 @@ export class FenceDevices {
     const meant = isCrossed ? neighbourOf(target) : target;
     const id = isCrossed ? this.#feederOf(meant, device.id) : device.id;
     if (action === "on") this.#machines.unfence(meant);
-    // This switches on a supply that was already verified as off, so the earlier "off" report
-    // becomes false
+    // With crossed cables, this command switches on another machine's supply that was already
+    // verified as off, so the earlier "off" report becomes false
     if (isCrossed && action === "on" && !this.#outlets.isOn(id, meant)) this.#noteLie(meant, id);
     if (action === "off" || action === "on") this.#outlets.set(id, meant, action === "on");
     const isStale = this.#faults.get(device.id) === "stale";
@@ -324,7 +338,10 @@ export class FenceDevices {
   }
 }
 
-/** Returns the node whose cable is swapped with this one's: n1 and n2, n3 and n4, and so on. */
+/**
+ * Returns the node whose power cable is swapped with this node's in the `crossed` fault. The pairs
+ * are n1 and n2, n3 and n4, and so on.
+ */
 function neighbourOf(node: NodeName): NodeName {
   const number = Number(node.slice(1));
   return `n${number % 2 === 1 ? number + 1 : number - 1}`;

@@ -23,7 +23,7 @@ const IDENTITY = "raft/identity";
 const PLACE = "raft/place";
 
 export interface RecordDiskOptions {
-  /** A fingerprint that distinguishes these files from a copy. */
+  /** A fingerprint of the store's files, which distinguishes the original files from a copy. */
   readonly place: string;
   readonly newStoreId: () => string;
   readonly isMutated: (mutation: Mutation) => boolean;
@@ -36,7 +36,10 @@ export class RecordDisk {
   readonly #spoilt = new Set<string>();
   /** The previous values of the records that the last batch changed. */
   #before: [key: string, value: Uint8Array | undefined][] = [];
-  /** The member list file that the policy-engine writes for membership, or null if absent. */
+  /**
+   * The member list file that the policy-engine writes for the membership service, or null if the
+   * file does not exist.
+   */
   roster: KnownRoster | null = null;
 
   constructor(options: RecordDiskOptions) {
@@ -76,8 +79,8 @@ export class RecordDisk {
   }
 
   /**
-   * Simulates a power loss. No data is lost, except with the `synced-too-early` mutation, which
-   * undoes the last batch.
+   * Simulates a power loss. No data is lost, unless the deliberate bug `synced-too-early` is
+   * enabled, which undoes the last batch of writes.
    */
   losePower(): void {
     if (!this.#options.isMutated("synced-too-early")) return;
@@ -87,7 +90,10 @@ export class RecordDisk {
     }
   }
 
-  /** Returns a copy. With `isNoticed`, it has a new fingerprint, so a start detects the copy. */
+  /**
+   * Returns a copy of the store. If `isNoticed` is true, the copy gets a new fingerprint, so the
+   * policy-engine detects at startup that the store was copied.
+   */
   copy(isNoticed: boolean): RecordDisk {
     const { place } = this.#options;
     const copy = new RecordDisk({
@@ -123,7 +129,10 @@ export class RecordDisk {
     return JSON.parse(this.#text(IDENTITY)) as StoredIdentity;
   }
 
-  /** True if the fingerprint has changed, and the store has not recorded that yet. */
+  /**
+   * True if the files' fingerprint differs from the fingerprint recorded in the store, which shows
+   * that the store is a copy.
+   */
   get isCopy(): boolean {
     const { place, isMutated } = this.#options;
     return this.#text(PLACE) !== place && !isMutated("old-store-votes");

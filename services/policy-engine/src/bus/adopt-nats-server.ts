@@ -1,7 +1,7 @@
 /**
- * The last step of `quorate init --adopt`: once all nodes are ready, each switches its nats-server
- * to the generated configuration. Servers with the old and the new configuration cannot talk to
- * each other, so all nodes switch at the same time.
+ * The last step of `quorate init --adopt`: once all nodes are ready, each node switches its
+ * nats-server to the generated configuration. Servers with the old and the new configuration cannot
+ * talk to each other, so all nodes switch at the same time.
  */
 import { rename } from "node:fs/promises";
 import {
@@ -28,20 +28,20 @@ export interface BusTakeover {
 export interface BusTakeoverOptions {
   readonly paths: Pick<QuorateConfig["paths"], "data">;
   /**
-   * Path of the administrator's nats-server.conf, which the systemd unit prefers to the generated
-   * one.
+   * The path of the administrator's nats-server.conf. If this file exists, the systemd unit uses it
+   * instead of the generated configuration.
    */
   readonly configFile: string;
   /**
-   * Returns true if another node has already switched. A node that was down during the switch would
-   * otherwise wait on the old bus forever.
+   * Returns true if another node has already switched to the generated nats-server configuration.
+   * Without this check, a node that was down during the switch would wait on the old bus forever.
    */
   readonly haveOthersLeft: () => Promise<boolean>;
   readonly clock: Pick<Clock, "nowMs">;
   readonly log: Logger;
 }
 
-/** Time for every node to learn that all nodes are ready. */
+/** The delay before the switch, so that every node can learn that all nodes are ready. */
 const SETTLE_MS = 2_000;
 const ASK_MS = 2_000;
 

@@ -180,7 +180,7 @@ test("reports invalid extra settings and keeps the last valid ones", async () =>
 
 async function pass(seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
-    await configSync.poll(); // joins a poll that the background timer started
+    await configSync.poll(); // waits for the poll that the background timer started
     nowMs += 1_000;
     await configSync.poll();
   }
@@ -228,7 +228,7 @@ test("reloads a server with a stale configuration, restarts it once, then report
 test("a server that does not answer is not restarted, and its key is not confirmed", async () => {
   probed = { kind: "unanswered", reason: "ECONNREFUSED" };
   await pass(40);
-  expect(changes).toEqual(["restart"]); // for the first configuration
+  expect(changes).toEqual(["restart"]); // the restart that loads the first configuration
   const fault = "its nats-server does not answer";
   expect(configSync.keyStatus()).toMatchObject({ isLoaded: false, fault });
 });

@@ -29,8 +29,8 @@ export interface BusKeyStatus {
   /** True if a probe has confirmed that the server accepts the current key. */
   readonly isLoaded: boolean;
   /**
-   * True if the server may still accept a previous key: either it is configured to, or no probe has
-   * confirmed yet that it refuses the key.
+   * True if nats-server may still accept a previous cluster key: either the key is still
+   * configured, or no probe has confirmed yet that the server refuses the key.
    */
   readonly acceptsFormer: boolean;
   /** A fault that needs an administrator, or null if waiting may be enough. */
@@ -38,7 +38,7 @@ export interface BusKeyStatus {
 }
 
 export interface BusConfigSync {
-  /** Updates the files now if they are out of date. Never rejects. */
+  /** Updates the nats-server configuration files now if they are out of date. Never rejects. */
   poll(): Promise<void>;
   keyStatus(): BusKeyStatus;
   /** Problems on this node that an administrator has to fix. */
@@ -55,7 +55,10 @@ export interface BusConfigSyncOptions {
   readonly configFile: string;
   readonly ring: Pick<LiveRing, "ring">;
   readonly server: BusServer;
-  /** Null if the administrator runs a separate nats-server, which is not checked. */
+  /**
+   * Checks which configuration nats-server has loaded. Null if the administrator runs a separate
+   * nats-server, which is not checked.
+   */
   readonly probe: ReloadCheckOptions["probe"] | null;
   readonly clock: Clock;
   readonly log: Logger;
@@ -66,13 +69,13 @@ const POLL_MS = 500;
 const RENEW_MS = 3_600_000;
 const RETRY_MS = 10_000;
 /**
- * If the wall clock jumps by more than this, the certificate is checked again, because it may no
- * longer be valid.
+ * If the wall clock jumps by more than this, the certificate is checked again, because the
+ * certificate may no longer be valid.
  */
 const CLOCK_STEP_MS = 60_000;
 /**
- * How long the previous key stays valid after a rotation. Other nodes learn within seconds that the
- * rotation has ended, and use the previous key until then.
+ * How long the previous cluster key stays valid after a rotation. Other nodes keep using the
+ * previous key for a few seconds, until they learn that the rotation has ended.
  */
 const RETIRED_MS = 30_000;
 const MORE_FILE = "nats-server-more.conf";
@@ -97,7 +100,10 @@ export function createBusConfigSync(options: BusConfigSyncOptions): BusConfigSyn
   /** The cluster key from which the current files were generated. */
   let writtenKey: string | null = null;
   let hasWrittenFormer = false;
-  /** The wall clock minus the monotonic one, when the certificate was last examined. */
+  /**
+   * The wall clock minus the monotonic clock at the last certificate check, used to detect clock
+   * jumps.
+   */
   let clockOffsetMs = 0;
   let former: string | null = null;
   let retired: { readonly key: string; readonly untilMs: number } | null = null;

@@ -31,7 +31,10 @@ export function createBusServer(options: {
   };
 }
 
-/** Returns the pid of a nats-server started without the systemd unit in the data directory. */
+/**
+ * Returns the pid of a nats-server that runs in the data directory and was not started by the
+ * systemd unit, or null.
+ */
 function ownServer(data: string): number | null {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   const found = pids.find((pid) => {
@@ -46,8 +49,9 @@ function ownServer(data: string): number | null {
 }
 
 /**
- * Does nothing if the unit is not running, because it reads the files when it starts. In a
- * container without systemd, the script that runs nats-server watches the files itself.
+ * Asks systemd to reload or restart nats-server. Does nothing if the unit is not running, because
+ * nats-server reads its files when it starts. In a container without systemd, the script that runs
+ * nats-server watches the files itself.
  */
 async function askSystemd(change: Exclude<BusChange, "none">): Promise<void> {
   if (!existsSync(BOOTED_MARK)) return;

@@ -13,7 +13,10 @@ import { ownNatsSettings } from "@quorate/setup";
 export interface ExtraSettings {
   /** Returns the text to append to nats-server.conf, or "" if there is none. */
   read(): Promise<string>;
-  /** Why the file is ignored, or null. Never quotes the file, which may hold passwords. */
+  /**
+   * Why the settings file is ignored, or null if the file is used. Never quotes the file, which may
+   * hold passwords.
+   */
   readonly problem: string | null;
   /** Records that nats-server is running with the settings that `read` last returned. */
   confirm(): void;
@@ -27,7 +30,10 @@ export interface ExtraSettings {
 const TIMEOUT_MS = 10_000;
 const PATH = "/usr/local/sbin:/usr/sbin:/usr/local/bin:/usr/bin:/sbin:/bin";
 
-/** If the file is invalid, its last valid text is kept, so that nats-server can still restart. */
+/**
+ * Creates the reader of the extra settings file. If the file becomes invalid, its last valid text
+ * is used, so that nats-server can still restart.
+ */
 export function createExtraSettings({
   file,
   paths,
@@ -44,7 +50,10 @@ export function createExtraSettings({
   /** The text last read from the file, or null before the first read. */
   let seen: string | null = null;
   let good = "";
-  /** The last settings that nats-server ran with; initially those found at startup. */
+  /**
+   * The last settings that nats-server is known to have run with. Initially, these are the settings
+   * found at startup.
+   */
   let confirmed = "";
   let problem: string | null = null;
 

@@ -1,10 +1,10 @@
 /**
  * Fallback routes for a broken route between two nats-servers.
  *
- * After a switch restarts, a dead route can look alive to both servers for up to 30 s, and no third
- * server forwards messages between them. The two nodes still exchange heartbeats on another link,
- * but cannot run Raft. So each node also connects directly to the other's nats-server, subscribes
- * there, and sends its requests there.
+ * After a network switch restarts, a dead route can look alive to both servers for up to 30 s, and
+ * no third server forwards messages between them. The two nodes still exchange heartbeats on
+ * another link, but cannot run Raft. So each of the two nodes also connects directly to the other
+ * node's nats-server, and subscribes and sends its requests there.
  */
 import type { NodeName } from "@quorate/core";
 import type { MembershipReport } from "@quorate/membership";
@@ -46,7 +46,10 @@ const NATS_LINK = "nats";
 /** A fallback route is closed after the normal route has worked for this long. */
 const KEPT_MS = 10_000;
 
-/** Returns the nodes that are alive on another link but unreachable over the bus. */
+/**
+ * Returns the nodes whose heartbeats arrive on another link, but that are unreachable over the NATS
+ * bus.
+ */
 export function unroutedNodes({ peers }: MembershipReport): readonly NodeName[] {
   return peers
     .filter(({ state }) => state === "alive")
@@ -123,7 +126,10 @@ async function closeRoute({ bus }: FallbackRoute): Promise<void> {
   await (await bus)?.close();
 }
 
-/** Returns the URL of the node's nats-server, or null if none has the node's address or name. */
+/**
+ * Returns the URL of the node's nats-server, or null if no configured server URL has the node's
+ * address or name.
+ */
 export function serverOf({ nats, nodes }: QuorateConfig, node: NodeName): string | null {
   const place = nodes.find(({ name }) => name === node);
   if (place === undefined) return null;

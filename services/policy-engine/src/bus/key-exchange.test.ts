@@ -1,4 +1,7 @@
-/** Three nodes with real key files. A fake membership reports the key that is in the file. */
+/**
+ * Tests key rotation on three nodes with real key files. A fake membership service reports the key
+ * that is in each node's file.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -86,7 +89,10 @@ class Nodes {
     return this.#exchanges.get(node)!.rotate(begin);
   }
 
-  /** Ends the rotation, as membership does once all nodes send heartbeats with the new key. */
+  /**
+   * Ends the key rotation, as the membership service does once all nodes send heartbeats with the
+   * new key.
+   */
   async settle(): Promise<void> {
     for (const [node, ring] of this.#rings) {
       await keepCommonKey(this.pathsOf(node), this.keyOf(node));

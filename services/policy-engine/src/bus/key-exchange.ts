@@ -39,7 +39,10 @@ import type { BusConfigSync } from "./bus-config-sync.ts";
 import type { FallbackRoutes } from "./fallback-routes.ts";
 
 export interface KeyExchange {
-  /** Advances the rotation by one step. With `begin`, starts a new one if none is in progress. */
+  /**
+   * Advances the key rotation by one step. If `begin` is true and no rotation is in progress,
+   * starts a new rotation.
+   */
   rotate(begin: boolean): Promise<KeyProgress>;
   /** Answers another policy-engine. The answer is empty if the two nodes share no key. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
@@ -49,7 +52,10 @@ export interface KeyExchangeParts {
   readonly config: Pick<QuorateConfig, "cluster" | "node" | "paths">;
   readonly engine: Pick<Engine, "electorate" | "report">;
   readonly ring: LiveRing;
-  /** Null without `secure: true`: the bus does not depend on the cluster key then. */
+  /**
+   * Null unless the cluster has `secure: true`, because only then does the bus depend on the
+   * cluster key.
+   */
   readonly busConfig: Pick<BusConfigSync, "keyStatus"> | null;
   readonly fallbackRoutes: Pick<FallbackRoutes, "busTo">;
   readonly subjects: Pick<BusSubjects, "keys">;
@@ -76,7 +82,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
       const answer = known.get(node);
       return answer !== undefined && isAnswer(answer) && answer.key !== target;
     });
-    // Write the key on this node first, so that it survives if this call is interrupted
+    // Write the new key on this node first, so that the key is not lost if this call is interrupted
     const [own, others] = [lacking.filter(isSelf), lacking.filter((node) => !isSelf(node))];
     const taken = new Map(known);
     for (const some of [own, others]) {
@@ -97,7 +103,10 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
 
   const isSelf = (node: NodeName): boolean => node === config.node;
 
-  /** Chooses the key to distribute. A rotation in progress gives the same key on every node. */
+  /**
+   * Chooses the key to distribute. While a rotation is in progress, every node that calls this
+   * function chooses the same key.
+   */
   function targetOf(answers: readonly KeyAnswerProto[], begin: boolean): string {
     const keys = [...new Set(answers.map(({ key }) => key))];
     const isSettled = keys.length === 1 && answers.every(({ hasFormer }) => !hasFormer);
@@ -153,7 +162,7 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
     if (take !== undefined && take !== null && take !== ring.ring.key) {
       try {
         if (engine.report?.key === undefined) throw new QuorateError("QUORATE_UNSAFE", OLD);
-        // Save the current key first, or it would be lost when the file is replaced
+        // Save the current key first, so that the key is not lost when the key file is replaced
         if (ring.ring.former === null) await keepCommonKey(config.paths, ring.ring.key);
         await replaceKey(config.paths, take);
         log.info({}, "installed the new cluster key");
@@ -163,7 +172,8 @@ export function createKeyExchange(parts: KeyExchangeParts): KeyExchange {
       }
     }
     const { key, former } = await ring.reload();
-    // Membership signs the heartbeats in another process, so check which key it reports
+    // The membership service signs the heartbeats in another process, so check which key that
+    // service reports
     const inUse = engine.report?.key?.id === keyId(key);
     const bus = parts.busConfig?.keyStatus();
     return {
@@ -217,7 +227,10 @@ function orderContext(cluster: string, node: NodeName): string {
   return `keys of ${cluster}, to ${node}`;
 }
 
-/** Binds an answer to its request, so that a replayed answer cannot be decrypted. */
+/**
+ * Returns the encryption context that binds an answer to its request, so that a replayed answer
+ * cannot be decrypted.
+ */
 function answerContext(context: string, order: Uint8Array): string {
   return `${context}, answer to ${Buffer.from(order.subarray(0, 28)).toString("hex")}`;
 }

@@ -42,7 +42,7 @@ test("accepts a forwarded client request", () => {
 });
 
 test("a version without fragmentation rejects a fragment of a large packet", async () => {
-  // Version 0.1.0 passes such a fragment straight to these decoders
+  // Version 0.1.0 passes a fragment of a split bus message straight to these decoders
   const piece = new Uint8Array([
     7,
     ...new TextEncoder().encode("quorate"),

@@ -4,9 +4,9 @@ import { QuorateError } from "@quorate/core";
 import { decodeCommand, decodeRaftPacket } from "@quorate/wire";
 
 /**
- * Validates the commands that a follower forwards, because they become log entries. An undecodable
- * entry would crash every replica that applies it, now and at each restart. A command reserved for
- * the DC would be trusted as if the DC had written it.
+ * Decodes a Raft packet from a peer. Commands that a follower forwards are validated, because they
+ * become log entries. An undecodable entry would crash every replica that applies it, now and at
+ * each restart. A command reserved for the DC would be trusted as if the DC had written it.
  * @throws QuorateError QUORATE_WIRE_INVALID
  */
 export function readPeerPacket(payload: Uint8Array): Packet {

@@ -23,7 +23,7 @@ export interface NodePortOptions {
   readonly log: Logger;
 }
 
-/** Added to the gateway's own timeout before the request counts as lost. */
+/** A fence request counts as lost once the gateway's own timeout plus this margin has passed. */
 const FENCE_SLACK_MS = 1_000;
 
 export function createNodePort(options: NodePortOptions): PolicyPorts["nodes"] {
@@ -31,7 +31,8 @@ export function createNodePort(options: NodePortOptions): PolicyPorts["nodes"] {
   return {
     send: (to, packet) => bus.publish(subjects.raft(to), encodeRaftPacket(packet)),
     askExecutor(request, onReply) {
-      // Also handles an error thrown by `onReply`. In both cases the DC retries.
+      // Handles a failed request, and also an error thrown by `onReply`. In both cases the DC
+      // retries.
       const failed = (error: unknown): void => {
         const fields = { node: request.node, request: request.request.kind, why: reasonOf(error) };
         log.debug(fields, "executor did not answer");

@@ -1,6 +1,7 @@
 /**
- * Probes the local nats-server after each change until it serves the new files, and reloads or
- * restarts it if it does not. Once a probe has passed it costs nothing until the next change.
+ * After each configuration change, probes the local nats-server until the server uses the new
+ * files, and reloads or restarts the server if necessary. After a successful probe, no more probes
+ * are made until the next change.
  */
 import type { BusChange, BusProbe, Clock, DerivedLogin, Logger } from "@quorate/runtime";
 import { isNatsDown, reloadRemedy } from "@quorate/setup";
@@ -8,14 +9,20 @@ import type { BusServer } from "./bus-server.ts";
 
 export interface ReloadCheckOptions {
   readonly server: BusServer;
-  /** `revoked` lists the logins that the server must refuse. Never rejects. */
+  /**
+   * Checks which configuration nats-server has loaded. `revoked` lists the logins that the server
+   * must refuse. Never rejects.
+   */
   readonly probe: (revoked: readonly DerivedLogin[]) => Promise<BusProbe>;
   readonly clock: Pick<Clock, "nowMs">;
   readonly log: Logger;
 }
 
 const PROBE_MS = 1_000;
-/** The probe interval after the fault has been reported. */
+/**
+ * The longer probe interval that applies once an outdated configuration has been reported as a
+ * problem.
+ */
 const SLOW_PROBE_MS = 10_000;
 /**
  * Delay between requesting a restart and the next probe. An earlier probe might still reach the old
@@ -70,7 +77,10 @@ export class ReloadCheck {
     this.#probeAtMs = this.#options.clock.nowMs() + (change === "restart" ? RESTART_MS : PROBE_MS);
   }
 
-  /** Probes if one is due. @throws QuorateError if the server cannot be signalled. */
+  /**
+   * Probes nats-server if a probe is due.
+   * @throws QuorateError if the server cannot be signalled.
+   */
   async poll(): Promise<void> {
     const { server, probe, clock, log } = this.#options;
     if (this.#probeAtMs === null || clock.nowMs() < this.#probeAtMs) return;

@@ -1,4 +1,7 @@
-/** `quorate alarm`: raises a custom event. Validates it first, so that it can be delivered. */
+/**
+ * Handles `quorate alarm`, which raises a custom event. The event is validated first, to make sure
+ * that it can be delivered.
+ */
 import type { Replica } from "@quorate/replica";
 import type { RequestCommand } from "@quorate/policy-engine";
 import { DOCUMENTS_LEVEL, QuorateError, alarmTypeError, isReservedEventType } from "@quorate/core";
@@ -41,8 +44,9 @@ export function alarmCall(
     };
     const flaw = findError(event, cluster);
     if (flaw !== null) throw new QuorateError("QUORATE_USAGE", `no alarm was raised: ${flaw}`);
-    // Drop the event while any node is older than 0.3.0. Such a node would try to deliver it, and
-    // would raise another dead-letter event if that failed too.
+    // Drop the notifier's report of an undeliverable event (dead letter) while any node is older
+    // than 0.3.0. Such a node would try to deliver the report, and would raise another report if
+    // that delivery failed too.
     if (isNotifierDeadLetter(event) && engine.replica.featureLevel < DOCUMENTS_LEVEL) return {};
     await requests.submit((requestId) => ({ kind: "alarm", requestId, ...event }));
     return {};
@@ -60,7 +64,10 @@ function findError(
   return size > EVENT_BYTES_MAX ? `it has ${size} bytes; the limit is ${EVENT_BYTES_MAX}` : null;
 }
 
-/** True for the notifier's reports about a recipient, which also use this call. */
+/**
+ * True if the alarm is the notifier service's report about a recipient. The notifier raises these
+ * reports through the same call as `quorate alarm`.
+ */
 function isOfNotifier({ type, data }: Pick<AlarmCommand, "type" | "data">): boolean {
   return (
     /^notifier\.[a-z-]+$/.test(type) && data["sink"] !== undefined && isReservedEventType(type)

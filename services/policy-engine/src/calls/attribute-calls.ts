@@ -23,7 +23,10 @@ import type { AttributeWriter } from "@quorate/policy-engine";
 
 /** Pacemaker's INFINITY. */
 const SCORE_MAX = 1_000_000;
-/** The longest dampening delay. A pending delay is lost when the DC changes. */
+/**
+ * The maximum dampening delay of an attribute change. A change that is still being delayed is lost
+ * when the DC changes.
+ */
 const DAMPEN_MS_MAX = 3_600_000;
 const VALUE_MAX = 131_072;
 const EXIT = { usage: 64, unavailable: 69, notFound: 105 } as const;

@@ -9,8 +9,8 @@ import type { DiskWatch } from "../store/disk-watch.ts";
 import type { Requests } from "./requests.ts";
 
 /**
- * Maximum number of tries for a CIB replace, which is retried if the status section changes before
- * it is committed.
+ * The maximum number of attempts at a CIB replace. A replace is retried if the status section
+ * changes before the replace is committed.
  */
 const TRIES_MAX = 4;
 
@@ -19,7 +19,10 @@ export interface CibChangerParts {
   readonly requests: Pick<Requests, "submit" | "ask">;
   readonly disk: Pick<DiskWatch, "demandRoom">;
   readonly clock: Clock;
-  /** If absent, every resource parameter counts as private. */
+  /**
+   * Looks up the parameters that agents mark as private. If absent, every resource parameter counts
+   * as private.
+   */
   readonly agentSecrets?: AgentSecrets;
 }
 

@@ -1,4 +1,7 @@
-/** DocumentService: reads and writes the replicated documents that are stored beside the CIB. */
+/**
+ * DocumentService: reads and writes the replicated documents other than the CIB, such as the user
+ * list.
+ */
 import type { Engine } from "@quorate/policy-engine";
 import { type Clock, type Logger, rpcHandler } from "@quorate/runtime";
 import {

@@ -63,7 +63,8 @@ test("streams a long backlog in order and without gaps, and yields to the event 
   expect([...foundings]).toEqual(["mjf3k2a9"]);
   expect(new Set(turnsAtRead).size).toBeGreaterThan(3);
 
-  // Once the first event is dropped, a reader that resumes after it may have missed others
+  // Once the first event is dropped from the outbox, a reader that resumes after that event may
+  // have missed later events
   past.shift();
   const gaps: number[] = [];
   const later = client.follow({ fromIndex: 1, fromOrdinal: 0, live: false });

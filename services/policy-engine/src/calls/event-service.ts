@@ -1,4 +1,7 @@
-/** EventService: streams events from the outbox, and stores each recipient's cursor. */
+/**
+ * EventService: streams events from the outbox, and stores each recipient's cursor (its delivery
+ * position).
+ */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Engine, Outbox } from "@quorate/policy-engine";
 import { hasGapAfter } from "@quorate/replica";
@@ -21,9 +24,15 @@ export interface EventServiceOptions {
   readonly log: Logger;
 }
 
-/** The most events queued for one reader. A slower reader must reconnect from its position. */
+/**
+ * The maximum number of events queued for one reader. A reader that falls further behind must
+ * reconnect and resume from its last position.
+ */
 const BACKLOG_MAX = 50_000;
-/** Stored events sent per event loop turn, so that a leader can still send Raft heartbeats. */
+/**
+ * The number of stored events sent per event loop turn. The limit lets a leader keep sending Raft
+ * heartbeats.
+ */
 const AT_ONCE = 250;
 
 export function createEventService({
@@ -57,7 +66,8 @@ export function createEventService({
           if (isOver) return;
           past = outbox.after(last);
         }
-        // Send the rest and subscribe in the same turn, so that no event is missed in between
+        // Send the remaining stored events and subscribe in the same event loop turn, so that no
+        // event is missed in between
         send(past);
         if (!live) stream.end();
         else stream.onClose(outbox.follow(send));

@@ -1,4 +1,7 @@
-/** `quorate fence NODE`: submits the request to the log, and waits for the result in the ledger. */
+/**
+ * Handles `quorate fence NODE`: submits the request to the log, and waits for the result to appear
+ * in the replicated fencing history.
+ */
 import {
   type Engine,
   type Outbox,
@@ -43,7 +46,8 @@ export function fenceCall(
       throw new QuorateError("QUORATE_UNSAFE", "the fence action must be off or reboot");
     const isDone = (): boolean =>
       unlessFenced === true && engine.replica.nodes.get(node)?.condition === "fenced";
-    // Catch up first, because a partitioned replica would not know that the node has rejoined
+    // Catch up with the leader first, because a partitioned replica would not know that the node
+    // has rejoined
     if (isDone()) await requests.ask((requestId) => ({ kind: "read", requestId }));
     if (isDone()) return fencedBefore(node);
     const why = whyNotFenced(engine.replica, node);
@@ -81,9 +85,9 @@ function answerOf(record: FenceRecord): FenceNodeResponseProto {
 }
 
 /**
- * Returns a function that finds the first fencing of `node` that ended after log entry `index`. It
- * reads the ledger, because events can be raised by anyone, and a replica that is catching up
- * replays old success events.
+ * Returns a function that finds the first fencing of `node` that ended after log entry `index`. The
+ * function reads the replicated fencing history instead of events, because any client can raise an
+ * event, and a replica that is catching up replays old success events.
  */
 function endedAfter(
   { engine }: Pick<FenceCallParts, "engine">,
@@ -91,8 +95,9 @@ function endedAfter(
   index: LogIndex,
 ): () => FenceRecord | undefined {
   const known = engine.replica.nodes.get(node);
-  // A fence order applies to one boot id of the node, so wait for a fencing of that boot. If the
-  // order is gone, that boot has already ended and any fencing counts.
+  // A pending fence request (`order`) applies to one boot of the node, so wait for a fencing of
+  // that boot. If no request is pending any more, that boot has already ended, and any fencing of
+  // the node counts.
   const life = known?.order === undefined ? null : known.bootId;
   return () =>
     engine.replica.fences.find(
@@ -109,7 +114,7 @@ async function nextFencing(
   node: NodeName,
   ended: () => FenceRecord | undefined,
 ): Promise<FenceRecord> {
-  const why = whyNotFenced(engine.replica, node); // it may have gone down in the meantime
+  const why = whyNotFenced(engine.replica, node); // the node may have gone down in the meantime
   if (why !== null) throw new QuorateError("QUORATE_UNSAFE", `fencing was not started: ${why}`);
   const [budget] = fencingBudgets(engine.replica.cib, [node]).nodes ?? [];
   const waitMs = Math.max(WAIT_MS, (budget?.maxMs ?? 0) + SLACK_MS);

@@ -61,8 +61,8 @@ export function fenceTestCall(
 }
 
 /**
- * Records the check results in the log. Never rejects: a node without quorum cannot record them,
- * but the user must still see them.
+ * Records the results of the fence device checks in the log. Never rejects, because the user must
+ * see the results even if the node has no quorum and cannot record them.
  */
 async function record(
   { engine, requests, clock, log }: RecordingParts,

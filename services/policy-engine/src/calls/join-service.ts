@@ -115,7 +115,8 @@ export function createJoinService(parts: JoinParts): {
   /** @throws QuorateError QUORATE_EXISTS if the name or address is taken. */
   function networkWith(entrant: JoinRequest, present: ClusterNetwork): ClusterNetwork {
     const peers = engine.report?.peers ?? [];
-    // Check the links, because a cleanly stopped node still counts as alive for a few seconds
+    // Check whether the peer's links are up, because a cleanly stopped node keeps the state `alive`
+    // for a few seconds
     const audible = peers.filter(({ links }) => links.some(({ up }) => up));
     const heard = [config.node, ...audible.map((peer) => peer.node)];
     const off = nodesOff(engine.replica);

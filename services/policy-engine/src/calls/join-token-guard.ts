@@ -1,4 +1,7 @@
-/** Checks join tokens against the cluster key and the replicated list, and records their use. */
+/**
+ * Checks join tokens against the cluster key and the replicated token list, and records each use of
+ * a token.
+ */
 import { type NodeName, QuorateError, retryStale } from "@quorate/core";
 import {
   type Engine,
@@ -20,8 +23,9 @@ export interface JoinTokenGuard {
    */
   check(token: string, admitting?: NodeName): Promise<void>;
   /**
-   * Records a use of the token. Must succeed before the cluster key is handed out. The write is
-   * conditional, so only one machine can use a single-use token, whichever node it contacts.
+   * Records a use of the token. Must succeed before the cluster key is handed out. The write is a
+   * compare-and-swap, so only one machine can use a single-use token, even if machines contact
+   * different nodes.
    */
   use(token: string, node: NodeName): Promise<void>;
 }
@@ -55,7 +59,8 @@ export function createJoinTokenGuard(parts: JoinTokenParts): JoinTokenGuard {
   return {
     async check(token, admitting) {
       const id = idOf(token);
-      // A replica that lags, or is cut off, may have missed the revocation
+      // Catch up with the leader first, because a lagging or partitioned replica may have missed
+      // the token's revocation
       await requests.ask((requestId) => ({ kind: "read", requestId }));
       listAccepting(id, admitting ?? null);
     },

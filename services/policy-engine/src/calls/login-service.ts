@@ -34,7 +34,7 @@ export interface LoginParts {
   readonly engine: Pick<Engine, "replica">;
   readonly requests: Pick<Requests, "submit">;
   readonly ring: Pick<LiveRing, "ring">;
-  /** Control ports of all nodes. */
+  /** Returns the addresses of the control ports of all nodes. */
   readonly addresses: () => readonly string[];
   readonly clock: Clock;
   readonly log: Logger;

@@ -1,4 +1,7 @@
-/** NotifyService: lists and tests recipients, and manages their dead letters and silences. */
+/**
+ * NotifyService: lists and tests notification recipients, and manages their dead letters
+ * (undeliverable events) and silences (muted periods).
+ */
 import { randomUUID } from "node:crypto";
 import { type DeadLetter, type Replica, documentsRefusal } from "@quorate/replica";
 import type { Engine, Outbox } from "@quorate/policy-engine";
@@ -95,8 +98,8 @@ export function createNotifyService(parts: NotifyServiceParts): {
   }
 
   /**
-   * Throws if the recipient of a dead letter no longer exists, because an event can be redelivered
-   * only to its original recipient.
+   * Throws if the recipient of a dead letter (undeliverable event) no longer exists, because an
+   * event can be redelivered only to its original recipient.
    */
   function requireRecipients(letters: readonly DeadLetter[]): void {
     const all = recipients();
@@ -128,7 +131,7 @@ export function createNotifyService(parts: NotifyServiceParts): {
     const untilMs = fromMs + forMs;
     const about = partsOf(eventFilterFromProto(request.events));
     const told = { fromMs, untilMs, ...about, reason: reason.slice(0, REASON_LENGTH_MAX), by };
-    // One silence per recipient, so that each can be ended separately
+    // Create one silence (muted period) per recipient, so that each silence can be ended separately
     const added = request.recipients.map((name) => ({
       id: randomUUID(),
       recipients: [name],

@@ -122,7 +122,8 @@ export function createOperateService(parts: OperateServiceParts): {
     const [name, caller] = ["standby", callerOf(call)];
     const operation = nodeOperation(cib.root, { node, name, value: standby ? "on" : "off" });
     if (operation === null) throw noNode(node);
-    // A transient standby attribute would override the permanent one, so it is removed
+    // A transient standby attribute would override the permanent attribute, so the transient
+    // attribute is removed
     const isHidden = hasTransientAttribute(cib.root, node, name);
     const subject = { node, name };
     const refused = isHidden ? refusalOf({ path: SET_ATTRIBUTE, subject }, caller, cib) : null;

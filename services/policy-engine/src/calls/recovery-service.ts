@@ -28,7 +28,10 @@ export function createRecoveryService(parts: RecoveryParts): {
   readonly implementation: RecoveryServiceServer;
 } {
   const { engine, requests, bus, clock, log } = parts;
-  /** Without the bus, the engine would wrongly see all other policy-engines as unreachable. */
+  /**
+   * Refuse recovery while the bus is disconnected, because the engine would wrongly see all other
+   * policy-engines as unreachable.
+   */
   const busRefusal = (): string | null =>
     bus.connected()
       ? null

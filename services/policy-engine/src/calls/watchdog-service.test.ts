@@ -1,4 +1,6 @@
-/** Tests the answer to the watchdog daemon, and that its reset timeout is recorded. */
+/**
+ * Tests the answer that the watchdog daemon gets, and that the daemon's reset timeout is recorded.
+ */
 import { emptyCib } from "@quorate/cib";
 import type { Engine, EngineInput } from "@quorate/policy-engine";
 import { applyCommand, createReplica } from "@quorate/replica";

@@ -1,6 +1,6 @@
 /**
- * WatchdogService: answers whether the watchdog daemon may keep this boot of the node alive. Served
- * on the local unix socket only.
+ * WatchdogService: tells the watchdog daemon whether it may keep feeding the watchdog, or must let
+ * the machine reset. Served on the local unix socket only.
  */
 import { randomUUID } from "node:crypto";
 import { WatchdogQueries, type WatchdogQueryLoop } from "@quorate/policy-engine";

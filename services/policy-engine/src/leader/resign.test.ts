@@ -5,8 +5,8 @@ import { resign } from "./resign.ts";
 type Role = Engine["raftStatus"]["role"];
 
 /**
- * Calls `resign`, and returns the inputs that it posted and how long it took. `after` is the Raft
- * role that the node then assumes.
+ * Calls `resign`, and returns the engine inputs that `resign` posted and how long the call took.
+ * `after` is the Raft role that the node then assumes.
  */
 async function attempt(role: Role, after: Role): Promise<{ asked: string[]; ms: number }> {
   const asked: string[] = [];

@@ -9,9 +9,15 @@ export interface ResignParts {
 }
 
 export interface ResignLimits {
-  /** How long to wait for another node to take over. There may be no candidate. */
+  /**
+   * The maximum wait for another node to take over as leader. The wait is limited because there may
+   * be no candidate.
+   */
   readonly handOverMs: number;
-  /** Time for deliveries in progress to finish, and for their cursors to reach the new leader. */
+  /**
+   * The time to wait for notifications in progress to be delivered, and for the updated delivery
+   * positions to reach the new leader.
+   */
   readonly settleMs: number;
 }
 

@@ -8,11 +8,14 @@ import type { GuardedCall, Logger } from "@quorate/runtime";
 
 export interface AccessGuard {
   /**
-   * `from` is the caller's host, for the log and for events.
+   * Checks that the caller may make the call. `from` is the caller's host, for the log and for
+   * events.
    * @throws QuorateError QUORATE_FORBIDDEN
    */
   check(call: GuardedCall, caller: Caller, from: string): void;
-  /** Returns the caller of a checked call, given the object that its handler received. */
+  /**
+   * Returns who made a call that passed `check`, given the call object that the handler received.
+   */
   readonly callerOf: CallerOf;
 }
 

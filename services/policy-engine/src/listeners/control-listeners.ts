@@ -95,7 +95,10 @@ export async function openControlListeners(
     });
   }
 
-  /** The state that rights depend on. Excludes the status section, which changes constantly. */
+  /**
+   * Returns the state that access rights depend on. Excludes the CIB's status section, which
+   * changes constantly.
+   */
   const source = (): readonly unknown[] => {
     const { cib, documents } = engine.replica;
     const members = membersOf(engine).join(" ");
@@ -127,7 +130,8 @@ export async function openControlListeners(
 }
 
 /**
- * Returns the control addresses of all nodes, the local one first. Empty without a control port.
+ * Returns the control addresses of all nodes, starting with this node's address. Returns an empty
+ * list if there is no control port.
  */
 export function controlAddresses({
   config,
@@ -162,7 +166,8 @@ function callerWith(
 ): Caller {
   if (peer === null) return UNAUTHENTICATED;
   if (peer.isOfCluster) {
-    // The certificate of a removed node stays valid until the cluster key is rotated
+    // Check membership too, because the certificate of a removed node stays valid until the cluster
+    // key is rotated
     const isMember = membersOf(engine).some((member) => isSameNode(member, peer.name));
     return isMember ? { kind: "node" } : UNAUTHENTICATED;
   }
@@ -171,7 +176,7 @@ function callerWith(
   return name === null ? UNAUTHENTICATED : { kind: "user", user: { name, groups: [] } };
 }
 
-/** `10.0.0.1:5000` -> `10.0.0.1`. */
+/** Strips the port from a peer address: `10.0.0.1:5000` gives `10.0.0.1`. */
 function addressOf(peer: string): string {
   return peer.replace(/:\d+$/, "").replace(/^::ffff:/, "");
 }

@@ -15,7 +15,10 @@ export interface ControlPort {
 
 const POLL_MS = 1_000;
 
-/** Resolves after the first attempt. */
+/**
+ * Opens the control port and keeps it open. Resolves after the first attempt, even if that attempt
+ * failed.
+ */
 export async function keepControlPort(options: {
   readonly files: TlsFiles;
   readonly open: () => Promise<TlsRpcServer>;

@@ -1,6 +1,7 @@
 /**
  * Identifies the local user at the other end of a unix socket. Node.js does not expose peer
- * credentials, so the caller creates a directory with a secret name, and we check its owner.
+ * credentials, so the caller creates a directory with a secret name, and the server checks who owns
+ * that directory.
  */
 import { randomBytes } from "node:crypto";
 import { lstat, rmdir, stat } from "node:fs/promises";
@@ -10,11 +11,20 @@ import { QuorateError } from "@quorate/core";
 import { type Clock, runProcess } from "@quorate/runtime";
 
 export interface OwnerProof {
-  /** Issues a challenge: a directory to create, and a secret that is valid after `prove`. */
+  /**
+   * Issues a challenge: the directory that the caller must create, and a secret that identifies the
+   * caller once `prove` has succeeded.
+   */
   ask(): { readonly folder: string; readonly proof: string };
-  /** @throws QuorateError QUORATE_FORBIDDEN if the directory is missing or invalid. */
+  /**
+   * Verifies the challenge with this secret, and returns the user who owns its directory.
+   * @throws QuorateError QUORATE_FORBIDDEN if the directory is missing or invalid.
+   */
   prove(proof: string): Promise<User>;
-  /** Returns null if the secret was never verified, or has expired. */
+  /**
+   * Returns the user that the secret identifies, or null if the secret was never verified or has
+   * expired.
+   */
   userOf(proof: string): User | null;
 }
 
@@ -50,7 +60,10 @@ interface Proven {
 export function createOwnerProof({ place, clock }: OwnerProofOptions): OwnerProof {
   const asked = new Map<string, Asked>();
   const proven = new Map<string, Proven>();
-  /** Lookups in progress, at most one per user, because each starts processes. */
+  /**
+   * The user lookups in progress, by uid. Concurrent lookups of one user are shared, because each
+   * lookup starts processes.
+   */
   const lookups = new Map<number, Promise<User>>();
 
   function forgetOld(): void {
@@ -105,7 +118,10 @@ export function createOwnerProof({ place, clock }: OwnerProofOptions): OwnerProo
   };
 }
 
-/** Returns the directory's owner. Rejects a directory that was moved, mounted or linked there. */
+/**
+ * Returns the uid of the challenge directory's owner. Rejects a directory that was moved, mounted
+ * or linked into place instead of being created there.
+ */
 async function ownerOf(place: string, { folder, atWallMs }: Asked): Promise<number> {
   const [around, found] = await Promise.all([stat(place), lstat(folder).catch(() => null)]);
   if (found === null) {
@@ -119,7 +135,10 @@ async function ownerOf(place: string, { folder, atWallMs }: Asked): Promise<numb
   return found.uid;
 }
 
-/** A uid without a name, as in a container, gets a placeholder name that matches no ACL. */
+/**
+ * Looks up the name and groups of a uid. A uid without a name, as in a container, gets a
+ * placeholder name that matches no ACL.
+ */
 async function lookUpUser(uid: number): Promise<User> {
   if (uid === 0) return { name: "root", groups: ["root"] };
   const entry = await outputOf("getent", ["passwd", String(uid)]);

@@ -1,4 +1,7 @@
-/** Measures commit latency on the leader. Does no work unless entries are waiting. */
+/**
+ * Measures commit latency on the leader. Does no work unless log entries are waiting to be
+ * committed.
+ */
 import type { PersistEffect, PolicyLoopOptions } from "@quorate/policy-engine";
 import type { Written } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";

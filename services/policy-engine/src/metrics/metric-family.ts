@@ -1,6 +1,9 @@
 /** Prometheus metric families as plain data. Pure. */
 
-/** `untyped` is for a third-party metric name whose suffix is reserved for another type. */
+/**
+ * The Prometheus metric type. `untyped` is used for a name taken from another exporter if the
+ * name's suffix is reserved for a different type.
+ */
 export type MetricKind = "gauge" | "counter" | "untyped";
 
 export interface Sample {
@@ -8,7 +11,7 @@ export interface Sample {
   readonly value: number;
 }
 
-/** All samples of one metric. They must all have the same label names. */
+/** All samples of one metric. Every sample must have the same label names. */
 export interface MetricFamily {
   readonly name: string;
   readonly help: string;

@@ -4,13 +4,13 @@ import { reasonOf } from "@quorate/core";
 import { type Logger, parseHostPort } from "@quorate/runtime";
 
 export interface MetricsListener {
-  /** Null while the address cannot be used. */
+  /** The port that the listener is bound to, or null while the address cannot be bound. */
   readonly port: number | null;
   close(): Promise<void>;
 }
 
 export interface MetricsListenerOptions {
-  /** `HOST:PORT`. */
+  /** The address to listen on, as `HOST:PORT`. */
   readonly address: string;
   readonly render: () => Promise<string>;
   readonly log: Logger;
@@ -23,7 +23,10 @@ const REQUEST_TIMEOUT_MS = 10_000;
 const FRESH_MS = 1_000;
 const RETRY_MS = 10_000;
 
-/** If the address is in use, this still resolves, and retries until the listener is closed. */
+/**
+ * Opens the metrics listener. If the address is in use, the promise still resolves, and binding is
+ * retried until the listener is closed.
+ */
 export async function openMetricsListener(
   options: MetricsListenerOptions,
 ): Promise<MetricsListener> {

@@ -1,8 +1,14 @@
-/** Metrics from this node's record of near misses (heartbeat gaps and scheduling delays). Pure. */
+/**
+ * Metrics about near misses: the heartbeat gaps and scheduling delays that this node has recorded.
+ * Pure.
+ */
 import { DELAY_CAUSES, type MembershipReport } from "@quorate/membership";
 import { type MetricFamily, gauge } from "./metric-family.ts";
 
-/** Every node and cause has a series, so that a first near miss shows as a change from 0. */
+/**
+ * Emits a series for every node and cause, even while its count is 0, so that the first near miss
+ * shows as an increase.
+ */
 export function nearMissMetrics(
   report: Pick<MembershipReport, "node" | "peers" | "nearMisses"> | null,
   toleranceMs: number,

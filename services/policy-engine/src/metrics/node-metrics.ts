@@ -29,7 +29,10 @@ export interface NodeMetricsOptions extends Pick<CommitTimesOptions, "save"> {
   readonly log: Logger;
 }
 
-/** In seconds. Covers the range from a single node with a fast disk to an overloaded cluster. */
+/**
+ * The histogram buckets for commit latency, in seconds. The range extends from a single node with a
+ * fast disk to an overloaded cluster.
+ */
 const COMMIT_BUCKETS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5];
 
 export function createNodeMetrics(options: NodeMetricsOptions): NodeMetrics {

@@ -128,7 +128,7 @@ function nodeStates(node: NodeStatus, dc: string | null): Readonly<Record<string
   };
 }
 
-/** Counts each link once, however many nodes are unreachable on it. */
+/** Returns the number of heartbeat links on which at least one online node is unreachable. */
 function silentLinks(nodes: readonly NodeStatus[]): number {
   const links = nodes.filter(({ online }) => online).flatMap((node) => node.links);
   return new Set(links.filter(({ up }) => !up).map(({ name }) => name)).size;

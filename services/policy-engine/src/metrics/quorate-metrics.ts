@@ -21,9 +21,9 @@ export interface QuorateSource {
   readonly outbox: readonly ClusterEvent[];
   readonly resourceCounts: ResourceCounts;
   readonly recipients: readonly Pick<RecipientReport, "route" | "waiting" | "state">[];
-  /** The recipient name of each dead letter. */
+  /** The recipient name of each dead letter (undeliverable event). */
   readonly deadLetters: readonly string[];
-  /** The latest fence device check of each member that has one. */
+  /** The latest fence device check for each member. Members that were never checked are omitted. */
   readonly proofs: ReadonlyMap<string, Pick<DeviceCheckRecord, "provenAtMs" | "failedSinceMs">>;
 }
 
@@ -96,7 +96,10 @@ function primitivesOf({ id, kind, children }: ResourceStatus): readonly string[]
 
 const PHASES = { silence: "silentMs", fencing: "fencingMs", start: "startMs" } as const;
 
-/** The last failover of each group, for as long as the cluster keeps its event. */
+/**
+ * Returns metrics about the last failover of each group, for as long as the failover's event is
+ * retained.
+ */
 function failoverMetrics(outbox: readonly ClusterEvent[]): readonly MetricFamily[] {
   const failovers = outbox.filter(({ type }) => type === "group.failover-completed");
   const last = [...new Map(failovers.map((event) => [event.resource ?? "", event])).entries()];

@@ -12,8 +12,9 @@ export interface ResourceCounts {
 }
 
 /**
- * Ignores events from before `sinceMs`. The number of retained old events varies, and Prometheus
- * treats a counter that decreases as reset.
+ * Creates a counter of resource starts and failures. Events from before `sinceMs` are ignored,
+ * because the count would decrease as old events are dropped, and Prometheus would treat the
+ * decrease as a counter reset.
  */
 export function createResourceCounter(
   sinceMs: WallMs,

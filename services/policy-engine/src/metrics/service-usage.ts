@@ -30,7 +30,7 @@ export async function serviceMetrics(
   );
   const processes = new Map<string, string>();
   for (const { service, pid } of services) {
-    // quorate-node has all services in one process
+    // The quorate-node program runs all services in one process, which is labelled "node"
     if (pid !== "") processes.set(pid, processes.has(pid) ? "node" : service);
   }
   const used = await Promise.all(
@@ -72,6 +72,6 @@ async function readOr(file: string, fallback: string): Promise<string> {
   try {
     return await readFile(file, "utf8");
   } catch {
-    return fallback; // the process has just exited, or never ran here
+    return fallback; // the process has just exited, or never ran on this node
   }
 }

@@ -5,8 +5,8 @@ import { type Run, createPrivateParameterReader } from "@quorate/machine";
 import type { QuorateConfig } from "@quorate/runtime";
 
 /**
- * Looks up the private parameters of the agents that the CIB `root` uses. The result answers
- * "unknown" for other agents. Never rejects.
+ * Looks up the private parameters of the agents that the CIB `root` uses. The returned function
+ * gives "unknown" for any other agent. Never rejects.
  */
 export type AgentSecrets = (root: XmlElement) => Promise<PrivateParameters>;
 

@@ -2,7 +2,10 @@
 import { parseNetwork } from "@quorate/core";
 import { type QuorateConfig, differenceNote, unencryptedBusWarning } from "@quorate/runtime";
 
-/** `network` is the text of the cluster's network document, or null if there is none. */
+/**
+ * Returns notes about this node's configuration. `network` is the text of the replicated document
+ * that holds the cluster's addresses, or null if that document does not exist.
+ */
 export function configNotes(config: QuorateConfig, network: string | null): readonly string[] {
   const common = network === null ? null : parseNetwork(network);
   if (common?.ok !== true) return present([unencryptedBusWarning(config)]);

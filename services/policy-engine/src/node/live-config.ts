@@ -3,8 +3,8 @@ import type { ListedNodes } from "@quorate/policy-engine";
 import { type QuorateConfig, findNetwork, witnessesOf } from "@quorate/runtime";
 
 /**
- * Returns the nodes in the local configuration. `isOfCluster` is true if they match the node list
- * that the cluster shares.
+ * Returns the nodes listed in the local configuration. In the result, `isOfCluster` is true if that
+ * list matches the cluster's shared node list.
  */
 export function listedNodes(config: QuorateConfig): ListedNodes {
   const voters = config.nodes.map(({ name }) => name);

@@ -1,6 +1,6 @@
 /**
- * Finds this node's own problems, which are then replicated to all nodes. A kind of problem added
- * here appears in every node's status, in events and in `crm_mon -s`.
+ * Finds this node's own problems, which are then replicated to all nodes. Any kind of problem that
+ * is added to this file appears in every node's status, in events and in `crm_mon -s`.
  */
 import {
   type DiskStall,
@@ -20,7 +20,7 @@ export interface OwnSource {
   /** Problems with the configuration of the local nats-server. */
   readonly busProblems: () => readonly string[];
   readonly disk: Pick<DiskWatch, "finding">;
-  /** The nodes that wait for their data disks. */
+  /** Returns the nodes that are blocked by a stalled write to their data disk. */
   readonly stalls: () => readonly DiskStall[];
   readonly configTrouble: () => readonly ServiceConfigProblems[];
 }
@@ -90,8 +90,8 @@ export function ownFindings({
 const NEW_KEY_MS = 60_000;
 
 /**
- * Reports cluster key mismatches. If most peers have a different key, the finding blames this node.
- * Otherwise it blames those peers.
+ * Reports cluster key mismatches. If most peers have a different key than this node, this node is
+ * reported as having the wrong key. Otherwise the peers with a different key are reported.
  */
 function keyFindings(self: NodeName, report: OwnSource["engine"]["report"]): readonly Finding[] {
   if (report?.key === undefined) return [];

@@ -1,6 +1,6 @@
 /**
- * Clients for the other services on this node. Membership reports which peers are reachable. The
- * executor runs this node's own operations while there is no quorum.
+ * Clients for the other services on this node: the membership service, which reports the reachable
+ * peers, and the executor, which the policy-engine calls directly while there is no quorum.
  */
 import type { EngineInput, ProxyHeartbeats } from "@quorate/policy-engine";
 import { type NodeName, reasonOf } from "@quorate/core";
@@ -42,12 +42,18 @@ export interface LocalServicesOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly proxy: ProxyHeartbeats;
-  /** Shared-memory liveness signals within one process, or null to use gRPC. */
+  /**
+   * The shared memory through which services in the same process signal that they are alive, or
+   * null if the signals go over gRPC.
+   */
   readonly signs: LivenessSignals | null;
   /** Called before the report is posted to the engine. */
   readonly onReport: (report: MembershipReport) => void;
   readonly post: (input: EngineInput) => void;
-  /** How long a stalled write has blocked the policy-engine's loop; 0 if none does. */
+  /**
+   * Returns how long a stalled disk write has blocked the policy-engine's loop, or 0 if the loop is
+   * not blocked.
+   */
   readonly diskWaitMs: () => number;
 }
 

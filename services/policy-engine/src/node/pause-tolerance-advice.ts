@@ -2,7 +2,10 @@
 import { type Cib, clusterOption } from "@quorate/cib";
 import { type Platform, pauseAdvice } from "@quorate/preflight";
 
-/** Returns a function that gives the notes for a CIB: none until the platform is detected. */
+/**
+ * Returns a function that gives the `pause-tolerance` advice for a CIB. The function gives no
+ * advice until the platform has been detected.
+ */
 export function createPauseNotes(
   node: string,
   detection: Promise<Platform>,

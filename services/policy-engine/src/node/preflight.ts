@@ -36,13 +36,19 @@ import type { LiveConfig } from "./live-config.ts";
 export interface Preflight {
   /** Lists the facts that a joining machine must gather with `gatherFacts`. Holds no secrets. */
   needs(): PreflightNeeds;
-  /** With a `newcomer`, reports only on that machine, and queries no fence device. */
+  /**
+   * Runs the checks. If `newcomer` (a joining machine) is given, reports only on that machine, and
+   * queries no fence device.
+   */
   check(newcomer?: Newcomer): Promise<PreflightReport>;
   /** Answers a request from another policy-engine. */
   answer(payload: Uint8Array): Promise<Uint8Array>;
 }
 
-/** A machine that is about to join. `clock` is its offset from this node's clock. */
+/**
+ * A machine that is about to join. `clock` is the offset of that machine's clock from this node's
+ * clock.
+ */
 export interface Newcomer {
   readonly facts: NodeFacts;
   readonly clock: ClockReading | null;
@@ -64,7 +70,10 @@ const CLOCK_TIMEOUT_MS = 2_000;
  * The number of times a node's clock is sampled. The sample with the shortest round trip is used.
  */
 const CLOCK_QUESTIONS = 3;
-/** Checks still running at the `GATHER_MS` deadline may take a few more seconds. */
+/**
+ * The timeout for fetching a node's facts. It exceeds `GATHER_MS`, because checks still running at
+ * that deadline may take a few more seconds.
+ */
 const FACTS_TIMEOUT_MS = GATHER_MS + 15_000;
 
 export function createPreflight(parts: PreflightParts): Preflight {
@@ -86,7 +95,7 @@ export function createPreflight(parts: PreflightParts): Preflight {
     return [...new Set([config.node, ...voters, ...learners])].toSorted();
   }
 
-  /** Concurrent callers share one result. */
+  /** Gathers this machine's facts. Concurrent callers share one result. */
   function ownFacts(): Promise<NodeFacts> {
     inProgress ??= gather().finally(() => {
       inProgress = null;

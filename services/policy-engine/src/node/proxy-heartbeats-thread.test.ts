@@ -1,4 +1,7 @@
-/** Membership runs as a thread here, so its liveness signals are in shared memory. */
+/**
+ * The membership service runs as a thread in this test, so it signals that it is alive through
+ * shared memory.
+ */
 import { LivenessSignals, createRingSeal, loadConfig, silentLogger } from "@quorate/runtime";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -47,7 +50,8 @@ test("sends proxy heartbeats only while the membership thread hangs", () => {
   };
   expect(pass(3_000, true)).toBe(0);
   const made = pass(1_000, false);
-  expect([8, 9]).toContain(made); // one per 100 ms, after a third of the dead time
+  // one proxy heartbeat per 100 ms, starting after a third of the dead time
+  expect([8, 9]).toContain(made);
   expect(pass(1_000, true)).toBe(0);
   proxy.stop();
 });

@@ -1,6 +1,6 @@
 /**
- * Runs three real membership processes and a nats-server. The test process sends the proxy
- * heartbeats of n1. No node may suspect n1 while its membership hangs or restarts.
+ * Runs three real membership processes and a nats-server. The test process sends proxy heartbeats
+ * on behalf of n1. No node may suspect n1 while n1's membership process hangs or restarts.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -36,7 +36,9 @@ import { startProxyHeartbeats } from "./proxy-heartbeats.ts";
 
 const KEY = "0123456789abcdef0123456789abcdef";
 const NAMES = ["n1", "n2", "n3"];
-/** Far above the default, so that a process that waits for a CPU is not suspected. */
+/**
+ * The dead time is far above the default, so that a process that waits for a CPU is not suspected.
+ */
 const DEAD_MS = 3_000;
 const WITHIN_MS = 60_000;
 const MAIN = join(import.meta.dirname, "../../../membership/src/main.ts");
@@ -133,7 +135,10 @@ function isWhole({ last }: Pick<Node, "last">): boolean {
   );
 }
 
-/** Returns the suspicions and quorum losses that any node reported after `marks`. */
+/**
+ * Returns the suspicions and quorum losses that any node has reported. `marks` has the number of
+ * earlier reports to skip for each node.
+ */
 function complaints(marks: readonly number[]): string[] {
   return nodes.flatMap(({ name, reports }, index) =>
     reports
@@ -220,7 +225,7 @@ test("no node is suspected during a planned restart, not even by the new process
   await nodes[0]!.end("SIGTERM");
   await sleep(DEAD_MS + 1_500);
   expect(complaints(marks)).toEqual([]);
-  nodes[0]!.launch(); // on a busy machine, startup may outlast the peers' wait
+  nodes[0]!.launch(); // on a busy machine, the restart may take longer than the peers wait
   const isNew = ({ last }: Node): boolean =>
     last?.node === "n1" ? last.session !== before : last?.peers[0]?.session !== before;
   await until(() => nodes.every((node) => isNew(node) && isWhole(node)), "a new process of n1");

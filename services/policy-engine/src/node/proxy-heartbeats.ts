@@ -1,4 +1,7 @@
-/** Connects the proxy heartbeats of @quorate/policy-engine to the bus and the cluster key. */
+/**
+ * Sends proxy heartbeats, which the policy-engine sends while the local membership service hangs or
+ * restarts. Connects the logic in @quorate/policy-engine to the bus and the cluster key.
+ */
 import { randomBytes } from "node:crypto";
 import { busSubjects } from "@quorate/core";
 import { ProxyHeartbeats } from "@quorate/policy-engine";
@@ -19,7 +22,10 @@ export interface ProxyOptions {
   readonly seal: Pick<RingSeal, "seal">;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Null if membership runs in another process: its stream then carries the liveness signals. */
+  /**
+   * The shared memory through which the membership service signals that it is alive. Null if that
+   * service runs in another process and sends the signals over its gRPC stream.
+   */
   readonly signs: LivenessSignals | null;
 }
 

@@ -3,7 +3,7 @@ import { reasonOf } from "@quorate/core";
 import type { Logger } from "@quorate/runtime";
 
 export interface RebootOptions {
-  /** Undefined if rebooting is not available. The request is then only logged. */
+  /** Reboots the machine. If undefined, the reboot request is only logged. */
   readonly reboot: (() => Promise<void>) | undefined;
   readonly why: string;
   readonly log: Pick<Logger, "error">;

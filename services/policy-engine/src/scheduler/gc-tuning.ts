@@ -3,8 +3,9 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
 /**
- * Sets V8 flags, and returns a function that runs a minor collection. Call it while idle: it takes
- * 1 to 2 ms between decisions, and many times that during one.
+ * Sets V8 flags, and returns a function that runs a minor garbage collection. Call the returned
+ * function while the scheduler is idle: a collection takes 1 to 2 ms between scheduler runs, and
+ * many times longer during a run.
  */
 export function tuneGarbageCollector(): () => void {
   // Without this flag, V8 allocates the scheduler's objects in the old space, and needs a full

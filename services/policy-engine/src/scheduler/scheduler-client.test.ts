@@ -8,7 +8,10 @@ import { type SchedulerClient, createSchedulerClient } from "./scheduler-client.
 let client: SchedulerClient | null = null;
 afterEach(() => client?.close());
 
-/** A fake scheduler thread. It fails on tokens 1 to 4, and otherwise returns `token` actions. */
+/**
+ * A fake scheduler thread. It fails for request tokens 1 to 4. For any other token N, it returns N
+ * actions.
+ */
 const MISBEHAVING = `
 import { parentPort } from "node:worker_threads";
 parentPort.on("message", ({ kind, token }) => {

@@ -11,19 +11,22 @@ import type { DecisionRecord } from "../store/decision-record.ts";
 import type { CibMessage, ScheduleReply, ScheduleRequest } from "./scheduler-thread.ts";
 
 /**
- * The size of V8's young generation. It must hold all objects of one decision for about 4000
+ * The size of V8's young generation. It must hold all objects of one scheduler run with about 4000
  * resources, because objects promoted to the old space stay there for a long time.
  */
 const YOUNG_MB = 384;
 
-/** More warm-up runs do not speed up decisions, and each wakes the thread. */
+/**
+ * The maximum number of JIT warm-up runs. Further runs would only wake the thread without making
+ * the scheduler faster.
+ */
 const WARM_UPS_MAX = 60;
 
 export interface SchedulerClient {
   /**
-   * Requests a scheduler decision. Within the time limit, `scheduled` or `scheduleFailed` is posted
-   * with the same token. `about` is stored with the decision in the history; if it is null, the
-   * decision is not stored.
+   * Requests a scheduler decision. Within the time limit, the engine gets a `scheduled` or
+   * `scheduleFailed` input with the same token. `about` is stored with the decision in the history.
+   * If `about` is null, the decision is not stored.
    */
   ask(token: number, cib: Cib, wallMs: number, about?: DecisionAbout | null): void;
   /** Requests a warm-up run (see warm-up.ts). There is no reply. */
@@ -34,12 +37,12 @@ export interface SchedulerClient {
 export interface SchedulerClientOptions {
   readonly log: Logger;
   readonly post: (input: EngineInput) => void;
-  /** Entry module of the thread; by default the scheduler's. */
+  /** The entry module of the worker thread. Defaults to scheduler-thread.ts. */
   readonly url?: URL;
   readonly timeoutMs: number;
   /** Receives the record of each decision for the history. */
   readonly keep?: (record: DecisionRecord) => void;
-  /** Receives the problems that remain after a decision of the DC. */
+  /** Called after each scheduler run of the DC with the problems that the run could not resolve. */
   readonly onFindings?: (findings: readonly Finding[]) => void;
 }
 
@@ -55,7 +58,7 @@ export function createSchedulerClient(options: SchedulerClientOptions): Schedule
 class ThreadClient {
   readonly #options: SchedulerClientOptions;
   readonly #open: Map<number, TimeLimit> = new Map();
-  /** Null after a failure, until the next request starts a new thread. */
+  /** The worker thread. Null after a failure, until the next request starts a new thread. */
   #thread: WorkerHandle<ScheduleRequest> | null = null;
   /** The CIB last sent to the thread, or null if none was sent yet. */
   #sent: XmlElement | null = null;
@@ -90,7 +93,10 @@ class ThreadClient {
     await this.#thread?.terminate();
   }
 
-  /** Returns the difference from the last CIB sent. The caller must post it to the thread. */
+  /**
+   * Returns the difference between this CIB and the last CIB sent to the thread. The caller must
+   * post the difference to the thread.
+   */
   #diffToSend({ root, version }: Cib): CibMessage {
     const difference =
       this.#sent === null

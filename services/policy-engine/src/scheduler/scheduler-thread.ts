@@ -12,7 +12,7 @@ import { tuneGarbageCollector } from "./gc-tuning.ts";
 import { createWarmUp } from "./warm-up.ts";
 
 /**
- * A CIB, sent as the difference from the previous one. The thread keeps the previous CIB, so the
+ * A CIB, sent as the difference from the previous CIB. The thread keeps the previous CIB, so the
  * scheduler's caches for unchanged elements stay valid.
  */
 export interface CibMessage {
@@ -34,7 +34,10 @@ export type ScheduleRequest =
 export type ScheduleReply =
   /** The record for the history, sent after the decision itself. */
   | { readonly record: DecisionRecord }
-  /** `findings` are the remaining problems, or null for a decision made without quorum. */
+  /**
+   * A successful decision. `findings` lists the problems that the scheduler could not resolve, or
+   * is null if the decision was made without quorum.
+   */
   | {
       readonly token: number;
       readonly decision: DecisionInBrief;

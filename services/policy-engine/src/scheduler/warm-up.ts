@@ -24,7 +24,7 @@ export function createWarmUp(nowMs: () => number): WarmUp {
       try {
         schedule(withLostNode(cib, runs), wallMs, "acted");
       } catch {
-        // The result is discarded. A real decision would report the same error.
+        // Ignore errors in a warm-up run, because a real scheduler run would report the same error.
       }
       spentMs += nowMs() - startedMs;
       runs += 1;
@@ -32,7 +32,10 @@ export function createWarmUp(nowMs: () => number): WarmUp {
   };
 }
 
-/** Returns the CIB with one online node marked as lost, rotating through the nodes. */
+/**
+ * Returns the CIB with one online node marked as lost. Successive values of `run` pick the online
+ * nodes in turn.
+ */
 function withLostNode(cib: Cib, run: number): Cib {
   return updateStatus(cib, (status) => {
     const online = status.children.filter((state) => attribute(state, "crmd") === "online");

@@ -28,7 +28,8 @@ export async function openStorage(options: StartOptions): Promise<Storage> {
   shutdown.on("database", () => store.close());
   const logStore = createLogStore(store, () => storeFileIdentity(directory));
   shutdown.on("log store", () => logStore.close());
-  // Read it before anything is stored. Only an empty store needs the initial CIB.
+  // Read the initial CIB before anything is stored, because only an empty store needs the initial
+  // CIB.
   const initialCib = logStore.hasHistory()
     ? null
     : await readInitialCib(config.policyEngine.initialCib);

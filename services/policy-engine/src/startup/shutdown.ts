@@ -2,7 +2,7 @@
 
 /** The first shutdown phase: the engine stops accepting work, and finishes the work in progress. */
 const STOP_STEPS = [
-  "leadership", // first, as the handover needs the loop
+  "leadership", // hand over leadership first, because the handover needs the loop
   "metrics listener",
   "open listener",
   "local listener",
@@ -14,7 +14,8 @@ const STOP_STEPS = [
 ] as const;
 
 /**
- * The second shutdown phase: the engine closes its parts, each before the parts that it depends on.
+ * The second shutdown phase: the engine closes its parts. Each part is closed before the parts that
+ * it depends on.
  */
 const CLOSE_STEPS = [
   "disk monitor",
@@ -45,7 +46,10 @@ export class Shutdown {
     for (const action of this.#take(STOP_STEPS)) await action();
   }
 
-  /** Runs every step even if one fails, because the next start opens the same store. */
+  /**
+   * Runs every closing step even if a step fails, because the next start must be able to open the
+   * same store.
+   */
   async close(): Promise<void> {
     const failures: unknown[] = [];
     for (const action of this.#take(CLOSE_STEPS)) {
@@ -58,7 +62,10 @@ export class Shutdown {
     if (failures.length > 0) throw failures[0];
   }
 
-  /** Each action runs at most once. */
+  /**
+   * Removes and returns the actions registered for these steps, so that each action runs at most
+   * once.
+   */
   #take(steps: readonly Step[]): readonly Action[] {
     const actions = steps.flatMap((step) => this.#actions.get(step) ?? []);
     for (const step of steps) this.#actions.delete(step);

@@ -24,15 +24,15 @@ import { startTasks } from "./start-tasks.ts";
 import { listen } from "./subscriptions.ts";
 
 /**
- * The interval between JIT warm-up runs of the scheduler. A run is skipped if the log has grown, to
- * leave the CPU to real work.
+ * The interval between JIT warm-up runs of the scheduler. A warm-up run is skipped if the Raft log
+ * has grown in the meantime, to leave the CPU to real work.
  */
 const WARM_UP_MS = 250;
 
 /** How often the readiness status for systemd is updated. */
 const READINESS_MS = 250;
 
-/** The time limit for one decision. The largest clusters take about a second. */
+/** The time limit for one scheduler run. A run for the largest clusters takes about a second. */
 const SCHEDULE_TIMEOUT_MS = 60_000;
 
 export async function startPolicyEngine(options: StartOptions): Promise<void> {
@@ -122,7 +122,10 @@ export async function startPolicyEngine(options: StartOptions): Promise<void> {
   localServices.start();
 }
 
-/** Returns the function that stops the timer. */
+/**
+ * Starts a timer that warms up the scheduler while the node is idle. Returns a function that stops
+ * the timer.
+ */
 function warmUpWhenIdle(
   engine: Engine,
   scheduler: ReturnType<typeof createSchedulerClient>,

@@ -2,7 +2,10 @@
 import { type Cib, type XmlElement, nodeAttributeMasker } from "@quorate/cib";
 import type { ClusterStatus } from "@quorate/wire";
 
-/** Masks node attributes. `hidden` has the CIB elements that the reader's role may not see. */
+/**
+ * Masks secrets in the status's node attributes. `hidden` holds the CIB elements that the reader's
+ * role may not see.
+ */
 export function maskedStatus(
   status: ClusterStatus,
   { root }: Cib,

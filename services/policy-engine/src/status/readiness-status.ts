@@ -5,7 +5,7 @@
 import { type Engine, isAskedToLeave } from "@quorate/policy-engine";
 import type { Readiness } from "@quorate/runtime";
 
-/** The name of the readiness condition. */
+/** The name of the startup condition that is met once this node participates in the cluster. */
 export const CLUSTER = "cluster";
 
 export type ParticipationSource = Pick<
@@ -16,7 +16,9 @@ export type ParticipationSource = Pick<
 export interface Participation {
   /** What the node is waiting for, or "" if it is participating. */
   readonly awaited: string;
-  /** True if the wait has no time limit, because it depends on other machines starting. */
+  /**
+   * True if the wait has no time limit, because the node is waiting for other machines to start.
+   */
   readonly isLong: boolean;
 }
 

@@ -75,7 +75,7 @@ interface Given {
   readonly version?: string;
   /** The value of the `pause-tolerance` cluster option. */
   readonly tolerance?: string;
-  /** Applied after all nodes have joined. */
+  /** Commands to apply after all nodes have joined. */
   readonly more?: readonly Command[];
   readonly stalls?: readonly DiskStall[];
   readonly witnesses?: readonly string[];
@@ -83,7 +83,7 @@ interface Given {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-/** Returns the status on node a. `history` is the operation history of a. */
+/** Returns the status that node `a` reports. `history` is that node's operation history. */
 function statusWith({
   devices = PDU,
   peers = [peer("b"), peer("c")],

@@ -40,8 +40,8 @@ import { waitingNotes, waitingWarnings, withWaiting } from "./suspect-status.ts"
 
 const FENCING_SHOWN_MAX = 10;
 /**
- * A leader that is blocked for longer than this has missed an election timeout, so another node may
- * be the leader by now.
+ * A leader that is blocked for longer than this has exceeded the election timeout, so another node
+ * may be the leader by now.
  */
 const DC_STALL_MS_MAX = 2_000;
 
@@ -54,22 +54,33 @@ export interface StatusSource {
   readonly startedAtMs: number;
   readonly bus: () => BusState;
   readonly disk: Pick<DiskWatch, "warning">;
-  /** The nodes that wait for their data disks, and this node's data directory. If absent, none. */
+  /**
+   * `now` returns the nodes that are blocked by a stalled disk write, and `path` is this node's
+   * data directory. If absent, no stalls are shown.
+   */
   readonly stalls?: { readonly path: string; readonly now: () => readonly DiskStall[] };
-  /** How long a write has blocked this policy-engine. If absent, none has. */
+  /**
+   * Returns how long a disk write has blocked this policy-engine. If absent, the policy-engine
+   * counts as not blocked.
+   */
   readonly diskWaitMs?: () => number;
   /** All known problems, worst first. */
   readonly problems: () => readonly Problem[];
   readonly closedAddress: string | null;
   /** Optional advice that does not indicate a fault. */
   readonly notes?: () => readonly string[];
-  /** The configuration errors that local services report. If absent, none. */
+  /**
+   * Returns the configuration errors that local services report. If absent, no errors are shown.
+   */
   readonly configTrouble?: () => readonly ServiceConfigProblems[];
   /** The interval of automatic fence device checks, or 0 if they are disabled. */
   readonly proofIntervalMs: number;
 }
 
-/** Returns the DC and quorum only. Skips nodes and resources, which take milliseconds. */
+/**
+ * Returns a status with only the DC and quorum. Nodes and resources are omitted, because computing
+ * their status takes milliseconds.
+ */
 export function briefStatus(
   {
     engine,
@@ -117,8 +128,8 @@ export function clusterStatus(
   const { problems, closedAddress, configTrouble, proofIntervalMs, notes } = source;
   const { replica, report } = engine;
   const { outlook } = engine;
-  // Nodes are added to the CIB when the membership view changes. A new witness does not change the
-  // view, so add the witnesses here.
+  // Nodes are added to the CIB when the membership view changes. A new witness (vote-only node)
+  // does not change the view, so add the witnesses here.
   const admitted = witnesses().filter((name) => replica.nodes.has(name));
   const state = readState(withConfiguredNodes(outlook.cib, admitted), time.wallMs);
   const brief = briefStatus(source, time.wallMs);
@@ -214,8 +225,8 @@ export function fenceRecord(record: LedgerRecord): FenceRecord {
 }
 
 /**
- * Returns the nodes that can vote now. A reachable node cannot vote if its store is stale, or is
- * not the store that the cluster has on record for it.
+ * Returns the nodes that can vote now. A reachable node cannot vote if its Raft store is stale, or
+ * if the store's id differs from the id that the cluster recorded for the node.
  */
 function presentVoters(engine: Engine, self: NodeName): readonly NodeName[] {
   const { report, electorate, storeless, clusterUuid, peersWithStaleStore, staleStoreWhy } = engine;
@@ -288,7 +299,10 @@ function nodeStatus(
   };
 }
 
-/** Omits the version of an unreachable node, which may come back with another one. */
+/**
+ * Returns the Quorate version that a node runs. The version is omitted for an unreachable node,
+ * which may come back with a different version.
+ */
 function versionOf(name: NodeName, report: MembershipReport | null): Pick<NodeStatus, "version"> {
   const peer = report?.peers.find(({ node }) => node === name);
   const isHeard = peer?.state === "alive" || peer?.state === "leaving";
@@ -296,7 +310,7 @@ function versionOf(name: NodeName, report: MembershipReport | null): Pick<NodeSt
   return version === undefined ? {} : { version };
 }
 
-/** Returns the state text of a witness, which votes but is not in the view. */
+/** Returns the state text of a witness node, which votes but is not in the membership view. */
 function witnessWords(
   name: NodeName,
   report: MembershipReport | null,

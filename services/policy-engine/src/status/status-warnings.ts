@@ -23,7 +23,7 @@ export interface WarningSource {
   >;
   readonly outlook: Outlook;
   readonly haveQuorum: boolean;
-  /** True if any node is waiting for its data disk. */
+  /** True if any node is blocked by a stalled write to its data disk. */
   readonly isStalled: boolean;
   /** True if any resource is active. */
   readonly isActive: boolean;
@@ -32,7 +32,10 @@ export interface WarningSource {
   readonly closedAddress: string | null;
 }
 
-/** `usesOwn` is true if connected to the local nats-server, the first in the list. */
+/**
+ * The state of the NATS connection. `usesOwn` is true if the connection goes to the local
+ * nats-server, which is the first configured server.
+ */
 export interface BusState {
   readonly connected: boolean;
   readonly usesOwn: boolean;
@@ -63,8 +66,8 @@ export function statusWarnings(source: WarningSource): string[] {
 }
 
 /**
- * Problem kinds that already have a more detailed warning. For the first set, all nodes show that
- * warning; for the second, only the affected node does.
+ * Problem kinds for which the status already has a more detailed warning. That warning appears
+ * either on all nodes (`SHOWN_ON_ALL_NODES`) or only on the affected node (`SHOWN_ON_OWN_NODE`).
  */
 const SHOWN_ON_ALL_NODES: ReadonlySet<string> = new Set(["fencing", "old-store"]);
 const SHOWN_ON_OWN_NODE: ReadonlySet<string> = new Set(["disk", "bus", "config", "two-clusters"]);

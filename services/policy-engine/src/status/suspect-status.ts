@@ -12,8 +12,8 @@ import type { NodeStatus } from "@quorate/wire";
 export type WaitingSource = Pick<Engine, "allowances" | "replica" | "report">;
 
 /**
- * Adds details to a node's status that only the local node knows, such as the time left until the
- * node is declared lost.
+ * Extends the status of a node with details that are not replicated, such as the time left until
+ * that node is declared lost.
  */
 export function withWaiting(status: NodeStatus, engine: WaitingSource, nowMs: number): NodeStatus {
   const { allowances } = engine;
@@ -47,8 +47,8 @@ export function waitingWarnings(engine: WaitingSource): string[] {
 }
 
 /**
- * Warns if a fixed `stonith-watchdog-timeout` shortens the watchdog lease. A shorter lease means
- * that a shorter outage resets the node.
+ * Warns if a fixed `stonith-watchdog-timeout` shortens the watchdog lease. With a shorter lease,
+ * the watchdog resets the node after a shorter outage.
  */
 function watchdogWarnings({ replica }: WaitingSource): string[] {
   const { root } = replica.cib;
@@ -66,15 +66,15 @@ function watchdogWarnings({ replica }: WaitingSource): string[] {
 }
 
 /**
- * True if a node that was declared lost for its silence is reachable again with the same boot id.
- * Once a fencing is in the log, that boot is never admitted again.
+ * True if a node that was declared lost for missing heartbeats is reachable again without having
+ * rebooted. Once the node's fencing is in the log, the node cannot rejoin until it reboots.
  */
 function isBackTooLate(node: NodeName, { replica, report }: WaitingSource): boolean {
   const record = replica.nodes.get(node);
   if (record?.condition !== "lost" && record?.condition !== "fencing") return false;
   if (report === null || !isFencingEnabled(replica.cib.root)) return false;
-  // A node that was declared lost for another reason, such as a hung executor, may still have that
-  // fault although it is reachable.
+  // Consider only nodes declared lost for missing heartbeats. A node lost for another reason, such
+  // as a hung executor, may be reachable and still have that fault.
   if (!/silent on|not heard by/.test(record.reason)) return false;
   if (node === report.node) return report.connectedQuorum && report.bootId === record.bootId;
   const peer = report.peers.find((one) => one.node === node);

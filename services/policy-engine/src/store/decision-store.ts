@@ -13,7 +13,10 @@ import type { Logger } from "@quorate/runtime";
 import type { DecisionHead, DecisionRecord } from "./decision-record.ts";
 
 export interface KeptDecision extends DecisionHead {
-  /** Increasing. Never reused as long as the directory holds any record. */
+  /**
+   * The decision's sequence number. Numbers increase, and are not reused unless the directory has
+   * been emptied.
+   */
   readonly id: number;
   /** The size of the file. */
   readonly bytes: number;
@@ -22,9 +25,12 @@ export interface KeptDecision extends DecisionHead {
 export interface DecisionStore {
   /** Queues the record and returns immediately. Write errors are logged. */
   keep(record: DecisionRecord): void;
-  /** Newest first. */
+  /** Returns the stored decisions, newest first. */
   list(): readonly KeptDecision[];
-  /** The compressed document. @throws QuorateError QUORATE_NOT_FOUND */
+  /**
+   * Returns the compressed document of a decision.
+   * @throws QuorateError QUORATE_NOT_FOUND
+   */
   read(id: number): Promise<Uint8Array>;
   /** Waits for the queued writes. */
   close(): Promise<void>;
@@ -37,9 +43,12 @@ export interface DecisionStoreLimits {
 
 export const DECISION_LIMITS: DecisionStoreLimits = { count: 1_000, bytes: 64 * 1_048_576 };
 
-/** The most records queued for writing. Further ones are dropped. */
+/** The maximum number of records queued for writing. Further records are dropped. */
 const WAITING_MAX = 32;
-/** A file with a longer first line counts as damaged. */
+/**
+ * The maximum length of a decision file's first line. A file with a longer first line counts as
+ * damaged.
+ */
 const HEAD_BYTES_MAX = 16_384;
 const NAME = /^(\d{10})\.decision$/;
 

@@ -6,7 +6,8 @@ export interface DiskWatch {
   /** Returns the warning for the local status, or null if there is enough space. */
   warning(): string | null;
   /**
-   * Returns the problem to replicate. Its text omits the exact free space, so it rarely changes.
+   * Returns the disk space problem to report to all nodes, or null. The text omits the exact free
+   * space, so that the text rarely changes.
    */
   finding(): Pick<Finding, "severity" | "text"> | null;
   /**

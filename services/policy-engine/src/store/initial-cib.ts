@@ -6,7 +6,8 @@ import { QuorateError, reasonOf } from "@quorate/core";
 import { decodeText } from "@quorate/runtime";
 
 /**
- * Returns null if no file is configured. Drops the status section, which only the cluster writes.
+ * Reads the initial CIB, or returns null if no file is configured. Drops the status section, which
+ * only the cluster writes.
  * @throws QuorateError QUORATE_CONFIG_INVALID if the document is invalid or too large.
  */
 export async function readInitialCib(file: string | null): Promise<string | null> {

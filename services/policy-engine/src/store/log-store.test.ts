@@ -129,7 +129,7 @@ async function putBack(backup: string): ReturnType<typeof open> {
   await store.close();
   rmSync(dir, { recursive: true });
   cpSync(backup, dir, { recursive: true, preserveTimestamps: true });
-  await sleep(20); // the file system's clock ticks every 10 ms at most
+  await sleep(20); // file timestamps may advance only every 10 ms
   return open();
 }
 
