@@ -74,12 +74,12 @@ export class Gate {
   }
 
   /**
-   * Handles a DC's request to take control of this executor. Refuses it if its authority (term and
-   * view) is older than the current one.
+   * Handles a DC's request to take control of this executor. Refuses the request if the DC's
+   * authority (term and view) is older than the stored authority.
    *
-   * If the same request is repeated before any command, nothing changes. If it is repeated after
-   * commands, a new session starts: the DC may be starting over, and sequence numbers alone could
-   * not distinguish its new commands from the old ones.
+   * A repeat of the same request changes nothing if no command has been accepted since. Otherwise
+   * the repeat opens a new command session: the DC may have restarted its numbering, and sequence
+   * numbers alone could not distinguish its new commands from the old ones.
    */
   claim(authority: Authority, dc: NodeName): Refusal | null {
     const order = compareAuthority(authority, this.#record.authority);

@@ -30,8 +30,8 @@ export type ExecutorInput =
   /** Always the first input. Triggers recovery from the records passed to the constructor. */
   | { readonly kind: "restored" }
   /**
-   * `from` is "local" for requests on the node's unix socket, which only the local policy-engine
-   * may open. The reply carries the same token.
+   * A request. `from` is "local" if it arrived on the node's unix socket, which only the local
+   * policy-engine may open. The `reply` effect repeats the request's `token`.
    */
   | {
       readonly kind: "request";
@@ -46,11 +46,11 @@ export type ExecutorInput =
       readonly pid: number;
       readonly startTime: string | null;
     }
-  /** The agent was not started because `mayBegin` returned false. */
+  /** The agent was not started, because the last-moment quorum check (`mayBegin`) failed. */
   | { readonly kind: "withheld"; readonly callId: number }
   /**
-   * `lingering` is true if processes of the run are still alive (SIGKILL can wait for disk I/O). A
-   * `gone` input follows when they have exited.
+   * An agent run has ended. `lingering` is true if some of its processes are still alive (SIGKILL
+   * can wait for disk I/O). A `gone` input follows when those processes have exited.
    */
   | {
       readonly kind: "ended";
@@ -66,8 +66,9 @@ export type ExecutorInput =
   | { readonly kind: "tick" };
 
 /**
- * Effects are performed in order. A `persist` is durable before any later effect is performed,
- * including effects of later steps. Replies, reports and spawns depend on this.
+ * Effects are performed in order. A `persist` must reach the disk before any later effect is
+ * performed, including effects of later steps. No reply, report or agent start may therefore
+ * precede the write that records it.
  */
 export type ExecutorEffect =
   | { readonly kind: "persist"; readonly records: readonly StoredRecord[] }
@@ -92,9 +93,10 @@ export type ExecutorEffect =
   /** Kills the process group of a run. An `ended` input follows as usual. */
   | { readonly kind: "kill"; readonly callId: number }
   /**
-   * Kills any processes left by a run of a previous executor process (`session`). The caller passes
-   * in `gone` when none remain. `pid` is null if that executor exited before storing it; the
-   * processes are then found by a marker in their environment.
+   * Kills any processes left by an agent run of the previous executor process, which `session`
+   * identifies. The caller passes in a `gone` input when none remain. `pid` is null if that
+   * executor exited before storing the pid; the processes are then found by a marker in their
+   * environment.
    */
   | {
       readonly kind: "reap";
@@ -105,5 +107,8 @@ export type ExecutorEffect =
       readonly startTime: string | null;
     }
   | { readonly kind: "report"; readonly to: NodeName; readonly report: ExecutorReport }
-  /** Publishes every result to local watchers, including unchanged monitor results. */
+  /**
+   * Publishes a result to subscribers on this node. Emitted for every result, including unchanged
+   * monitor results.
+   */
   | { readonly kind: "result"; readonly result: OperationResult };

@@ -89,7 +89,7 @@ class Node {
     return this.#command(word.split(":"));
   }
 
-  /** Mirrors `ExecutorLoop.quorum`. */
+  /** Applies a quorum change in the same way as `ExecutorLoop.quorum`. */
   #quorum(isConnected: boolean): string {
     this.#core.noteQuorum(isConnected, this.#nowMs);
     return this.#step({ kind: "tick" });
@@ -419,8 +419,8 @@ describe("recurring monitors", () => {
 describe("a recurring monitor with a start-delay", () => {
   const STARTED = `${READY} 1:start:a at(2000) 1=0 ack(1)`;
   const MONITOR = "monitor:a:1000:20000:5000";
-  // The core answers ack(1) at once, so the position of that answer in the output shows whether an
-  // effect came before or after that step of the script.
+  // The core answers ack(1) at once. The scripts use that answer as a marker in the output, to show
+  // whether another effect came before or after the ack(1).
   test.each([
     {
       name: "first runs once the delay since the start has passed, then at each interval",

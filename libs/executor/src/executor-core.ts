@@ -74,9 +74,15 @@ class Core implements ExecutorCore {
   readonly #queues: ResourceQueues;
   readonly #recurring = new RecurringMonitors();
   readonly #reports = new ReportWindow();
-  /** Runs started before an executor restart that may still be alive, by call id. */
+  /**
+   * Agent runs that were started before an executor restart and whose processes may still be alive,
+   * keyed by call id.
+   */
   readonly #leftovers = new Map<number, FlightRecord>();
-  /** Tokens of `close` requests that are waiting for the node to become idle. */
+  /**
+   * Reply tokens of the `close` requests (planned departure) that are answered once the executor is
+   * idle.
+   */
   #closers: number[] = [];
   #lastCallId: number;
   #restoredAtMs: MonotonicMs = 0;
@@ -139,9 +145,9 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * After a reboot nothing is running, so this discards all stored state except the DC's authority
-   * (term and view). After a restart of only the executor, it kills interrupted runs and resumes
-   * the recurring monitors.
+   * Recovers from the stored state. After a reboot nothing is running, so all state except the DC's
+   * authority (term and view) is discarded. If only the executor restarted, interrupted agent runs
+   * are killed and the recurring monitors resume.
    */
   #restore(time: Time): void {
     if (this.#stored.bootId !== this.#bootId) {
@@ -267,8 +273,8 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * Queues an operation. Deduplicates by transition key, because a DC that starts over may resend
-   * it.
+   * Queues an operation, unless the same operation (by transition key) is already known. A DC that
+   * opens a new command session may resend operations.
    */
   #submit(operation: Operation, expiresAtMs: number | null, time: Time): void {
     const same = ({ transitionKey, resource, task }: Operation): boolean =>
@@ -322,8 +328,9 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * Ends an invalid operation with an error result. The command is still accepted, because a
-   * permanently refused sequence number would block all later commands.
+   * Ends an invalid operation with an error result. The command that carried the operation is
+   * accepted rather than refused, because commands are accepted in sequence and a permanent refusal
+   * would block all later commands.
    */
   #failInvalid(operation: Operation, problem: string, time: Time): void {
     const times = { startedAtMs: time.wallMs, rcChangedAtMs: time.wallMs, execMs: 0, queueMs: 0 };
@@ -438,7 +445,7 @@ class Core implements ExecutorCore {
     const rc = status === "done" || status === "error" ? outcome.rc : 1;
     const last = run.operation.intervalMs > 0 ? this.#history.last(run.operation) : null;
     // If the DC resubmitted the operation, treat its result as changed. A repeated failure then
-    // gets a new timestamp, and does not count as already expired.
+    // gets a new timestamp, so the scheduler does not take it for an old failure that has expired.
     const isOld = last?.operation.transitionKey === run.operation.transitionKey;
     const unchanged = isOld && last !== null && last.rc === rc && last.status === status;
     return {
@@ -469,8 +476,8 @@ class Core implements ExecutorCore {
    */
   #reportLost({ callId, operation, startedAtMs, queueMs }: FlightRecord): readonly StoredRecord[] {
     if (operation.intervalMs > 0 || this.#history.last(operation)?.callId === callId) return [];
-    // A read-only operation can simply be repeated. Any other leaves the resource in an unknown
-    // state.
+    // A read-only operation can simply be repeated. Any other operation leaves the resource in an
+    // unknown state.
     const status = changesState(operation.task) ? "lost" : "cancelled";
     const times = { startedAtMs, rcChangedAtMs: startedAtMs, execMs: 0, queueMs };
     const result: OperationResult = {
@@ -492,8 +499,9 @@ class Core implements ExecutorCore {
     );
     for (const job of late)
       this.#drop(job, "the operation timed out in the queue before it could start", time);
-    // A process stuck on a dead disk may never exit. Report the run after its timeout so that
-    // the DC can continue and fence this node if needed. The resource stays blocked.
+    // A process stuck on a dead disk may never exit. Report the run after its timeout so that the
+    // DC can continue and fence this node if needed. No new operation starts for the resource until
+    // the process exits.
     for (const flight of this.#leftovers.values()) {
       if (time.nowMs - this.#restoredAtMs < flight.operation.timeoutMs) continue;
       this.#leftovers.delete(flight.callId);
@@ -556,10 +564,9 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * Reports a queued command that never started, normally as cancelled. If the command would change
-   * the resource's state and was blocked by processes of an earlier run, it is reported as a
-   * timeout instead. Otherwise the DC would resend it forever and never fence a node with a dead
-   * disk.
+   * Reports a queued command that never started, normally as cancelled. A state-changing command
+   * that was blocked by processes of an earlier run is reported as a timeout instead. Otherwise the
+   * DC would resend the command forever and never fence a node with a dead disk.
    */
   #drop({ operation, acceptedAtMs }: Job, why: string, time: Time): void {
     const queueMs = Math.max(0, Math.round(time.nowMs - acceptedAtMs));
@@ -584,7 +591,8 @@ class Core implements ExecutorCore {
   }
 
   /**
-   * Kills a running monitor that would delay a command. The monitor may hang if its resource does.
+   * Kills the resource's running monitor so that it does not delay a command. A monitor can hang
+   * for as long as its resource hangs.
    */
   #killMonitor(resource: string, which: (operation: Operation) => boolean): void {
     const run = this.#queues.running(resource);

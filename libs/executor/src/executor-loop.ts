@@ -21,7 +21,10 @@ export type ReapRequest = Extract<ExecutorEffect, { readonly kind: "reap" }>;
 export interface RunningAgent {
   /** Kills the agent's process group. `onEnded` is called afterwards. */
   kill(): void;
-  /** True if shutdown need not wait: no process is running, and the run can be retried later. */
+  /**
+   * True if executor shutdown need not wait for this run, because it has no running process and can
+   * be retried later.
+   */
   mayBeLeft(): boolean;
 }
 
@@ -49,8 +52,9 @@ export interface ExecutorPorts {
   readonly report: (to: string, report: ExecutorReport) => void;
   readonly result: (result: OperationResult) => void;
   /**
-   * Signals that the loop is alive. Called after each step, and so at least once per tick. While a
-   * stalled disk blocks the loop, `diskWaitMs` is the time waited so far; otherwise it is 0.
+   * Signals that the executor loop is alive. Called after each step, and so at least once per tick.
+   * While a stalled disk blocks the loop, `diskWaitMs` is how long the loop has been blocked;
+   * otherwise `diskWaitMs` is 0.
    */
   readonly progress: (diskWaitMs: number) => void;
   readonly onCrash: (error: unknown) => void;
@@ -58,7 +62,7 @@ export interface ExecutorPorts {
 
 /**
  * Maximum number of queued requests. Further requests are refused, and their callers must retry.
- * Other inputs need no limit, because the number of agent runs bounds them.
+ * Other kinds of input need no limit, because each agent run produces only a few.
  */
 const REQUESTS_MAX = 500;
 /** Timer resolution for monitor intervals, time budgets and report retries. */

@@ -109,7 +109,7 @@ class World {
     const { resource, transitionKey } = operation;
     const alive = this.processes.filter((process) => process.resource === resource);
     expect(alive, `run ${callId} of ${resource} begins while others live`).toEqual([]);
-    // allow for processes left by earlier incarnations
+    // The limit allows for agent processes that survived earlier executor crashes.
     expect(this.processes.filter(({ ended }) => !ended).length).toBeLessThan(2 + this.incarnation);
     this.spawned += 1;
     if (operation.intervalMs === 0) {

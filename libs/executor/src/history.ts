@@ -47,9 +47,9 @@ export class History {
   }
 
   /**
-   * Returns the results that determine resource state, in call id order. Of a resource's successful
-   * non-recurring results, only the latest is kept. All failures, recurring operations and
-   * migrations (which come in pairs) are kept.
+   * Returns the results that determine resource state, in call id order. These are the latest
+   * successful non-recurring result of each resource, plus all results of failed operations,
+   * recurring operations and migrations (which come in pairs).
    */
   relevant(): OperationResult[] {
     const passed = new Set<ResourceId>();

@@ -1,4 +1,6 @@
-/** The schedule of recurring monitors. Each is due one interval after its previous run ended. */
+/**
+ * The schedule of recurring monitors. A monitor is due one interval after its previous run ended.
+ */
 import type { MonotonicMs } from "@quorate/core";
 import { operationKey } from "./store-records.ts";
 import type { Operation } from "./types.ts";

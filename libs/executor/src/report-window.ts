@@ -1,7 +1,7 @@
 /**
- * The send window for results going to the DC. Results are numbered from 1 per session and kept
- * until acknowledged. Every report starts at the oldest unacknowledged result, so a lost report
- * leaves no gap.
+ * The send window for results going to the DC. Results are numbered from 1 in each command session
+ * and kept until the DC acknowledges them. Every report begins with the oldest unacknowledged
+ * result, so the next report makes up for a lost report.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { operationKey } from "./store-records.ts";
@@ -21,13 +21,14 @@ export interface ReportBatch {
 const REPEAT_MS = 500;
 const BATCH_MAX = 32;
 /**
- * Maximum total length of the parameters in one report, in characters. A report is one bus message
- * and one log entry. The first result is always included.
+ * Maximum total length of the operation parameters in one report, in characters. The limit exists
+ * because a report must fit into one bus message and one Raft log entry. The first result is
+ * included even if it exceeds the limit.
  */
 const BATCH_LENGTH_MAX = 192 * 1024;
 /**
- * When more results than this are unacknowledged, the oldest one that a newer result replaces is
- * dropped.
+ * Limit on unacknowledged results. Above this limit, the oldest result that a newer result has
+ * superseded is dropped.
  */
 const PENDING_MAX = 512;
 
@@ -52,8 +53,9 @@ export class ReportWindow {
   }
 
   /**
-   * Drops the results up to `sequence`, which the DC has committed to the log. Ignores a number
-   * that was never sent, because it must belong to another session.
+   * Drops the results up to `sequence`, which the DC has committed to the Raft log. Ignores a
+   * sequence number that was never sent, because such an acknowledgement must belong to another
+   * session.
    */
   acknowledge(sequence: number): void {
     if (sequence > this.#sentSequence) return;
@@ -63,8 +65,8 @@ export class ReportWindow {
   }
 
   /**
-   * Makes the unacknowledged results due at once, after a DC has taken control of the executor.
-   * With `renumber`, they are numbered from 1 again for a new session.
+   * Schedules all unacknowledged results for immediate resending, after a DC has taken control of
+   * the executor. If `renumber` is true, the results are numbered from 1 again for a new session.
    */
   restart(renumber: boolean): void {
     this.#sentAtMs = Number.NEGATIVE_INFINITY;

@@ -18,8 +18,8 @@ export interface Job {
 }
 
 /**
- * A running operation. `repeat` is true for a recurring monitor after its first run; the DC does
- * not wait for that result.
+ * A running operation. `repeat` is true for the second and later runs of a recurring monitor; the
+ * DC does not wait for the results of those runs.
  */
 export interface Run {
   readonly callId: number;
@@ -75,8 +75,8 @@ export class ResourceQueues {
   }
 
   /**
-   * True if another run may start. Recurring monitors may use only half of the slots, so that hung
-   * monitors cannot delay a stop.
+   * True if the concurrency limit allows another run to start. Recurring monitors may use only half
+   * of the limit, so that hung monitors cannot delay a stop.
    */
   hasFreeSlot(repeat: boolean): boolean {
     const runs = this.runs();
@@ -90,8 +90,8 @@ export class ResourceQueues {
   }
 
   /**
-   * Removes and returns the oldest command whose resource is free. Returns null if there is no such
-   * command or no free slot.
+   * Removes and returns the oldest command whose resource has nothing running. Returns null if
+   * there is no such command or the concurrency limit is reached.
    */
   takeNext(): Job | null {
     if (!this.hasFreeSlot(false)) return null;
@@ -142,8 +142,8 @@ export class ResourceQueues {
   }
 
   /**
-   * Unblocks the resource that this run's leftover processes blocked. Returns its id, or null if
-   * the run blocked no resource.
+   * Unblocks the resource that was waiting for the leftover processes of run `callId` to exit.
+   * Returns the resource's id, or null if the run blocked no resource.
    */
   release(callId: number): ResourceId | null {
     for (const [resource, queue] of this.#queues) {

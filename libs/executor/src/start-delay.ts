@@ -1,15 +1,15 @@
 /**
- * An operation's `start-delay`, for agents that report success before the service responds. The DC
- * delays one-off operations itself. Recurring operations are sent at once and delayed in the
- * executor, so that they do not keep a transition open. Source: Pacemaker Explained, "Operation
- * Properties".
+ * Handles an operation's `start-delay`, which is meant for agents that report success before the
+ * service responds. The DC itself delays non-recurring operations. The DC sends recurring
+ * operations at once and the executor delays them, so that the transition need not wait. Source:
+ * Pacemaker Explained, "Operation Properties".
  */
 import type { WallMs } from "@quorate/core";
 import type { Operation } from "./types.ts";
 
 /**
- * Returns the delay, which the graph gives in whole milliseconds. A 0.1.0 DC sends the raw CIB text
- * (such as "30s"), which counts as no delay.
+ * Returns the operation's start delay, which the DC sends in whole milliseconds. A DC of version
+ * 0.1.0 sends the raw CIB text instead (such as "30s"), which counts as no delay.
  */
 export function startDelayMs({ meta }: Pick<Operation, "meta">): number {
   const text = meta["start_delay"] ?? "";
@@ -24,10 +24,10 @@ export function hasDelayedFirstRun(operation: Pick<Operation, "meta" | "interval
 /**
  * Returns the remaining delay before a recurring operation first runs.
  *
- * The delay counts from the resource's last state change (`changedAtMs`, null if unknown), because
- * the DC resends the operation in every transition until it has run, and after an executor restart.
- * With `interval-origin`, the delay is already the time until the next due run, and is returned
- * unchanged.
+ * The delay counts from the resource's last state change (`changedAtMs`, null if unknown) rather
+ * than from the command's arrival, because the DC resends the operation in every transition until
+ * the first run, and after an executor restart. With `interval-origin`, the DC has already computed
+ * the time until the next run, so the delay is returned unchanged.
  */
 export function remainingDelayMs(
   operation: Pick<Operation, "meta">,

@@ -1,6 +1,6 @@
 /**
- * The executor's persistent records. All survive an executor crash. The history and the in-flight
- * runs are discarded after a reboot.
+ * The executor's persistent records. All records survive an executor crash. After a reboot, the
+ * operation history and the records of in-flight runs are discarded.
  */
 import type { Authority, BootId, NodeName, SessionId, WallMs } from "@quorate/core";
 import type { StoredRecord } from "./effect.ts";
@@ -38,7 +38,7 @@ interface BootRecord {
 }
 
 export interface Stored {
-  /** Null in an empty store. */
+  /** The boot id under which the records were written. Null if the store is empty. */
   readonly bootId: BootId | null;
   readonly gate: GateRecord;
   readonly history: readonly OperationResult[];
@@ -75,7 +75,8 @@ export function gateRecord(gate: GateRecord): StoredRecord {
 }
 
 /**
- * Returns the DC's authority (term and view) if this is the record that stores it, otherwise null.
+ * Returns the DC's authority (term and view) stored in the given record, or null if the record
+ * holds something else.
  */
 export function recordedAuthority({ key, value }: StoredRecord): Authority | null {
   return key === GATE_KEY && value !== null ? (JSON.parse(value) as GateRecord).authority : null;
@@ -98,7 +99,8 @@ export function flightRemoval(resource: string): StoredRecord {
 }
 
 /**
- * Parses all records of a store. They are not validated, because the storage layer has checksums.
+ * Parses all records of a store. The records are not validated, because the storage layer has
+ * checksums.
  */
 export function readStored(records: Iterable<StoredRecord>): Stored {
   let bootId: BootId | null = null;

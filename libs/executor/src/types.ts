@@ -44,7 +44,9 @@ export interface OperationResult {
   /** Numbers the runs on this node, starting at 1. A higher id is a newer run. */
   readonly callId: number;
   readonly status: "done" | "timeout" | "error" | "cancelled" | "lost";
-  /** The OCF exit code. If the status is not done, it is 1, or 192 if the agent was never run. */
+  /**
+   * The OCF exit code. If `status` is not "done", the code is 1, or 192 if the agent was never run.
+   */
   readonly rc: number;
   /** The agent's `ocf-exit-reason:` text, or the executor's explanation. At most 512 characters. */
   readonly exitReason: string;
@@ -57,11 +59,14 @@ export interface OperationResult {
 
 export type ExecutorRequest =
   /**
-   * A DC takes control of the executor. The executor stores the DC's authority (term and view) and
-   * refuses all older ones from then on.
+   * A DC takes control of the executor. The executor stores the DC's authority (term and view), and
+   * from then on refuses requests with an older authority.
    */
   | { readonly kind: "claim"; readonly authority: Authority; readonly dc: NodeName }
-  /** Runs an operation. Commands are numbered consecutively from 1 after each `claim` request. */
+  /**
+   * Runs an operation. The DC numbers its commands consecutively, starting at 1 each time it takes
+   * control of the executor.
+   */
   | {
       readonly kind: "execute";
       readonly authority: Authority;
@@ -101,12 +106,12 @@ export type ExecutorRequest =
     }
   /**
    * Stops, demotes or monitors a local resource while the node has no quorum. Only the local
-   * policy-engine may send this.
+   * policy-engine may send this request.
    */
   | { readonly kind: "executeLocal"; readonly operation: Operation }
   /**
    * Prepares the node to leave the cluster cleanly: no further operation starts. The executor
-   * replies once it has stored this state and is idle.
+   * replies once it has recorded the request on disk and no operation is running.
    */
   | { readonly kind: "close"; readonly authority: Authority; readonly session: SessionId };
 
@@ -133,7 +138,10 @@ export type ExecutorReply =
       /** Operations running or queued now; their results follow as reports. */
       readonly inFlight: readonly Operation[];
     }
-  /** The command was accepted, now or earlier. `sequence` is the highest one accepted so far. */
+  /**
+   * The command was accepted, now or earlier. `sequence` is the highest sequence number accepted so
+   * far.
+   */
   | { readonly kind: "accepted"; readonly sequence: number }
   /**
    * A refusal. `authority` is the newest term and view that the executor has accepted, and

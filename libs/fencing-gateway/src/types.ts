@@ -17,7 +17,7 @@ export interface FenceRequest {
   /** Unique per attempt. A request with a known id gets the result of the existing attempt. */
   readonly fenceId: string;
   readonly action: FenceAction;
-  /** Null for list and monitor. */
+  /** The node to act on. Null for `list` and `monitor`. */
   readonly target: NodeName | null;
   /** The boot id of the target that is to be fenced; null if it was never known. */
   readonly targetBootId: BootId | null;
@@ -31,9 +31,9 @@ export interface FenceRequest {
    */
   readonly deviceTimeoutMs?: number;
   /**
-   * Marks an optional power status check, which only serves to shorten a wait. It is aborted with
-   * the outcome `refused` if a power command needs the same device or target. An advisory request
-   * with an empty device list aborts all such checks.
+   * Marks an optional power status check, which the DC uses only to shorten a wait. The gateway
+   * aborts the check with the outcome `refused` if a power command needs the same device or target.
+   * An advisory request with an empty device list aborts all such checks.
    */
   readonly isAdvisory?: true;
 }

@@ -197,7 +197,7 @@ describe("all nodes suspect a crashed node within dead time + two ticks + one de
     cluster.run(DEAD_MS + 2 * TICK_MS + delayMsMax);
     for (const name of dead)
       for (const view of cluster.views(name)) expect(view.state).toBe("suspected");
-    // with loss, the suspicion may need more heartbeats to spread
+    // With packet loss, more heartbeats may be needed before all nodes learn of the suspicion.
     cluster.run(delayMsMax + (seed % 50 === 0 ? 0 : 300 + BEAT_MS));
     for (const name of dead) {
       for (const view of cluster.views(name))

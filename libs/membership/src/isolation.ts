@@ -1,8 +1,9 @@
 /**
- * Detects that this node received no heartbeats at all for a while. The fault was then probably its
- * own link or the switch, so the silence says nothing about any one peer. After the first heartbeat
- * arrives again, this node does not list the other peers as suspects for one dead time, which lets
- * them reconnect too. Peers that were silent before the outage stay listed. Source: decision D3.
+ * Detects periods in which this node received no heartbeats from any peer. The fault was then
+ * probably this node's own link or the switch, so the silence says nothing about any one peer. For
+ * one dead time after heartbeats resume, this node does not list the still silent peers as
+ * suspects, which gives them time to reconnect too. Peers that were already silent before the
+ * outage stay listed. Source: decision D3.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { MISSING_INTERVALS, type Peer } from "./peer.ts";
@@ -43,7 +44,10 @@ export class Isolation {
     }
   }
 
-  /** `pausedMs` is the time for which this process did not run. */
+  /**
+   * Advances the time. `pausedMs` is how long this process was not running; that time does not
+   * count as isolation.
+   */
   tick(pausedMs: number, nowMs: MonotonicMs): void {
     if (this.#heardAtMs !== null) this.#heardAtMs = Math.min(this.#heardAtMs + pausedMs, nowMs);
     for (const [node, untilMs] of this.#excused) if (nowMs >= untilMs) this.#excused.delete(node);

@@ -9,17 +9,20 @@ export interface KeyRolloutReport {
   /** Members with no recent heartbeat under this node's current key, sorted. */
   readonly lacking: readonly NodeName[];
   /**
-   * Members named as the sender of packets that no valid key verifies, sorted. The name is
-   * unauthenticated.
+   * The members named as the sender of packets whose signature matches no accepted key, sorted.
+   * Such a sender name is unauthenticated.
    */
   readonly foreign: readonly NodeName[];
 }
 
-/** How long an observation stays valid; long enough to tolerate lost heartbeats. */
+/**
+ * How long a received packet counts as evidence of which key its sender uses. The period is long
+ * enough to tolerate lost heartbeats.
+ */
 const PRESENT_MS = 3_000;
 /**
- * How long all members must have had the key. This lets an administrator undo the change, and lets
- * all nodes see that it is complete.
+ * How long all members must have had the new key before the rotation is complete. The wait lets an
+ * administrator undo the rotation, and lets every node see that all members have the key.
  */
 const SETTLED_MS = 10_000;
 
@@ -46,9 +49,9 @@ export class KeyRollout {
   }
 
   /**
-   * `heard` holds the reachable members. They are not reported for packets that fail verification,
-   * because during a rotation a member sends each heartbeat once per key, and we may know only one
-   * of its keys.
+   * Reports which members lack the current key. `heard` holds the reachable members, which are
+   * never listed as using an unknown key: during a rotation a member sends each heartbeat once per
+   * key, and this node may know only one of those keys.
    */
   report(
     members: readonly NodeName[],

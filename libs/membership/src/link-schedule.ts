@@ -1,7 +1,7 @@
 /**
- * Decides on which links each heartbeat round is sent. A heartbeat over NATS wakes every node and
- * every nats-server. NATS is therefore only a backup link: while all peers are reachable on another
- * link, it carries only every second regular round. Pure.
+ * Decides on which links each round of heartbeats is sent. A heartbeat over NATS is expensive,
+ * because it wakes every node and every nats-server. NATS is therefore only a backup link: while
+ * all peers are reachable on another link, NATS carries only every second periodic heartbeat. Pure.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { MISSING_INTERVALS, type Peer } from "./peer.ts";
@@ -47,9 +47,9 @@ export class LinkSchedule {
   }
 
   /**
-   * True if this backup link may skip a round: every reachable peer's heartbeats must also arrive
-   * on a main link. No such peer may be older than 0.3.0, because it would count the skipped
-   * heartbeats as lost.
+   * True if this backup link may skip a heartbeat. That requires that the heartbeats of every
+   * reachable peer also arrive on a main link, and that no reachable peer is older than version
+   * 0.3.0. An older peer would count the skipped heartbeats as lost.
    */
   #canLeaveOut(link: LinkName, peers: readonly Peer[], nowMs: MonotonicMs): boolean {
     if (!this.#spare.includes(link)) return false;

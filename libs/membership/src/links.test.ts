@@ -91,7 +91,7 @@ test("counts lost heartbeats per link", () => {
   hear(40, "san");
   for (const sequence of [41, 42, 43, 44]) hear(sequence, "lan");
   hear(44, "san");
-  hear(43, "san"); // late
+  hear(43, "san"); // arrives out of order
   expect(Object.fromEntries(lost() ?? [])).toEqual({ lan: 0, san: 3 });
   use(["lan", "san", "new"]);
   // the link's first sequence number is unknown, so no earlier heartbeat counts as lost
@@ -107,7 +107,8 @@ test("a backup link carries every second heartbeat while another is up and the p
   const membership = createMembership(config, { bootId: "boot-a", session: "A" }, 0);
   let [nowMs, sequence] = [0, 0];
   /**
-   * Counts the heartbeats sent on each link in one second, while the peer's arrive on `heardOn`.
+   * Counts the heartbeats sent on each link in one second, while the peer's heartbeats arrive on
+   * the link `heardOn`.
    */
   const run = (heardOn: string, linkSequence: boolean): number[] => {
     const sent: string[] = [];

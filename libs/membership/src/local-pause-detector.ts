@@ -1,14 +1,14 @@
 /**
- * Detects that this process itself ran late. A process that was stopped, swapped out or starved
- * sees silence that its peers did not cause, so it must allow for that before suspecting them.
+ * Detects that this process itself ran late. A process that was stopped, swapped out or starved of
+ * CPU sees silence that its peers did not cause, and must allow for that before it suspects a peer.
  * Source: decision D3; Dadgar et al., "Lifeguard: Local Health Awareness" (2018).
  *
  * Two corrections are derived from the gaps between ticks:
- * - A gap counts as silence only for its planned length plus one heartbeat interval. The rest is
- *   `pausedMs`, in which we were not listening.
- * - Lateness builds up `graceMs`, which extends every deadline. It is capped at the dead time and
- *   decays while ticks are on time. So even a process that is always late detects silence
- *   eventually.
+ * - A gap counts as silence of peers only for its planned length plus one heartbeat interval. The
+ *   rest is `pausedMs`, in which this process was not listening.
+ * - Late ticks build up `graceMs`, which extends every deadline. `graceMs` decays while ticks are
+ *   on time. It is capped at the dead time, so even a process that is always late detects a silent
+ *   peer eventually.
  *
  * After a gap longer than the dead time, buffered heartbeats of unknown age may carry outdated
  * suspicions. Only suspicions received from `suspicionsValidFromMs` on are trusted.
@@ -25,8 +25,9 @@ export interface SelfHealthConfig {
 /** While ticks are on time, the grace period shrinks by this fraction of the elapsed time. */
 const GRACE_DECAY = 0.5;
 /**
- * After this many long gaps in a row, suspicions are trusted at once, so that an always-late
- * process still learns of dead peers.
+ * After a long pause of this process, the suspicions in received heartbeats are distrusted for a
+ * while. After this many long pauses in a row they are trusted at once, so that a process that
+ * always runs late still learns of dead peers.
  */
 const LONG_GAPS_MAX = 8;
 
@@ -41,7 +42,7 @@ export class SelfHealth {
     this.#config = config;
   }
 
-  /** The time currently added to every deadline. */
+  /** Extra time added to the dead time because this process has recently been running late. */
   get graceMs(): number {
     return this.#graceMs;
   }
@@ -56,8 +57,8 @@ export class SelfHealth {
   }
 
   /**
-   * Records a tick that was due at `dueMs`. Returns how much of the preceding gap must not count as
-   * silence of peers.
+   * Records a tick that was due at `dueMs`. Returns how much of the time since the previous tick
+   * counts as a pause of this process rather than as silence of its peers.
    */
   tick(nowMs: MonotonicMs, dueMs: MonotonicMs): number {
     const { tickMs, beatIntervalMs, deadTimeMs } = this.#config;

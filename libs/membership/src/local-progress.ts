@@ -10,8 +10,8 @@ interface LivenessSignal {
 }
 
 /**
- * A daemon that is blocked on its disk keeps reporting that. If these reports stop for this long,
- * the daemon counts as hung.
+ * A daemon that is blocked on a disk write reports the wait periodically. If these reports stop for
+ * this long, the daemon counts as hung.
  */
 const DISK_WAIT_VALID_MS = 3_000;
 
@@ -33,7 +33,10 @@ export class LocalProgress {
       if (sign !== null) sign.atMs = Math.min(sign.atMs + pausedMs, nowMs);
   }
 
-  /** The longest current wait for the disk; 0 if there is none. */
+  /**
+   * Returns how long the policy-engine or the executor has been waiting for the disk, whichever is
+   * longer; 0 if neither is waiting.
+   */
   diskWaitMs(nowMs: MonotonicMs): number {
     const { policyEngine, executor } = this.#signs;
     return Math.max(diskWaitOf(policyEngine, nowMs), diskWaitOf(executor, nowMs));

@@ -27,8 +27,8 @@ export interface MembershipPorts {
   /** Publishes a report to this node's other services. */
   readonly report: (report: MembershipReport) => void;
   /**
-   * Reads the member list that this node's policy-engine publishes from its store. Yields null if
-   * none has been published yet or it cannot be read.
+   * Reads the member list that this node's policy-engine publishes from its store. Passes null to
+   * `onRead` if the list has not been published yet or cannot be read.
    */
   readonly readRoster: (onRead: (roster: KnownRoster | null) => void) => void;
   /** Called before each tick, so that other periodic work needs no timer of its own. */
@@ -116,7 +116,7 @@ export class MembershipLoop {
   }
 
   #readRoster(nowMs: MonotonicMs): void {
-    // one read at a time: the disk may hang
+    // Start only one read at a time, because the disk may hang.
     if (this.#isReading || nowMs < this.#nextRosterMs) return;
     this.#nextRosterMs = nowMs + ROSTER_MS;
     this.#isReading = true;
@@ -127,8 +127,8 @@ export class MembershipLoop {
   }
 
   /**
-   * Applies a changed member list. Once a list is known, a result of "no cluster" is ignored:
-   * this node's store may have been wiped, but the other members still vote.
+   * Applies a changed member list. Once a list is known, a later report that the node belongs to no
+   * cluster is ignored: this node's store may have been wiped, but the other members still vote.
    */
   #takeRoster(found: KnownRoster): void {
     const { names, learners = [] } = found;

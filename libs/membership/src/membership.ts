@@ -1,18 +1,19 @@
 /**
  * One node's failure detector: sends and receives heartbeats, and reports which peers are
- * reachable. Pure. The host passes in a tick at `nextTickMs` and each authenticated heartbeat, and
- * performs the effects in order. Source: decision D3.
+ * reachable. Pure. The caller passes in each authenticated heartbeat and a tick at `nextTickMs`,
+ * and performs the effects in order. Source: decision D3.
  *
  * - A heartbeat goes to every peer on every link each `beatIntervalMs` (see link-schedule.ts for
- *   the exception), and at once when its content changes. At most `BURST_MAX` extra rounds are sent
- *   between two regular ones, which prevents feedback loops; later changes go with the next regular
- *   round.
+ *   the exception), and at once when its content changes. At most `BURST_MAX` extra heartbeats are
+ *   sent between two periodic ones, which prevents feedback loops; later changes go out with the
+ *   next periodic heartbeat.
  * - A peer that is silent on all links for `deadTimeMs` is suspected at the next tick, or later if
  *   this process itself ran late (local-pause-detector.ts).
- * - A report is sent on each change and every `REPORT_INTERVAL_MS`, but not until the view is
- *   reliable: a restart of this process must not look like the loss of all peers (invariant 8).
- *   While no peer is reachable, our own links may not be open yet, so for `CONNECT_MS` we neither
- *   suspect members of the view nor report a loss of quorum.
+ * - A membership report is sent on each change and every `REPORT_INTERVAL_MS`. After startup,
+ *   reports begin only once peers have had time to connect, because a restart of this process must
+ *   not look like the loss of all peers (invariant 8). While no peer is reachable, our own links
+ *   may not be open yet, so for the first `CONNECT_MS` we neither suspect members of the view nor
+ *   report a loss of quorum.
  */
 import {
   type BootId,
@@ -55,17 +56,18 @@ export interface MembershipSelf {
 
 const BURST_MAX = 8;
 /**
- * Reports are promised at least once a second. This interval leaves a margin of more than one tick.
+ * Subscribers expect a membership report at least once a second. This interval meets that deadline
+ * even if a tick is late.
  */
 const REPORT_INTERVAL_MS = 900;
 /**
- * Time allowed after startup for the links to open. Peers accept proxy heartbeats on behalf of this
- * node for just as long.
+ * Time allowed after startup for the heartbeat links to open. It equals the time for which peers
+ * accept proxy heartbeats, which the policy-engine sends while this process is down.
  */
 const CONNECT_MS = DAEMON_DOWN_MS_MAX;
 /**
- * Every report says how long ago each service last made progress. Only a change of at least this
- * size triggers an extra report.
+ * Every membership report includes the time since each service's last liveness signal. A change in
+ * that time triggers an extra report only if the change is at least this large.
  */
 const PROGRESS_STEP_MS = 1_000;
 
@@ -87,7 +89,7 @@ class FailureDetector implements Membership {
   /** When this process started listening to the current set of peers. */
   #startedAtMs: MonotonicMs;
   #links: readonly LinkName[];
-  /** Sorted by name. */
+  /** The peers, sorted by name. */
   #peers: ReadonlyMap<NodeName, Peer> = new Map();
   #voters: readonly NodeName[];
   #isBootstrapped: boolean;
@@ -109,7 +111,8 @@ class FailureDetector implements Membership {
   #reportDue = false;
   #settled = false;
   /**
-   * Members of the current view, from the `seed` input, whose silence timers have not started yet.
+   * Members of the current view whose dead-time timers have not started yet. The `seed` input
+   * supplies the names.
    */
   #members: readonly NodeName[] = [];
 
@@ -218,7 +221,10 @@ class FailureDetector implements Membership {
     );
   }
 
-  /** Applies a new member list. If it adds a peer, reports are held back as after startup. */
+  /**
+   * Applies a new member list. If the list adds a peer, membership reports are suspended until the
+   * new peer has had time to connect, as after startup.
+   */
   #onRoster({ voters, learners = [], nowMs }: Extract<MembershipInput, { kind: "roster" }>): void {
     const before = this.#peers;
     this.#voters = voters;
@@ -257,8 +263,8 @@ class FailureDetector implements Membership {
   }
 
   /**
-   * Returns the time of the next tick: the next heartbeat, or every `tickMs` while a peer's
-   * heartbeat is missing.
+   * Returns when the next tick is due: normally when the next heartbeat must be sent, but after
+   * only `tickMs` while a peer's heartbeat is overdue.
    */
   #planTick(nowMs: MonotonicMs): MonotonicMs {
     const soonMs = nowMs + this.#tickMs;
@@ -343,8 +349,10 @@ class FailureDetector implements Membership {
   }
 
   /**
-   * True once the first report may be sent. That is when heartbeats work in both directions with
-   * all peers, or the dead time has passed and there is quorum, or `CONNECT_MS` has passed.
+   * True once the first membership report may be sent. Any one of these conditions suffices:
+   * - Heartbeats work in both directions with all peers.
+   * - The dead time has passed and there is quorum.
+   * - `CONNECT_MS` has passed.
    */
   #isViewReliable(nowMs: MonotonicMs): boolean {
     const { node, deadTimeMs } = this.#config;

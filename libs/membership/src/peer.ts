@@ -1,19 +1,20 @@
 /**
  * This node's state for one peer: which heartbeats to accept, how long the peer has been silent,
- * and its latest heartbeat. Signatures are checked earlier. Source: decision D3.
+ * and the peer's latest heartbeat. The caller has already verified the signatures. Source: decision
+ * D3.
  *
  * A heartbeat is accepted only if it proves that the peer is alive now and has received a heartbeat
- * from this process. It must echo our session id (chosen at process start), must not belong to an
- * earlier session of the peer, and must have the highest sequence number on its link so far.
- * Replayed packets fail these checks. A heartbeat from an unknown session is not accepted, but
- * gives us the session id to echo.
+ * from this process. The heartbeat must echo our session id (chosen at process start), must not
+ * belong to an earlier session of the peer, and must have the highest sequence number on its link
+ * so far. Replayed packets fail these checks. A heartbeat that fails only because it does not echo
+ * our session id still gives us the peer's session id to echo.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName, LinkReport } from "./types.ts";
 
 /**
- * The result of receiving a heartbeat. `learned` means that it was not accepted, but the peer needs
- * a reply to learn our session.
+ * The result of receiving a heartbeat. `learned` means that the heartbeat was not accepted, but
+ * that we must reply so that the peer learns our session id.
  */
 export type Reception = "counted" | "learned" | "ignored";
 
@@ -28,7 +29,7 @@ export interface PeerConfig {
 
 /**
  * While a node's membership process is down, its policy-engine sends proxy heartbeats instead.
- * Peers accept them for this long.
+ * Peers accept proxy heartbeats for this long after the last real heartbeat.
  */
 export const DAEMON_DOWN_MS_MAX = 5_000;
 /** How long to wait for a peer that announced a restart. */
@@ -39,8 +40,8 @@ export const RESTART_MS_MAX = 15_000;
  */
 const RETIRED_MAX = 1_024;
 /**
- * If the peer's current session sent a heartbeat within this many intervals, an unverified session
- * cannot replace it.
+ * While the peer's current session has sent a heartbeat within this many heartbeat intervals,
+ * heartbeats that carry another session id and could be replays do not replace that session.
  */
 const TRUSTED_INTERVALS = 2;
 /**
@@ -70,7 +71,10 @@ export class Peer {
   readonly #retired = new Set<SessionId>();
   #session: SessionId | null = null;
   #bootId: BootId | null = null;
-  /** When the first heartbeat with `#bootId` was accepted; null once the boot is no longer new. */
+  /**
+   * When the first heartbeat with the peer's current boot id was accepted. Reset to null once the
+   * other nodes have had time to see that boot id too.
+   */
   #newBootSinceMs: MonotonicMs | null = null;
   #echo: SessionId | null = null;
   #unknown: SessionId | null = null;
@@ -88,8 +92,8 @@ export class Peer {
   }
 
   /**
-   * Replaces the set of links, keeping the state of those that remain. A new link accepts only
-   * heartbeats newer than the latest one.
+   * Replaces the set of links, keeping the state of the links that remain. A new link accepts only
+   * heartbeats that are newer than the peer's latest accepted heartbeat.
    */
   useLinks(links: readonly LinkName[]): void {
     for (const known of this.#linkStates.keys())
@@ -146,8 +150,8 @@ export class Peer {
   }
 
   /**
-   * When the peer's silence timer started; null if it is not running or the peer is already
-   * suspected.
+   * The time from which the peer's silence is measured. Null if no heartbeat is expected from the
+   * peer yet, or if the peer is already suspected.
    */
   get countsFromMs(): MonotonicMs | null {
     return this.#suspected ? null : this.#silentSinceMs;
@@ -222,7 +226,10 @@ export class Peer {
     this.#silentSinceMs ??= nowMs;
   }
 
-  /** Removes a pause of this process, which has just ended, from all silence timers. */
+  /**
+   * Deducts `pausedMs`, for which this process was just paused, from the peer's measured silence on
+   * all links.
+   */
   excludePause(pausedMs: number, nowMs: MonotonicMs): void {
     const later = (atMs: MonotonicMs | null): MonotonicMs | null =>
       atMs === null ? null : Math.max(atMs, Math.min(atMs + pausedMs, nowMs));
@@ -278,8 +285,8 @@ export class Peer {
   }
 
   /**
-   * Handles a heartbeat that does not echo our session id. It could be a replay, so it never
-   * replaces a session of the peer that is still sending.
+   * Handles a heartbeat that does not echo our session id. Such a heartbeat could be a replay, so
+   * its session id is ignored while the peer's current session is still sending.
    */
   #learn(session: SessionId, nowMs: MonotonicMs): Reception {
     if (session === this.#session) return "ignored"; // the peer has not received our heartbeats yet
@@ -308,8 +315,10 @@ export class Peer {
   }
 
   /**
-   * Accepts a proxy heartbeat only for a reachable peer with the known boot id. It postpones
-   * suspicion to at most `DAEMON_DOWN_MS_MAX` after the last real heartbeat.
+   * Handles a proxy heartbeat, which the peer's policy-engine sends while the peer's membership
+   * process is down. The heartbeat is accepted only if the peer is reachable and its boot id is
+   * unchanged. Proxy heartbeats postpone suspicion to at most `DAEMON_DOWN_MS_MAX` after the last
+   * real heartbeat.
    */
   #acceptProxy(beat: Beat, nowMs: MonotonicMs): boolean {
     if (!this.heard || this.#heardAtMs === null || beat.bootId !== this.#bootId) return false;
@@ -323,7 +332,8 @@ export class Peer {
   }
 
   #retire(session: SessionId): void {
-    if (session === this.#session) return; // a proxy may reuse the membership process's session
+    // proxy heartbeats may carry the membership process's session id
+    if (session === this.#session) return;
     this.#retired.add(session);
     const [oldest] = this.#retired;
     if (this.#retired.size > RETIRED_MAX && oldest !== undefined) this.#retired.delete(oldest);
@@ -331,8 +341,8 @@ export class Peer {
 }
 
 /**
- * Returns the number of heartbeats lost on the link since the previous one; 0 for the first
- * heartbeat.
+ * Returns the number of heartbeats lost on the link between the previous heartbeat and `beat`; 0
+ * for the link's first heartbeat.
  */
 function lostBetween({ heardAtMs, sequence, linkSequence }: LinkState, beat: Beat): number {
   if (heardAtMs === null || sequence < 0) return 0;

@@ -8,24 +8,28 @@ import type { Beat, LinkName, MembershipReport, Progress } from "./types.ts";
 export interface DaemonDownOptions {
   readonly clusterId: string;
   /**
-   * The last report of the membership process. It holds the peers' sessions, which heartbeats must
-   * echo.
+   * The last report of the membership process. The report holds the peers' session ids, which
+   * heartbeats must echo.
    */
   readonly report: MembershipReport;
   readonly link: LinkName;
   /** The policy-engine's own session, not that of the membership process. */
   readonly session: SessionId;
-  /** Increases within `session`, across all outages of the membership process. */
+  /**
+   * The heartbeat's sequence number. It must keep increasing within `session`, even across separate
+   * outages of the membership process.
+   */
   readonly sequence: number;
   readonly progress: Progress;
 }
 
 /**
- * Builds the proxy heartbeat to send to all peers every `beatIntervalMs` while membership's reports
- * are missing. It keeps this node from being suspected for up to `DAEMON_DOWN_MS_MAX` after its
- * last real heartbeat. A peer ignores it if that peer has restarted since, already suspects this
- * node, or knows it under another boot id. It lists no peers as reachable or suspected, because
- * this node receives no heartbeats meanwhile.
+ * Builds the proxy heartbeat that the policy-engine sends to all peers every `beatIntervalMs` while
+ * it gets no reports from the membership process. Proxy heartbeats keep this node from being
+ * suspected for up to `DAEMON_DOWN_MS_MAX` after its last real heartbeat. A peer ignores them if
+ * that peer has restarted since, already suspects this node, or knows this node under another boot
+ * id. A proxy heartbeat lists no peers as reachable or suspected, because this node receives no
+ * heartbeats during the outage.
  */
 export function daemonDownBeat({
   clusterId,

@@ -9,14 +9,17 @@ import type { MembershipReport, PeerReport } from "./types.ts";
 export interface ReportInput {
   readonly node: NodeName;
   readonly voters: readonly NodeName[];
-  /** Sorted by name. */
+  /** The peers, sorted by name. */
   readonly peers: readonly Peer[];
   readonly nowMs: MonotonicMs;
   /** Suspicions received before this time may be outdated; see local-pause-detector.ts. */
   readonly suspicionsValidFromMs: MonotonicMs;
 }
 
-/** A peer is mutual if we receive its heartbeats and it reports receiving ours. */
+/**
+ * True if heartbeats work in both directions: we receive the peer's heartbeats, and the peer
+ * reports receiving ours.
+ */
 export function isMutual(peer: Peer, self: NodeName): boolean {
   return peer.heard && (peer.latest?.hears.includes(self) ?? false);
 }
@@ -66,9 +69,9 @@ function accusersOf(input: ReportInput): ObserversByPeer {
     const counts =
       voting.has(peer.node) && peer.latestAtMs >= suspicionsValidFromMs && peer.hasCurrentView;
     if (!counts || peer.latest === null) return [];
-    // Ignore all suspicions in a heartbeat that suspects this node. It may be old, having waited in
-    // a buffer while this machine was paused. If the machine's clock stopped too, there is no other
-    // way to detect that.
+    // Ignore all suspicions in a heartbeat that suspects this node. Such a heartbeat may be
+    // outdated, because it may have waited in a buffer while this machine was paused. If the
+    // machine's clock stopped too, being suspected is the only sign of the pause.
     if (peer.latest.suspects.includes(node)) return [];
     return peer.latest.suspects.filter((name) => {
       const suspect = byName.get(name);
@@ -82,8 +85,8 @@ function accusersOf(input: ReportInput): ObserversByPeer {
 }
 
 /**
- * Collects the observers of each peer. They are visited in name order, so the lists need no
- * sorting, which matters in large clusters.
+ * For each peer, collects the nodes that make a given observation about it, such as suspecting it.
+ * Nodes are visited in name order, so the lists need no sorting, which matters in large clusters.
  */
 function collectObservers(
   { node, peers }: ReportInput,

@@ -11,7 +11,8 @@ import type { NearMiss } from "./near-miss/near-miss-record.ts";
 export type LinkName = string;
 
 /**
- * Time in ms since each local service last showed progress; null while its process is not running.
+ * Time in ms since each local service's last liveness signal. A value is null while that service's
+ * process is not running.
  */
 export interface Progress {
   /** Time since the policy-engine's last liveness signal to this membership service. */
@@ -29,12 +30,18 @@ export interface Beat {
   readonly clusterId: string;
   readonly from: NodeName;
   readonly bootId: BootId;
-  /** New at each start of the sending process; peers echo it. */
+  /**
+   * A random id chosen at each start of the sending process. Peers echo the id in their own
+   * heartbeats.
+   */
   readonly session: SessionId;
-  /** Increases within a session. */
+  /** The heartbeat's sequence number, which increases within a session. */
   readonly sequence: number;
   readonly link: LinkName;
-  /** Sequence number on this link. Absent before 0.3.0, when every round used every link. */
+  /**
+   * The heartbeat's sequence number on this link. Absent before version 0.3.0, which sent every
+   * heartbeat on every link.
+   */
   readonly linkSequence?: number;
   /**
    * The latest session id that the sender has received from each peer. A receiver accepts a
@@ -44,9 +51,9 @@ export interface Beat {
   /** Peers whose heartbeats the sender currently receives, sorted. */
   readonly hears: readonly NodeName[];
   /**
-   * Peers that the sender suspects, sorted. They are silent now, and either were reachable before
-   * or are members of the current view. Other peers that were never seen are neither here nor in
-   * `hears`.
+   * The peers that the sender suspects, sorted. A suspected peer is silent now, and either was
+   * reachable before or is a member of the current view. A non-member that was never seen is listed
+   * neither here nor in `hears`.
    */
   readonly suspects: readonly NodeName[];
   /**
@@ -55,22 +62,23 @@ export interface Beat {
    */
   readonly suspectedLives: Readonly<Record<NodeName, BootId>>;
   /**
-   * Announces a restart of the sending process. Receivers wait this long before they start to count
-   * its silence.
+   * Announces that the sending process is about to restart. Receivers wait this long before they
+   * start the dead-time timer for the sender.
    */
   readonly pauseMs?: number;
   /**
-   * A scheduling delay that the sender has just had. Receivers use it only to explain a gap in its
-   * heartbeats.
+   * A scheduling delay that the sender has just had. Receivers use this field only to explain a gap
+   * in the sender's heartbeats.
    */
   readonly delay?: Delay;
   /** The sender's Quorate version. Older versions omit it. */
   readonly version?: string;
   readonly progress: Progress;
   /**
-   * "leaving" announces a planned departure. "daemon-down" marks a proxy heartbeat from the
-   * policy-engine (see `daemonDownBeat`); it has its own session and sequence, and only its
-   * identity and echoes are used.
+   * "leaving" announces a planned departure. "daemon-down" marks a proxy heartbeat, which the
+   * policy-engine sends while the membership process is down (see `daemonDownBeat`). A proxy
+   * heartbeat has its own session id and sequence numbers, and receivers use only its sender
+   * identity and `echoes`.
    */
   readonly state: "up" | "leaving" | "daemon-down";
 }
@@ -87,9 +95,10 @@ export interface LinkReport {
 export interface PeerReport {
   readonly node: NodeName;
   /**
-   * This node's own view of the peer. `pending` means that this process has not accepted a
-   * heartbeat from it yet. A pending member of the current view becomes `suspected` after the dead
-   * time. `leaving` means that the peer is alive and has announced its departure.
+   * This node's own opinion of the peer. `pending` means that this process has not accepted a
+   * heartbeat from the peer yet. A pending peer that is a member of the current view becomes
+   * `suspected` after the dead time. `leaving` means that the peer is alive and has announced its
+   * departure.
    */
   readonly state: "pending" | "alive" | "suspected" | "leaving";
   readonly bootId: BootId | null;
@@ -104,9 +113,9 @@ export interface PeerReport {
   /** True if more than half of all voters are in `suspectedBy`. */
   readonly majoritySuspects: boolean;
   /**
-   * True if heartbeats work in both directions: we accept the peer's, and they list us in `hears`.
-   * If only one direction works, the receiving side reports `alive` but not mutual, and the other
-   * side suspects.
+   * True if heartbeats work in both directions: we accept the peer's heartbeats, and those
+   * heartbeats list this node in `hears`. If only one direction works, the node that still receives
+   * heartbeats reports the peer as `alive` but not mutual, and the other node suspects its peer.
    */
   readonly mutual: boolean;
   readonly progress: Progress | null;
@@ -137,7 +146,10 @@ export interface MembershipReport {
    * members. Absent if there are none.
    */
   readonly strangers?: readonly NodeName[];
-  /** Like `Progress.diskWaitMs`, for this node. */
+  /**
+   * How long this node's policy-engine or executor has been blocked on a write to the data disk.
+   * Absent if neither is blocked.
+   */
   readonly diskWaitMs?: number;
   /** The state of the cluster key and its rotation. Older versions omit it. */
   readonly key?: KeyReport;
@@ -151,10 +163,7 @@ export interface MembershipReport {
 export interface KeyReport extends KeyRolloutReport {
   /** Identifies the current key without revealing it. */
   readonly id: string;
-  /**
-   * Time since the key was changed, while the previous key is still accepted. Null if no previous
-   * key is accepted.
-   */
+  /** Time since the cluster key was changed. Null unless the previous key is still accepted. */
   readonly formerMs: number | null;
 }
 
@@ -175,7 +184,7 @@ export interface MembershipConfig {
   readonly links: readonly LinkName[];
   /** Backup links, which carry fewer heartbeats while another link is up. Default: none. */
   readonly spareLinks?: readonly LinkName[];
-  /** Default 100. */
+  /** Interval between heartbeats. Default 100. */
   readonly beatIntervalMs: number;
   /**
    * Silence on all links after which a peer is suspected. Default 600; at least 3 heartbeat
@@ -197,7 +206,7 @@ export type MembershipInput =
       readonly link: LinkName;
       readonly beat: Beat;
     }
-  /** A local service showed progress. */
+  /** A local service sent a liveness signal. */
   | {
       readonly kind: "progress";
       readonly nowMs: MonotonicMs;

@@ -1,12 +1,12 @@
 /**
- * Tracks nodes that send heartbeats but are not in our member list. This is used only to avoid
- * bootstrapping a second cluster next to theirs.
+ * Tracks nodes that send heartbeats but are not in our member list. The only purpose is to avoid
+ * bootstrapping a second cluster when those nodes already form a cluster.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 
 /**
- * How long a sender is remembered. Heartbeats come ten times a second, and reports at least once a
- * second.
+ * How long an unknown sender is remembered after its last heartbeat. The period spans many
+ * heartbeats (ten a second) and several membership reports (at least one a second).
  */
 const PRESENT_MS = 3_000;
 const UNKNOWN_PEERS_MAX = 64;

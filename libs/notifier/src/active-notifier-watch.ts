@@ -44,7 +44,10 @@ export class ActiveWatch {
     this.#lastReplyAtMs = ports.timers.nowMs();
   }
 
-  /** Queries the DC now, and then every second. Call it when the DC may have changed. */
+  /**
+   * Queries which node is the DC now, and then every second. Call this method when the DC may have
+   * changed.
+   */
   check(): void {
     if (this.#isAsking || this.#isClosed) return;
     this.#cancelNext();

@@ -25,7 +25,8 @@ const TYPE_MAX = 100;
 export function failingAlarm(route: Route, failure: DeliveryFailure): Alarm {
   const message = `deliveries to ${route.name} are failing: ${failure.reason}`;
   const alarm = errorOf(route, failure, { type: "notifier.delivery-failing", message });
-  // If only the event archive is affected, people are still notified, so a warning is enough.
+  // A failure of the event archive is only a warning, because the other recipients still get the
+  // events.
   return route.isCopy === true ? { ...alarm, severity: "warning" } : alarm;
 }
 

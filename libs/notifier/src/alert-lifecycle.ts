@@ -15,7 +15,10 @@ export interface AlertUpdate {
   readonly key: string;
   /** The type of the event that opens the alert. */
   readonly name: string;
-  /** Alertmanager identifies an alert by its labels, so each severity is an alert of its own. */
+  /**
+   * The alert's severity. Alertmanager identifies an alert by its labels, so it treats the same
+   * alert with another severity as a separate alert.
+   */
   readonly severity: EventSeverity;
   readonly node: string | null;
   readonly resource: string | null;
@@ -23,9 +26,9 @@ export interface AlertUpdate {
 }
 
 /**
- * Maps an event type to the differently named alert that it opens or updates. Do not add events
- * that can occur after the alert is resolved, because they would reopen it. For example,
- * `group.failover-completed` can follow `node.joined`.
+ * Maps an event type to the alert that it opens or updates, where the alert is named after another
+ * event type. Do not add events that can occur after the alert is resolved, because they would
+ * reopen the alert. For example, `group.failover-completed` can follow `node.joined`.
  */
 const UPDATES: ReadonlyMap<string, string> = new Map([["fencing.started", "node.lost"]]);
 
@@ -75,7 +78,7 @@ const KEY_FIELDS: ReadonlyMap<string, string> = new Map([
 /** Event types for which every event is a separate alert. */
 const ONE_ALERT_PER_EVENT: ReadonlySet<string> = new Set(["notifier.summary", "notifier.test"]);
 
-/** PagerDuty allows at most 255 characters. */
+/** Maximum length of an alert's deduplication key. PagerDuty allows at most 255 characters. */
 const KEY_LENGTH_MAX = 250;
 
 /**
@@ -98,7 +101,8 @@ export function alertUpdatesOf(event: ClusterEvent, cluster: string): readonly A
     const path = [cluster, name, node ?? "", resource ?? "", fact].join("/").replace(/\/+$/, "");
     const key = path.slice(0, KEY_LENGTH_MAX);
     const possible = severitiesOf(name);
-    // A resolving event does not know the alert's severity, so it resolves every possible one.
+    // An event that resolves an alert does not carry the alert's severity, so send a resolution for
+    // every severity that the alert can have.
     const severities = !isOver && possible.includes(severity) ? [severity] : possible;
     return severities.map((one) => ({ key, name, severity: one, node, resource, isOver }));
   });
@@ -112,8 +116,9 @@ function isNoAlert({ type, incident, data }: ClusterEvent): boolean {
 }
 
 /**
- * Returns a sample event for every type and severity that can open or update an alert that `event`
- * resolves. A recipient whose filters match any of the samples must also get `event`.
+ * Finds the alerts that `event` resolves, and returns a sample event for each type and severity
+ * that can open or update those alerts. A recipient whose filters match any sample must also get
+ * `event`, or its alert would stay open.
  */
 export function endedBy(event: ClusterEvent): readonly ClusterEvent[] {
   const names = RESOLVES.get(event.type) ?? [];

@@ -15,11 +15,11 @@ export interface ArchiveEnd {
 }
 
 export type ArchiveGap =
-  /** No earlier event is missing, so this event is next. */
+  /** The archive lacks no earlier event, so the event being delivered can be stored next. */
   | "nothingBefore"
-  /** The event is already stored, but its acknowledgement was lost. */
+  /** The event being delivered is already in the archive, but the acknowledgement was lost. */
   | "notThis"
-  /** All events after this position are missing. */
+  /** The archive lacks all events after this outbox position. */
   | Position;
 
 const EVENT_ID = /^(\d+)\.(\d+)(?:-(\w+))?$/;
@@ -32,7 +32,8 @@ export function findArchiveGap(
   if (position === null) return "nothingBefore";
   if (comparePositions(position, after) < 0) return position;
   const isThere = comparePositions(positionOf(event), position) <= 0;
-  // An event at or before the cursor is a deliberate redelivery, and is stored again.
+  // An event at or before the archive's delivery cursor was redelivered on request, and is stored
+  // again.
   const isInOrder = comparePositions(positionOf(event), after) > 0;
   return isThere && isInOrder ? "notThis" : "nothingBefore";
 }

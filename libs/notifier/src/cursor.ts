@@ -1,8 +1,14 @@
-/** Commits a recipient's outbox position to the log, at most once per interval. */
+/**
+ * Commits a recipient's cursor (its position in the outbox of events) to the Raft log, at most once
+ * per interval.
+ */
 import type { MonotonicMs } from "@quorate/core";
 import { type Position, comparePositions } from "./position.ts";
 
-/** Commits a cursor to the log. The caller then passes in `committed` with the same position. */
+/**
+ * Commits a recipient's cursor to the Raft log. The caller then passes in a `committed` input with
+ * the same position.
+ */
 export interface CommitEffect {
   readonly kind: "commitCursor";
   readonly recipient: string;

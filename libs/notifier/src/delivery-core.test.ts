@@ -72,8 +72,9 @@ type Word =
   | "saved";
 
 /**
- * Creates a core with one mail recipient. `say` feeds it an input, filling in the latest ids, and
- * returns the effects as text.
+ * Creates a delivery core with one mail recipient. The returned function `say` passes an input to
+ * the core, with the latest subscription and delivery ids filled in, and returns the effects as
+ * text.
  */
 function setUpCore(limits = LIMITS): {
   core: DeliveryCore;
@@ -565,9 +566,10 @@ test("starts no delivery after yielding, but commits results that still arrive",
   expect(say(eventInput(event(2)), 5)).toBe("deliver:2.0");
 });
 
-// Under any failures and crashes, every wanted event must be delivered at least once or
-// dead-lettered, and the committed cursor must not pass any other event. If recipients are only
-// temporarily unavailable, all events must arrive, with first deliveries in order.
+// Under any failures and crashes, every event that a recipient subscribes to must be delivered at
+// least once or dead-lettered, and the committed cursor must never pass an event that is still
+// pending. If recipients are only temporarily unavailable, all events must arrive, in order apart
+// from duplicates.
 test.each(Array.from({ length: 300 }, (_, seed) => seed))(
   "random failures, crashes and takeovers, seed %i",
   (seed) => {
@@ -587,8 +589,8 @@ test.each(Array.from({ length: 300 }, (_, seed) => seed))(
     const got = new Map<string, string[]>(sinks.map((sink) => [sink.name, []]));
     let published = prng.below(10);
     let nowMs = 0;
-    // The queue must hold several events, so that the core can try a later one to learn whether one
-    // event or the whole recipient is at fault.
+    // The queue must hold several events. The core tries a later event to learn whether the
+    // recipient rejects only one event or all events.
     const limits = { ...LIMITS, queueMax: (arePicky ? 6 : 1) + prng.below(5) };
 
     for (let incarnation = 0; incarnation < 200; incarnation += 1) {

@@ -1,7 +1,8 @@
 /**
- * Delivers the outbox to all recipients while this notifier is active, that is, on the DC's node.
- * Every wanted event is delivered at least once and in order. After a takeover, events beyond the
- * committed cursor are delivered again with the same id. Source: decision D9 and invariant 6.
+ * Delivers the events in the outbox to all recipients while this notifier is active, that is, on
+ * the DC's node. Each recipient gets every event that matches its filters at least once and in
+ * order. After another notifier takes over, events beyond the committed cursor are delivered again
+ * with the same id. Source: decision D9 and invariant 6.
  */
 import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
 import type { KeptCursor } from "./start-position.ts";
@@ -18,7 +19,10 @@ import type { Silence } from "./silence.ts";
 import type { DeliveryOutcome } from "./sink.ts";
 
 export type DeliveryInput =
-  /** Starts delivery at these cursors. A recipient without one starts at the oldest event. */
+  /**
+   * Starts delivery at the given cursors. A recipient without a cursor starts as described in
+   * start-position.ts.
+   */
   | { readonly kind: "activate"; readonly cursors: readonly KeptCursor[] }
   /**
    * Names the recipients that were already reported as failing, so that their recovery is reported
@@ -42,8 +46,8 @@ export type DeliveryInput =
   /** Drops all delivery state. Late results are ignored. */
   | { readonly kind: "deactivate" }
   /**
-   * The complete current list of silences (periods in which notifications are suppressed). Must be
-   * sent before `activate`.
+   * The complete current list of silences (periods in which notifications are suppressed). This
+   * input must precede the `activate` input.
    */
   | { readonly kind: "silences"; readonly silences: readonly Silence[] }
   /**
@@ -75,7 +79,10 @@ export type DeliveryInput =
    * A test notification, which bypasses the queue, was delivered. Queued events can be retried now.
    */
   | { readonly kind: "worked"; readonly recipient: string }
-  /** Reports whether the dead letter `letterId` was committed to the log. */
+  /**
+   * Reports whether the dead letter `letterId` (the record of an undeliverable event) was committed
+   * to the Raft log.
+   */
   | {
       readonly kind: "recorded";
       readonly recipient: string;
@@ -131,7 +138,10 @@ export function createDeliveryCore(options: {
   let lastId = 0;
   const nextId = (): number => (lastId += 1);
 
-  /** Builds the state for the current routes, reusing the existing recipients in `present`. */
+  /**
+   * Builds the delivery state for the configured recipients. Recipients that are already in
+   * `present` keep their state.
+   */
   function begin(
     cursors: readonly KeptCursor[],
     nowMs: MonotonicMs,

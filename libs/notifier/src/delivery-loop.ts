@@ -38,7 +38,10 @@ export interface DeliveryPorts {
   readonly timers: Timers;
   readonly log: Log;
   readonly outbox: OutboxPort;
-  /** Must call `onOutcome` once, within a time limit. */
+  /**
+   * Delivers an event to a recipient. The implementation must call `onOutcome` exactly once, within
+   * a time limit.
+   */
   readonly deliver: (
     recipient: string,
     delivery: Delivery,
@@ -54,8 +57,8 @@ export interface DeliveryPorts {
 type Of<K extends DeliveryEffect["kind"]> = Extract<DeliveryEffect, { readonly kind: K }>;
 
 /**
- * Far more than the recipients' queues hold. Inputs are handled faster than they are read, so
- * reaching this limit indicates a bug.
+ * Maximum number of queued inputs, far more than the recipients' queues hold. Inputs are handled
+ * faster than events are read, so reaching this limit indicates a bug.
  */
 const INPUTS_MAX = 100_000;
 /** Maximum length of an event type in a log line. */
@@ -215,8 +218,8 @@ export class DeliveryLoop {
   }
 
   /**
-   * Posts the result before decrementing the counter, because the result may start more work, such
-   * as a cursor commit.
+   * Finishes an asynchronous effect. The result is posted before `#inProgress` is decremented, so
+   * that the loop never looks idle if the result starts more work, such as a cursor commit.
    */
   #end(input: DeliveryInput): void {
     this.post(input);

@@ -1,7 +1,7 @@
 /**
- * Cursors that are derived from the positions of other recipients. If a sink has several recipients
- * (such as mail addresses), its cursor follows the slowest of them. The cursors of removed
- * recipients follow the fastest remaining recipient.
+ * Maintains the outbox cursors that belong to no current recipient. A sink with several recipients
+ * (such as mail addresses) has its own cursor, which follows the slowest of those recipients. The
+ * cursor of a removed recipient follows the fastest remaining recipient.
  */
 import type { MonotonicMs } from "@quorate/core";
 import { type CommitEffect, Cursor } from "./cursor.ts";
@@ -16,14 +16,14 @@ interface DerivedCursor {
 }
 
 /**
- * Delay before a removed recipient's cursor starts to advance. It must advance eventually, or old
- * events would stay in the log, and the recipient would get them all if it were added again. The
- * delay is needed because a configuration change reaches the nodes one by one.
+ * Delay before a removed recipient's cursor starts to advance. The delay is needed because a
+ * configuration change reaches the nodes one by one. The cursor must advance eventually, or old
+ * events would stay in the log, and the recipient would get them all if it were added again.
  */
 const REMOVED_AFTER_MS = 600_000;
 
 export class DerivedCursors {
-  /** Keyed by sink name. */
+  /** The cursors of sinks that have several recipients, keyed by sink name. */
   readonly #sinks = new Map<string, DerivedCursor>();
   readonly #removed = new Map<string, DerivedCursor>();
 

@@ -1,4 +1,7 @@
-/** Tests held events and summaries through the delivery core, with virtual time and a fake log. */
+/**
+ * Tests how the delivery core holds events back and later summarises them, using virtual time and a
+ * fake Raft log.
+ */
 import type { ClusterEvent } from "@quorate/core";
 import { expect, test } from "vitest";
 import {

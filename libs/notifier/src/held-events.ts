@@ -2,10 +2,11 @@
  * Holds back a recipient's events during quiet hours, silences and event storms, and reports them
  * later in a summary.
  *
- * A summary is an ordinary event in the log. The set of held events can therefore be rebuilt by
- * reading the log in order, which a notifier does when it takes over.
+ * A summary is an ordinary event in the log. A notifier that takes over can therefore rebuild the
+ * set of held events by reading the log in order.
  *
- * Invariant: every wanted event is either delivered or counted in a delivered summary.
+ * Invariant: every event that matches the recipient's filters is either delivered or counted in a
+ * delivered summary.
  */
 import {
   type ClusterEvent,
@@ -36,11 +37,15 @@ interface Held {
  */
 type Period = Pick<Held, "why" | "untilMs"> & { readonly name: string };
 
-/** Extra wait after a period ends, because its last events may be committed slightly later. */
+/**
+ * Extra wait between the end of a hold period (such as quiet hours) and its summary, because the
+ * period's last events may be committed slightly later.
+ */
 const GRACE_MS = 2_000;
 /**
- * Minimum time between reading the first held event and publishing its summary. After a takeover,
- * the previous notifier's summary may still be further on in the log.
+ * Minimum time between reading the first held event and publishing its summary. A notifier that has
+ * just taken over needs this time to read on in the log, which may already contain the previous
+ * notifier's summary.
  */
 const READING_MS = 5_000;
 /** Retry interval for publishing a summary, which fails while there is no quorum. */
@@ -63,12 +68,15 @@ export class HeldEvents {
     this.#route = route;
   }
 
-  /** Replaces the list of silences. Some may have ended early. */
+  /** Replaces the list of silences. A silence may have an earlier end time in the new list. */
   useSilences(silences: readonly Silence[]): void {
     this.#silences = silences;
   }
 
-  /** Processes the next wanted event. Returns true if it is held back and must not be delivered. */
+  /**
+   * Processes the next event that matches the recipient's filters. Returns true if the event is
+   * held back for a summary and must not be delivered.
+   */
   holds(event: ClusterEvent, nowMs: WallMs): boolean {
     const found = this.#periodOf(event);
     if (found === null) return false;
@@ -143,8 +151,9 @@ export class HeldEvents {
   }
 
   /**
-   * Counts an event. Returns the end of the current period if the limit is exceeded, otherwise
-   * null. Periods start at fixed times, so that every notifier gets the same counts.
+   * Counts an event against a rate limit. Returns the end of the limit's current period if the
+   * limit is exceeded, otherwise null. Periods start at fixed times, so that every notifier gets
+   * the same counts.
    */
   #overUntil(limit: Limit | undefined, subject: string, atMs: WallMs): WallMs | null {
     if (limit === undefined) return null;

@@ -8,7 +8,10 @@ export interface HoldRules {
   readonly localTime?: LocalClock | undefined;
   /** Events of this severity or higher are delivered at once, even in quiet hours. */
   readonly quietBelow?: EventSeverity | undefined;
-  /** How many events per period are delivered at once. Critical events are exempt. */
+  /**
+   * Maximum number of events per period that are delivered immediately; further events go into a
+   * summary. Critical events are exempt.
+   */
   readonly limit?: Limit | undefined;
   /** Like `limit`, but counted per event type, node and resource, and including critical events. */
   readonly repeats?: Limit | undefined;

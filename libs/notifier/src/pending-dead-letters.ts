@@ -1,13 +1,16 @@
 /**
- * Dead letters (records of undeliverable events) that are not yet committed to the log. Delivery of
- * other events continues, but the cursor stays before these events, so that the next active
- * notifier would retry them.
+ * Dead letters (records of undeliverable events) that are not yet committed to the Raft log.
+ * Delivery of other events continues, but the recipient's cursor stays before the undeliverable
+ * events, so that a notifier that takes over would retry those events.
  */
 import type { MonotonicMs } from "@quorate/core";
 import type { Alarm } from "./alarm.ts";
 import { type Position, comparePositions } from "./position.ts";
 
-/** Writes a dead letter to the log. The caller then passes in `recorded` with the same id. */
+/**
+ * Writes a dead letter to the Raft log. The caller then passes in a `recorded` input with the same
+ * letter id.
+ */
 export interface LetterEffect {
   readonly kind: "keepLetter";
   readonly recipient: string;
@@ -18,8 +21,8 @@ export interface LetterEffect {
 interface Letter {
   readonly effect: LetterEffect;
   /**
-   * The position that the recipient's cursor may reach while this dead letter is uncommitted: just
-   * before its event.
+   * The outbox position just before the undeliverable event. The recipient's cursor may not pass
+   * this position until the dead letter is committed.
    */
   readonly after: Position;
   /** Time of the next write attempt. Infinite while a write is in progress. */
@@ -32,7 +35,7 @@ const AGAIN_MS = 2_000;
 const LETTERS_MAX = 100;
 
 export class PendingDeadLetters {
-  /** In outbox order. */
+  /** The uncommitted dead letters, in the order of their events in the outbox. */
   #letters: readonly Letter[] = [];
 
   /** Adds a dead letter. Until it is committed, the recipient's cursor may not pass `after`. */
@@ -64,7 +67,10 @@ export class PendingDeadLetters {
     return this.#letters.length >= LETTERS_MAX;
   }
 
-  /** Limits `done` to the position before the first uncommitted dead letter. */
+  /**
+   * Returns the position up to which the cursor may be committed: `done`, or the position before
+   * the first uncommitted dead letter if that is earlier.
+   */
   settled(done: Position): Position {
     const [first] = this.#letters;
     if (first === undefined || comparePositions(first.after, done) > 0) return done;

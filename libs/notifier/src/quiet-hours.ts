@@ -6,8 +6,8 @@ import type { WallMs } from "@quorate/core";
 
 export interface QuietHours {
   /**
-   * Minutes since midnight. If `to` is before `from`, the period ends the next day. If they are
-   * equal, it lasts 24 hours.
+   * The start and end of the quiet period, in minutes since midnight. If `to` is before `from`, the
+   * period ends the next day. If the two are equal, the period lasts 24 hours.
    */
   readonly from: number;
   readonly to: number;

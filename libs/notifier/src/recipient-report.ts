@@ -11,7 +11,7 @@ export interface Known {
   readonly recipients: readonly ListedRecipient[];
   readonly cursors: readonly KeptCursor[];
   readonly outbox: readonly ClusterEvent[];
-  /** The recipient name of each dead letter. */
+  /** For each dead letter (undeliverable event), the name of its recipient. */
   readonly givenUpFor: readonly string[];
   readonly silences: readonly Silence[];
   readonly nowMs: WallMs;

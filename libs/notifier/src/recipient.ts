@@ -1,13 +1,14 @@
 /**
- * Delivery state for one recipient. It reads the outbox into a bounded queue, delivers one event at
- * a time, handles failures according to retry-policy.ts, and commits its cursor. Recipients are
- * independent, so a hung recipient delays no other. Events held for a summary skip the queue (see
- * held-events.ts).
+ * Delivery state for one recipient: reads the outbox into a bounded queue, delivers one event at a
+ * time, handles failures according to retry-policy.ts, and commits the recipient's cursor.
+ * Recipients are independent, so a hung recipient delays no other. Events that are held back for a
+ * summary never enter the queue (see held-events.ts).
  *
  * Invariants:
- * - Events are delivered in order, except when a rejected event is overtaken or lost events are
- *   resent.
- * - The cursor never passes a wanted event that is neither delivered nor dead-lettered.
+ * - Events are delivered in order, except when a later event is tried ahead of a rejected event, or
+ *   when lost events are resent.
+ * - The cursor passes an event only once the event is delivered, dead-lettered, held back for a
+ *   summary or filtered out.
  * - At most `queueMax` events are queued.
  */
 import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
@@ -58,9 +59,13 @@ export type RecipientEffect =
       readonly recipient: string;
       readonly deliveryId: number;
       readonly event: ClusterEvent;
-      /** All events up to this position are delivered, dead-lettered or unwanted. */
+      /**
+       * Every event up to this outbox position has been delivered, dead-lettered or filtered out.
+       */
       readonly after: Position;
-      /** See `Delivery.next`. */
+      /**
+       * The events queued behind this event. Set only for the event archive, which accepts batches.
+       */
       readonly next?: readonly ClusterEvent[];
     }
   | CommitEffect
@@ -69,12 +74,12 @@ export type RecipientEffect =
 
 export interface RecipientStatus {
   readonly name: string;
-  /** All events up to this position are delivered, dead-lettered or unwanted. */
+  /** Every event up to this outbox position has been delivered, dead-lettered or filtered out. */
   readonly done: Position;
   readonly waiting: number;
   readonly deadLetters: number;
   readonly failures: number;
-  /** Null if the last delivery succeeded. */
+  /** The reason why the last delivery failed, or null if it succeeded. */
   readonly lastError: string | null;
 }
 
@@ -86,13 +91,13 @@ const COPY_COMMIT_MS = 1_000;
 /** Maximum number of events in one delivery to the event archive. */
 const BATCH_MAX = 64;
 /**
- * After a delivery to the event archive, info events are collected for this long, because every
- * write costs work on all its servers. More severe events are sent at once.
+ * After a delivery to the event archive, info events are batched for this long, because every write
+ * causes work on all nats-servers that hold the archive. More severe events are sent at once.
  */
 const COPY_PAUSE_MS = 250;
 /**
- * Failure reasons are cut to this length, because alarm events quote them and must stay small
- * enough to deliver.
+ * Maximum length of a failure reason. The notifier's own events about delivery failures quote the
+ * reason, and must stay small enough to deliver.
  */
 const REASON_LENGTH_MAX = 512;
 
@@ -104,7 +109,8 @@ export class Recipient {
   readonly #heldEvents: HeldEvents;
   readonly #pendingDeadLetters = new PendingDeadLetters();
   /**
-   * Delivery starts after this position. Earlier events are read only to rebuild the held events.
+   * Delivery starts after this outbox position. Earlier events are read only to find those that are
+   * still waiting for a summary.
    */
   #first: Position;
   /** Last event seen in the outbox. */
@@ -117,11 +123,15 @@ export class Recipient {
   /** True if the recipient has unsubscribed. Its events are then skipped. */
   #ended = false;
   #deliveryId: number | null = null;
-  /** The recipient reported losing events up to this position. Reset by the next delivery. */
+  /**
+   * If the recipient reported that it lost events, the outbox position up to which they must be
+   * resent. Otherwise null. The next delivery resets this field.
+   */
   #lostUntil: Position | null = null;
   #isLossExpected = false;
   /**
-   * True while a later event is tried, to find out whether only the head of the queue is rejected.
+   * True while a later event is being delivered ahead of the failing first event, to find out
+   * whether the recipient rejects only the first event.
    */
   #isOvertaking = false;
   /** Queue index of the later event to try while the first event keeps failing. */
@@ -130,8 +140,8 @@ export class Recipient {
   #tries = 0;
   #overtaken = 0;
   /**
-   * Since the last successful delivery: the number of failed attempts, and the number of events
-   * that were refused and dead-lettered.
+   * `#failures` counts the failed delivery attempts since the last successful delivery. `#refused`
+   * counts the events that were refused and dead-lettered in the same period.
    */
   #failures = 0;
   #refused = 0;
@@ -183,7 +193,7 @@ export class Recipient {
     this.#heldEvents.useSilences(silences);
   }
 
-  /** All events up to this position are delivered, dead-lettered or unwanted. */
+  /** Every event up to this outbox position has been delivered, dead-lettered or filtered out. */
   get done(): Position {
     return this.#pendingDeadLetters.settled(this.#done);
   }
@@ -205,7 +215,7 @@ export class Recipient {
     } else if (this.#queue.length === 0) this.#done = this.#read;
   }
 
-  /** True if the recipient wants the event and it is not held for a summary. */
+  /** True if the event matches the recipient's filters and is not held back for a summary. */
   #isForNow(event: ClusterEvent, wallMs: WallMs): boolean {
     if (!wants(this.#route, event)) return false;
     if (event.type === "notifier.summary") this.#heldEvents.onSummary(event);
@@ -257,7 +267,8 @@ export class Recipient {
   }
 
   /**
-   * Handles a successful test delivery. Retries at once, even if the recipient had unsubscribed.
+   * Handles a successful test notification. Queued events are then retried at once, even if the
+   * recipient had unsubscribed.
    */
   worked(): readonly RecipientEffect[] {
     this.#ended = false;
@@ -320,7 +331,10 @@ export class Recipient {
     return this.#heldEvents.flush(wallMs).map(raise);
   }
 
-  /** `aheadMs` is wall-clock time minus monotonic time. */
+  /**
+   * Returns the monotonic time at which `advance` must next be called, or null if no timer is
+   * pending. `aheadMs` is wall-clock time minus monotonic time.
+   */
   nextWakeMs(aheadMs: number): MonotonicMs | null {
     const wakes = [this.#cursor.wakeMs(this.done), this.#pendingDeadLetters.nextWakeMs()];
     const dueMs = this.#draining ? null : this.#heldEvents.nextDueMs();
@@ -346,8 +360,8 @@ export class Recipient {
     const isOne = this.#route.isCopy !== true || this.#isOvertaking || this.#lostUntil !== null;
     if (isOne) return [];
     const waiting = this.#queue.slice(1, BATCH_MAX);
-    // End the batch before a request to redeliver an old event, which has an earlier outbox
-    // position.
+    // A request to redeliver an old event ends the batch, because the old event is out of order
+    // with the rest.
     const end = waiting.findIndex((event) => eventToDeliver(this.#route, event) !== event);
     return end < 0 ? waiting : waiting.slice(0, end);
   }
@@ -380,16 +394,17 @@ export class Recipient {
   }
 
   /**
-   * True if a delivery is in progress, none has failed since the last success, and no alarm is
-   * raised.
+   * True if a delivery is in progress, no delivery has failed since the last success, and the
+   * recipient has not been reported as failing.
    */
   #isUnanswered(): boolean {
     return this.#deliveryId !== null && this.#failures === 0 && !this.#alarmed;
   }
 
   /**
-   * Rewinds to resend the events that the recipient lost. A second loss report with no delivery in
-   * between counts as a failure, to avoid an endless loop.
+   * Moves the read position back to resend the events that the recipient lost. If the recipient
+   * reports a loss twice with no successful delivery in between, the second report counts as a
+   * failure, to avoid an endless loop.
    */
   #rewind(event: ClusterEvent, position: Position, nowMs: MonotonicMs): readonly RecipientEffect[] {
     if (this.#lostUntil !== null || comparePositions(position, this.#done) >= 0) {
@@ -406,7 +421,10 @@ export class Recipient {
     return [];
   }
 
-  /** Reports that lost events are being resent, unless the recipient wanted none of them. */
+  /**
+   * Raises an event to report that lost events are being resent, unless none of the lost events
+   * matches the recipient's filters.
+   */
   #reportResend(event: ClusterEvent): readonly RecipientEffect[] {
     const lostUntil = this.#lostUntil;
     this.#lostUntil = null;
@@ -510,8 +528,8 @@ export class Recipient {
   }
 
   /**
-   * Removes the later event that was delivered ahead of the failing first event, and schedules an
-   * early retry of the first event.
+   * Called after a later event was delivered ahead of the failing first event. Removes the
+   * delivered event from the queue and schedules an early retry of the first event.
    */
   #passOvertaker(nowMs: MonotonicMs): void {
     this.#queue.splice(this.#overtaker, 1);

@@ -48,8 +48,8 @@ export type Verdict =
 export const REFUSED_MAX = 2;
 
 /**
- * After this many failed attempts (about a minute), a later event may be tried ahead of the failing
- * one.
+ * After this many failed attempts to deliver an event (about a minute), a later event may be tried
+ * ahead of the failing event.
  */
 const OVERTAKEN_AFTER = 8;
 const OVERTAKEN_MAX = 3;

@@ -12,8 +12,8 @@ export interface Route {
    */
   readonly sink?: string;
   /**
-   * For the only recipient of a sink: the name it would have if the sink had several. Its cursor
-   * may be stored under that name.
+   * Set if the sink has only one recipient: the name that this recipient would have if the sink had
+   * several. The recipient's cursor may be stored under this name.
    */
   readonly alias?: string;
   /**
@@ -34,7 +34,10 @@ export interface Route {
    * recipient.
    */
   readonly isCopy?: true;
-  /** If true, the recipient also gets the events that resolve the alerts it subscribes to. */
+  /**
+   * If true, a recipient that gets the event that opens an alert also gets the event that resolves
+   * the alert, regardless of its filters.
+   */
   readonly wantsEnds?: boolean;
 }
 
@@ -66,8 +69,8 @@ export function wants(route: Route, event: ClusterEvent): boolean {
 }
 
 /**
- * True if the event resolves an alert that the recipient tracks. Such events are never held,
- * because a summary would leave the alert open forever.
+ * True if the event resolves an alert and the recipient tracks open alerts. Such events are never
+ * held back for a summary, because the alert would then stay open forever.
  */
 export function isEndFor({ wantsEnds }: Route, event: ClusterEvent): boolean {
   return wantsEnds === true && endedBy(event).length > 0;
@@ -88,8 +91,8 @@ function isAsked(route: Route, { type, severity, node, resource, group }: Cluste
 }
 
 /**
- * Returns the event to deliver. If `event` is a request to redeliver an old event to this
- * recipient, that is the old event. Otherwise it is `event` itself.
+ * Returns the event to deliver: the original event if `event` is a request to redeliver that event
+ * to this recipient, and otherwise `event` itself.
  */
 export function eventToDeliver(route: Route, event: ClusterEvent): ClusterEvent {
   return isMeant(route, event) ? (event.original ?? event) : event;
@@ -105,8 +108,8 @@ export function isNamed({ name, alias, sink }: Route, text: string): boolean {
 }
 
 /**
- * True if the event reports that events wanted by this recipient were dropped. It is delivered
- * regardless of the recipient's other filters.
+ * True if the event reports that events matching this recipient's type filter were dropped. Such a
+ * report is delivered regardless of the recipient's other filters.
  */
 function hasMissed({ name, match }: Route, { type, data }: ClusterEvent): boolean {
   if (type !== "notifier.events-dropped" || data["recipient"] !== name) return false;

@@ -1,6 +1,7 @@
 /**
- * The replicated `silences` document. Expired silences stay in it for a day, because a notifier
- * that takes over needs them to summarise the events they held back.
+ * Name of the replicated document that lists the silences (periods in which notifications are
+ * suppressed). Expired silences stay in the document for a day, because a notifier that takes over
+ * needs them to summarise the suppressed events.
  */
 import type { WallMs } from "@quorate/core";
 import type { Silence } from "./silence.ts";
@@ -29,7 +30,8 @@ export function inForce({ fromMs, untilMs }: Silence, nowMs: WallMs): boolean {
 }
 
 /**
- * Adds a silence. If an active one has the same recipients and filters, updates that one instead.
+ * Adds a silence to the list. If an active silence has the same recipients and filters, that
+ * silence is updated instead.
  */
 export function withSilence(
   silences: readonly Silence[],
@@ -45,7 +47,7 @@ export function withSilence(
   return kept.map((one) => (one === present ? { ...added, id, fromMs } : one));
 }
 
-/** Ends the active silences that match `isMeant` at `nowMs`. */
+/** Sets the end time of every active silence that matches the predicate `isMeant` to `nowMs`. */
 export function endSilences(
   silences: readonly Silence[],
   isMeant: (silence: Silence) => boolean,

@@ -40,7 +40,9 @@ export function silenceOf(
   return matching.toSorted((a, b) => b.untilMs - a.untilMs)[0] ?? null;
 }
 
-/** True if the silence applies to this recipient, ignoring its event filters. */
+/**
+ * True if the silence applies to this recipient. The silence's event filters are not considered.
+ */
 export function isSilencing(
   { recipients }: Silence,
   { name, sink, isCopy }: Pick<Route, "name" | "sink" | "isCopy">,

@@ -7,8 +7,8 @@ import type { Position } from "./position.ts";
 
 export interface EventSink {
   /**
-   * Called with one event at a time, and again with the same event until it is delivered or given
-   * up. An exception counts as `failed`.
+   * Delivers one event. After a failure, this method is called again with the same event until the
+   * event is delivered or dead-lettered. An exception counts as the outcome `failed`.
    */
   deliver(delivery: Delivery): Promise<DeliveryOutcome>;
   close?(): void | Promise<void>;
@@ -16,15 +16,18 @@ export interface EventSink {
 
 export interface Delivery {
   readonly event: ClusterEvent;
-  /** The same on every attempt, so that the recipient can detect duplicates. */
+  /**
+   * The delivery's id, which is the same on every retry so that the recipient can detect
+   * duplicates.
+   */
   readonly id: string;
   /**
-   * All of this recipient's events up to this outbox position are dealt with. Default: the
-   * beginning of the outbox.
+   * Every event up to this outbox position has been delivered to this recipient, dead-lettered or
+   * filtered out. Default: the beginning of the outbox.
    */
   readonly after?: Position;
   /**
-   * The events queued behind this one. Set only for the event archive, which may accept the first
+   * The events queued behind `event`. Set only for the event archive, which may accept the first
    * few of them in the same delivery.
    */
   readonly next?: readonly ClusterEvent[];
@@ -36,10 +39,10 @@ export type DeliveryOutcome =
   | { readonly kind: "delivered"; readonly more?: number }
   /**
    * The recipient lost events that it had accepted, so delivery resumes after position `after`.
-   * `isExpected` means that a planned change caused the loss, so no alarm is raised.
+   * `isExpected` means that a planned change caused the loss, so the loss is not reported.
    */
   | { readonly kind: "behind"; readonly after: Position; readonly isExpected?: true }
-  /** The recipient is deliberately disabled. The event is skipped without an alarm. */
+  /** The recipient is deliberately disabled. The event is skipped, and no failure is reported. */
   | { readonly kind: "off"; readonly reason: string }
   /** A temporary failure. */
   | {

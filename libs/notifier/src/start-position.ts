@@ -8,10 +8,11 @@ export interface KeptCursor {
 }
 
 /**
- * Returns where delivery to a recipient starts. A recipient without a cursor is new, and starts at
- * the most advanced cursor so that it is not sent thousands of old events. For a mail address, the
- * cursor of its sink counts too, because before 0.3.0 all addresses of a sink shared one cursor. In
- * a new cluster, all recipients start at the oldest event.
+ * Returns the outbox position at which delivery to a recipient starts, normally the recipient's
+ * stored cursor. A mail address can also use the cursor of its sink, because before version 0.3.0
+ * all addresses of a sink shared one cursor. A recipient without a cursor is new, and starts at the
+ * most advanced cursor of any recipient so that it is not sent thousands of old events. If no
+ * cursors exist yet, all recipients start at the oldest event.
  */
 export function startPosition(
   { name, alias, sink }: Pick<Route, "name" | "alias" | "sink">,

@@ -25,7 +25,8 @@ export interface ExecutorRpc {
   /** Sends a result to all watchers. */
   publish(result: OperationResult): void;
   /**
-   * Closes all watch streams. Clients never close them, so shutdown would otherwise wait for them.
+   * Closes all result streams. Clients never close these streams, so shutdown would otherwise wait
+   * for them.
    */
   end(): void;
 }

@@ -1,4 +1,7 @@
-/** Client of the local membership service. Receives quorum updates and sends progress reports. */
+/**
+ * The executor's client for the local membership service. Receives quorum updates and sends
+ * liveness signals.
+ */
 import { reasonOf } from "@quorate/core";
 import {
   type LivenessSignals,
@@ -18,7 +21,8 @@ import {
 export interface MembershipLink {
   /**
    * Reports that the executor's loop is alive, so that the cluster can detect a hung executor.
-   * Called after each loop step, and forwarded at most every 500 ms.
+   * Called after each loop step, but the signal is sent to the membership service at most every 500
+   * ms.
    */
   progress(diskWaitMs: number): void;
   close(): void;
@@ -37,7 +41,10 @@ export function followMembership({
 }: {
   run: string;
   log: Logger;
-  /** Shared counters if membership runs in the same process, or null to report over gRPC. */
+  /**
+   * Shared-memory counters for liveness signals, if the membership service runs in the same
+   * process. If null, the signals are sent over gRPC.
+   */
   signs: LivenessSignals | null;
   onQuorum: (connected: boolean) => void;
   onState: (open: boolean) => void;

@@ -150,8 +150,8 @@ class Node {
       implementation: {
         watch: rpcStreamHandler<unknown, WatchResponseProto>((_request, stream) => {
           this.#watchers.add(stream);
-          // Send periodic updates like the real service, because silence counts as loss of
-          // quorum.
+          // Send periodic updates like the real membership service, because the executor treats
+          // missing updates as loss of quorum.
           const signs = setInterval(() => stream.send(this.#view()), 1_000);
           stream.onClose(() => {
             clearInterval(signs);
@@ -265,7 +265,7 @@ class Node {
     } as const;
     for (const deadline = performance.now() + WITHIN_MS; ;) {
       const reply = await this.send(request);
-      // On a busy machine, the fake membership's updates may arrive late.
+      // On a busy machine, the fake membership service's quorum updates may arrive late.
       const isLate = this.#quorum && reply.kind === "refused" && reply.reason === "no-quorum";
       if (!isLate || performance.now() > deadline) return reply;
       await sleep(50);

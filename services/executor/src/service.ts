@@ -91,8 +91,8 @@ export function createExecutor(options: ServiceOptions): Executor {
 }
 
 /**
- * Takes the lock first, so that a second executor exits before it kills running agents as
- * leftovers.
+ * Starts the executor. The service lock is taken first, so that a second executor exits before it
+ * can mistake the first executor's agents for leftovers and kill them.
  */
 async function startExecutor({
   config,
@@ -212,8 +212,8 @@ function listen(
   return bus.subscribe(subject, (payload, { reply }) => {
     const request = decodeExecutorRequest(payload);
     log.debug({ kind: request.kind }, "request");
-    // A DC's `claim` request shows that the bus works. On a joining node, it arrives before any
-    // resource is started.
+    // A request from a DC to take control of this executor proves that the bus works. On a joining
+    // node, that request arrives before any resource is started.
     if (request.kind === "claim") onClaim();
     loop.request(request, "bus", (answer) => {
       try {
@@ -280,8 +280,9 @@ function agentHelpers({ paths }: QuorateConfig, shipped: string | null, log: Log
 }
 
 /**
- * The agents' state directory. A reboot clears it with the rest of the run directory. It is per
- * node because the nodes in a test share one file system.
+ * Returns the directory in which agents keep their state. A reboot clears it with the rest of the
+ * run directory. Each node has its own directory, because in tests several nodes share one file
+ * system.
  */
 function agentState(config: QuorateConfig): string {
   return join(config.paths.run, "agents");

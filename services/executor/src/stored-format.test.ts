@@ -1,6 +1,7 @@
 /**
- * Checks that a store written by version 0.1.0 can be read. testdata/stored-0.1.0.tar.gz is from an
- * executor that was killed during a monitor, with a group and one other resource active.
+ * Checks that a store written by version 0.1.0 can be read. testdata/stored-0.1.0.tar.gz holds the
+ * store of an executor that was killed during a monitor, while a group and one other resource were
+ * active.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -86,7 +87,10 @@ function nameOf({ operation: { resource, task, intervalMs }, rc }: OperationResu
   return `${resource} ${task} ${intervalMs}: ${rc}`;
 }
 
-/** The expected operation history in call order, without results that newer ones replaced. */
+/**
+ * The expected operation history in call order. Results that were superseded by newer results are
+ * omitted.
+ */
 const HISTORY: readonly string[] = [
   "busy start 0: 0",
   "pdu start 0: 0",

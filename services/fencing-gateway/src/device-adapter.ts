@@ -6,9 +6,9 @@ import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 
 export interface DeviceAdapter {
   /**
-   * Resolves within `run.timeoutMs` and never rejects. Details contain no secrets. If `signal` is
-   * aborted, the run releases its login on the device and then resolves to `ABORTED`, so that the
-   * next run can log in at once.
+   * Performs one call to the device. Resolves within `run.timeoutMs` and never rejects. The
+   * result's `detail` contains no secrets. If `signal` is aborted, the call logs out of the device
+   * and then resolves to `ABORTED`, so that the next call can log in at once.
    */
   run(run: DeviceRun, signal?: AbortSignal): Promise<DeviceResult>;
   /** Ends all runs in progress; they resolve as `unknown`. */
@@ -18,8 +18,8 @@ export interface DeviceAdapter {
 export const ABORTED: DeviceResult = { kind: "unknown", detail: "aborted" };
 
 /**
- * This is a function because TypeScript would otherwise keep its narrowing of `signal.aborted`
- * across an `await`.
+ * True if the signal is aborted. Use this function after an `await`, where TypeScript would wrongly
+ * assume that `signal.aborted` is unchanged since the last check.
  */
 export function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;

@@ -19,7 +19,7 @@ export interface GatewayParts {
 }
 
 export interface Gateway {
-  /** Never rejects. */
+  /** Submits a fence request and resolves with the reply. Never rejects. */
   ask(request: FenceRequest): Promise<FenceReply>;
   refuseNew(): void;
   /** Resolves when no request or device run is pending, or after `withinMs`. */

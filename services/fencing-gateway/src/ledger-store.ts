@@ -1,6 +1,6 @@
 /**
- * Stores the gateway's ledger and the newest DC authority (term and view) that it has accepted, as
- * JSON records. They contain no secrets.
+ * Stores the gateway's ledger of power commands and the newest DC authority (term and view) that
+ * the gateway has accepted, as JSON records. The records contain no secrets.
  */
 import type { Authority } from "@quorate/core";
 import type { LedgerEntry, PersistEffect, StoredFencing } from "@quorate/fencing-gateway";

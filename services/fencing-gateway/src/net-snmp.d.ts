@@ -19,13 +19,13 @@ declare module "net-snmp" {
   export interface SessionOptions {
     readonly port: number;
     readonly retries: number;
-    /** Milliseconds for each packet. */
+    /** Timeout for each packet, in milliseconds. */
     readonly timeout: number;
     readonly version: number;
     readonly transport: "udp4" | "udp6";
     readonly reportOidMismatchErrors?: boolean;
     readonly trapPort?: number;
-    /** In hexadecimal. */
+    /** The SNMPv3 engine id, in hexadecimal. */
     readonly engineID?: string;
   }
   export interface SentRequest {

@@ -1,7 +1,8 @@
 /**
- * Keeps secrets out of the CIB, where every reader would see them. A parameter such as
- * `passwd=secret:apc` is replaced by the first line of the file `apc`, from this service's systemd
- * credentials or from `/etc/quorate/secrets`. The file must be readable only by its owner.
+ * Keeps secrets out of the CIB, where every reader would see them. In a parameter such as
+ * `passwd=secret:apc`, the value is replaced by the first line of the file `apc`, which is looked
+ * up in this service's systemd credentials and in `/etc/quorate/secrets`. The file must be readable
+ * only by its owner.
  */
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -12,7 +13,10 @@ const REFERENCE = /^secret:(.*)$/s;
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
 const FOR_OTHERS = 0o077;
 
-/** `directories` are searched in order. */
+/**
+ * Wraps an adapter so that `secret:NAME` parameters are read from files. `directories` are searched
+ * in order.
+ */
 export function withSecretFiles(
   adapter: DeviceAdapter,
   directories: readonly string[],
@@ -44,7 +48,8 @@ function filled(run: DeviceRun, secrets: ReadonlyMap<string, string>): DeviceRun
  * Masks the secrets in the result's detail, longest first, because one secret may contain another.
  */
 function withoutSecrets(result: DeviceResult, secrets: readonly string[]): DeviceResult {
-  // Trim each secret, because the detail text was trimmed and may end with one.
+  // Trim each secret before searching for it, because the detail text was trimmed and may end with
+  // a secret.
   const said = secrets.map((one) => one.trim());
   const ordered = said.filter((one) => one !== "").toSorted((a, b) => b.length - a.length);
   const detail = ordered.reduce((text, one) => text.replaceAll(one, "***"), result.detail);

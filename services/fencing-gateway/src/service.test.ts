@@ -178,8 +178,8 @@ grep -q "^off $port\\$" "$state" && { echo "Status: OFF"; exit 2; }
 });
 
 /**
- * The agent needs a second to power off. A `stonith-timeout` of 300 ms stands in for the usual
- * minute.
+ * The agent needs a second to power off. The test shortens `stonith-timeout` from the usual minute
+ * to 300 ms.
  */
 test("does not kill a slow agent before its pcmk_reboot_timeout", async () => {
   const agent = join(directory, "fence_slow");

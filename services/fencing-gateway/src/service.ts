@@ -42,8 +42,8 @@ export interface FencingGateway {
   /** Starts refusing new requests. */
   stopIntake(): Promise<void>;
   /**
-   * Waits a bounded time for attempts in progress. Unfinished ones are reported as `unknown` after
-   * the next start.
+   * Waits a bounded time for fencing attempts in progress. Attempts that do not finish are reported
+   * as `unknown` after the gateway restarts.
    */
   settle(): Promise<void>;
   close(): Promise<void>;

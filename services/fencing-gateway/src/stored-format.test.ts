@@ -1,7 +1,7 @@
 /**
  * Checks that a store written by version 0.1.0 still loads. testdata/stored-0.1.0.tar.gz holds the
- * store of a gateway that powered node3 off once, and failed a second time because the device
- * refused.
+ * store of a gateway that made two attempts to power off node3. The first succeeded, and the second
+ * failed because the device refused.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -5,7 +5,7 @@ import type { Logger } from "@quorate/runtime";
 
 /**
  * Why a packet was dropped. For `size`, `signature` and `malformed`, see packet.ts. `cluster` and
- * `link` mean that it was validly signed, but meant for another cluster or link.
+ * `link` mean that the packet was validly signed, but meant for another cluster or link.
  */
 export type DropReason = "size" | "signature" | "malformed" | "cluster" | "link";
 
@@ -29,7 +29,10 @@ export class DropLog {
     this.#fresh += 1;
   }
 
-  /** Call at every tick. `total` and `counts` are cumulative since the process started. */
+  /**
+   * Logs the dropped packets if a log line is due. Call at every tick. The logged `total` and
+   * `counts` are cumulative since the process started.
+   */
   flush(nowMs: MonotonicMs): void {
     if (this.#fresh === 0 || nowMs - this.#loggedAtMs < LOG_INTERVAL_MS) return;
     this.#loggedAtMs = nowMs;

@@ -88,7 +88,8 @@ export class HeartbeatHandler {
       },
       progress: (part, diskWaitMs) => loop.progress(part, diskWaitMs),
       partEnded: (part) => {
-        // Discard the service's last liveness signal, which would make it look alive again.
+        // Discard the exited service's last liveness signal, which would otherwise make the service
+        // look alive again.
         options.signs?.hasSignalled(part);
         loop.partEnded(part);
       },
@@ -136,9 +137,10 @@ export class HeartbeatHandler {
   }
 
   /**
-   * Prepares for a restart of the membership service. The policy-engine sends proxy heartbeats
-   * meanwhile. Peers are also asked to tolerate a silence, in case the policy-engine restarts too.
-   * That request is skipped if the machine is shutting down, so that failover starts at once.
+   * Prepares for a restart of the membership service. During the restart the policy-engine sends
+   * proxy heartbeats. Peers are also asked to tolerate missing heartbeats, in case the
+   * policy-engine restarts too. Peers are not asked if the machine is shutting down, so that
+   * failover starts at once.
    */
   async pause(): Promise<void> {
     this.rpc.end();
@@ -147,7 +149,10 @@ export class HeartbeatHandler {
     await this.#flush();
   }
 
-  /** Liveness signals are sent from the heartbeat tick, so they stop whenever heartbeats stop. */
+  /**
+   * Periodic work that runs on the same tick as heartbeats. Liveness signals are sent from here, so
+   * that they stop whenever heartbeats stop.
+   */
   #onTick(): void {
     const { signs, clock, nearMisses } = this.#options;
     nearMisses.onTick(clock.nowMs());

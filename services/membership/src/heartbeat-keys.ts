@@ -1,7 +1,7 @@
 /**
  * Holds the keys for signing and verifying heartbeats (@quorate/runtime's key ring), and tracks
- * which members have the current key. It drops the previous key once all members have the current
- * one. That is decided here because this process receives heartbeats from every member.
+ * which members have the current key. The previous key is dropped once all members have the current
+ * key. The membership service makes that decision because it receives heartbeats from every member.
  */
 import type { MonotonicMs, NodeName } from "@quorate/core";
 import { type KeyReport, KeyRollout, type MembershipReport } from "@quorate/membership";
@@ -22,17 +22,23 @@ export interface HeartbeatKeys {
   /** Records a packet from the node that verified with the current key. */
   noteCurrentKey(node: NodeName): void;
   /**
-   * Inspects a packet that failed verification. Returns true if it names a reachable member as its
-   * sender. During a key rotation members send each heartbeat once per key, so it is probably the
-   * copy signed with a key that we lack.
+   * Returns true if a packet that failed verification names a reachable member as its sender.
+   * During a key rotation, members send each heartbeat once per key, so such a packet is probably
+   * the copy signed with a key that this node lacks.
    */
   isOtherKeyCopy(packet: Uint8Array): boolean;
-  /** Call for every report. Also drops the previous key once it is no longer needed. */
+  /**
+   * Returns the state of the key rotation, and drops the previous key once it is no longer needed.
+   * Call this method for every membership report.
+   */
   report(report: MembershipReport): KeyReport;
   close(): void;
 }
 
-/** Token bucket for decoding unauthenticated packets, which anyone can send in any number. */
+/**
+ * Rate limit (token bucket) for decoding unauthenticated packets, because anyone can send any
+ * number of them.
+ */
 const CLAIMS_BURST = 40;
 const CLAIMS_PER_MS = 0.4;
 
@@ -101,8 +107,8 @@ export async function openHeartbeatKeys(options: {
       heard = new Set(alive.map(({ node }) => node));
       const found = rollout.report([...members], heard, nowMs);
       const { key, former } = ring.ring;
-      // Store the key as the cluster's shared key when a rotation is complete. If no shared key is
-      // stored yet, it is enough that one peer uses this key.
+      // Record the current key as the key that the cluster shares once a rotation is complete. If
+      // no shared key has been recorded yet, record it as soon as one peer uses it.
       const isFirst = !isKept && found.lacking.length < members.size;
       const isOver = rollout.isComplete(found, nowMs) && former !== null;
       if (isFirst || isOver) keep(key);

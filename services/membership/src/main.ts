@@ -18,7 +18,7 @@ const membership = new RestartableService({
   config,
   make: (changed) => createMembershipService({ config: changed, log, clock: systemClock }),
   start: (service) => service.start(),
-  end: (service) => service.close(), // peers tolerate the silence, as during any restart
+  end: (service) => service.close(), // no leave is announced, so peers wait as during any restart
   useNetwork: (service, changed) => service.useNetwork(changed),
 });
 

@@ -31,7 +31,7 @@ export interface MembershipRpc {
   readonly service: RpcService;
   /** Sends the report to all watchers. */
   publish(report: MembershipReport): void;
-  /** Ends all watch streams, which signals that this process is about to exit. */
+  /** Ends all watch streams, which signals to the watchers that this process is about to exit. */
   end(): void;
 }
 
@@ -49,7 +49,10 @@ export interface MembershipRpcOptions {
   readonly log: Logger;
 }
 
-/** A watcher with a longer backlog is disconnected. It reconnects and gets the latest report. */
+/**
+ * Maximum number of unsent reports per watcher. A watcher that falls further behind is
+ * disconnected, and gets the latest report when it reconnects.
+ */
 const BACKLOG_MAX = 64;
 const SIGN_INTERVAL_MS_MIN = 20;
 
@@ -111,8 +114,9 @@ export function createMembershipRpc({
 }
 
 /**
- * Sends keepalives from the event loop that sends heartbeats, so both stop together. The first is
- * sent at once, so that the watcher knows to expect them.
+ * Sends keepalives to a watcher from the event loop that sends heartbeats, so that keepalives and
+ * heartbeats stop together. The first keepalive is sent at once, so that the watcher knows to
+ * expect more.
  */
 function sendKeepalives(stream: RpcStream<WatchResponseProto>, intervalMs: number): void {
   const send = (): void => void stream.send({ report: null });

@@ -1,7 +1,7 @@
 /**
  * The packet format: an encoded heartbeat, signed with the cluster key. The signature proves that
- * the sender belongs to the cluster. The echoed session inside protects against replays
- * (@quorate/membership).
+ * the sender belongs to the cluster. Replays are prevented by the receiver's session id, which each
+ * heartbeat must echo (see @quorate/membership).
  */
 import { isQuorateError } from "@quorate/core";
 import type { Beat } from "@quorate/membership";
@@ -9,8 +9,8 @@ import { SEAL_BYTES, type RingSeal } from "@quorate/runtime";
 import { type HeartbeatReader, decodeHeartbeat, encodeHeartbeat } from "@quorate/wire";
 
 /**
- * The packet size limit. A heartbeat for 64 nodes with 63-character names takes 17 KiB. Older
- * releases had an 8 KiB limit, which allows only about 50 such nodes.
+ * The packet size limit. In a cluster of 64 nodes with 63-character names, a heartbeat takes 17
+ * KiB. Older releases had an 8 KiB limit, which allows only about 50 such nodes.
  */
 export const PACKET_BYTES_MAX: number = 20 * 1_024;
 
@@ -44,7 +44,8 @@ export function openPacket(
   try {
     return { ok: true, beat: reader.read(opened.body), isCurrent: opened.isCurrent };
   } catch (error) {
-    // valid key, but an incompatible version
+    // The signature is valid but the content does not decode, so the sender runs an incompatible
+    // version.
     if (isQuorateError(error)) return { ok: false, why: "malformed" };
     throw error;
   }

@@ -37,7 +37,7 @@ export class ReportLog {
       this.#log.warn({ peer: node, bootId }, "peer has rebooted");
     else if (before !== undefined && before.session !== null && before.session !== session)
       this.#log.info({ peer: node, session }, "a peer's membership service has restarted");
-    if (state === "suspected") return; // all its links are down
+    if (state === "suspected") return; // all links of a suspected peer are down, so do not log each
     for (const [index, { link, up, silentMs }] of links.entries()) {
       if (before !== undefined && before.links[index]?.up !== up)
         this.#log[up ? "info" : "warn"](

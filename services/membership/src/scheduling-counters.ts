@@ -1,14 +1,17 @@
 /**
- * Reads the kernel's counters that explain a scheduling delay of the calling thread. All are in
- * /proc, so a read never waits for a disk. Source: proc(5), and the kernel's sched-stats and psi
- * documents.
+ * Reads the kernel counters that can explain a scheduling delay of the calling thread. All the
+ * counters are in /proc, so a read never waits for a disk. Source: proc(5), and the kernel's
+ * sched-stats and psi documents.
  */
 import { closeSync, openSync, readSync } from "node:fs";
 import type { SchedulingCounters } from "@quorate/membership";
 
 /** The unit of /proc/stat on all supported platforms. */
 const MS_PER_CLOCK_TICK = 10;
-/** Holds the CPU lines of /proc/stat for several hundred CPUs. */
+/**
+ * A read buffer that is large enough for the CPU lines of /proc/stat on a machine with several
+ * hundred CPUs.
+ */
 const buffer = Buffer.allocUnsafe(32_768);
 
 export function readSchedulingCounters(

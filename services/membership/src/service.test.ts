@@ -34,7 +34,7 @@ import {
 } from "../../../integration-tests/peers/nats-server.ts";
 import { PACKET_BYTES_MAX, sealBeat } from "./packet.ts";
 
-/** Far above the default, so that a process that waits for a CPU is not suspected. */
+/** A dead time far above the default, so that a process that waits for a CPU is not suspected. */
 const DEAD_MS = 2_500;
 /**
  * A crashed node must be suspected within this time, which is less than the 15 s that peers wait
@@ -188,8 +188,8 @@ function mutualFor(observers: readonly Node[]): boolean {
 }
 
 /**
- * Relaunches the process and waits until all nodes report its new session, since older reports look
- * healthy too.
+ * Relaunches the node's membership process and waits until all nodes report its new session id. A
+ * report from before the relaunch would also show the node as healthy.
  */
 async function relaunch(node: Node): Promise<void> {
   const before = node.last()!.session;
@@ -525,7 +525,7 @@ test("on a worker thread, sends heartbeats while the main thread is busy, and cl
   const lost = others.map((node) =>
     node.first("n1", sinceMs, ({ majoritySuspects }) => majoritySuspects),
   );
-  child.stdin.write("close\n"); // close only now, because that stops the heartbeats
+  child.stdin.write("close\n"); // close only now, because closing stops the heartbeats
   expect(await exited).toBe(0);
   expect(output).toContain("closed");
   if (suspected.some((ms) => ms !== null))

@@ -34,7 +34,9 @@ export interface MembershipService {
   start(): Promise<void>;
   /** Applies new addresses, links and NATS servers without a restart. */
   useNetwork(config: QuorateConfig): Promise<void>;
-  /** Stops the daemon. This does not announce a leave: the node stays in the cluster. */
+  /**
+   * Stops the membership service without announcing a departure, so the node stays in the cluster.
+   */
   close(): Promise<void>;
 }
 
@@ -42,7 +44,10 @@ export interface MembershipServiceOptions {
   readonly config: QuorateConfig;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Liveness signals of services in the same process. If absent, they report over gRPC. */
+  /**
+   * Shared-memory liveness signals of the services in the same process. If absent, the services
+   * send their signals over gRPC.
+   */
   readonly signs?: LivenessSignals;
 }
 

@@ -1,7 +1,8 @@
 /**
- * A UDP heartbeat link on one network. Its addresses can change at run time. Each node learns of a
- * change at a different moment, and the machine may get its new address before or after that. So
- * for some minutes heartbeats are also sent and received on the previous addresses.
+ * A UDP heartbeat link on one network. The nodes' addresses on the link can change at run time.
+ * Each node learns of such a change at a different moment, and a machine's interface may be
+ * readdressed before or after the configuration changes. For some minutes after a change,
+ * heartbeats are therefore also sent and received on the previous addresses.
  */
 import type { NodeName } from "@quorate/core";
 import { type LinkConfig, type Logger, type UdpSocket, openUdp } from "@quorate/runtime";
@@ -35,7 +36,10 @@ export class UdpLink implements BeatLink {
     this.#present = link;
   }
 
-  /** Resolves after the first attempt to bind, even if it failed. */
+  /**
+   * Opens the link. Resolves after the first attempt to bind the socket, even if that attempt
+   * failed.
+   */
   static async open(link: LinkConfig, context: UdpLinkContext): Promise<UdpLink> {
     const opened = new UdpLink(link, context);
     await opened.#openSocket(link);
@@ -124,7 +128,10 @@ class RebindingSocket {
     this.#context = context;
   }
 
-  /** Resolves after the first try. */
+  /**
+   * Binds the socket. Resolves after the first attempt; if that attempt fails, retries continue in
+   * the background.
+   */
   async bind(): Promise<void> {
     const { name, port, addresses, multicast: group } = this.#link;
     const { node, log, onPacket } = this.#context;

@@ -42,7 +42,10 @@ export interface MembershipWorkerOptions {
   readonly onExit?: (exit: WorkerExit) => void;
 }
 
-/** Size of V8's young generation. It can be small, because heartbeats are small. */
+/**
+ * Size of V8's young generation for the membership thread. A small size suffices, because
+ * heartbeats allocate little memory.
+ */
 const YOUNG_MB = 3;
 const CLOSE_MS_MAX = 3_000;
 

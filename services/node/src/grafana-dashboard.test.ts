@@ -36,7 +36,9 @@ const PANELS: Readonly<Record<string, string>> = {
   timeseries: `${OPTIONS}/timeseries/panelcfg/x/TimeSeriesPanelCfg_types.gen`,
 };
 
-/** Values of enumerations are plain strings in JSON. */
+/**
+ * TypeScript source of a type that replaces enums with their string values, as they appear in JSON.
+ */
 const AS_JSON = `type AsJson<T> = T extends string ? \`\${T}\`
   : T extends readonly (infer U)[] ? AsJson<U>[]
   : T extends object ? { [K in keyof T]: AsJson<T[K]> } : T;`;
@@ -91,9 +93,9 @@ describe("Grafana's types", () => {
 });
 
 /**
- * Skips `uneditable-dashboard`, because users import and customise the dashboard. Also skips the
- * rules for the `job` and `instance` variables, because the dashboard shows one whole cluster,
- * which is one job.
+ * Two kinds of rule are skipped: `uneditable-dashboard`, because users import and customise the
+ * dashboard, and the rules for the `job` and `instance` variables, because the dashboard shows one
+ * whole cluster, which is one Prometheus job.
  */
 describe("rules of dashboard-linter", () => {
   test("template-datasource-rule", () => {

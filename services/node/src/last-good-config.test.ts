@@ -1,6 +1,6 @@
 /**
- * Restarts and reloads real services with an invalid configuration. They must continue with the
- * last good one and report the problem.
+ * Restarts and reloads real services with an invalid configuration. The services must continue with
+ * the last good configuration and report the problem.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -45,7 +45,7 @@ nats: { servers: [ "nats://127.0.0.1:1" ] }
 interface Started {
   readonly log: () => string;
   hangUp(): void;
-  /** Resolves with its exit code. */
+  /** Stops the service and resolves with its exit code. */
   stop(): Promise<number | null>;
 }
 

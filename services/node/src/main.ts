@@ -15,7 +15,8 @@ const STOP_DEADLINE_MS = 30_000;
 
 const { config, log, settings } = startService("node");
 const reboot = (): Promise<void> => rebootThisMachine(config);
-// Only the policy-engine notifies systemd, because it knows what the node is waiting for.
+// Only the policy-engine sends status updates to systemd, because only the policy-engine knows what
+// the node is waiting for.
 const { NOTIFY_SOCKET: socket } = process.env;
 delete process.env["NOTIFY_SOCKET"];
 const notify: Notify = (states) => notifySystemd(states, socket);

@@ -1,6 +1,6 @@
 /**
- * Runs a service in its own thread of quorate-node, so that it cannot delay decisions, votes or
- * heartbeats.
+ * Runs a service in its own thread of quorate-node, so that the service cannot delay scheduling
+ * decisions, Raft votes or heartbeats.
  */
 import { QuorateError } from "@quorate/core";
 import {
@@ -31,12 +31,15 @@ export interface ServiceThread {
 }
 
 /**
- * Size of V8's young generation. These services need little, and V8 would never release the memory
- * of its larger default.
+ * Size of V8's young generation for a service thread. The services need little memory, and with the
+ * larger default V8 would never release what it allocates.
  */
 const YOUNG_MB = 6;
 
-/** An unexpected thread exit crashes the process, as a crash in the main thread would. */
+/**
+ * Starts a service in a worker thread. If the thread exits unexpectedly, the whole process crashes,
+ * as it would if the service ran in the main thread.
+ */
 export function serviceThread(
   service: HostedService,
   config: QuorateConfig,

@@ -16,8 +16,8 @@ import {
 export type HostedService = "executor" | "notifier";
 
 /**
- * `retire` shuts the service down completely while the process keeps running. The executor does not
- * support it.
+ * A lifecycle step of a service. `retire` shuts the service down completely while the process keeps
+ * running; the executor does not support that step.
  */
 export type ServiceStep = "start" | "stopIntake" | "settle" | "close" | "retire";
 
@@ -64,8 +64,8 @@ const service: Hosted =
     ? (await import("@quorate/service-executor")).createExecutor(context)
     : (await import("@quorate/service-notifier")).createNotifier(context);
 
-// The process may run at raised priority. Reset it here, because agents and their daemons
-// inherit this thread's priority.
+// The process may run at a raised scheduling priority. Reset this thread's priority, because agents
+// and their daemons inherit it.
 if (getPriority() < 0) setPriority(0);
 
 parentPort?.on("message", (request: ServiceRequest) => {

@@ -46,13 +46,14 @@ const SERVICES = [
 ] as const;
 
 /**
- * Membership has its own thread so that nothing delays heartbeats. The notifier and the executor
- * have their own threads so that they delay nothing else: spawning an agent blocks a thread for 5
- * to 100 ms in a process of this size, and a DC that started many agents could lose leadership.
+ * Creates all services of a node. Membership has its own thread so that nothing delays heartbeats.
+ * The notifier and the executor have their own threads so that they delay nothing else: spawning an
+ * agent blocks a thread for 5 to 100 ms in a process of this size, and a DC that started many
+ * agents could lose leadership.
  *
- * All locks are taken first, so that a duplicate process exits before sending anything. Services
- * then start in this order: membership, executor and fencing-gateway, policy-engine, notifier. They
- * stop in reverse order.
+ * All service locks are taken first, so that a duplicate process exits before sending anything.
+ * Services then start in this order: membership, executor and fencing-gateway, policy-engine,
+ * notifier. They stop in reverse order.
  */
 export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode {
   const logs = new Map<string, ServiceLogger>();
@@ -118,8 +119,9 @@ export function createNode({ config, clock, ...rest }: NodeOptions): HostedNode 
       ["notifier intake", () => notifier.current.run("stopIntake")],
       ["policy-engine intake", () => policyEngine.stopIntake()], // no new decisions
       ["executor intake", () => executor.run("stopIntake")],
-      // Record the outcome of any power-off in progress. Settle in parallel, because in sequence
-      // the services could use up the whole shutdown deadline.
+      // Let the services finish their work in progress, such as recording the outcome of a
+      // power-off. They do so in parallel, because in sequence they could use up the whole shutdown
+      // deadline.
       [
         "settle",
         async () =>

@@ -19,7 +19,10 @@ export interface NotificationTesterOptions {
   readonly log: Logger;
 }
 
-/** Time limit for a test notification. It is shorter than the minute that the requester waits. */
+/**
+ * Time limit for a test notification. The limit is shorter than the one minute for which the
+ * requester waits for the outcome.
+ */
 const ANSWER_MS = 50_000;
 const REASON_LENGTH_MAX = 512;
 const OUTCOMES_MAX = 100;
@@ -34,7 +37,7 @@ export class NotificationTester {
     this.#parts = parts;
   }
 
-  /** Never rejects. */
+  /** Delivers a test notification and publishes its outcome. Never rejects. */
   async take(test: ClusterEvent): Promise<void> {
     const { recipients, onDelivered, outbox, node, clock, log } = this.#parts;
     const { recipient: name = "" } = test.data;

@@ -313,7 +313,8 @@ test("dead-letters events that can never be published to the bus", async () => {
   peer.publish(event(2, "x".repeat(700_000)));
   peer.publish(event(3));
   await until(() => peer.cursors.get("jetstream")?.index === 3, "the stream has the third");
-  // An alarm is raised again if its reply comes too late, so there may be duplicates.
+  // The notifier publishes a dead-letter event again if the confirmation comes too late, so there
+  // may be duplicates.
   await until(() => peer.alarms.length >= 2, "both dead letters are reported");
   expect(new Set(peer.alarms)).toEqual(new Set(["notifier.dead-letter jetstream"]));
   const stream = (await status()).sinks.find(({ name }) => name === "jetstream");

@@ -1,6 +1,6 @@
 /**
  * The notifier service. Connects the core in `@quorate/notifier` to the policy-engine's outbox and
- * to the sinks. Every node runs a notifier, but only the one on the DC's node delivers.
+ * to the sinks. Every node runs a notifier, but only the notifier on the DC's node delivers events.
  */
 import { mkdir } from "node:fs/promises";
 import { DELIVERY_DEFAULTS, type EventSink, createDeliveryCore } from "@quorate/notifier";
@@ -43,7 +43,8 @@ export interface Notifier {
   /** Stops reading and delivering events. */
   stopIntake(): Promise<void>;
   /**
-   * Waits a limited time for deliveries in progress, so that the next active notifier repeats few.
+   * Waits a limited time for deliveries in progress, so that the next active notifier sends as few
+   * duplicates as possible.
    */
   settle(): Promise<void>;
   close(): Promise<void>;
@@ -98,7 +99,10 @@ export function createNotifier(options: ServiceOptions): Notifier {
   };
 }
 
-/** Takes the lock first, because two notifiers on one node would deliver everything twice. */
+/**
+ * Starts the notifier. The service lock is taken first, because two notifiers on one node would
+ * deliver every event twice.
+ */
 async function startNotifier({
   config,
   log,

@@ -23,8 +23,8 @@ const UNCONFIRMED =
   "Prefer a fence_* agent, which verifies the result";
 
 /**
- * Returns the warnings for the device's agent. `declared` covers the agents whose meta-data could
- * be read.
+ * Returns the warnings for the device's agent. `declared` holds the supported actions of each agent
+ * whose meta-data could be read.
  */
 export function agentProblems(device: FenceDevice, declared: AgentActions): readonly string[] {
   const { agent } = device;

@@ -1,7 +1,8 @@
 /**
- * Agents that drive the BMC (management board) of a single machine. They have no plugs and no
- * `list` action, and `status` reports that machine regardless of the target. Source: the meta-data
- * of ClusterLabs/fence-agents, which offers `port_as_ip` for these agents.
+ * Fence agents that drive the BMC (management board) of a single machine. These agents have no
+ * plugs and no `list` action, and their `status` reports that machine's power whichever node is the
+ * target. Source: the meta-data of ClusterLabs/fence-agents, which offers `port_as_ip` for these
+ * agents.
  */
 const BOARDS: readonly string[] = [
   "alom",

@@ -1,6 +1,7 @@
 /**
- * The result of the last check of a node's fence devices. The DC stores it as a transient attribute
- * of that node, so that every node can report it. Version 0.1.0 keeps it like any other attribute.
+ * Name of the transient node attribute in which the DC stores the result of the last check of that
+ * node's fence devices, so that every node can report the result. Version 0.1.0 treats it as an
+ * ordinary attribute.
  */
 import type { WallMs } from "@quorate/core";
 

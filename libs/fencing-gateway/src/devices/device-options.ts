@@ -1,7 +1,7 @@
 /**
- * Parses the `pcmk_*` parameters of a fence device. The cluster manager interprets these; all other
- * parameters go to the agent. An invalid value is treated as unset. Source: Pacemaker Explained,
- * "Special Meta-Attributes for Fencing Resources".
+ * Parses the `pcmk_*` parameters of a fence device. Quorate itself interprets the `pcmk_*`
+ * parameters and passes all others to the agent. An invalid value is treated as unset. Source:
+ * Pacemaker Explained, "Special Meta-Attributes for Fencing Resources".
  */
 import type { NodeName } from "@quorate/core";
 import { parseDurationMs } from "./duration.ts";
@@ -66,9 +66,9 @@ export function readActionOptions(device: FenceDevice, action: FenceAction): Act
 }
 
 /**
- * Supports the agent parameter `action=off`, common in how-tos, which turns every reboot into an
- * off. Unlike Pacemaker we ignore all other values, because with `action=status` a mere status
- * query would count as fencing.
+ * Supports the agent parameter `action=off`, common in how-to guides, which turns every reboot into
+ * a power-off. Unlike Pacemaker, we ignore all other values of `action`, because with
+ * `action=status` a mere status query would count as fencing.
  */
 function commonAction({ parameters }: FenceDevice, action: FenceAction): string {
   return action === "reboot" && parameters["action"] === "off" ? "off" : "";
@@ -90,7 +90,8 @@ export function fencingDelayMs(device: FenceDevice, target: NodeName, chance: nu
 }
 
 /**
- * As in Pacemaker, a device without configured hosts defaults to `list`, falling back to `status`.
+ * Returns how to check whether the device can fence a node. As in Pacemaker, a device without
+ * configured hosts is queried with `list`, or with `status` if `list` fails.
  */
 function hostCheckOf(agent: string, given: HostCheck | null, isListed: boolean): HostCheck {
   if (given === "none") return given;

@@ -1,8 +1,8 @@
 /**
  * Works out on which nodes the location constraints allow a fence device to run. Those nodes are
  * expected to be able to reach the device. Only constraints on node names are evaluated, because
- * rules on attributes or time can change at any moment. Source: Pacemaker Explained, "Deciding
- * Which Nodes a Resource Can Run On".
+ * the result of a rule on attributes or time can change at any moment. Source: Pacemaker Explained,
+ * "Deciding Which Nodes a Resource Can Run On".
  */
 import {
   type XmlElement,
@@ -45,8 +45,8 @@ export function placementProblems(
 }
 
 /**
- * Filters `nodes` to those where location constraints allow the device. Returns all of them if the
- * constraints cannot be evaluated.
+ * Returns the members of `nodes` on which location constraints allow the device to run. Returns all
+ * of `nodes` if the constraints cannot be evaluated.
  */
 export function nodesAllowedFor(
   root: XmlElement,
@@ -130,8 +130,8 @@ function pathTo(holder: XmlElement, wanted: XmlElement): readonly XmlElement[] |
 }
 
 /**
- * Returns null if the constraint does not apply to the device. `score` is null if the constraint's
- * rules carry the scores.
+ * Matches a location constraint against the device. Returns null if the constraint does not apply.
+ * The returned `score` is null if the scores are set on the constraint's rules instead.
  */
 function matchConstraint(
   constraint: XmlElement,

@@ -1,7 +1,7 @@
 /**
  * Warnings about the fence devices of a valid CIB: devices that can never be used, and devices that
- * may fence the wrong machine. They are reported at configuration time, because it is too late once
- * a node must be fenced.
+ * may fence the wrong machine. The warnings are shown at configuration time, because it is too late
+ * once a node must be fenced.
  */
 import { type XmlElement, attribute, clusterValue, isSelfFencing, makeCib } from "@quorate/cib";
 import type { Issue, NodeName } from "@quorate/core";
@@ -49,7 +49,8 @@ export function fencingWarnings(
       issueAt(one.element, "resources//primitive", `fence device ${one.device.id} ${problem}`),
     ),
   );
-  // A device with a dynamic host list may cover any node, so we cannot warn.
+  // A device with a dynamic host list may cover any node, so if such a device exists, no node
+  // counts as uncovered.
   const isUncovered = (element: XmlElement): boolean =>
     !devices.some((device) => hasDynamicHosts(device)) &&
     devicesFor(nameOfNode(element), devices).length === 0 &&
@@ -73,8 +74,9 @@ const BMC_WITHOUT_HOSTS =
   "it controls a single machine, but no node is named. Add the node to pcmk_host_list";
 
 /**
- * True for a BMC device that names no node. We do not guess its node by elimination: a wrong guess
- * would power off a healthy machine and count the lost one as fenced.
+ * True for a BMC device whose configuration names no node. We do not assume that the BMC belongs to
+ * the only node without a device: a wrong guess would power off a healthy machine and count the
+ * lost node as fenced.
  */
 function isBmcWithoutHosts({ agent }: FenceDevice, options: DeviceOptions): boolean {
   const { hostCheck, hostMap, hostList } = options;
@@ -104,7 +106,10 @@ function whyNeverUsed(options: DeviceOptions, nodes: readonly NodeName[]): strin
   return `it lists ${named.join(", ")}, but the cluster has no such node`;
 }
 
-/** Warns about a fixed plug that is used for several nodes or contradicts the host map. */
+/**
+ * Warns if the device's fixed plug (such as `port=7`) is used for several nodes or contradicts the
+ * host map.
+ */
 function plugProblems(options: DeviceOptions, nodes: readonly NodeName[]): readonly string[] {
   const { fixedPlug } = options.hostArgument;
   if (fixedPlug === null) return [];

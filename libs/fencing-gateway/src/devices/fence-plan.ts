@@ -17,8 +17,8 @@ import type { FenceDevice } from "../types.ts";
 import { devicesFor, hasDynamicHosts } from "./targets.ts";
 
 /**
- * One level of the fencing topology, as a list of fence requests that must all succeed. Each
- * request is a list of alternative devices, of which one must succeed.
+ * One level of the fencing topology: a list of fence requests that must all succeed. Each request
+ * is a list of alternative devices, and succeeds if any one of those devices succeeds.
  */
 export type FenceLevel = readonly (readonly FenceDevice[])[];
 
@@ -42,8 +42,8 @@ export function fencePlan({
   }
   return levels.flatMap((ids) => {
     const level = ids.map((id) => devices.filter((device) => device.id === id));
-    // Skip a level if one of its devices is unusable: the target could keep running on the power
-    // supply that this device controls.
+    // Skip the whole level if any of its devices is unusable: the target could keep running on the
+    // power supply that the unusable device controls.
     return level.length > 0 && level.every((part) => part.length > 0) ? [level] : [];
   });
 }
@@ -61,9 +61,9 @@ function candidateDevices(
 }
 
 /**
- * Returns the device ids of each level for the target, sorted by index, or null if the topology has
- * no entry for it. A match by name takes precedence over a pattern, and a pattern over an
- * attribute.
+ * Returns the device ids of each topology level for the target, sorted by level index, or null if
+ * the topology has no entry for the target. Levels that match by node name take precedence over
+ * those that match by pattern, which take precedence over those that match by attribute.
  */
 function configuredLevels(cib: Cib, target: NodeName): readonly (readonly string[])[] | null {
   const configuration = child(cib.root, "configuration");

@@ -4,7 +4,9 @@
  */
 import type { NodeName } from "@quorate/core";
 
-/** A node's plug as the device names it; several outlets are written `2,3`. */
+/**
+ * A device's identifier for a node, such as an outlet number. Several outlets are written `2,3`.
+ */
 export type Plug = string;
 
 /**

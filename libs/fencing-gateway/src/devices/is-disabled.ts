@@ -27,8 +27,8 @@ export function isDisabled(root: XmlElement, deviceId: string): boolean {
 }
 
 /**
- * Returns a copy of the element whose children are its template's meta attribute sets followed by
- * its own, with id-refs resolved.
+ * Returns a copy of `owner` that contains only meta attribute sets: first those of its template,
+ * then its own. All id-refs are resolved.
  */
 function withResolvedSets(root: XmlElement, owner: XmlElement): XmlElement {
   const referenced = (element: XmlElement, by: string): XmlElement | null => {

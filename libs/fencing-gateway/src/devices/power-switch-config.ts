@@ -9,7 +9,9 @@ import { type Issue, type NodeName, type Result, err, ok } from "@quorate/core";
 import type { FenceDevice } from "../types.ts";
 
 export interface PowerFile {
-  /** Each node's device, with the node's plug in `pcmk_host_map`. */
+  /**
+   * The fence device of each node. The device's `pcmk_host_map` parameter holds the node's plug.
+   */
   readonly deviceOf: ReadonlyMap<NodeName, FenceDevice>;
   readonly devices: readonly FenceDevice[];
 }

@@ -1,6 +1,6 @@
 /**
- * Detects nodes that are configured on the same outlet. Fencing one of them would power off the
- * other, either as well or instead.
+ * Detects nodes that are configured on the same outlet. Fencing one such node would power off the
+ * other node, either in addition to the target or instead of it.
  */
 import { type XmlElement, isTrue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";

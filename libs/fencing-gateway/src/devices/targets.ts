@@ -28,9 +28,9 @@ export function devicesFor(
 }
 
 /**
- * True if the device must be queried to learn which nodes it covers. Without that query, a
- * single-machine device that takes no plug would power off its machine for any target and report
- * success.
+ * True if the device must be queried to learn which nodes it can fence. The query matters for
+ * safety: a device that controls a single machine would otherwise power off that machine for any
+ * target and report success.
  */
 export function hasDynamicHosts(device: FenceDevice): boolean {
   const { hostCheck } = readDeviceOptions(device);
@@ -38,9 +38,10 @@ export function hasDynamicHosts(device: FenceDevice): boolean {
 }
 
 /**
- * Returns the plug of `target` on this device. Returns null if the device does not cover the target
- * or has a dynamic host check. The host map and list decide coverage; a fixed plug overrides the
- * mapped one.
+ * Returns the plug of `target` on this device. Returns null if the device is not configured for the
+ * target, or must be queried to find out. `pcmk_host_map` and `pcmk_host_list` decide whether the
+ * device covers the target. A fixed plug parameter (such as `port=7`) overrides the plug in the
+ * host map.
  */
 export function plugFor(target: NodeName, device: FenceDevice): Plug | null {
   const { hostMap, hostList, hostCheck, hostArgument } = readDeviceOptions(device);
@@ -51,8 +52,9 @@ export function plugFor(target: NodeName, device: FenceDevice): Plug | null {
 }
 
 /**
- * True if `status` may be used as the host check when `list` fails, as in Pacemaker. False for a
- * device that is not passed the target's plug, because it would answer the same for every node.
+ * True if, when `list` fails, `status` may be used to check whether the device can fence a node, as
+ * in Pacemaker. False if the agent is not passed the target's plug, because `status` would then
+ * give the same answer for every node.
  */
 export function canFallBackToStatus(device: FenceDevice): boolean {
   const { isCheckGiven, hostArgument } = readDeviceOptions(device);

@@ -10,7 +10,7 @@ const device = (id: string, inner = "", kind = `class="stonith" type="fence_x"`)
 const option = (name: string): string =>
   `<instance_attributes id="${name}"><nvpair id="${name}-n" name="pcmk_reboot_action" value="${name}"/></instance_attributes>`;
 
-/** Returns the ids of the devices that follow the off of a reboot with an on. */
+/** Returns the ids of the devices that power the target on again as the second half of a reboot. */
 function poweringOn(resources: string): string {
   const parsed =
     parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/>

@@ -1,7 +1,7 @@
 /**
- * Finds fence devices with `provides=unfencing`. They cut a node off from storage or a network
- * instead of power. The machine may keep running, so its access is restored only by explicit
- * unfencing.
+ * Finds fence devices with `provides=unfencing`. Such devices cut a node off from storage or a
+ * network instead of power. The machine may keep running, so its access is restored only by
+ * explicit unfencing.
  */
 import { type XmlElement, attribute, child, children, findById, readNvpairs } from "@quorate/cib";
 
@@ -33,8 +33,9 @@ function findTemplate(root: XmlElement, element: XmlElement): XmlElement | null 
 }
 
 /**
- * Returns null if the element does not set `provides`. If its attribute sets disagree, returns
- * true, because it is safer to keep a node cut off by mistake than to restore its access.
+ * Returns whether the element sets `provides=unfencing`, or null if it does not set `provides`. If
+ * the element's attribute sets disagree, returns true, because it is safer to keep a node cut off
+ * by mistake than to restore its access.
  */
 function providesUnfencing(root: XmlElement, element: XmlElement): boolean | null {
   const values = children(element, "meta_attributes").flatMap((set) => {

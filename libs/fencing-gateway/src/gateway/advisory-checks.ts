@@ -5,7 +5,7 @@
 import type { FenceReply, FenceRequest } from "../types.ts";
 import { wantedPower } from "./power-command.ts";
 
-/** How long an aborted run may keep its device before the fencing goes ahead regardless. */
+/** Maximum time for which a fencing waits for an aborted status query to release the device. */
 export const ABORT_WAIT_MS = 500;
 
 /**
@@ -22,8 +22,8 @@ export function isAdvisoryCheck({ isAdvisory, action }: FenceRequest): boolean {
 }
 
 /**
- * True for a request that only tests whether the gateway is alive. It touches no device, and aborts
- * all advisory (optional) power checks.
+ * True for a request that only tests whether the gateway is alive. Such a request uses no device,
+ * but aborts all optional power status checks in progress.
  */
 export function isProbe(request: FenceRequest): boolean {
   return isAdvisoryCheck(request) && request.devices.length === 0;

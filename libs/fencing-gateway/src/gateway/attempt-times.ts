@@ -4,18 +4,18 @@
 export const VERIFY_WINDOW_MS = 10_000;
 export const RETRY_PAUSE_MS = 250;
 /**
- * Default timeout for `list` and `status`. They take seconds, so allowing the full
- * `stonith-timeout` would only delay a failover.
+ * Default timeout for `list` and `status` queries. A working device answers within seconds, so
+ * waiting for the full `stonith-timeout` would only delay a failover.
  */
 export const QUERY_TIMEOUT_MS = 20_000;
 /**
- * When a request's devices share one timeout, each device may use this fraction of its time for the
- * command. The rest is for verifying the power state.
+ * If all devices of a request share one timeout, the power command may use this fraction of each
+ * device's share. The rest is for verifying the power state.
  */
 export const COMMAND_SHARE = 0.6;
 /**
- * When a request's devices share one timeout, each device may use this fraction of its time to
- * check whether it can fence the target.
+ * If all devices of a request share one timeout, the check whether a device can fence the target
+ * may use this fraction of that device's share.
  */
 export const IDENTIFY_SHARE = 0.3;
 /**

@@ -1,14 +1,15 @@
 /**
- * State machine for one attempt at a fence request. It tries the devices in order, each a bounded
- * number of times, until one confirms the result or the time budget runs out. It is pure: the core
- * starts each run, passes in the result, and advances the time.
+ * State machine for one attempt at a fence request. The attempt tries the devices in order, each a
+ * bounded number of times, until a device confirms the result or the time budget runs out. The
+ * module is pure: the gateway core starts each device call, passes in the result, and advances the
+ * time.
  *
- * For off and on, it sends the command and then polls the status. Only the status confirms success,
- * whatever the command returned. A reboot is an off; the power-on is a separate attempt. For other
- * actions, the device's answer is the result.
+ * For `off` and `on`, the attempt sends the command and then polls the power status. Only the
+ * status confirms success, whatever the command returned. A reboot is performed as an `off`; the
+ * power-on is a separate attempt. For other actions, the device's answer is the result.
  *
- * Invariant: `succeeded` always rests on an answer from a device. A timeout or an unreadable answer
- * gives `unknown`.
+ * Invariant: the outcome `succeeded` always requires an answer from a device. A timeout or an
+ * unreadable answer gives `unknown`.
  */
 import type { MonotonicMs } from "@quorate/core";
 import {
@@ -70,15 +71,15 @@ export interface Attempt {
 
 const POLL_PAUSES_MS: readonly number[] = [50, 100, 250, 500, 1_000];
 /**
- * Grace period after a run's timeout. If the adapter has not answered by then, the result is
- * `unknown`.
+ * Grace period after the timeout of a device call. If the device driver has not answered by the end
+ * of this period, the result is `unknown`.
  */
 const OVERDUE_MS = 2_000;
 const DETAIL_MAX = 1_000;
 
 /**
- * The time budget counts from `receivedMs`, when the request arrived. `chance` is a random number
- * in [0, 1) for `pcmk_delay_max`.
+ * Starts an attempt. The time budget counts from `receivedMs`, when the request arrived. `chance`
+ * is a random number in [0, 1) that sets the random part of `pcmk_delay_max`.
  */
 export function beginAttempt(
   request: FenceRequest,
@@ -183,8 +184,8 @@ export function startRun(
 }
 
 /**
- * Starts the command's timeout on its first try. If the attempt is running late, shortens the
- * timeout to leave time for verification.
+ * Starts the timer for the device's command, on the first try only. If the attempt is close to its
+ * deadline, the command gets less time, so that some remains for verifying the power state.
  */
 function withCommandTime(
   { deadlineMs }: Attempt,
@@ -254,8 +255,8 @@ export function finishRun(attempt: Attempt, result: DeviceResult, nowMs: Monoton
 }
 
 /**
- * Handles the result of the host check. No command has been sent yet, so a device that does not
- * know the target, or does not answer, is skipped.
+ * Handles the result of the query whether the device can fence the target. No power command has
+ * been sent yet, so it is safe to skip a device that does not know the target or does not answer.
  */
 function finishIdentify(
   attempt: Attempt,
@@ -293,8 +294,9 @@ function finishIdentify(
 }
 
 /**
- * If the last try ended as `unknown` (typically a timeout), keeps the first try's message too,
- * because that usually has the real cause.
+ * Returns the error message for a command. If the last try ended as `unknown` (typically a
+ * timeout), the first try's message is included too, because the first message usually names the
+ * real cause.
  */
 function keepFirstError(first: string | null, last: string, { kind }: DeviceResult): string {
   if (kind !== "unknown" || first === null) return last;
@@ -365,10 +367,10 @@ function finishVerify(
 }
 
 /**
- * True if the command should be repeated although the status says "off". Some devices and cloud
- * services report a status that is several seconds old. If the device did not accept our command,
- * "off" may date from an earlier fencing, and the machine may be running again. Returns false if no
- * tries or time are left.
+ * True if the power-off command should be repeated although the device reports the status "off".
+ * Some devices and cloud services report a status that is several seconds old. If the device did
+ * not accept our command, that "off" may date from an earlier fencing, and the machine may be
+ * running again. Returns false if no tries or time are left.
  */
 function mayBeStale(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs): boolean {
   const isDue = nowMs + RETRY_PAUSE_MS < Math.min(progress.endMs, attempt.deadlineMs);
@@ -388,8 +390,8 @@ function tryAgain(attempt: Attempt, progress: DeviceProgress, nowMs: MonotonicMs
 }
 
 /**
- * Schedules the next step on the same device after a pause, or moves to the next device if its time
- * would run out.
+ * Schedules the next step on the same device after a pause. Moves on to the next device instead if
+ * the current device's time would run out during the pause.
  */
 function scheduleStep(
   attempt: Attempt,

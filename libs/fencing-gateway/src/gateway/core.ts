@@ -34,13 +34,16 @@ import { type LedgerEntry, type StoredFencing, expiredEntries, interrupted } fro
 import { needsPowerOn, wantedPower } from "./power-command.ts";
 import type { FenceReply, FenceRequest } from "../types.ts";
 
-/** Identifies a requester that is waiting for a reply. Chosen by the caller of the core. */
+/** Identifies a requester that is waiting for a reply. The gateway loop assigns the token. */
 export type ReplyToken = number;
 
 export type FencingInput =
   /** The first input. Marks attempts that the previous process left unfinished as `unknown`. */
   | { readonly kind: "start" }
-  /** `chance` is a random number in [0, 1), drawn for each request. */
+  /**
+   * A fence request. `chance` is a random number in [0, 1), drawn for each request, that sets the
+   * random part of `pcmk_delay_max`.
+   */
   | {
       readonly kind: "request";
       readonly token: ReplyToken;
@@ -59,7 +62,7 @@ export interface PersistEffect {
   readonly kind: "persist";
   readonly authority: Authority | null;
   readonly put: readonly LedgerEntry[];
-  /** Fence ids of entries to forget. */
+  /** Fence ids of the ledger entries to delete. */
   readonly remove: readonly string[];
 }
 
@@ -86,12 +89,13 @@ export interface FencingCore {
 /** Maximum number of queued and running requests. Further requests are refused. */
 const JOBS_MAX = 64;
 /**
- * Maximum number of requesters waiting for one reply. If another arrives, the oldest is dropped and
- * gets no reply.
+ * Maximum number of requesters waiting for the same reply. Above this limit, the requester that has
+ * waited longest is dropped and gets no reply.
  */
 const TOKENS_MAX = 16;
 /**
- * Maximum number of requests from later DCs merged into one job. A further request runs separately.
+ * Maximum number of identical requests from later DCs that can share the result of one fencing job.
+ * Any further request runs as a separate job.
  */
 const MERGED_MAX = 16;
 /** Timeout of the power-on after a reboot, if neither the device nor the request sets one. */
@@ -135,9 +139,12 @@ class Core {
   #authority: Authority | null;
   #sequence: number;
   #lastRun = 0;
-  /** Aborted runs that have not ended yet, with the time at which their device counts as free. */
+  /**
+   * Device runs that were aborted but have not ended yet. Maps each run id to the time at which the
+   * run's device counts as free.
+   */
   readonly #aborted = new Map<number, MonotonicMs>();
-  /** In order of arrival. */
+  /** The queued and running jobs, in order of arrival. */
   #jobs: Job[] = [];
   #effects: FencingEffect[] = [];
 
@@ -228,8 +235,8 @@ class Core {
   }
 
   /**
-   * If this is a retry of a request that was merged into an existing job, adds the requester's
-   * token to that job and returns true.
+   * Handles a retry of a request that was merged into another DC's job: the requester is added to
+   * those waiting for that job's reply. Returns false if the request is not such a retry.
    */
   #joinMerged({ fenceId }: FenceRequest, token: ReplyToken): boolean {
     const job = this.#jobs.find(({ merged }) => merged.some((other) => other.fenceId === fenceId));
@@ -243,9 +250,9 @@ class Core {
   }
 
   /**
-   * Handles a new DC that repeats a fencing ordered by the previous DC. It must not run twice,
-   * because a second off could hit the node after it has rebooted. Returns true if the request was
-   * merged into a running job or answered from the ledger.
+   * Handles a new DC that repeats a fencing ordered by the previous DC. The fencing must not run
+   * twice, because a second power-off could hit the node after it has rebooted. Returns true if the
+   * request was merged into a running job or answered from the ledger.
    */
   #deduplicate(request: FenceRequest, token: ReplyToken): boolean {
     const { fenceId } = request;
@@ -298,7 +305,8 @@ class Core {
   #finishRun(runId: number, result: DeviceResult, nowMs: MonotonicMs): void {
     if (this.#aborted.delete(runId)) return this.#slots.release(runId);
     const job = this.#jobs.find((one) => one.runId === runId);
-    // A run that timed out no longer belongs to a job, and its slot is already free.
+    // A run that timed out no longer belongs to a job, and no longer counts against its device's
+    // concurrency limit.
     if (job === undefined || job.attempt === null) return;
     this.#slots.release(runId);
     job.runId = null;
@@ -320,8 +328,8 @@ class Core {
   }
 
   /**
-   * Aborts the optional power status checks that block a power command. A check is spared if it has
-   * not started yet and is about another node; it waits in `#startRun` instead.
+   * Aborts the optional power status checks that would delay a power command. A check that has not
+   * started yet and concerns a different node is not aborted; `#startRun` makes it wait instead.
    */
   #makeWayForPower(nowMs: MonotonicMs): void {
     const running = new Set(this.#jobs.flatMap((job) => (job.runId === null ? [] : job.request)));
@@ -359,15 +367,16 @@ class Core {
       if (target !== null) busy.add(target);
       const over = job.attempt === null && nowMs >= job.receivedMs + job.request.timeoutMs;
       if (job.attempt === null && (!taken || over)) {
-        // Complete the power-on half of a reboot even if its DC is outdated by now. Otherwise a
-        // membership change could leave the node powered off.
+        // Complete the power-on half of a reboot even if the DC that ordered the reboot is outdated
+        // by now. Otherwise a membership change could leave the node powered off.
         if (!over && job.rebootId === null && this.#isStale(job.request)) return job;
         this.#begin(job, nowMs);
       }
       if (job.attempt === null) continue;
       job.attempt = resumeAttempt(job.attempt, nowMs);
       if (job.runId !== null && job.attempt.phase.kind !== "running") {
-        // An overdue check may still hold the device's only login, and nothing else would abort it.
+        // Abort an optional status check that timed out: it may still occupy the device's only
+        // login session, and nothing else would abort it.
         if (isAdvisoryCheck(job.request)) this.#abortRun(job.runId, nowMs);
         else this.#slots.release(job.runId);
         job.runId = null;
@@ -527,9 +536,9 @@ function isRepeatByLaterDc(one: FenceRequest, other: FenceRequest): boolean {
 }
 
 /**
- * True if the ledger entry shows that the target was already rebooted out of this boot id, so it
- * may be starting up now. An earlier off never counts: it may have cut only one of two power
- * supplies, and that supply may be on again.
+ * True if the ledger entry shows that the target's boot `targetBootId` was already ended by a
+ * reboot, so the target may be starting up now. An entry for a plain power-off never counts: that
+ * command may have cut only one of two power supplies, and that supply may be on again.
  */
 function isRebooted(
   entry: LedgerEntry,

@@ -14,24 +14,30 @@ export interface DeviceProgress {
    * instead.
    */
   readonly times: DeviceTimes | null;
-  /** Deadline for the host check. */
+  /** Deadline for checking whether the device can fence the target. */
   readonly identifyEndMs: MonotonicMs;
   /** Deadline for all steps on this device. */
   readonly endMs: MonotonicMs;
   /** The time window for the command and its retries; null before the first try. */
   readonly commandTime: { readonly startMs: MonotonicMs; readonly lengthMs: number } | null;
   /**
-   * Number of queries so far to check whether the device can fence the target. Null if its hosts
-   * are configured statically.
+   * Number of queries sent so far to check whether the device can fence the target. Null if the
+   * device's hosts are configured statically.
    */
   readonly asks: number | null;
-  /** True if `list` failed, so the host check uses `status` instead. */
+  /**
+   * True if `list` failed, so `status` is used instead to check whether the device can fence the
+   * target.
+   */
   readonly hasNoList: boolean;
   /** Number of commands sent. */
   readonly tries: number;
   /** Number of status polls since the last command. */
   readonly polls: number;
-  /** The status is polled until this time; after that the command is repeated. */
+  /**
+   * The power status is polled until this time. If the status has not confirmed the command by
+   * then, the command is repeated.
+   */
   readonly windowEndMs: MonotonicMs;
   /** True if the device accepted the last command. */
   readonly isAccepted: boolean;
@@ -42,7 +48,7 @@ export interface DeviceProgress {
   /** The power state from the last status query; null if it could not be read. */
   readonly powered: boolean | null;
   readonly targets: readonly string[];
-  /** Human-readable result of the last host check. */
+  /** Human-readable result of the last check whether the device can fence the target. */
   readonly hostNote: string | null;
   /** Human-readable result of the last command. */
   readonly commandNote: string | null;

@@ -5,21 +5,21 @@ import type { FenceAction, FenceDevice } from "../types.ts";
 
 export interface DeviceRun {
   readonly device: FenceDevice;
-  /** The logical action. */
+  /** The action to perform, before any renaming by `pcmk_<action>_action`. */
   readonly action: FenceAction;
   /** The action name to pass to the agent: `pcmk_<action>_action` if set, else `action`. */
   readonly actionName: string;
-  /** Null for list and monitor. */
+  /** The node to act on. Null for `list` and `monitor`. */
   readonly target: NodeName | null;
-  /** Null for list and monitor. */
+  /** The target's plug on the device. Null for `list` and `monitor`. */
   readonly plug: Plug | null;
   /**
-   * Set if this `status` call checks whether the device can fence the target. The adapter must then
-   * confirm that the device knows the plug. A device that controls a single machine would report
-   * that machine for any plug.
+   * Set if the purpose of this `status` call is to check whether the device can fence the target.
+   * The adapter must then confirm that the device knows the plug, because a device that controls a
+   * single machine would report that machine's status for any plug.
    */
   readonly identifies?: true;
-  /** For `list`: the name to look for. */
+  /** For `list`: the target's name, which is expected in the device's answer. */
   readonly sought?: string;
   /** The adapter must answer within this time, with `unknown` if the device has not responded. */
   readonly timeoutMs: number;

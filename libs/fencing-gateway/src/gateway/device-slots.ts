@@ -36,8 +36,8 @@ export class DeviceSlots {
   }
 
   /**
-   * Makes power commands wait for a run that is being aborted, until it has released the device's
-   * login.
+   * Makes power commands wait until an aborted run has ended and released its login session on the
+   * device.
    */
   markAborted(runId: number): void {
     const run = this.#runs.get(runId);

@@ -13,13 +13,16 @@ import { hasDynamicHosts } from "../devices/targets.ts";
 import type { FenceAction, FenceDevice, FenceRequest } from "../types.ts";
 
 export interface DeviceTimes {
-  /** Time for the host check; 0 if the device's hosts are static. */
+  /**
+   * Time allowed for checking whether the device can fence the target; 0 if the device's hosts are
+   * configured statically.
+   */
   readonly identifyMs: number;
   /** Maximum delay before the command, from `pcmk_delay_*`. */
   readonly delayMs: number;
   /** Time for the command, including retries. */
   readonly commandMs: number;
-  /** Time for the status to confirm the command; 0 if the command is not verified. */
+  /** Time allowed for status queries to confirm the command; 0 if the command is not verified. */
   readonly verifyMs: number;
 }
 
@@ -46,8 +49,8 @@ export function deviceTimes(device: FenceDevice, asked: ActionAsked): DeviceTime
 }
 
 /**
- * Time for verification. With `pcmk_status_timeout` set, this is the polling window plus that
- * timeout for the last poll.
+ * Returns the time allowed for verifying a power command. If `pcmk_status_timeout` is set, the
+ * result is the polling period plus that timeout for the last poll.
  */
 function confirmMs(device: FenceDevice, deviceTimeoutMs: number): number {
   const { timeoutMs } = readActionOptions(device, "status");
@@ -56,7 +59,10 @@ function confirmMs(device: FenceDevice, deviceTimeoutMs: number): number {
     : VERIFY_WINDOW_MS + timeoutMs;
 }
 
-/** Time for the host check, including the fallback to `status` if `list` fails. */
+/**
+ * Returns the time allowed for checking whether the device can fence the target, including the
+ * fallback to `status` if `list` fails.
+ */
 function identifyMs(device: FenceDevice, ask: (question: "list" | "status") => number): number {
   const { hostCheck, isCheckGiven } = readDeviceOptions(device);
   if (hostCheck === "status") return ask("status");
@@ -64,7 +70,8 @@ function identifyMs(device: FenceDevice, ask: (question: "list" | "status") => n
 }
 
 /**
- * A reboot consists of an off and an on, so `pcmk_reboot_timeout` also applies to each of those.
+ * Returns `pcmk_reboot_timeout` for the actions `off` and `on`, which are the two halves of a
+ * reboot. Returns 0 for other actions, or if that timeout is not set.
  */
 function rebootMs(device: FenceDevice, action: FenceAction): number {
   const isHalf = action === "off" || action === "on";
@@ -84,7 +91,10 @@ export function requestTimes(
   return { timeoutMs, deviceTimeoutMs: asked.deviceTimeoutMs };
 }
 
-/** Warns if the agent's own timeouts add up to more than the timeout of its command. */
+/**
+ * Warns if the waits configured in the agent's parameters (such as `login_timeout`) add up to more
+ * than the time that Quorate allows for the command.
+ */
 export function timeProblems(device: FenceDevice, asked: ActionAsked): readonly string[] {
   const { commandMs } = deviceTimes(device, asked);
   const { name, innerMs } = ownTimes(device);
@@ -102,8 +112,8 @@ export function timeProblems(device: FenceDevice, asked: ActionAsked): readonly 
 const OWN_WAITS = ["delay", "login_timeout", "power_wait", "power_timeout"] as const;
 
 /**
- * Sums the explicitly configured waits. Agents' defaults are ignored, as they are shorter than any
- * command timeout.
+ * Sums the agent's explicitly configured waits. The agents' default waits are ignored, because they
+ * are shorter than any command timeout.
  */
 function ownTimes({ parameters }: FenceDevice): {
   readonly name: string;

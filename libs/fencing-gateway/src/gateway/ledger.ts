@@ -1,7 +1,7 @@
 /**
- * The gateway's ledger of power commands. An entry is written durably before a device is touched
- * and again with the outcome, so a repeated request can be answered from the ledger, even after a
- * restart. Entries hold no device parameters and therefore no secrets.
+ * The gateway's ledger of power commands. An entry is written durably before a command is sent to a
+ * device, and again when the outcome is known, so a repeated request can be answered from the
+ * ledger even after a restart. Entries hold no device parameters and therefore no secrets.
  */
 import type { Authority, BootId, NodeName } from "@quorate/core";
 import type { FenceAction, FenceReply } from "../types.ts";
@@ -16,7 +16,7 @@ export interface LedgerEntry {
   readonly targetBootId: BootId | null;
   /** Device ids, in the order in which to try them. */
   readonly devices: readonly string[];
-  /** Null while the attempt runs. */
+  /** The outcome of the attempt, or null while the attempt runs. */
   readonly reply: FenceReply | null;
   /** Result of the power-on after a successful reboot. Null until known, and for other actions. */
   readonly powerOn: "succeeded" | "failed" | "unknown" | null;
@@ -46,8 +46,8 @@ export function expiredEntries(entries: Iterable<LedgerEntry>): readonly LedgerE
 }
 
 /**
- * Closes an entry that a gateway restart left without an outcome. The command may or may not have
- * happened.
+ * Sets the outcome `unknown` on an entry whose attempt was interrupted by a gateway restart. The
+ * command may or may not have taken effect.
  */
 export function interrupted(entry: LedgerEntry): LedgerEntry {
   const reply: FenceReply = {

@@ -1,4 +1,7 @@
-/** Which command a device gets for a requested action, and whether its status can confirm it. */
+/**
+ * Determines which command a device gets for a requested action, and whether a status query can
+ * confirm that command.
+ */
 import { type ActionOptions, readActionOptions } from "../devices/device-options.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
 
@@ -17,8 +20,9 @@ export interface DeviceCommand extends ActionOptions {
 const IPMI_PLUGIN = "external/ipmi";
 
 /**
- * False for cluster-glue plug-ins (except external/ipmi). Their `status` reports the health of the
- * device, not the machine's power, so only the command's own result is available.
+ * True if the device's `status` action can confirm a power command. False for cluster-glue plug-ins
+ * (except external/ipmi), whose `status` reports the health of the device and not the machine's
+ * power.
  */
 export function canConfirm({ agent }: FenceDevice): boolean {
   return !agent.startsWith("external/") || agent === IPMI_PLUGIN;
@@ -37,9 +41,9 @@ export function unusableReason({ agent }: FenceDevice): string | null {
 }
 
 /**
- * Returns the command to send for an action. A reboot becomes a verified off (a second attempt
- * restores the power), because a one-step reboot cannot be verified. A custom `pcmk_reboot_action`
- * is sent as is and trusted.
+ * Returns the command to send for an action. A reboot is sent as a verified power-off, and a second
+ * attempt restores the power, because a one-step reboot cannot be verified. A custom
+ * `pcmk_reboot_action` is sent unchanged, and its result is trusted.
  */
 export function deviceCommand(action: FenceAction, device: FenceDevice): DeviceCommand {
   const options = readActionOptions(device, action);
@@ -59,8 +63,8 @@ export function deviceCommand(action: FenceAction, device: FenceDevice): DeviceC
 }
 
 /**
- * Both the reboot and the off timeout could apply. Use the longer one, so that the agent is not
- * killed too early.
+ * Returns the longer of two optional timeouts. Used when both the reboot and the off timeout could
+ * apply, so that the agent is not killed too early.
  */
 function longest(a: number | null, b: number | null): number | null {
   return a === null || b === null ? (a ?? b) : Math.max(a, b);

@@ -27,7 +27,10 @@ export interface SchedulingCounters {
   readonly ioStallMs: number | null;
 }
 
-/** A counter explains a delay if it grew by at least this share of the delay. */
+/**
+ * A kernel counter is taken as the cause of a delay if the counter grew by at least this fraction
+ * of the delay's duration.
+ */
 const EXPLAINING_SHARE = 0.5;
 
 /**

@@ -1,7 +1,8 @@
 /**
- * Records near misses: delays that could have got a healthy node suspected. These are scheduling
- * delays of the membership service and gaps in a peer's heartbeats, each with its likely cause.
- * This takes no part in failure detection. Pure: the caller supplies the kernel's counters.
+ * Records near misses: delays that could have caused a healthy node to be suspected. A near miss is
+ * a scheduling delay of the membership service or a gap in a peer's heartbeats, and is recorded
+ * with its likely cause. The records are diagnostic only and do not affect failure detection. Pure:
+ * the caller supplies the kernel's counters.
  *
  * A gap is recorded only if it ends with a heartbeat from the same peer process, so reboots and
  * restarts are not near misses. Time in which this process did not run is not counted against a
@@ -20,7 +21,10 @@ export interface NearMissConfig {
 }
 
 export interface NearMissPorts {
-  /** Called once per `SAMPLE_INTERVAL_MS`, and after each delay. */
+  /**
+   * Reads the kernel's scheduling counters. Called once per `SAMPLE_INTERVAL_MS`, and after each
+   * scheduling delay.
+   */
   readonly readCounters: () => SchedulingCounters;
   readonly onRecorded: (node: NodeName, delay: Delay) => void;
 }
@@ -52,7 +56,7 @@ const SETTLE_INTERVALS = 5;
 /** Number of heartbeat intervals for which our heartbeats report a local scheduling delay. */
 const ANNOUNCE_INTERVALS = 10;
 const SAMPLE_INTERVAL_MS = 1_000;
-/** Larger than any cluster. */
+/** Maximum number of heartbeat senders tracked. No cluster has this many nodes. */
 const SENDERS_MAX = 256;
 
 export class NearMissDetector {
@@ -90,7 +94,7 @@ export class NearMissDetector {
     }
   }
 
-  /** `beat` must be authenticated. */
+  /** Records a received heartbeat, which the caller must have authenticated. */
   onBeat(beat: Beat, nowMs: MonotonicMs): void {
     this.#checkOwnDelay(nowMs);
     const { node, session, beatIntervalMs } = this.#config;
@@ -116,8 +120,8 @@ export class NearMissDetector {
   }
 
   /**
-   * Runs on every input, because after a delay buffered heartbeats may be read before the next
-   * tick.
+   * Checks whether this process has just been delayed. Runs on every input, because after a delay
+   * buffered heartbeats may be read before the next tick.
    */
   #checkOwnDelay(nowMs: MonotonicMs): void {
     const { node, beatIntervalMs } = this.#config;
@@ -149,8 +153,9 @@ export class NearMissDetector {
 
 /**
  * Returns the cause of a gap in a peer's heartbeats. Uses the cause that the peer reported, if any.
- * Otherwise the sequence numbers show whether the peer kept sending. If it did, the network lost or
- * delayed the heartbeats. If not, the peer was paused together with its clock.
+ * Otherwise the sequence numbers show whether the peer kept sending during the gap. If the peer
+ * kept sending, the network lost or delayed the heartbeats. If not, the peer's machine was paused
+ * and its clock stopped too.
  */
 function silenceCause(silence: Silence, sender: Sender, beatIntervalMs: number): DelayCause {
   const { durationMs, endedAtMs, reported } = silence;

@@ -18,12 +18,12 @@ interface Entry extends Delay {
 }
 
 export const NEAR_MISSES_MAX = 32;
-/** This many of the latest entries are kept however short they are. */
+/** Number of most recent near misses that are always kept, however short their duration. */
 const LATEST_KEPT = 8;
 const AGE_MS_MAX = 24 * 3_600_000;
 
 export class NearMissRecord {
-  /** In the order in which they were added. */
+  /** The near misses, in the order in which they were added. */
   #entries: Entry[] = [];
 
   add(node: NodeName, { durationMs, cause }: Delay, endedAtMs: MonotonicMs): void {

@@ -76,7 +76,10 @@ export function alertRoute({ name, kinds }: AlertRecipient): Route {
   return { name, match: kinds.flatMap((kind) => EVENTS_OF_ALERTS[kind]), severityMin: "info" };
 }
 
-/** `elements` is the alert and, optionally, a recipient whose settings override the alert's. */
+/**
+ * Builds one recipient. `elements` holds the `alert` element and, optionally, a `recipient` element
+ * whose settings override those of the alert.
+ */
 function recipientOf(
   configuration: XmlElement,
   name: string,

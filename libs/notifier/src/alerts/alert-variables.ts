@@ -9,7 +9,10 @@ import type { AlertKind, AlertRecipient } from "./alert-recipients.ts";
 import { formatTime } from "./format-time.ts";
 
 export interface AlertContext {
-  /** The local node. Used for test events, which have no node although agents expect one. */
+  /**
+   * The name of the local node. Test events are attributed to this node, because alert agents
+   * expect every event to name a node.
+   */
   readonly node: string;
   /** This machine's UTC offset at the time of the event. */
   readonly offsetMinutes: number;
@@ -18,12 +21,15 @@ export interface AlertContext {
 }
 
 /**
- * Variables by unprefixed name. Inapplicable ones are omitted, because agents test for presence.
+ * Environment variables for an alert agent, keyed by name without the `CRM_alert_` prefix.
+ * Variables that do not apply are omitted rather than empty, because agents test whether a variable
+ * is set.
  */
 type Values = Readonly<Record<string, string>>;
 
 /**
- * The prefix used since Pacemaker 1.1.15, and the one that ocf:pacemaker:ClusterMon agents expect.
+ * Each variable is set with both prefixes. Pacemaker has used `CRM_alert_` since 1.1.15, and agents
+ * written for ocf:pacemaker:ClusterMon expect `CRM_notify_`.
  */
 const PREFIXES = ["CRM_alert_", "CRM_notify_"];
 /**
@@ -76,7 +82,8 @@ function valuesOf(event: ClusterEvent, context: AlertContext): Values | null {
   switch (type) {
     case "node.up":
       return nodeValues(event, "member", context);
-    // Send a test as a "node is a member" alert, which is true and makes the agent act visibly.
+    // Present a test notification as a "node is a member" alert. That statement is harmless and
+    // true, and makes the agent do something visible.
     case "notifier.test":
       return nodeValues({ ...event, node: context.node }, "member", context);
     case "node.left":
@@ -142,7 +149,8 @@ function successValues(event: ClusterEvent): Values | null {
 }
 
 /**
- * Pacemaker's code and description for each operation status. `done` is described by its exit code.
+ * Pacemaker's code and description for each operation status. The status `done` is not listed,
+ * because its description depends on the exit code.
  */
 const STATUSES: Readonly<Record<string, { readonly number: string; readonly desc: string }>> = {
   timeout: { number: "2", desc: "Timed Out" },

@@ -32,7 +32,10 @@ const MONTHS = [
 const DAY_MS = 86_400_000;
 const SHORT = 3;
 
-/** Unknown specifiers and other text are copied unchanged. */
+/**
+ * Formats a time with a date(1) format string. Unknown specifiers and other text are copied
+ * unchanged.
+ */
 export function formatTime(format: string, time: LocalTime): string {
   const date = new Date(time.atMs + time.offsetMinutes * 60_000);
   return format.replaceAll(
@@ -177,12 +180,14 @@ function zoneText(offsetMinutes: number): string {
   return `${offsetMinutes < 0 ? "-" : "+"}${hours}${String(minutes % 60).padStart(2, "0")}`;
 }
 
-/** Zero-based. */
+/** Returns the day of the year, where 1 January is 0. */
 function dayOfYear(date: Date): number {
   return Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / DAY_MS);
 }
 
-/** A week belongs to the year of its Thursday. */
+/**
+ * Returns the ISO 8601 year and week number. A week belongs to the year that contains its Thursday.
+ */
 function isoWeek(date: Date): { readonly year: number; readonly week: number } {
   const thursday = new Date(date.getTime() + (4 - (date.getUTCDay() || 7)) * DAY_MS);
   return { year: thursday.getUTCFullYear(), week: Math.floor(dayOfYear(thursday) / 7) + 1 };

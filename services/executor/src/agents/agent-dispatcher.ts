@@ -17,7 +17,10 @@ import { type MarkedProcesses, findMarked, killUntilGone, reap } from "./reap-le
 export interface AgentPortOptions {
   readonly run: AgentRunner;
   readonly log: Logger;
-  /** Aborted when the executor stops. The next executor process reaps any remaining agents. */
+  /**
+   * This signal is aborted when the executor stops. The next executor process kills any agents that
+   * are still running.
+   */
   readonly end: AbortSignal;
 }
 
@@ -66,8 +69,8 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
 }
 
 /**
- * Logs a run left by the previous executor. Skips recurring monitors, which are always checked but
- * have usually exited already.
+ * Logs an agent run that the previous executor process left unfinished. Recurring monitors are not
+ * logged: each is checked for leftover processes after a restart, but usually has none.
  */
 function logLeftover(log: Logger, { operation, callId, pid }: ReapRequest): void {
   const { resource, task, intervalMs } = operation;
@@ -78,7 +81,10 @@ function logLeftover(log: Logger, { operation, callId, pid }: ReapRequest): void
   );
 }
 
-/** Logs stderr at the level of the result, so that successful recurring monitors stay at debug. */
+/**
+ * Logs the agent's stderr at the same log level as the operation's result, so that successful
+ * recurring monitors stay at debug level.
+ */
 function logStderr(log: Logger, request: SpawnRequest, output: AgentOutput, message: string): void {
   const { callId, operation } = request;
   const text = output.stderr.trim();

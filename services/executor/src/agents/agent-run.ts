@@ -15,7 +15,7 @@ export type SpawnRequest = Extract<ExecutorEffect, { kind: "spawn" }>;
 
 export interface Ended {
   readonly outcome: RunOutcome;
-  /** A process group that is still alive after being killed. Normally null. */
+  /** The id of the agent's process group if it is still alive after being killed. Normally null. */
   readonly lingeringGroup: number | null;
   /** What the agent wrote to stderr, without secrets. */
   readonly stderr?: string;
@@ -29,11 +29,14 @@ export interface AgentRun {
    * rejects.
    */
   readonly pid: Promise<number | null>;
-  /** Never rejects. */
+  /** Resolves when the agent run has ended. Never rejects. */
   readonly ended: Promise<Ended>;
   /** Stderr written by the agent's background processes after it exited. Never rejects. */
   readonly lateStderr?: Promise<string>;
-  /** True if shutdown need not wait, because the run can be retried later. Default: false. */
+  /**
+   * Returns true if executor shutdown need not wait for this run, because the run can be retried
+   * later. Default: false.
+   */
   readonly mayBeLeft?: () => boolean;
   kill(): void;
 }
@@ -49,8 +52,8 @@ export function settled(outcome: RunOutcome, missing: Missing | null = null): Ag
 type Asked = Pick<SpawnRequest, "operation" | "active">;
 
 /**
- * Returns the result for a missing agent. The code tells the scheduler that the resource cannot be
- * active on this node.
+ * Returns the result for a missing agent. The exit code shows the scheduler that the resource
+ * cannot be active on this node.
  */
 export function notInstalled(what: string, request: Asked): AgentRun {
   const outcome: RunOutcome = {
@@ -63,16 +66,17 @@ export function notInstalled(what: string, request: Asked): AgentRun {
 }
 
 /**
- * Returns the outcome of a stop whose agent is missing. It is never an ordinary stop failure,
- * because that would get the node fenced.
+ * Returns the outcome of a stop whose agent is missing. The outcome is never an ordinary stop
+ * failure, because a stop failure would get the node fenced.
  */
 function stopWithoutAgent({ operation, active }: Asked, why: string): RunOutcome {
   return active ? neverRun(operation, why) : { status: "done", rc: OCF_EXIT.ok, exitReason: "" };
 }
 
 /**
- * The outcome when the agent never ran, so the resource is unchanged. After such a stop the
- * resource may still be running. The cluster leaves it alone and does not fence the node.
+ * Returns the outcome for an operation whose agent never ran, so the resource is unchanged. If the
+ * operation was a stop, the resource may still be running; the cluster then blocks the resource and
+ * does not fence the node.
  */
 function neverRun({ task }: Operation, why: string): RunOutcome {
   const rest =

@@ -1,6 +1,6 @@
 /**
- * Class `stonith`: a fence device as a resource. No process runs for it. "Started" means that this
- * node monitors the device through the local fencing-gateway.
+ * Runs resources of class `stonith`, which represent fence devices. Such a resource has no process.
+ * "Started" means that this node monitors the device through the local fencing-gateway.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isQuorateError } from "@quorate/core";
@@ -37,8 +37,9 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
   );
 
   /**
-   * Checks the device. Retries within the timeout if the gateway is restarting, or if the check
-   * failed while the machine was paused (the gateway's timeouts do not exclude pauses).
+   * Checks the fence device through the local fencing-gateway. Retries within the timeout if the
+   * gateway is restarting. Also retries if the check failed while the whole machine was paused,
+   * because the gateway counts such a pause against its timeouts.
    */
   async function ask(request: SpawnRequest, wanted: () => boolean): Promise<RunOutcome> {
     const own = readActionOptions(deviceOf(request), "monitor").timeoutMs;
@@ -110,8 +111,8 @@ export function createFenceDeviceRunner({ run, node }: { run: string; node: stri
     };
     const outcome = Promise.race([ask(request, () => wanted), unwanted]);
     const ended = outcome.then((known) => ({ outcome: known, lingeringGroup: null }));
-    // Shutdown need not wait for a monitor, which would block until its timeout if the gateway
-    // is stopping too.
+    // Executor shutdown need not wait for a device monitor. If the gateway is stopping too, the
+    // monitor would block until its timeout.
     return { pid: Promise.resolve(null), ended, mayBeLeft: () => task === "monitor", kill };
   };
   return { runner, close: () => client.close() };

@@ -1,6 +1,6 @@
 /**
- * Runners for system services: the classes `lsb` (init scripts), `systemd` (units) and `service`
- * (the init script if there is one, else the unit).
+ * Agent runners for system services: the resource classes `lsb` (init scripts), `systemd` (units)
+ * and `service` (the init script if it exists, otherwise the unit).
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";

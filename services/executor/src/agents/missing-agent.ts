@@ -1,6 +1,6 @@
 /**
- * Detects runs that failed because the agent or one of its dependencies is missing. Such a result
- * says nothing about the resource.
+ * Detects agent runs that failed because the agent or one of its dependencies is missing. Such a
+ * failure gives no information about the resource's state.
  */
 import { OCF_EXIT } from "@quorate/ocf";
 import type { RunResult } from "@quorate/runtime";

@@ -18,8 +18,8 @@ import { spawnWithRetry } from "./spawn-with-retry.ts";
 import { createPrivateValueHider } from "./redact-private-parameters.ts";
 
 /**
- * Allows no separators or leading dot, so that a name from the CIB cannot escape the agent
- * directories.
+ * A valid provider or agent name has no path separator and no leading dot, so that a name from the
+ * CIB cannot escape the agent directories.
  */
 const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.+-]*$/;
 
@@ -34,11 +34,14 @@ export interface OcfRunnerOptions {
   readonly directories: readonly string[];
   readonly host: AgentHost;
   readonly helpers?: AgentHelpers;
-  /** Returns extra variables (see agent-tools.ts). Default: agents use the installed tools. */
+  /**
+   * Returns the environment variables that make agents use Quorate's versions of Pacemaker's tools
+   * (see agent-tools.ts). Default: no variables, so agents use the tools installed on the system.
+   */
   readonly tools?: () => Readonly<Record<string, string>>;
   /** Path of a file with environment variables for all agents. Default: none. */
   readonly environment?: string;
-  /** Default: `runProcess`. */
+  /** Starts a process. Default: `runProcess`. */
   readonly start?: ProcessStarter["run"];
 }
 
@@ -85,7 +88,10 @@ export function createOcfRunner(options: OcfRunnerOptions): AgentRunner {
   };
 }
 
-/** Rejects empty files. A power cut can leave one behind, and a shell would run it successfully. */
+/**
+ * True if the file exists and is not empty. A power cut can leave an empty file behind, and a shell
+ * would run it as a successful script.
+ */
 function isAgent(file: string): boolean {
   return existsSync(file) && statSync(file, { throwIfNoEntry: false })?.size !== 0;
 }
@@ -104,8 +110,8 @@ function withResolvedDirectory(file: string): string {
 }
 
 /**
- * Returns the path of the first candidate that exists, in the first directory that has it. Not
- * cached, because packages add and remove agents.
+ * Returns the path of the first candidate agent that is installed, searching the directories in
+ * order. The result is not cached, because package installations add and remove agents.
  */
 function findAgent(
   directories: readonly string[],

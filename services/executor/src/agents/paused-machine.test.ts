@@ -29,7 +29,10 @@ import { createInitRunners } from "./init-agent.ts";
 import { spawnWithRetry } from "./spawn-with-retry.ts";
 
 const TIMEOUT_MS = 2_000;
-/** Longer than the timeout, and than the fence device's gRPC deadline. */
+/**
+ * A shell command that pauses the test process for longer than both the operation's timeout and the
+ * fence device's gRPC deadline.
+ */
 const PAUSE = `kill -STOP ${process.pid}; sleep 4.5; kill -CONT ${process.pid}; sleep 0.1`;
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-paused-"));

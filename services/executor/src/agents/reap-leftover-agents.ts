@@ -1,7 +1,8 @@
 /**
- * Finds and kills agents that outlived the executor. Each run has a marker in its environment, so
- * it can be found even if the executor died before storing the pid. Daemons started by an agent
- * inherit the marker, but only the agent process itself is matched.
+ * Finds and kills agents that outlived the executor. Each agent is started with a marker
+ * environment variable, so the agent can be found even if the executor died before storing its pid.
+ * Daemons started by an agent inherit the marker, but the search matches only the agent process
+ * itself.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -20,11 +21,15 @@ export function runMarker({ session, callId }: RunId): Record<string, string> {
   return { [MARKER]: `${session}.${callId}` };
 }
 
-/** Maps each marker to the pids that carry it. */
+/**
+ * Maps each value of the marker variable, which identifies an agent run, to the pids of the
+ * processes that have it.
+ */
 export type MarkedProcesses = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Scans /proc for markers. This blocks the executor for tens of milliseconds on a large machine.
+ * Scans /proc for processes that have the marker environment variable. The scan blocks the executor
+ * for tens of milliseconds on a large machine.
  */
 export function findMarked(): MarkedProcesses {
   const marked = new Map<string, string[]>();
@@ -39,8 +44,9 @@ export function findMarked(): MarkedProcesses {
 }
 
 /**
- * Kills a leftover run and resolves when all its processes have exited. If the agent itself has
- * already exited, its process group is spared, because it may contain the daemon that it started.
+ * Kills an agent that outlived the previous executor, and resolves when all its processes have
+ * exited. If the agent itself has already exited, its process group is not killed, because the
+ * group may contain the daemon that the agent started.
  */
 export async function reap(
   effect: Extract<ExecutorEffect, { kind: "reap" }>,
@@ -49,8 +55,9 @@ export async function reap(
 ): Promise<void> {
   const startTime = effect.pid === null ? null : processStartTime(effect.pid);
   if (startTime !== null && effect.startTime !== null && startTime !== effect.startTime) return;
-  // If no pid was stored or that process is gone, search by marker. An agent that was retried
-  // because of a missing dependency has a different pid from the stored one.
+  // If no pid was stored or that process has exited, search for the marker environment variable. An
+  // agent that was retried because of a missing dependency runs under a pid other than the stored
+  // pid.
   const pid = startTime === null ? findRun(effect, marked()) : effect.pid;
   if (pid !== null) await killUntilGone(pid, signal);
 }

@@ -1,6 +1,7 @@
 /**
- * Removes the values of private parameters from an OCF agent's output. Querying the agent's
- * metadata delays the result, so it is done only if the output contains a parameter value.
+ * Removes the values of private parameters from an OCF agent's output. The agent's metadata says
+ * which parameters are private. Querying the metadata delays the result, so the query runs only if
+ * the output contains some parameter's value.
  */
 import { readFileSync, statSync } from "node:fs";
 import { privateParameterNames } from "@quorate/ocf";
@@ -51,7 +52,8 @@ export function createPrivateValueHider(): HidePrivateValues {
   ): Promise<ReadonlySet<string>> {
     const agent = knownAgent(command);
     if (agent.names !== null) return agent.names;
-    // Avoid delaying a failover: most agents have no private parameters.
+    // Skip the metadata query if possible, because it would delay a failover and most agents have
+    // no private parameters.
     if (succeeded && !agent.mentionsPrivate) return NONE;
     const { stdout, code, timedOut } = await askMetaData();
     // An agent counts as having no metadata only if the meta-data action ran to completion.

@@ -3,7 +3,7 @@ import { parameterSecrets } from "@quorate/core";
 import { printable } from "@quorate/ocf";
 import { OUTPUT_LENGTH_MAX } from "@quorate/runtime";
 
-/** Shorter values are not redacted, because they occur in too many ordinary words. */
+/** Minimum length of a value to be redacted. Shorter values occur in too many ordinary words. */
 export const LENGTH_MIN = 3;
 
 type Parameters = Readonly<Record<string, string>>;
@@ -30,8 +30,8 @@ export function readableStderr(stderr: string, parameters: Parameters): string {
 }
 
 /**
- * Redacts stderr. Truncated output may begin in the middle of a secret, so its start is dropped
- * too.
+ * Redacts secrets from stderr. If the output was truncated, its first characters are dropped too,
+ * because they may be the tail of a secret.
  */
 export function withoutSecrets(
   stderr: string,

@@ -21,7 +21,10 @@ import { createOcfRunner } from "./ocf-agent.ts";
 const OCF = join(import.meta.dirname, "../../../../deploy/ocf");
 const STANDIN = join(OCF, "standin");
 
-/** Longer than the test timeout, so a passing test shows that the action did not time out. */
+/**
+ * An action timeout that exceeds the test's own timeout, so a passing test shows that the action
+ * did not time out.
+ */
 const HOUR_MS = 3_600_000;
 
 let dir: string;

@@ -16,8 +16,9 @@ const TRANSIENT_ERRORS = /\b(?:EAGAIN|EMFILE|ENFILE|ENOMEM|ETXTBSY)\b/;
 const PAUSE_MS = { first: 50, max: 1_000 };
 
 /**
- * Like `runProcess`, but retries within the timeout, which excludes pauses of the machine. If no
- * process could be started in time, the result has both `timedOut` and `spawnError` set.
+ * Like `runProcess`, but retries a failed spawn until the timeout expires. Pauses of the whole
+ * machine do not count against the timeout. If no process could be started in time, the result has
+ * both `timedOut` and `spawnError` set.
  */
 export function spawnWithRetry(
   options: Omit<RunOptions, "stdin">,

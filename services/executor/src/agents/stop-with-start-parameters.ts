@@ -4,7 +4,8 @@
  * stop and report success while the resource keeps running. Source: Pacemaker's controller does the
  * same (`stop_params`).
  *
- * Also determines whether the resource may be active, which matters if its agent cannot be run.
+ * This module also determines whether the resource may be active, which decides the result of a
+ * stop whose agent cannot be run.
  */
 import type { OperationResult } from "@quorate/executor";
 import { OCF_EXIT, meansActive } from "@quorate/ocf";

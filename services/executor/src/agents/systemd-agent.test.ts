@@ -16,12 +16,15 @@ import { createSystemdRunner } from "./systemd-agent.ts";
 const root = mkdtempSync(join(tmpdir(), "quorate-systemd-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-/** Each test has its own directory, because the tests run concurrently while units settle. */
+/**
+ * Each test has its own directory, because the tests run concurrently while they wait for units to
+ * change state.
+ */
 const newDirectory = (): string => mkdtempSync(join(root, "test-"));
 
 /**
  * Installs a fake `systemctl` for one unit. `states` lists the output of successive `is-active`
- * calls. The last word repeats, and "-" simulates a bus error.
+ * calls. The last state repeats for all further calls, and "-" simulates a D-Bus error.
  */
 function fakeSystemctl(
   dir: string,

@@ -29,8 +29,8 @@ const NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\+-]*$/;
 /** Poll interval while a unit is activating or deactivating. */
 const SETTLE_MS = 250;
 /**
- * How long systemd may fail to report a unit's state. It is briefly unresponsive during
- * `daemon-reexec`.
+ * How long to keep retrying when systemd does not report a unit's state. systemd is briefly
+ * unresponsive during `daemon-reexec`.
  */
 const SILENCE_MS_MAX = 2_000;
 const REASON_LENGTH_MAX = 200;
@@ -55,7 +55,7 @@ interface Settled {
 }
 
 export interface SystemdOptions {
-  /** Command to run. */
+  /** The `systemctl` executable. */
   readonly systemctl: string;
   /** A path that exists if systemd is the service manager. Source: sd_booted(3). */
   readonly bootedMark: string;
@@ -83,8 +83,8 @@ export function createSystemdRunner(options: SystemdOptions): AgentRunner {
 }
 
 /**
- * One operation on a unit. Requests the state change, if any, then polls until the unit has
- * settled, all within the operation's timeout.
+ * One operation on a systemd unit. Requests the state change, if any, then polls until the unit is
+ * no longer activating or deactivating, all within the operation's timeout.
  */
 class UnitRun {
   readonly #unit: string;
@@ -130,7 +130,8 @@ class UnitRun {
   }
 
   /**
-   * Installs or removes the unit's drop-in in the background, so that the next resource can start.
+   * Installs or removes the unit's systemd drop-in (see unit-overrides.ts). This happens in the
+   * background, so that it does not delay the start of the next resource.
    */
   #updateDropIn({ status, rc }: RunOutcome): void {
     const { task, intervalMs, targetRc } = this.#request.operation;
@@ -155,8 +156,8 @@ class UnitRun {
   async #change(first: RunningProcess, change: "start" | "stop" | "reload"): Promise<RunOutcome> {
     const result = await first.result;
     this.#timedOut = result.timedOut;
-    // Stopping a unit that does not exist fails, although it may well be stopped. Check its
-    // state.
+    // `systemctl stop` fails for a unit that is not installed, although such a unit is usually
+    // stopped. In that case, ignore the failure and check the unit's state.
     if (change !== "stop" || result.code !== OCF_EXIT.notInstalled) {
       const outcome = this.#outcomeOf(result, (code) => ocfCodeOfLsb(change, code));
       if (outcome.status !== "done" || outcome.rc !== OCF_EXIT.ok) return outcome;
@@ -232,8 +233,9 @@ class UnitRun {
   }
 
   /**
-   * If `systemctl` is missing, reports "not installed", unless the task is a stop or systemd is
-   * running. In those cases the unit may be active, so the result is an error.
+   * Converts a `systemctl` result into an outcome. A missing `systemctl` normally gives "not
+   * installed". It gives an error instead if the task is a stop or systemd is running, because the
+   * unit may then be active.
    */
   #outcomeOf(result: RunResult, code: (exitCode: number) => number): RunOutcome {
     const { operation } = this.#request;

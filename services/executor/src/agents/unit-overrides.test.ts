@@ -46,7 +46,7 @@ esac`;
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-/** Creates a new instance, as after an executor restart. */
+/** Creates a new `UnitOverrides` object, as after an executor restart. */
 function another(): UnitOverrides {
   const systemctl = join(dir, "systemctl");
   return new UnitOverrides({ systemctl, folder: join(dir, "system"), log: silentLogger });

@@ -1,13 +1,14 @@
 /**
- * Installs a systemd drop-in for each unit that the cluster runs, as Pacemaker does. At shutdown
- * the unit then stops only after the node has left the cluster, and systemd never restarts it.
+ * Installs a systemd drop-in for each unit that the cluster runs, as Pacemaker does. With the
+ * drop-in, systemd never restarts the unit, and at shutdown stops the unit only after the node has
+ * left the cluster.
  *
- * The drop-in is added after the unit starts and removed before it stops. Otherwise, during
- * shutdown, systemd would make the start or stop wait for `quorate-leave.service`, which in turn
- * waits for that start or stop.
+ * The drop-in is added after the cluster starts the unit and removed before the cluster stops it.
+ * Otherwise, during shutdown, systemd would make the start or stop wait for
+ * `quorate-leave.service`, which in turn waits for that start or stop.
  *
- * We query systemd for whether a drop-in is loaded, because an earlier executor may have exited
- * between changing the file and reloading systemd. Source: systemd.unit(5);
+ * We query systemd to learn whether a drop-in is loaded, because an earlier executor may have
+ * exited between changing the file and reloading systemd. Source: systemd.unit(5);
  * org.freedesktop.systemd1(5).
  */
 import {
@@ -29,7 +30,10 @@ import { unitOf } from "./unit-name.ts";
 
 const FILE = "50-quorate.conf";
 const ASK_MS = 10_000;
-/** A reload rereads all units, which takes seconds on a large machine. */
+/**
+ * Timeout for `systemctl daemon-reload`, which rereads all units and takes seconds on a large
+ * machine.
+ */
 const RELOAD_MS = 60_000;
 
 const ORDER = `# Written by Quorate while the cluster runs this unit, and removed before the cluster stops it
@@ -44,14 +48,17 @@ Restart=no
 `;
 
 export interface UnitOverridesOptions {
-  /** Command to run. */
+  /** The `systemctl` executable. */
   readonly systemctl: string;
   /** The directory for runtime units, which a reboot clears: /run/systemd/system. */
   readonly folder: string;
   readonly log: Logger;
 }
 
-/** systemctl quotes names with a backslash, such as `a\x2db.mount`. */
+/**
+ * Removes the quotes that systemctl puts around unit names that contain a backslash, such as
+ * `a\x2db.mount`.
+ */
 function unquoted(word: string): string {
   return /^".*"$/.test(word) ? word.slice(1, -1).replaceAll("\\\\", "\\") : word;
 }
@@ -74,7 +81,10 @@ interface Loaded {
 
 export class UnitOverrides {
   readonly #options: UnitOverridesOptions;
-  /** The latest change per unit. Each change waits for the previous one. */
+  /**
+   * The most recently requested drop-in change of each unit. A new change waits for the unit's
+   * previous change.
+   */
   readonly #changes = new Map<string, Promise<void>>();
   /**
    * Units whose drop-in is known to be loaded, so that recurring monitors need not query systemd.
@@ -88,8 +98,8 @@ export class UnitOverrides {
   }
 
   /**
-   * Installs the drop-in for a unit that the cluster runs. Never rejects, because the unit works
-   * without it.
+   * Installs the drop-in for a unit that the cluster runs. Never rejects, because the unit also
+   * works without the drop-in.
    */
   hold(unit: string): Promise<void> {
     if (this.#held.has(unit) && existsSync(this.#fileOf(unit))) return Promise.resolve();
@@ -173,8 +183,8 @@ export class UnitOverrides {
   }
 
   /**
-   * Shares one reload among all waiting callers. A reload already in progress does not count,
-   * because it may have read the files before they changed.
+   * Reloads systemd, with one reload shared among all waiting callers. If a reload is already in
+   * progress, another follows it, because the first may have read the files before they changed.
    */
   #reloadOnce(): Promise<void> {
     this.#nextReload ??= this.#reload.then(() => {

@@ -1,7 +1,7 @@
 /**
  * Waits for an agent that is briefly missing, for example during a package upgrade, instead of
- * failing its resource. The agent then runs with its full timeout. `ProgramAbsences` decides which
- * agents are waited for, and for how long.
+ * failing its resource. Once the agent is back, it runs with its full timeout. `ProgramAbsences`
+ * decides which agents are waited for, and for how long.
  *
  * If the agent runs but lacks a dependency, only stops and recurring monitors are retried, because
  * their failure would disrupt a running resource. A start fails at once, so that the resource can
@@ -41,8 +41,9 @@ export function knownAgents(store: Pick<Store, "range">): ProgramAbsences {
 }
 
 /**
- * Returns separate keys for the agent and the resource, because an installed agent may lack a
- * dependency that only one of its resources needs.
+ * Returns the keys under which a missing agent (`agent`) and a missing dependency (`part`) are
+ * tracked. Dependencies are tracked per resource, because an installed agent may lack a dependency
+ * that only one of its resources needs.
  */
 function namesOf({ agent, resource }: Operation): {
   readonly agent: string;

@@ -1,10 +1,11 @@
 /**
- * A TCP client whose server loses power waits for its full timeout, because nothing resets the
- * connection. Each node therefore publishes the clients of its cluster addresses, so that the node
- * that takes over an address can reset their connections.
+ * Shares the TCP clients of each cluster IP address with the other nodes, so that the node that
+ * takes over an address can reset the clients' connections. Without a reset, a client whose server
+ * loses power waits for its full timeout.
  *
- * ocf:quorate:IPaddr2 marks each local address with a file `here-HEX` in the shared directory, and
- * reads the address's clients from the file `HEX`.
+ * The agent ocf:quorate:IPaddr2 shares a directory with this module. The agent creates a file
+ * `here-HEX` for each address on this node, and reads that address's clients from the file `HEX`,
+ * where HEX is the address in hexadecimal.
  */
 import { mkdirSync, readdirSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
@@ -22,13 +23,13 @@ import { clientsOf } from "./tcp-table.ts";
 
 const POLL_MS = 1_000;
 /**
- * The pause after a poll is this many times as long as the poll, so that reading a large TCP table
- * takes at most 5 % of the time.
+ * The pause after a poll lasts this many times the poll's duration, so that reading a large TCP
+ * table takes at most 5 % of the time.
  */
 const PAUSE_PER_POLL = 20;
 /**
- * Interval for republishing the client lists, in case a message was lost. Older releases also
- * depend on it, because they never request the lists.
+ * Interval for republishing the client lists, in case a message was lost. Nodes that run older
+ * releases depend on the republishing, because they never request the lists.
  */
 const REPEAT_MS = 10_000;
 /**
@@ -46,8 +47,8 @@ const HERE = /^here-([0-9a-f]{8}|[0-9a-f]{32})$/;
 
 export interface SharedClients {
   /**
-   * Records that this node was disconnected and may have missed client lists. This is the initial
-   * state.
+   * Records that this node was disconnected from the bus and may have missed client lists. The same
+   * is assumed at startup.
    */
   markStale(): void;
   /** Requests the other nodes' client lists, if this node may have missed any. */
@@ -56,7 +57,7 @@ export interface SharedClients {
 }
 
 interface Published {
-  /** Oldest connection first. */
+  /** The address's clients, oldest connection first. */
   readonly clients: readonly TcpClient[];
   readonly atMs: number;
 }
@@ -74,8 +75,8 @@ export function shareClients(options: {
   let isStale = true;
   let requestsLeft = 0;
   /**
-   * Number of requests for client lists since the last poll. The first is answered at once, and the
-   * rest at the next poll.
+   * Number of requests for client lists received since the last poll. The first request is answered
+   * at once, and any others at the next poll.
    */
   let requestsReceived = 0;
   mkdirSync(folder, { recursive: true });
@@ -93,7 +94,8 @@ export function shareClients(options: {
     const { clients: previous = [], atMs = 0 } = published.get(address) ?? {};
     const clients = oldestFirst(clientsOf(address, table), previous).slice(0, CLIENTS_MAX);
     const isChanged = JSON.stringify(clients) !== JSON.stringify(previous);
-    // An empty list is never repeated: the address may be on another node by now
+    // Never republish an empty client list: the address may have moved to another node, whose list
+    // would be overwritten.
     const isDue = clients.length > 0 && (isRequested || performance.now() - atMs >= REPEAT_MS);
     if (isChanged || isDue) publish(address, clients);
   };
@@ -157,7 +159,10 @@ export function shareClients(options: {
   };
 }
 
-/** Known connections keep their position, so that a burst of new ones cannot displace them. */
+/**
+ * Sorts connections so that those seen before come first. The list is truncated later, and a burst
+ * of new connections must not displace the old ones.
+ */
 function oldestFirst(
   found: readonly TcpClient[],
   previous: readonly TcpClient[],

@@ -1,7 +1,8 @@
 /**
- * Reads the kernel's TCP connection tables. Each read walks the whole hash table, which takes about
- * 10 ms on a 24 GB machine even with few connections. The result is therefore cached until the
- * kernel's counters show that a connection has opened or closed.
+ * Reads the kernel's TCP connection tables. Each read walks the kernel's whole connection hash
+ * table, which takes about 10 ms on a machine with 24 GB of memory even if there are few
+ * connections. The result is therefore cached until the kernel's counters show that a connection
+ * has opened or closed.
  */
 import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -30,7 +31,10 @@ export function kernelTables(folder = "/proc/net"): () => Promise<string> {
   };
 }
 
-/** Reads synchronously: the counters are cheap, so using the thread pool would cost more. */
+/**
+ * Reads the kernel's TCP connection counters. The read is synchronous, because it is cheaper than a
+ * round trip through the thread pool.
+ */
 function countsIn(folder: string): string | null {
   try {
     return connectionCounts(readFileSync(join(folder, "snmp"), "latin1"));

@@ -32,7 +32,10 @@ export function connectionCounts(snmp: string): string | null {
   return counts.includes(undefined) ? null : counts.join(" ");
 }
 
-/** The kernel prints each 32-bit word in host byte order, which is assumed to be little-endian. */
+/**
+ * Reverses the bytes of each 32-bit word in a hexadecimal string. The kernel prints addresses in
+ * host byte order, which is assumed to be little-endian.
+ */
 function swapped(digits: string): string {
   return digits.replaceAll(/(..)(..)(..)(..)/g, "$4$3$2$1");
 }

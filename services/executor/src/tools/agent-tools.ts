@@ -1,7 +1,7 @@
 /**
  * Gives agents Quorate's versions of Pacemaker's tools, such as `crm_attribute`, `crm_master`,
- * `attrd_updater` and `crm_mon`. They take precedence over an installed Pacemaker, whose tools
- * would try to reach a cluster that is not running.
+ * `attrd_updater` and `crm_mon`. Quorate's versions take precedence over an installed Pacemaker,
+ * whose tools would try to reach a Pacemaker cluster that is not running.
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { linkAll } from "./symlink-directory.ts";
 const SYSTEM_PROGRAMS = "/usr/sbin";
 
 export interface AgentToolsOptions {
-  /** See `findShippedFiles`. */
+  /** The directory of Quorate's own agent files (see `findShippedFiles`). */
   readonly shipped: string;
   /** The run directory (`paths.run` in the configuration). */
   readonly run: string;
@@ -47,9 +47,9 @@ interface ProgramFolder {
 }
 
 /**
- * Maintains the directory for HA_SBIN_DIR. Agents treat it as `/usr/sbin` and also run programs
- * such as `sm-notify` from it. It therefore links to all system programs, with Quorate's tools
- * replacing Pacemaker's.
+ * Maintains the directory that agents get as HA_SBIN_DIR. Agents treat that directory as
+ * `/usr/sbin` and also run programs such as `sm-notify` from it. The directory therefore holds
+ * symlinks to all system programs, with Quorate's tools replacing Pacemaker's.
  */
 function createProgramFolder({ folder, tools, system, log }: ProgramFolder): () => string {
   let seen: number | null = null;

@@ -34,7 +34,10 @@ function program(path: string, text: string, mode = 0o755): void {
   chmodSync(path, mode);
 }
 
-/** Runs the start of an agent with the helpers that an executor would give it. */
+/**
+ * Runs an agent's `start` action with the `send_arp` and `send_ua` programs that an executor would
+ * provide.
+ */
 async function start(text: string, parameters: Record<string, string> = {}): Promise<RunOutcome> {
   const shipped = findShippedFiles([]);
   if (shipped === null) throw new Error("deploy/ocf is not found from here");

@@ -1,12 +1,12 @@
 /**
- * Ensures that agents can announce an IP address that has moved to this node. They call the
- * distribution's `$HA_BIN/send_arp` or `send_ua`. If that program is missing or broken they carry
- * on, and clients keep sending to the dead node.
+ * Ensures that agents can announce an IP address that has moved to this node. Agents call the
+ * distribution's `$HA_BIN/send_arp` or `send_ua` for this. If that program is missing or broken,
+ * the agents ignore the failure, and clients keep sending to the dead node.
  *
  * For agents that call these programs, HA_BIN points to a directory of symlinks to the
- * distribution's programs. In it, `send_arp` and `send_ua` link to the `working-helper` script,
- * which runs the distribution's program if it works and Quorate's otherwise. Other agents keep the
- * usual HA_BIN, because some identify their daemon by that path.
+ * distribution's programs. In that directory, `send_arp` and `send_ua` link to the `working-helper`
+ * script, which runs the distribution's program if it works and Quorate's replacement otherwise.
+ * Other agents keep the usual HA_BIN, because some of them identify their daemon by its path.
  */
 import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -29,11 +29,17 @@ export interface AgentHelpersOptions {
 }
 
 const ANNOUNCERS = ["send_arp", "send_ua"];
-/** Matches `send_arp` and `send_ua`, and also IPaddr and IPaddr2, which other agents wrap. */
+/**
+ * Matches the source of an agent that announces addresses, either directly with `send_arp` or
+ * `send_ua`, or by calling the IPaddr or IPaddr2 agent.
+ */
 const CALLS_ANNOUNCER = /\b(send_(arp|ua)|IPaddr2?)\b/;
 const STARTER = join("lib", "working-helper");
 const DISTRIBUTION_DEFAULT = "/usr/libexec/heartbeat";
-/** How much of an agent is searched. This covers any script, and enough of a compiled agent. */
+/**
+ * Maximum number of bytes of an agent file that are searched for `CALLS_ANNOUNCER`. The limit
+ * covers any script, and enough of a compiled agent.
+ */
 const READ_BYTES_MAX = 262_144;
 
 export const NO_HELPERS: AgentHelpers = { environment: () => ({}) };

@@ -1,6 +1,6 @@
 /**
- * Keeps a directory of symlinks up to date. Correct links are left alone, because an agent may be
- * using them.
+ * Keeps a directory of symlinks up to date. Symlinks that are already correct are not recreated,
+ * because an agent may be using them.
  */
 import { mkdirSync, readdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

@@ -1,7 +1,8 @@
 /**
- * Serves Pacemaker's tools on `tools.sock`, for agents and other frequent callers. Calls run in a
- * worker thread (services/pacemaker-tools/src/calls), so that a crash or hang does not affect the
- * executor. The thread starts on the first call and exits when idle.
+ * Handles calls to Quorate's Pacemaker-compatible tools (such as `crm_attribute`) on the socket
+ * `tools.sock`, for agents and other frequent callers. The calls run in a worker thread
+ * (services/pacemaker-tools/src/calls), so that a crash or hang does not affect the executor. The
+ * thread starts on the first call and exits when idle.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -22,11 +23,14 @@ const THREAD = ["tool-thread.js", "../../../pacemaker-tools/dist/tool-thread.js"
 /** Only root may connect, because the tools run with the executor's privileges. */
 const MODE = 0o600;
 /**
- * Timeout for one tool call. A change may have to wait this long for a majority of nodes to commit
- * it.
+ * Timeout for one tool call. A call that changes the cluster state may wait this long for a
+ * majority of nodes to commit the change.
  */
 const ANSWER_MS = 25_000;
-/** The thread exits after this long without a call, which is longer than most monitor intervals. */
+/**
+ * The worker thread exits after this long without a call. The period is longer than most monitor
+ * intervals.
+ */
 const IDLE_MS = 600_000;
 
 interface Request {
@@ -51,7 +55,8 @@ export interface ToolCallOptions {
 }
 
 /**
- * Returns null if the thread's module is not installed. The tools then start a process per call.
+ * Starts listening for tool calls. Returns null if the worker thread's module is not installed;
+ * each tool call then runs in its own process.
  */
 export async function serveToolCalls({
   run,

@@ -3,7 +3,7 @@ import { parameterSecrets } from "@quorate/core";
 import type { DeviceRun } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
 
-/** Amount of output to keep, counted from the end. */
+/** Maximum amount of agent output to keep. Longer output loses its beginning. */
 export const OUTPUT_MAX = 16_384;
 const DETAIL_MAX = 200;
 

@@ -1,11 +1,15 @@
 /**
- * Uses a fence agent's meta-data to decide whether it takes a plug, that is, whether it can tell
- * machines apart. Reading meta-data touches no device. Source: ClusterLabs FenceAgentAPI.
+ * Uses a fence agent's meta-data to decide whether the agent takes a plug parameter, and so can
+ * distinguish between machines. Reading meta-data does not contact the device. Source: ClusterLabs
+ * FenceAgentAPI.
  */
 import { parseMetaData } from "@quorate/ocf";
 
 const PLUGS: readonly string[] = ["plug", "port"];
-/** Agents with this parameter have no real plugs: it makes `plug` an alias for the address. */
+/**
+ * An agent that has this parameter has no real plugs: the parameter makes `plug` an alias for the
+ * device's IP address.
+ */
 const ADDRESS_AS_PLUG = "port_as_ip";
 
 /**
@@ -18,6 +22,6 @@ export function takesPlug(metaData: string, hostArgument: string): boolean {
   if (!read.ok) return false;
   const names = read.value.parameters.map(({ name }) => name);
   if (names.includes(ADDRESS_AS_PLUG)) return false;
-  // A small script may list no parameters at all
+  // A small custom agent may list no parameters at all. Assume that such an agent takes a plug.
   return names.length === 0 || [...PLUGS, hostArgument].some((name) => names.includes(name));
 }

@@ -1,7 +1,8 @@
 /**
- * Finds and runs the executables of fence agents and plug-ins. If one that has worked on this node
- * is briefly missing, as during a package upgrade, we wait for it instead of failing the device.
- * The wait uses at most half of the run's timeout, leaving the rest for the agent.
+ * Finds and runs the executables of fence agents and plug-ins. If an executable that has worked on
+ * this node is briefly missing, as during a package upgrade, we wait for it to reappear instead of
+ * failing the device. The wait uses at most half of the run's timeout, leaving the rest for the
+ * agent.
  */
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -91,7 +92,10 @@ export class AgentRunner {
   }
 }
 
-/** A power cut can leave an empty file, which a shell would run as a successful script. */
+/**
+ * True if the file exists and is not empty. A power cut can leave an empty file, which a shell
+ * would run as a successful script.
+ */
 async function hasContent(file: string): Promise<boolean> {
   try {
     return (await stat(file)).size > 0;

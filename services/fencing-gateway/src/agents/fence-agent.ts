@@ -54,8 +54,8 @@ export function createFenceAgents(options: {
     return { kind: "failed", detail };
   }
   /**
-   * Checks the agent's meta-data for a plug parameter. Returns true for a missing agent, so that
-   * the next call reports that error.
+   * True if the agent's meta-data lists a plug parameter. Also true if the agent is not installed,
+   * so that the caller goes on to run the agent and reports that it is missing.
    */
   async function knowsPlugs(
     { device, timeoutMs }: DeviceRun,
@@ -133,8 +133,8 @@ function readResult(run: DeviceRun, result: RunResult): DeviceResult {
 
 /**
  * Interprets a `status` run: exit code 0 means on, 2 means off, and any other code gives no power
- * state. An interpreter also exits with 2 if it cannot read the script or its arguments. So if the
- * agent printed anything, code 2 is trusted only if the output says "off".
+ * state. However, an interpreter also exits with 2 if it cannot read the script or its arguments.
+ * Exit code 2 therefore counts as off only if the output is empty or says "off".
  */
 function readStatus(
   run: DeviceRun,
@@ -154,8 +154,8 @@ function readStatus(
 }
 
 /**
- * Parses `list` output: `plug,alias` or `plug` lines, or virtual machines, whose UUID becomes the
- * alias.
+ * Parses the output of `list`. Each line is `plug,alias`, or `plug`, or the name and UUID of a
+ * virtual machine, where the UUID becomes the alias.
  */
 function readList(
   stdout: string,

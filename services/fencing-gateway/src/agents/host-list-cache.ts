@@ -1,8 +1,9 @@
 /**
- * Caches the host list of the PVFS2 STONITH plug-in from the 2007 guide. Plug-ins are queried for
- * their hosts before each fencing, which is slow on a busy machine. Caching is safe for this
- * plug-in, because it looks the host up in its file again when it switches the power. It is unsafe
- * for others: a virtual machine may have moved, and its old host would report it as off.
+ * Caches the host list of the STONITH plug-in from the 2007 PVFS2 high-availability guide. Plug-ins
+ * are queried for their hosts before each fencing, which is slow on a busy machine. Caching is safe
+ * for this plug-in, because the plug-in looks the host up again in its configuration file when it
+ * switches the power. Caching is unsafe for other plug-ins: a virtual machine may have moved, and
+ * its old hypervisor would report it as off.
  */
 import { type DeviceResult, type DeviceRun, sameName } from "@quorate/fencing-gateway";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";

@@ -1,6 +1,7 @@
 /**
- * Drives one device over two protocols. If the first fails, the second is tried in the remaining
- * time. If both fail, the less certain result is reported.
+ * Drives one fence device over two protocols. If the first protocol fails, the second is tried in
+ * the remaining time. If both fail, the result that leaves more doubt about whether the power was
+ * switched is reported.
  */
 import type { DeviceRun } from "@quorate/fencing-gateway";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
@@ -11,7 +12,10 @@ const SECOND_MS_MIN = 500;
 /** Failure kinds, from least to most certain about whether the device was switched. */
 const LEAST_CERTAIN = ["unknown", "unverified", "failed"] as const;
 
-/** `first` logs in with `snmp_user` and `snmp_pass`, `second` with `ssh_user` and `ssh_pass`. */
+/**
+ * Combines two adapters. The adapter `first` logs in with the parameters `snmp_user` and
+ * `snmp_pass`, and the adapter `second` with `ssh_user` and `ssh_pass`.
+ */
 export function createHybrid(first: DeviceAdapter, second: DeviceAdapter): DeviceAdapter {
   return {
     async run(run, signal) {

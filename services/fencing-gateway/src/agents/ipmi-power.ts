@@ -12,8 +12,8 @@ export interface IpmiCall {
 }
 
 /**
- * `env` is the plug-in's environment. The password is kept off the command line, where any process
- * could read it.
+ * Returns the ipmitool command that reads the power state. `env` is the plug-in's environment. The
+ * password is kept off the command line, where any process could read it.
  */
 export function ipmiStatus(
   { parameters }: FenceDevice,

@@ -1,7 +1,7 @@
 /**
- * Splits a run with several outlets (`2,3`, a node with two power supplies) into one run per
- * outlet. Most SNMP agents would switch and read only the first outlet and report that all are off.
- * Source: fence-agents 4.12.
+ * Splits a fence agent call for several outlets (such as `2,3`, for a node with two power supplies)
+ * into one call per outlet. Otherwise most SNMP agents would switch and read only the first outlet,
+ * yet report that all outlets are off. Source: fence-agents 4.12.
  */
 import type { DeviceRun } from "@quorate/fencing-gateway";
 

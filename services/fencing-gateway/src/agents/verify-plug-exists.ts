@@ -1,8 +1,9 @@
 /**
- * Guards against agents that report any answer other than "on" as off. With SNMP v2c and v3 that
- * includes "no such outlet", so a wrong number in `pcmk_host_map` would count as a fenced node.
- * Likewise, fence_virtd reports an unknown virtual machine as off. For these agents, off is trusted
- * only if the plug appears in their `list` output. Source: fence-agents 4.12.
+ * Guards against fence agents that report any device answer other than "on" as off. With SNMP v2c
+ * and v3 such answers include "no such outlet", so a wrong outlet number in `pcmk_host_map` would
+ * make a running node count as fenced. Likewise, fence_virtd reports an unknown virtual machine as
+ * off. For these agents, the status "off" is trusted only if the plug appears in the agent's `list`
+ * output. Source: fence-agents 4.12.
  */
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 
@@ -52,8 +53,8 @@ export function verifyPlugExists(
   const hasOutlets = !Object.keys(list.plugs ?? {}).some((name) => NO_OUTLETS.test(name));
   const wanted = plug.toLowerCase();
   const isListed = list.targets.some((one) => one === wanted || one.endsWith(`:${wanted}`));
-  // An empty list means that the agent uses SNMP v1. There, the status query for a missing outlet
-  // would already have failed.
+  // An empty list means that the agent uses SNMP v1. With that version, the status query for a
+  // missing outlet would already have failed, so the outlet exists.
   if (hasOutlets && (list.targets.length === 0 || isListed)) return off;
   return { kind: "failed", detail: `no outlet ${plug}` };
 }

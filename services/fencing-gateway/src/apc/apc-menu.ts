@@ -80,8 +80,8 @@ function leadsToOutlets(screen: string): boolean {
 }
 
 /**
- * Returns the outlets that match a plug; a number takes precedence over a name. The caller rejects
- * an ambiguous name, because the other outlets would stay on.
+ * Returns the outlets that match a plug, by number or else by name. The caller rejects a name that
+ * matches several outlets, because switching only one of them would leave the others on.
  */
 function rowsOf(rows: readonly OutletRow[], plug: string): readonly OutletRow[] {
   const numbered = rows.find(({ number }) => number === plug);

@@ -1,6 +1,6 @@
 /**
- * The SNMP outlet tables of APC PDUs. A PDU may answer for several tables; which one is accurate
- * depends on the model, given by sysObjectID. Source: PowerNet-MIB.
+ * The SNMP outlet tables of APC PDUs. A PDU may respond to queries on several tables. The model,
+ * given by sysObjectID, determines which table is accurate. Source: PowerNet-MIB.
  */
 import type { DeviceRun } from "@quorate/fencing-gateway";
 
@@ -102,7 +102,10 @@ function readOutlets(plug: string): readonly Outlet[] | null {
   });
 }
 
-/** Returns null if the action needs an outlet and the plug is missing or invalid. */
+/**
+ * Returns the outlets that a device call acts on. Returns null if the action needs an outlet and
+ * the plug is missing or invalid.
+ */
 export function outletsOf({ plug, actionName }: DeviceRun): readonly Outlet[] | null {
   if (plug !== null) return readOutlets(plug);
   return ["on", "off", "status"].includes(actionName) ? null : [];

@@ -121,8 +121,9 @@ function done(detail: string): DeviceResult {
 }
 
 /**
- * Finds the outlet table that the device uses, by querying one outlet in each table for its model.
- * It queries the plug's first numbered outlet, or outlet 1 if the plug has none.
+ * Finds the outlet table that the device uses, by querying one outlet in each table that the
+ * device's model may have. The queried outlet is the first one that the plug gives by number, or
+ * outlet 1 if the plug gives no number.
  */
 async function findTable({ session, outlets }: Call): Promise<OutletTable> {
   const model = String(await session.get(SYS_OBJECT_ID));

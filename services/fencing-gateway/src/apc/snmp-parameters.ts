@@ -1,7 +1,8 @@
 /**
  * Parses the parameters of an SNMP fence device. Names and defaults follow the meta-data of
- * `fence_apc_snmp` (including `ipport`, formerly `udpport`), so that its configurations work
- * unchanged. Our additions `snmp_timeout` and `snmp_retries` apply per packet.
+ * `fence_apc_snmp` (including `ipport`, formerly `udpport`), so that configurations for that agent
+ * work unchanged. Quorate adds the parameters `snmp_timeout` and `snmp_retries`, which apply to
+ * each packet.
  */
 import { type Result, err, ok } from "@quorate/core";
 import { parseDurationMs } from "@quorate/fencing-gateway";
@@ -26,7 +27,7 @@ export interface SnmpTarget {
   readonly credentials: SnmpCredentials;
   /** How long to wait for the answer to one packet. */
   readonly packetTimeoutMs: number;
-  /** How often to resend an unanswered packet. */
+  /** Maximum number of times that an unanswered packet is resent. */
   readonly retries: number;
 }
 

@@ -20,8 +20,8 @@ export interface Row {
 }
 
 /**
- * Each run opens a new session, so a restart of the device and its SNMPv3 engine leaves no stale
- * state.
+ * An SNMP session with one device. Each device call opens a new session, so a restart of the device
+ * and its SNMPv3 engine leaves no stale state.
  */
 export class SnmpSession {
   readonly #session: Session;
@@ -89,8 +89,8 @@ export function isRefusal(error: unknown): boolean {
 }
 
 /**
- * Maps an error to a device result. net-snmp's error texts can contain a community or a digest, so
- * they are never passed on.
+ * Maps an error to a device result. net-snmp's error texts are never included, because they can
+ * contain the community string or an authentication digest.
  */
 export function resultOf(error: unknown, target: SnmpTarget): DeviceResult {
   if (error instanceof snmp.RequestTimedOutError) {

@@ -1,7 +1,7 @@
 /**
  * Parses the command lines of the standalone power commands from the 2007 PVFS2 high-availability
- * guide. Device commands take the device's address as an argument; the `fs-power` commands look the
- * node up in a file (power-switch-config.ts).
+ * guide. The device-specific commands take the device's address as an argument. The `fs-power`
+ * commands take a node name, and look up its device and outlet in a file (power-switch-config.ts).
  */
 import { type Result, err, ok } from "@quorate/core";
 import { type FenceDevice, withPlug } from "@quorate/fencing-gateway";
@@ -170,8 +170,8 @@ function dirOf(options: Options): string | null {
 }
 
 /**
- * Builds a device that uses SNMPv3 (MD5, authNoPriv) like the original scripts, with SSH as the
- * fallback.
+ * Builds a device that uses SNMPv3 (MD5, authNoPriv), as the scripts of the 2007 PVFS2 guide do,
+ * with SSH as the fallback.
  */
 function hybrid(options: Options): FenceDevice {
   const parameters = {

@@ -77,8 +77,8 @@ async function useDevices(task: (power: PowerSwitch) => Promise<void>): Promise<
 }
 
 /**
- * Reads the power file from $QUORATE_POWER_FILE, else from `--conf-dir` (the original scripts'
- * configuration directory), else from the default path.
+ * Reads the file that maps nodes to outlets. Its path is $QUORATE_POWER_FILE if set, otherwise
+ * `power.conf` in the directory given by `--conf-dir`, otherwise the default path.
  */
 async function readPower(dir: string | null): Promise<PowerFile> {
   const file = process.env["QUORATE_POWER_FILE"] ?? (dir === null ? DEFAULT_FILE : join(dir, FILE));

@@ -1,7 +1,7 @@
 /**
- * Device access for the standalone power commands (see power-main.ts). It uses the same core as
- * fencing, so an outlet counts as off only when its status confirms it. Any other outcome throws an
- * error with the device's answer.
+ * Device access for the standalone power commands (see power-main.ts). The commands use the same
+ * logic as fencing, so an outlet counts as off only when a status query confirms that. Any other
+ * outcome throws an error with the device's answer.
  */
 import { randomUUID } from "node:crypto";
 import {

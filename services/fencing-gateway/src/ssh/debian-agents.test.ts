@@ -24,13 +24,16 @@ import { createGateway } from "../gateway.ts";
 
 const DEPLOY = join(import.meta.dirname, "../../../../deploy");
 const PEERS = join(import.meta.dirname, "../../../../integration-tests/peers");
-/** Generous, because agents start a Python interpreter for every action. */
+/**
+ * Timeout for one fence request. It is generous, because agents start a Python interpreter for
+ * every action.
+ */
 const ORDER_MS = 120_000;
 const LOGIN = { user: "admin", password: "topsecret" };
 
 /**
- * Always uses an unpacked package, ignoring installed ones, so that the tests also work where
- * nothing is installed.
+ * Finds a program in an unpacked Debian package. Installed packages are ignored, so that the tests
+ * behave the same where nothing is installed.
  */
 const find = (name: string, from: string): Promise<string | null> =>
   findDebianProgram({ package: from, name }, []);
@@ -124,7 +127,8 @@ async function menu(kind: string, { dir, port }: Place): Promise<Device> {
   const command = `${program} ${join(PEERS, "power-menu.ts")} ${kind} ${table}`;
   const server = await startSshd({ program: sshd!, dir, port, command, ownUsers: true });
   const login = { username: server.user, identity_file: server.keyFile };
-  // Each session starts Node.js, which is slower than a real PDU on a busy machine.
+  // The simulated PDU starts Node.js for each SSH session, so on a busy machine it is slower than a
+  // real PDU.
   const timeouts = { login_timeout: "60", shell_timeout: "60", power_timeout: "60" };
   return {
     parameters: {
@@ -250,7 +254,8 @@ for (const { agent, name, needs, start } of CASES) {
         expect(await ask("on")).toMatchObject({ outcome: "succeeded" });
         expect(device.hasPower()).toBe(true);
         expect(await ask("reboot")).toMatchObject({ outcome: "succeeded" });
-        // The reply comes after the off; the gateway restores power in the background.
+        // The gateway replies as soon as the power is off, and restores the power in the
+        // background.
         if (saysPower) expect(device.hasPower()).toBe(false);
         await expect.poll(() => device.hasPower(), { timeout: ORDER_MS }).toBe(true);
         await gateway.settle(ORDER_MS);

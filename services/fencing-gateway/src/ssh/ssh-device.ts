@@ -48,8 +48,8 @@ interface SessionOptions {
 }
 
 /**
- * Logs in and runs the dialogue. A login error is `failed`, because nothing was sent yet; a later
- * error is `unknown`.
+ * Logs in to the device and runs the menu dialogue. A login error gives the result `failed`,
+ * because no command was sent yet. A later error gives `unknown`.
  */
 async function runSession(
   drive: Dialogue,

@@ -54,8 +54,8 @@ const CONTROL = /\u001b\[[0-9;?]*[A-Za-z]|[\u0000\u0007]/g;
 /**
  * Connects and opens a shell within `withinMs`. Rejects with LoginFailed or Disconnected.
  *
- * Aborting `signal` disconnects. The login, or a later `read`, then fails once the device has
- * closed its end too, which shows that it has released the login.
+ * Aborting `signal` closes the connection. The pending login or `read` then rejects once the device
+ * has closed its end too, which shows that the device is free for another login.
  */
 export async function openTerminal(
   target: SshTarget,
@@ -69,7 +69,7 @@ export async function openTerminal(
   const client = new ssh2.Client();
   // Create the socket ourselves, because ssh2 cannot destroy a socket that it has half closed.
   const socket = connect({ host, port });
-  socket.on("error", () => {}); // ssh2 reports it
+  socket.on("error", () => {}); // ssh2 reports socket errors itself
   const disconnect = (): void => {
     if (socket.connecting) return void socket.destroy();
     client.end();

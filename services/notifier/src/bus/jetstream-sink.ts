@@ -1,7 +1,7 @@
 /**
- * Archives every event in JetStream for subscribers. This sink has a cursor like any recipient.
- * Whenever it reopens the stream, it resumes after the stream's last event, even if the cursor says
- * otherwise.
+ * Archives every event in a JetStream stream for subscribers. The archive has an outbox cursor like
+ * any recipient. However, after the stream is reopened, delivery resumes after the last event
+ * actually in the stream, even if that differs from the cursor.
  */
 import {
   type ClusterEvent,
@@ -30,7 +30,10 @@ export const JETSTREAM_SINK = "jetstream";
 export interface JetStreamSinkOptions {
   readonly bus: Bus;
   readonly cluster: string;
-  /** Returns the current number of nats-servers. The stream is replicated on up to five. */
+  /**
+   * Returns the current number of nats-servers. The stream is replicated on up to five of these
+   * servers.
+   */
   readonly servers: () => number;
 }
 
@@ -38,20 +41,23 @@ interface OpenStream {
   readonly stream: EventStream;
   /** The number of servers when the stream was opened. */
   readonly servers: number;
-  /** The stream's end when it was opened. Null once it has been compared with the cursor. */
+  /**
+   * The stream's last event and sequence number at the time it was opened. Set to null once they
+   * have been compared with the outbox cursor.
+   */
   end: ArchiveEnd | null;
   /** True once a written message has been read back successfully. */
   isVerified: boolean;
   /**
-   * Sequence number of the stream's last message. If the server reports another one, a different
+   * Sequence number of the stream's last message. If the server reports a different number, another
    * client wrote to the stream or the stream was lost.
    */
   sequence: number;
 }
 
 /**
- * JetStream counts as disabled after more than this many consecutive "not found" errors, which
- * takes several seconds.
+ * JetStream counts as disabled after more than this many consecutive "not found" errors. That many
+ * retries take several seconds.
  */
 const OFF_AFTER = 5;
 
@@ -59,8 +65,8 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
   let opened: OpenStream | null = null;
   let timesOff = 0;
   /**
-   * True if the cluster ever had only one nats-server. Such a server drops its streams when a
-   * second one joins it.
+   * True if the cluster has at some time had only one nats-server. A standalone server drops its
+   * streams when a second server joins it.
    */
   let wasUnclustered = false;
 
@@ -75,7 +81,8 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
   }
 
   /**
-   * Publishes an event and resolves with its sequence. `last` is the expected previous sequence.
+   * Publishes an event and resolves with its stream sequence number. `last` is the sequence number
+   * that the stream's last message is expected to have.
    */
   function send({ stream }: OpenStream, delivery: Delivery, last: number): Promise<number> {
     const { event } = delivery;
@@ -86,7 +93,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
 
   async function publish(to: OpenStream, delivery: Delivery): Promise<void> {
     const sequence = await send(to, delivery, to.sequence);
-    // a duplicate returns the sequence of the older message
+    // For a duplicate, the server returns the sequence number of the original message.
     to.sequence = Math.max(to.sequence, sequence);
     if (to.isVerified) return;
     if (!(await to.stream.hasMessage(sequence))) {
@@ -100,9 +107,9 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
   }
 
   /**
-   * Publishes consecutive events without waiting for each acknowledgement. The server accepts each
-   * event only directly after its predecessor, so there can be no gap. Returns how many were
-   * stored.
+   * Publishes consecutive events without waiting for each acknowledgement, and returns how many
+   * were stored. The server accepts each event only directly after its predecessor, so the stream
+   * can have no gap.
    */
   async function publishNext(to: OpenStream, events: readonly ClusterEvent[]): Promise<number> {
     const { sequence } = to;
@@ -113,7 +120,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     const failed = answers.findIndex((answer, at) => !isNext(answer, at));
     const taken = failed < 0 ? events.length : failed;
     to.sequence = sequence + taken;
-    if (failed >= 0) opened = null; // reopen the stream and compare its end again
+    if (failed >= 0) opened = null; // reopen the stream and check its last event again
     return taken;
   }
 
@@ -127,7 +134,7 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
     const reason = reasonOf(error);
     const code = isQuorateError(error) ? error.code : null;
     if (code === "QUORATE_WIRE_INVALID") return { kind: "refused", reason };
-    opened = null; // reopen the stream and compare its end again
+    opened = null; // reopen the stream and check its last event again
     timesOff = code === "QUORATE_NOT_FOUND" ? timesOff + 1 : 0;
     return timesOff > OFF_AFTER ? { kind: "off", reason } : { kind: "failed", reason };
   }
@@ -154,8 +161,8 @@ export function createJetStreamSink({ bus, cluster, servers }: JetStreamSinkOpti
 }
 
 /**
- * Prefixes the id of a redelivered old event, so that it is not mistaken for the end of the
- * archive.
+ * Returns the JetStream message id for a delivery. An old event that is redelivered on request gets
+ * a prefix, so that it is not mistaken for the newest event in the archive.
  */
 function messageId({ event, id, after = BEGINNING }: Delivery): string {
   return comparePositions(positionOf(event), after) > 0 ? id : `again-${id}`;

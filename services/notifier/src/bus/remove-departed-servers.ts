@@ -1,6 +1,6 @@
 /**
- * Removes the servers of departed nodes from the JetStream cluster. Runs on the DC's node.
- * JetStream would otherwise count them towards its majority forever, and lose quorum after a few
+ * Removes the nats-servers of departed nodes from the JetStream cluster. Runs on the DC's node.
+ * JetStream would otherwise count those servers as voters forever, and lose quorum after a few
  * machines had been replaced.
  */
 import { reasonOf } from "@quorate/core";
@@ -21,7 +21,7 @@ export function watchDepartedServers({ cluster, isActive, log }: DepartedServers
   /** Stops polling. A check in progress finishes on its own within seconds. */
   close(): void;
 } {
-  /** The node list for which cleanup is complete. */
+  /** The last node list for which all departed servers have been removed. */
   let settled: string | null = null;
 
   async function check(): Promise<void> {
@@ -47,8 +47,8 @@ export function watchDepartedServers({ cluster, isActive, log }: DepartedServers
     }
   }
 
-  // Skip this check if the previous one is still running. A check waits for each server to be
-  // replaced before it removes the next, which can take longer than the interval.
+  // Skip this check if the previous check is still running. A check can outlast the interval,
+  // because after removing a server it waits for a replacement before removing the next server.
   let isChecking = false;
   const timer = setInterval(() => {
     if (isChecking) return;

@@ -9,11 +9,13 @@ interface StartPositionsOptions {
   readonly routes: readonly Pick<Route, "name" | "sink" | "alias">[];
   readonly outbox: Pick<OutboxClient, "cursors" | "commit">;
   /**
-   * Positions that this notifier has already assigned, by recipient. They may not be committed yet.
+   * Starting positions that this notifier has already assigned, by recipient. The positions may not
+   * be committed to the Raft log yet.
    */
   readonly positions: Map<string, Position>;
   /**
-   * Starting positions for newly added recipients. They override any old cursor of the same name.
+   * Starting positions for newly added recipients. Such a position overrides any old cursor stored
+   * under the recipient's name.
    */
   readonly starts?: ReadonlyMap<string, Position>;
   /** Aborted when the notifier shuts down. */
@@ -23,8 +25,8 @@ interface StartPositionsOptions {
 const RETRY_MS = 1_000;
 
 /**
- * Returns a cursor for every route. Other stored cursors, such as those of sinks with several
- * recipients, are passed through unchanged.
+ * Returns an outbox cursor for every recipient in `routes`. Stored cursors that belong to no such
+ * recipient, for example those of sinks with several recipients, are returned unchanged.
  */
 export async function startPositions({
   routes,
@@ -55,8 +57,8 @@ export async function startPositions({
   ];
 
   /**
-   * Commits a starting position. Otherwise a recipient that has accepted nothing yet would lose its
-   * pending events at the next change of DC.
+   * Commits a recipient's starting position to the Raft log. Without this commit, a recipient that
+   * has accepted no event yet would lose its pending events at the next change of DC.
    */
   async function keep(recipient: string, position: Position): Promise<void> {
     while (!end.aborted) {

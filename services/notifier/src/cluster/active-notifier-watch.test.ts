@@ -1,4 +1,7 @@
-/** Uses fake timers, so a change seen without advancing time cannot come from the periodic poll. */
+/**
+ * These tests use fake timers. A change that is noticed without advancing the time therefore cannot
+ * have been found by the periodic poll.
+ */
 import { QuorateError } from "@quorate/core";
 import { silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";

@@ -8,7 +8,10 @@ export interface ActiveWatchOptions {
   readonly node: string;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Called when this notifier becomes active or inactive. If it rejects, it is retried later. */
+  /**
+   * Called when this notifier becomes active or inactive. If the returned promise rejects, the call
+   * is repeated later.
+   */
   readonly onChange: (isActive: boolean) => Promise<void>;
 }
 

@@ -1,4 +1,7 @@
-/** Starts and stops the work that a notifier does only while it is active. */
+/**
+ * Starts and stops the work that a notifier does only while it is active, that is, while its node
+ * is the DC.
+ */
 import { setTimeout as pause } from "node:timers/promises";
 import { SILENCES_DOCUMENT, parseSilences } from "@quorate/notifier";
 import type { Clock, Logger } from "@quorate/runtime";
@@ -86,7 +89,10 @@ export class ActiveRole {
     void publishRecipients({ recipients: registry.all(), cluster, node, end });
   }
 
-  /** Retries reading the silences until that succeeds or this notifier stops being active. */
+  /**
+   * Reads the list of silences (periods in which notifications are suppressed). Retries until the
+   * read succeeds or this notifier stops being active.
+   */
   async #reloadSilences(): Promise<void> {
     const { signal } = this.#over;
     while (!signal.aborted && !(await this.#readSilences())) {

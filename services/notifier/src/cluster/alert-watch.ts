@@ -17,7 +17,10 @@ export interface AlertChange {
 export interface AlertWatchOptions {
   readonly outbox: Pick<OutboxClient, "configuration" | "follow">;
   readonly log: Logger;
-  /** Retried if it rejects. */
+  /**
+   * Called when the CIB's alerts have changed. If the returned promise rejects, the call is
+   * repeated.
+   */
   readonly onChange: (change: AlertChange) => Promise<unknown>;
 }
 
@@ -36,7 +39,10 @@ export class AlertWatch {
   /** The alerts from the last read, or null if the CIB has not been read yet. */
   #alerts: readonly AlertRecipient[] | null = null;
   #stream: { close(): void } | null = null;
-  /** The earliest unprocessed change. `at` is null if its position is unknown. */
+  /**
+   * The earliest CIB change that has not been processed yet. `at` is the change's outbox position,
+   * or null if unknown.
+   */
   #due: { readonly at: Position | null } | null = null;
   #isChecking = false;
   #timer: NodeJS.Timeout | null = null;
@@ -50,8 +56,9 @@ export class AlertWatch {
   }
 
   /**
-   * Reads the current alerts. On failure it returns none, so that other recipients are not delayed,
-   * and the alerts are reported later as a change.
+   * Reads the current alerts from the CIB. If the read fails, returns an empty list so that other
+   * recipients are not delayed. The alerts are then passed to `onChange` once a later read
+   * succeeds.
    */
   async begin(): Promise<readonly AlertRecipient[]> {
     this.#alerts = null;

@@ -33,7 +33,7 @@ export function createClusterClient(runDirectory: string): ClusterClient {
         const statuses = recipients.map(recipientStatusFromProto);
         return statuses.filter(({ state }) => state !== "ok").map(({ name }) => name);
       } catch {
-        return []; // an older policy-engine lacks this call, so recoveries go unreported
+        return []; // an older policy-engine lacks this call, so no recovery is reported
       }
     },
     async featureLevel() {

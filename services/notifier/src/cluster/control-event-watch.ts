@@ -21,11 +21,11 @@ export interface ControlEventWatchOptions {
   readonly onSilences: () => void;
 }
 
-/** Time allowed for reading the backlog after `start`. */
+/** Time allowed after `start` for reading the events that were already in the outbox. */
 const PAST_READ_MS = 5_000;
 /**
- * Test notification requests older than this are skipped in the backlog, because their requester
- * has stopped waiting.
+ * When reading events that were already in the outbox, test notification requests older than this
+ * are skipped, because their requester has stopped waiting.
  */
 const TEST_AGE_MS_MAX = 60_000;
 
@@ -38,7 +38,8 @@ export class ControlEventWatch {
   }
 
   /**
-   * Starts after the most advanced cursor, because another notifier has handled the earlier events.
+   * Starts watching the outbox after the most advanced recipient cursor, because the previous
+   * active notifier has handled the earlier events.
    */
   start(cursors: readonly KeptCursor[]): void {
     this.stop();

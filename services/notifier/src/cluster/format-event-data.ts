@@ -8,12 +8,15 @@ export type Fact = readonly [name: string, value: string];
 
 const MILLISECONDS = /Ms$/;
 /**
- * A field value shorter than this is listed even if the message contains it, because the match may
- * be a coincidence.
+ * A data field is omitted if the event's message already contains its value, but only if the value
+ * has at least this length. A shorter value may match by coincidence.
  */
 const REPEATED_LENGTH_MIN = 12;
 
-/** Returns the fields in catalogue order, omitting values that the message already contains. */
+/**
+ * Returns the event's data fields in the order of the event catalogue, omitting values that the
+ * event's message already contains.
+ */
 export function readableFacts({ type, message, data }: ClusterEvent): readonly Fact[] {
   const kinds: Readonly<Record<string, { readonly facts: object }>> = EVENT_CATALOGUE;
   const known = Object.hasOwn(kinds, type) ? Object.keys(kinds[type]?.facts ?? {}) : [];

@@ -1,6 +1,6 @@
 /**
- * The notifier's client for the local policy-engine: DC lookup, outbox, cursors, configuration and
- * alarms.
+ * The notifier's client for the local policy-engine. It looks up the DC, reads the outbox and the
+ * configuration, commits cursors, and publishes events about delivery problems.
  */
 import { type XmlElement, parseXml } from "@quorate/cib";
 import { type ClusterEvent, QuorateError } from "@quorate/core";

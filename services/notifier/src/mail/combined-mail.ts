@@ -1,6 +1,6 @@
 /**
- * Combines concurrent deliveries of one event to a sink's addresses into a single mail. Each
- * address still has its own queue, so a full mailbox does not delay the others.
+ * Combines concurrent deliveries of one event to the addresses of an e-mail sink into a single
+ * mail. Each address still has its own queue, so a full mailbox does not delay the other addresses.
  */
 import type { Delivery, DeliveryOutcome } from "@quorate/notifier";
 
@@ -14,7 +14,8 @@ interface Letter {
 }
 
 /**
- * How long to wait for the other addresses, which normally get an event at almost the same time.
+ * How long a mail waits for the same event to become due for the sink's other addresses, which
+ * normally happens at almost the same time.
  */
 const GATHER_MS = 50;
 

@@ -8,9 +8,15 @@ export interface EmailMessage {
   readonly subject: string;
   readonly text: string;
   readonly html: string;
-  /** The same for every delivery of an event, so that mail clients can detect duplicates. */
+  /**
+   * The Message-ID header. It is the same for every delivery of an event, so that mail clients can
+   * detect duplicates.
+   */
   readonly messageId: string;
-  /** Threads the mails of one incident. Absent for the first mail, and outside an incident. */
+  /**
+   * The In-Reply-To header, which groups the mails of one incident (the handling of one failure)
+   * into a thread. Absent for an incident's first mail, and for events outside an incident.
+   */
   readonly inReplyTo?: string;
   readonly references?: string;
   readonly priority: "high" | "normal";

@@ -2,7 +2,9 @@ import { type ClusterEvent, type EventKind, eventKinds } from "@quorate/core";
 import { expect, test } from "vitest";
 import { composeEmail } from "./email-message.ts";
 
-/** Types whose severity varies, and can be higher than the one in the catalogue. */
+/**
+ * Event types whose severity varies, and can be higher than the severity in the event catalogue.
+ */
 const ESCALATING = ["cluster.problem", "notifier.summary"];
 const KINDS = new Map(eventKinds());
 const SERIOUS = eventKinds()

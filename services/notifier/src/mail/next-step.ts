@@ -1,7 +1,7 @@
 /**
- * The advice in the mail about an error or a critical event: what to do next, with a command to
- * type. It is added here rather than to the event's message, so that it also covers custom alarms
- * and events raised by older versions.
+ * Provides the advice in the mail about an error or critical event: what to do next, with a command
+ * to type. The advice is added here rather than to the event's message, so that custom events and
+ * events raised by older versions get advice too.
  */
 import type { ClusterEvent, EventType } from "@quorate/core";
 
@@ -17,7 +17,10 @@ interface Names {
 
 type Advice = (names: Names, event: ClusterEvent) => string;
 
-/** Names that can be pasted into a shell without quoting, and that are not options. */
+/**
+ * Matches names that can be pasted into a shell without quoting and cannot be mistaken for
+ * command-line options.
+ */
 const SHELL_WORD = /^\w[\w.:@/+-]*$/;
 const GENERAL_ADVICE = "Check the cluster with `quorate status -1`.";
 

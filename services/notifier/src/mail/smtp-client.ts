@@ -26,7 +26,10 @@ export interface Mail extends EmailMessage {
 
 export interface SmtpOptions {
   readonly smtp: EmailSinkConfig["smtp"];
-  /** Timeout for the TCP connection only. `limits` covers the server's replies. */
+  /**
+   * Timeout for establishing the TCP connection. The timeouts for the server's replies are in
+   * `limits`.
+   */
   readonly timeoutMs: number;
   readonly limits?: SmtpLimits;
 }
@@ -37,7 +40,7 @@ export function mailboxesOf(to: readonly string[]): readonly string[] {
   return mailboxes.length > 0 ? mailboxes : to;
 }
 
-/** Never rejects. */
+/** Sends the mail and returns the outcome for each mailbox. Never rejects. */
 export async function sendBySmtp(
   mail: Mail,
   mailboxes: readonly string[],
@@ -78,8 +81,8 @@ async function converse(
 ): Promise<Sent> {
   const { host, port, secure, user, caFile } = smtp;
   const requireTLS = mustEncrypt(smtp, password);
-  // If an unencrypted connection is allowed anyway, accept an unverifiable certificate, which many
-  // servers have.
+  // Verify the server's certificate only if encryption is required. Many mail servers have a
+  // certificate that cannot be verified.
   const tls = {
     rejectUnauthorized: secure || requireTLS,
     ...(caFile === undefined ? {} : { ca: await readFile(caFile) }),
@@ -101,7 +104,8 @@ async function converse(
     opportunisticTLS: !requireTLS,
     tls,
     getSocket: (_, done) => callbackify(connecting)(done),
-    // These are only backstops. The shorter timeouts of `watch` expire first.
+    // nodemailer's own timeouts are only a safety net. The shorter timeouts of `watch` expire
+    // first.
     connectionTimeout: 4 * limits.answerMs + SPARE_MS,
     greetingTimeout: 2 * limits.answerMs + SPARE_MS,
     socketTimeout: 2 * limits.acceptMs + SPARE_MS,
@@ -153,7 +157,8 @@ function outcomeOf(error: unknown, { smtp, password }: Login): DeliveryOutcome {
   const { host, port, secure, user } = smtp;
   const { code, command, responseCode } = error as NodemailerError;
   const secrets = password === null ? [] : formsOfLogin(user, password);
-  // Redact the user name only in login errors. Elsewhere it may be a relevant mail address.
+  // Redact the user name only in login errors. In other errors the user name may be a mail address
+  // that the reader needs to see.
   const response = hideSecrets(reasonOf(error), code === "EAUTH" ? [...secrets, user] : secrets);
   if (code !== "ETLS" || secure || !mustEncrypt(smtp, password)) {
     return smtpOutcome({ code, command, responseCode }, response);

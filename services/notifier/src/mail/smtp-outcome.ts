@@ -1,7 +1,7 @@
 /**
- * Classifies SMTP errors. 4yz replies are temporary and 5yz replies are permanent (RFC 5321,
- * 4.2.1). A permanent error about the mail itself refuses only this event. Any other permanent
- * error is a misconfiguration that affects all events.
+ * Classifies SMTP errors. 4xx replies are temporary and 5xx replies are permanent (RFC 5321,
+ * 4.2.1). A permanent error about the mail's content or size rejects only that one event. Any other
+ * permanent error counts as a misconfiguration that affects all events.
  */
 import type { DeliveryOutcome } from "@quorate/notifier";
 
@@ -16,7 +16,7 @@ export interface SmtpError {
   readonly responseCode?: number | undefined;
 }
 
-/** "Requested mail action aborted: exceeded storage allocation" */
+/** The SMTP reply code for "exceeded storage allocation". */
 const TOO_MUCH = 552;
 
 export function smtpOutcome(error: SmtpError, reason: string): DeliveryOutcome {

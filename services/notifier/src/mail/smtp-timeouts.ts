@@ -1,6 +1,6 @@
 /**
- * Timeouts for SMTP replies. They are the minimums from RFC 5321, 4.5.3.2, because giving up on a
- * server that already has the mail causes a duplicate on retry.
+ * Timeouts for SMTP replies. The values are the long minimums from RFC 5321, 4.5.3.2, because
+ * timing out after the server has received the mail would cause a duplicate on retry.
  */
 export interface SmtpLimits {
   /** Timeout for the greeting and for the reply to each command. */

@@ -22,8 +22,8 @@ const ROOT = "1.3.6.1.4.1.32473.7421";
 const TEXT_BYTES_MAX = 1_024;
 const PACKETS = 3;
 /**
- * A fixed engine start time shared by all notifiers. The seconds since then fit in 31 bits until
- * 2088.
+ * The SNMP engine start time that all notifiers report. The number of seconds since this time fits
+ * in 31 bits until 2088.
  */
 const ENGINE_STARTED_MS = Date.UTC(2020);
 
@@ -53,9 +53,10 @@ export function createSnmpSink({ config, cluster, timeoutMs, wallMs }: SnmpOptio
 }
 
 /**
- * Sets the engine time of a v3 trap from the wall clock, so that it keeps increasing when another
- * node takes over. The library always claims that it has just started, which receivers reject as a
- * replay after 150 s. Source: RFC 3414, 3.2, step 7b.
+ * Sets the engine time of an SNMPv3 trap from the wall clock, so that the engine time keeps
+ * increasing when another node takes over. The net-snmp library always reports an engine that has
+ * just started, and after 150 s receivers would reject such traps as replays. Source: RFC 3414,
+ * 3.2, step 7b.
  */
 function withEngineTime(session: Session, wallMs: number): void {
   const send = session.send.bind(session);

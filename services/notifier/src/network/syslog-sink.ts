@@ -51,8 +51,8 @@ export function createSyslogSink(options: SyslogSinkOptions): EventSink {
 }
 
 /**
- * Logs through the local socket. The daemon adds the time and the host, and accepts only the
- * traditional format there.
+ * Sends the event to the local syslog socket. That socket accepts only the traditional syslog
+ * format, and the daemon adds the time and the host name.
  */
 function logLocally(
   event: ClusterEvent,
@@ -82,8 +82,9 @@ async function sendDatagram(message: Buffer, { host, port }: Server): Promise<vo
 }
 
 /**
- * Opens one connection per event, because the server closing it is the only confirmation that it
- * has read the message. Source: RFC 6587, 3.4.1, "Octet Counting".
+ * Sends a message over TCP. Each message gets its own connection, because the only confirmation
+ * that the server has read the message is that it closes the connection. Source: RFC 6587, 3.4.1,
+ * "Octet Counting".
  */
 async function sendByStream(message: Buffer, server: Server, timeoutMs: number): Promise<void> {
   const socket = connect(server);

@@ -8,7 +8,10 @@ import {
   withAgentEnvironment,
 } from "@quorate/runtime";
 
-/** Call the returned function for every run, because the agents' environment file may change. */
+/**
+ * Returns a function that builds the environment. Call that function for every agent run, because
+ * the agents' environment file may change.
+ */
 export function agentEnvironment({ paths }: QuorateConfig): () => Readonly<Record<string, string>> {
   const shipped = findShippedFiles(paths.ocfAgents);
   const places = { run: paths.run, programs: import.meta.dirname, path: AGENT_PATH };

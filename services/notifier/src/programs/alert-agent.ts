@@ -11,7 +11,10 @@ export interface AlertAgentHost extends ProgramHost {
   readonly nodeId: (name: string) => string;
 }
 
-/** Agents run as this user if it exists, because their output files are usually owned by it. */
+/**
+ * Alert agents run as this user if the user exists, because this user usually owns their output
+ * files.
+ */
 const USER = "hacluster";
 
 export function alertAgent(alert: AlertRecipient, host: AlertAgentHost): Recipient {

@@ -2,10 +2,14 @@
 
 const HIDDEN = "[redacted]";
 /**
- * Replies are truncated before the search. That is safe, because partial secrets are matched too.
+ * Server replies are cut to this length before they are searched for secrets. A secret that is cut
+ * in half is still redacted, because fragments are matched too.
  */
 const TEXT_LENGTH_MAX = 2_000;
-/** Shorter fragments of a secret reveal almost nothing and occur in many ordinary words. */
+/**
+ * Minimum length of a secret's fragment to be redacted. Shorter fragments reveal almost nothing and
+ * occur in many ordinary words.
+ */
 const PIECE_LENGTH_MIN = 6;
 const SECRET_LENGTH_MIN = 3;
 
@@ -23,8 +27,8 @@ export function hideSecrets(text: string, secrets: readonly string[]): string {
 }
 
 /**
- * Returns the length of the longest fragment of `secret` that starts at `at`, or 0 if it is too
- * short.
+ * Returns the length of the longest fragment of `secret` that appears in `text` at index `at`, or 0
+ * if that fragment is too short to redact.
  */
 function pieceAt(text: string, at: number, secret: string): number {
   let found = 0;

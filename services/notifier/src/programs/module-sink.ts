@@ -1,6 +1,7 @@
 /**
  * Delivers events to a user's JavaScript module. The module runs in its own thread, so a crash, an
- * endless loop or running out of memory ends only that thread. The next attempt starts a new one.
+ * endless loop or running out of memory ends only that thread. The next delivery attempt starts a
+ * new thread.
  */
 import { statSync } from "node:fs";
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
@@ -19,7 +20,7 @@ const SUFFIX = import.meta.url.endsWith(".ts") ? ".ts" : ".js";
 
 interface Thread {
   readonly handle: WorkerHandle<ModuleRequest>;
-  /** The module file's mtime. The module is reloaded when it changes. */
+  /** The module file's modification time. The module is reloaded when this time changes. */
   readonly changedMs: number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Runs notification programs with limited concurrency. Each gets its own process group, which is
- * killed at the timeout, and inherits neither the notifier's environment nor its open files.
+ * Runs notification programs with limited concurrency. Each program gets its own process group,
+ * which is killed at the timeout. A program inherits neither the notifier's environment nor its
+ * open files.
  */
 import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
@@ -26,12 +27,15 @@ export interface ProgramCall {
 }
 
 /**
- * Maximum number of concurrent programs. Each recipient runs only one at a time, so a few hung
- * programs do not block other recipients.
+ * Maximum number of concurrent programs. Each recipient runs only one program at a time, so a few
+ * hung programs do not block other recipients.
  */
 const AT_ONCE_MAX = 16;
 const OUTPUT_LENGTH_MAX = 2_000;
-/** The input is passed in an environment variable, which the kernel limits to MAX_ARG_STRLEN. */
+/**
+ * Maximum size of a program's stdin. The data reaches the wrapping shell in an environment
+ * variable, which the kernel limits to MAX_ARG_STRLEN.
+ */
 const STDIN_BYTES_MAX = 131_000;
 const SET_USER = "/usr/bin/setpriv";
 /** The process starter does not support stdin, so a shell pipes the input to the program. */
@@ -59,7 +63,7 @@ export class ProgramRunner {
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#running -= 1;
-      else next(); // hand the slot to the next caller
+      else next(); // pass this run's concurrency slot to the next waiting caller
     }
   }
 

@@ -30,7 +30,10 @@ export interface ProgramSinkOptions {
 
 type ProgramInput = Pick<ProgramCall, "stdin"> & Partial<Pick<ProgramCall, "args" | "env">>;
 
-/** A fixed timestamp format. An agent that needs another one can be configured as a CIB alert. */
+/**
+ * The timestamp format for programs configured in quorate.yaml. An alert agent that needs another
+ * format can be configured in the CIB's `alerts` section instead.
+ */
 const TIMESTAMP_FORMAT = "%Y-%m-%d %H:%M:%S";
 
 export function createProgramSink({
@@ -48,14 +51,18 @@ export function createProgramSink({
         return { kind: "off", reason: "alert agents do not receive this type of event" };
       const { args = [], env = {}, ...more } = input;
       const call = { command, args: [...first, ...args], timeoutMs, user: null, secrets: [] };
-      // QUORATE_EVENT lets a program that raises alarms detect that it would cause a loop.
+      // QUORATE_EVENT marks the program as started by a notification. A program that raises events
+      // itself can check the variable to avoid an endless loop.
       const whole = { ...environment(), QUORATE_EVENT: delivery.id, ...env };
       return runs.run({ ...call, ...more, env: whole });
     },
   });
 }
 
-/** Returns the program's input for an event, or null if the style cannot express the event. */
+/**
+ * Returns the program's input for an event, or null if the event cannot be expressed in the
+ * configured `style`.
+ */
 function inputFor(
   { event }: Delivery,
   { style, ...config }: ProgramSinkConfig,
@@ -76,8 +83,9 @@ function inputFor(
 }
 
 /**
- * Returns the arguments for the alarm command from the 2007 PVFS2 high-availability guide. If such
- * a command raised the event, its original values are passed on.
+ * Returns the command-line arguments that the alarm command of the 2007 PVFS2 high-availability
+ * guide expects. If the event was itself raised through that command, the original argument values
+ * are reused.
  */
 function alarmArguments(event: ClusterEvent, cluster: string): readonly string[] {
   const { data, node, resource, group, type, message } = event;

@@ -1,6 +1,6 @@
 /**
- * Publishes this notifier's recipient list to the cluster, so that every node can report their
- * status.
+ * Publishes this notifier's recipient list to the cluster, so that every node can report the
+ * recipients' status.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { DOCUMENTS_LEVEL, QUORATE_ERRORS, isQuorateError } from "@quorate/core";
@@ -19,8 +19,8 @@ export interface RecipientListParts {
 const RETRY_MS = 5_000;
 
 /**
- * Retries until the list is written, which needs quorum and no node older than 0.3.0. Never
- * rejects.
+ * Writes the recipient list to the cluster, retrying until the write succeeds. The write needs
+ * quorum, and all nodes must run version 0.3.0 or later. Never rejects.
  */
 export async function publishRecipients(parts: RecipientListParts): Promise<void> {
   const { end } = parts;

@@ -29,7 +29,10 @@ class Outbox implements OutboxClient {
   readonly #events: ClusterEvent[] = [];
   readonly #readers = new Set<(event: ClusterEvent) => void>();
 
-  /** Publishes an event about the node `about`, or for `cib.changed` sets the alerts to `about`. */
+  /**
+   * Publishes an event. For the type `cib.changed`, `about` is the new content of the CIB's alerts
+   * section. For other types, `about` is the node that the event concerns.
+   */
   publish(type: string, about: string): void {
     const index = this.#events.length + 1;
     if (type === "cib.changed") this.alerts = about;

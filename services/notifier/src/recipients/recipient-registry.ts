@@ -1,7 +1,7 @@
 /**
- * Tracks all recipients: those from quorate.yaml, which are fixed for this notifier's lifetime, and
- * those from the CIB's alerts, which can change. Passes them and their cursors to the delivery
- * loop.
+ * Tracks all recipients and passes them, with their cursors, to the delivery loop. Recipients from
+ * quorate.yaml are fixed for this notifier's lifetime. Recipients from the CIB's `alerts` section
+ * can change.
  */
 import { type AlertRecipient, BEGINNING, type Position, comparePositions } from "@quorate/notifier";
 import type { Logger } from "@quorate/runtime";

@@ -4,7 +4,10 @@
  */
 import type { DeliveryOutcome, EventSink } from "@quorate/notifier";
 
-/** Maximum number of attempts per event, which take about 15 seconds with the default backoff. */
+/**
+ * Maximum number of delivery attempts per event. With the default backoff, these attempts take
+ * about 15 seconds in total.
+ */
 const TRIES_MAX = 5;
 
 export function withRetryLimit(sink: EventSink): EventSink {

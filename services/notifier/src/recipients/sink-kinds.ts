@@ -11,7 +11,10 @@ import { createSnmpSink } from "../network/snmp-sink.ts";
 import { createSyslogSink } from "../network/syslog-sink.ts";
 import { createWebhookSink, wantsEnds } from "../web/webhook-sink.ts";
 
-/** An e-mail sink has one independent recipient per address. Other sinks have exactly one. */
+/**
+ * Creates the recipients of a configured sink. An e-mail sink has one independent recipient per
+ * address. Every other sink has exactly one recipient.
+ */
 export function recipientsOf(config: SinkConfig, context: SinkContext): readonly Recipient[] {
   switch (config.kind) {
     case "email":

@@ -16,7 +16,10 @@ import { localClock } from "../cluster/local-clock.ts";
 const MINUTE_MS = 60_000;
 const DAY_MINUTES = 1_440;
 
-/** Pass `names` for a sink that can have several recipients. */
+/**
+ * Builds a recipient's route from the sink's settings. `names` is needed only for a sink that can
+ * have several recipients.
+ */
 export function routeOf(
   config: CommonSinkConfig,
   names: Pick<Route, "name" | "sink" | "alias"> = { name: config.name },

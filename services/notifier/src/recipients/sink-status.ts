@@ -5,7 +5,7 @@ import type { Recipient } from "./recipient.ts";
 
 export interface RecipientState {
   readonly recipient: Pick<Recipient, "kind" | "route">;
-  /** Null while another node's notifier is active. */
+  /** The recipient's delivery status, or null while another node's notifier is active. */
   readonly status: RecipientStatus | null;
   readonly deliveredAtMs: number | null;
 }

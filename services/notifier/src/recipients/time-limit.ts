@@ -1,6 +1,6 @@
 /**
  * A cancellable `AbortSignal.timeout`. Without cancellation, delivering a backlog would leave one
- * pending timer per event, which costs as much as the deliveries.
+ * pending timer per event, and those timers would cost as much as the deliveries themselves.
  */
 export interface TimeLimit {
   readonly signal: AbortSignal;

@@ -1,6 +1,6 @@
 /**
- * Escapes event values for a service's markup, so that they display literally and an `@` mentions
- * no one.
+ * Escapes event values for a chat service's markup, so that the values display literally and an `@`
+ * does not mention a user.
  *
  * Source: Slack, "Formatting message text" (only `&`, `<` and `>` can be escaped); CommonMark 0.31,
  * 2.4; Mattermost, "Mention teammates".

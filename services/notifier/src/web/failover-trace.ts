@@ -7,7 +7,10 @@ import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
 import type { Content } from "./webhook-content.ts";
 
 export interface FailoverTraces {
-  /** Returns the request to send, or null unless the event completes a failover or is a test. */
+  /**
+   * Returns the HTTP request that carries the trace. Returns null unless the event completes a
+   * failover or is a test notification.
+   */
   contentOf(event: ClusterEvent): Content | null;
 }
 
@@ -21,8 +24,8 @@ interface Span {
 }
 
 /**
- * Maximum number of start events remembered for their failover's trace. They are lost on a restart,
- * which only makes that trace less detailed.
+ * Maximum number of resource start events that are remembered until their failover's trace is
+ * built. A notifier restart loses these events, which only makes the trace less detailed.
  */
 const STARTS_MAX = 1_000;
 const STARTS: ReadonlySet<string> = new Set(["resource.started", "resource.promoted"]);

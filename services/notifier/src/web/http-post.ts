@@ -33,15 +33,15 @@ export interface PosterOptions {
   readonly proxy?: string | undefined;
   readonly allowLinkLocal?: boolean | undefined;
   /**
-   * True for addresses that must not be contacted. Default: link-local ones, unless
-   * `allowLinkLocal`.
+   * Returns true for an IP address that must not be contacted. By default, link-local addresses are
+   * refused unless `allowLinkLocal` is set.
    */
   readonly isRefused?: ((address: string) => boolean) | undefined;
 }
 
 /**
- * How much of an error response is quoted. Useful bodies are short; long ones are usually HTML
- * pages.
+ * Maximum length of the excerpt quoted from an error response. Useful response bodies are short;
+ * long bodies are usually HTML pages.
  */
 const EXCERPT_LENGTH_MAX = 200;
 const EXCERPT_TIMEOUT_MS = 1_000;
@@ -92,15 +92,18 @@ export function createHttpPoster(given: PosterOptions): HttpPoster {
 }
 
 /**
- * True if the server closed the connection, which can happen just as a keep-alive connection is
- * reused. Each retry discards one such connection, so eventually a new one is opened. Source: RFC
- * 9112, 9.3.1.
+ * True if the error means that the server closed the connection, which can happen just as a
+ * keep-alive connection is reused. Each retry discards one closed connection from the pool, so a
+ * retry eventually opens a new connection. Source: RFC 9112, 9.3.1.
  */
 function isClosed({ code }: NodeJS.ErrnoException): boolean {
   return code === "ECONNRESET" || code === "EPIPE";
 }
 
-/** Checks a literal IP address in the URL, which bypasses the guarded DNS lookup. */
+/**
+ * Throws if the URL's host is a literal IP address that must not be contacted. Host names are
+ * checked during the DNS lookup instead, which a literal address bypasses.
+ */
 function refuseAddress(url: string, isRefused: (address: string) => boolean): void {
   if (!URL.canParse(url)) return;
   const host = new URL(url).hostname.replace(/^\[(.*)\]$/, "$1");

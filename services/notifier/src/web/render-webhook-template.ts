@@ -19,15 +19,22 @@ export interface FormContext {
   readonly token: string | null;
   /** The alert to describe, if the receiving service tracks open alerts. */
   readonly trouble?: AlertUpdate;
-  /** The current time on the recipient's clock, if known. No alert timestamp is later than this. */
+  /**
+   * The current time on the recipient's clock, if known. Alert timestamps are capped at this time.
+   */
   readonly recipientMs?: number;
 }
 
-/** The end time given to an open alert. Without one, Alertmanager resolves it after 5 minutes. */
+/**
+ * How far in the future the end time of an open alert is set. Alertmanager would resolve an alert
+ * without an end time after 5 minutes.
+ */
 const TROUBLE_LASTS_MS = 30 * 86_400_000;
 const LAST_MOMENT_MS = 8.64e15;
 
-/** Returns the request body, or null if the filled form is empty. */
+/**
+ * Fills in the form (body template) and returns the request body, or null if the result is empty.
+ */
 export function fillForm(form: WebhookForm, event: ClusterEvent, context: FormContext): Json {
   const valueOf = valuesOf(form, event, context);
   const { markup, longestValue } = form;
@@ -49,7 +56,7 @@ export function fillForm(form: WebhookForm, event: ClusterEvent, context: FormCo
 }
 
 interface Filling {
-  /** Fills in a string. Returns undefined if the result is empty. */
+  /** Replaces the placeholders in a template string. Returns undefined if the result is empty. */
   readonly write: (text: string) => Json | undefined;
   /** True if the string refers to a value that the event lacks. */
   readonly isMissing: (text: Json) => boolean;
@@ -74,8 +81,8 @@ function filled(part: Json, filling: Filling): Json | undefined {
 }
 
 /**
- * True if a list entry refers to a missing value. Such an entry, like a table row, is dropped
- * whole.
+ * True if an entry of a list in the template refers to a value that the event lacks. Such an entry
+ * (for example, a table row) is dropped entirely.
  */
 function lacks(entry: Json, { isMissing }: Filling): boolean {
   if (typeof entry !== "object" || entry === null) return isMissing(entry);

@@ -12,8 +12,8 @@ export interface Content {
   readonly body: string;
   /**
    * True if the body is a list of alerts that are resolved by setting their end time. Alertmanager
-   * keeps an alert firing if that time is in the future by its own clock, so the sender must first
-   * learn the recipient's time.
+   * keeps an alert firing if the end time is in the future by Alertmanager's own clock, so the
+   * sender must first learn the time on that clock.
    */
   readonly needsClock?: boolean;
 }
@@ -34,7 +34,7 @@ export function tracksAlerts(form: string): boolean {
   try {
     return readForm(form).isOfTroubles;
   } catch {
-    return false; // each delivery reports the error in the form
+    return false; // the template is invalid; each delivery will report that error
   }
 }
 
@@ -59,8 +59,8 @@ export function contentsOf(
     ? alertUpdatesOf(event, context.cluster).map((trouble) => ({ ...context, trouble }))
     : [context];
   const contents = contexts.map((one) => formContent(read, event, one));
-  // Drop duplicate requests. If the template omits the severity, as PagerDuty's does, one request
-  // resolves the alert at all severities.
+  // Drop duplicate requests. An alert is resolved once per possible severity, and those requests
+  // are identical if the template omits the severity, as PagerDuty's template does.
   const distinct = new Map(contents.map((content) => [content.body, content]));
   return [...distinct.values()].filter(({ body }) => body !== "null");
 }
@@ -101,7 +101,7 @@ function inHeader(value: string): string {
 }
 
 /**
- * Reads the form (body template). This happens on every delivery, so that edits take effect at
+ * Reads the form (body template). The file is read on every delivery, so that edits take effect at
  * once.
  */
 function readForm(form: string): WebhookForm {

@@ -1,7 +1,7 @@
 /**
- * Signs webhooks according to Standard Webhooks 1.0. The signature covers the id, the time and the
- * body, which prevents replays. `Quorate-Signature` covers only the body, and is kept for existing
- * receivers.
+ * Signs webhooks according to Standard Webhooks 1.0. That signature covers the id, the time and the
+ * body, which prevents replays. A second header, `Quorate-Signature`, covers only the body and is
+ * kept for existing receivers.
  */
 import { createHmac } from "node:crypto";
 
@@ -14,7 +14,8 @@ export interface SignedCall {
 const PREFIX = "whsec_";
 
 /**
- * `secret` is either `whsec_` followed by base64, or any text. If it is null, nothing is signed.
+ * Returns the headers for a webhook request. `secret` is either `whsec_` followed by base64, or any
+ * text. If `secret` is null, the request is not signed.
  */
 export function signedHeaders(
   { id, atMs, body }: SignedCall,

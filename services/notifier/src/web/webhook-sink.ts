@@ -19,8 +19,8 @@ export interface WebhookOptions extends Omit<SinkContext, "programs"> {
   /** The environment, which may name a proxy. Default: `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>>;
   /**
-   * True for addresses that must not be contacted. Default: link-local ones, unless
-   * `allowLinkLocal`.
+   * Returns true for an IP address that must not be contacted. By default, link-local addresses are
+   * refused unless `allowLinkLocal` is set.
    */
   readonly isRefused?: (address: string) => boolean;
 }
