@@ -1,6 +1,7 @@
 /**
- * Bundles the CLI into one file, because loading its 200 modules takes longer than most commands
- * run. The packages that connect to the cluster stay external and are loaded on demand.
+ * Bundles the CLI into one file, because loading its 200 modules separately takes longer than
+ * running most commands. The packages that connect to the cluster are not bundled and are loaded on
+ * demand.
  */
 import { defineConfig } from "rolldown";
 

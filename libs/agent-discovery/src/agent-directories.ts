@@ -16,7 +16,7 @@ const DEFAULTS: AgentPlaces = {
   environmentFile: "/etc/default/quorate",
 };
 
-/** Cache, so that the configuration is read once per command. */
+/** Caches the agent directories, so that the node's configuration is read only once per command. */
 const read = new WeakMap<CliEnvironment, Promise<AgentPlaces>>();
 
 export function agentDirectoriesOf(environment: CliEnvironment): Promise<AgentPlaces> {
@@ -28,8 +28,8 @@ export function agentDirectoriesOf(environment: CliEnvironment): Promise<AgentPl
 const CONFIG_FILE = "/etc/quorate/quorate.yaml";
 
 /**
- * Reads the file named by QUORATE_CONFIG, or else the default file. Uses defaults if the file is
- * missing.
+ * Reads the agent directories from the configuration file that QUORATE_CONFIG names, or else from
+ * the default file. Returns the default directories if the file is missing.
  */
 async function readPlaces({ env, agentDirectories }: CliEnvironment): Promise<AgentPlaces> {
   const { QUORATE_CONFIG: named = "" } = env;
@@ -41,8 +41,8 @@ async function readPlaces({ env, agentDirectories }: CliEnvironment): Promise<Ag
 }
 
 /**
- * Returns the defaults with the node name from `text`. Avoids the full configuration parser, which
- * loads too slowly for shell completion.
+ * Returns the default directories, plus the node name found in the configuration `text`. Uses a
+ * regular expression, because the full configuration parser loads too slowly for shell completion.
  */
 function usualPlaces(text: string): AgentPlaces {
   const [, node] = /^node: *["']?([\w.-]+)["']? *$/m.exec(text) ?? [];
@@ -51,8 +51,9 @@ function usualPlaces(text: string): AgentPlaces {
 
 async function configuredPlaces(file: string, env: CliEnvironment["env"]): Promise<AgentPlaces> {
   const { loadConfig } = await import("@quorate/runtime");
-  // Nodes that share a configuration file set their name and paths in these variables. Other
-  // QUORATE_ variables may be meant for the CLI, so they are dropped.
+  // Nodes that share a configuration file set their name and paths in QUORATE_NODE and
+  // QUORATE_PATHS_*. Other QUORATE_ variables may be meant for the CLI, so the configuration parser
+  // does not get them.
   const own = Object.entries(env).filter(([name]) => /^QUORATE_(NODE$|PATHS_)/.test(name));
   try {
     const { node, paths } = loadConfig({ file, env: Object.fromEntries(own) });

@@ -1,4 +1,7 @@
-/** Queries the local agents of resources for their recommended timeouts and their parameters. */
+/**
+ * Asks the resource agents installed on this machine for their recommended timeouts and their
+ * parameters.
+ */
 import {
   type Advice,
   type AdvisedOperation,
@@ -28,8 +31,8 @@ export interface AskedAgents {
   readonly advice: Advice;
   readonly factsOf: FactsOf;
   /**
-   * OCF agents, such as `ocf:heartbeat:nginx`, that returned no metadata here and are not a likely
-   * typo.
+   * The names of the OCF agents that returned no metadata on this machine, such as
+   * `ocf:heartbeat:nginx`. Names that look like a typo are not included.
    */
   readonly silent: readonly string[];
 }
@@ -103,8 +106,8 @@ function absent(similar: string): AgentFacts {
 type Known = Extract<AgentFacts, { readonly kind: "known" }>;
 
 /**
- * Returns null if the agent lists no parameters, since simple scripts often accept some without
- * declaring them.
+ * Returns the agent's parameters. Returns null (unknown) if the metadata lists none, because simple
+ * scripts often accept parameters without declaring them.
  */
 function parametersOf(metaData: AgentMetaData | null): Known | null {
   if (metaData === null || metaData.parameters.length === 0) return null;

@@ -1,5 +1,6 @@
 /**
- * Checks the agents in the CIB's `alerts` section. They run on the DC, so every node needs them.
+ * Checks the alert agents in the CIB's `alerts` section. Alert agents run on whichever node is the
+ * DC, so they must be installed on every node.
  */
 import { existsSync } from "node:fs";
 import { type XmlElement, attribute, child, children } from "@quorate/cib";

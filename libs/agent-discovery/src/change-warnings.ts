@@ -1,6 +1,7 @@
 /**
- * Checks an XML change to the CIB against the agents of the resources that it adds or modifies.
- * Produces only warnings, because scripts also send such changes.
+ * Checks an XML change to the CIB against the agents of the resources that the change adds or
+ * modifies. Problems are warnings, never errors, so that scripts that send such changes keep
+ * working.
  */
 import {
   type Cib,
@@ -24,7 +25,8 @@ const WITH_RESOURCES: ReadonlySet<CibSection> = new Set(["all", "configuration",
  */
 export async function changeWarnings(cli: Cli, operation: CibOperation): Promise<readonly Issue[]> {
   const { agentDirectories, env } = cli.environment;
-  // Skip the check if the caller is itself an agent: its operation must not wait for other agents.
+  // Skip the check if this command was called by a resource agent, because that agent's operation
+  // must not wait for other agents.
   const isByAgent = env["OCF_RESOURCE_INSTANCE"] !== undefined;
   const isAsking = agentDirectories?.length !== 0 && !isByAgent;
   if (!isAsking || operation.kind === "delete" || !WITH_RESOURCES.has(operation.section)) return [];
@@ -32,7 +34,7 @@ export async function changeWarnings(cli: Cli, operation: CibOperation): Promise
   if (present === null) return [];
   const forced = operation.kind === "replace" ? { ...operation, force: true } : operation;
   const changed = applyOperation(present, forced);
-  if (!changed.ok) return []; // the cluster will reject it and say why
+  if (!changed.ok) return []; // the cluster will reject the change and say why
   const [before, after] = [present.root, changed.value.root];
   const resources = changedResources(before, after);
   const { factsOf } = await askAgents(cli.environment, definitionsOf(after, resources));
@@ -43,8 +45,8 @@ export async function changeWarnings(cli: Cli, operation: CibOperation): Promise
 }
 
 /**
- * Returns the live CIB, or null if it is unavailable. Sending the change will then report the
- * error.
+ * Returns the live CIB, or null if it cannot be fetched. The error is ignored here, because it is
+ * reported later, when the change is sent.
  */
 async function presentCib(cli: Cli): Promise<Cib | null> {
   const client = await cli.client();

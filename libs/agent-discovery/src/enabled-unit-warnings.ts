@@ -1,6 +1,6 @@
 /**
- * Warns if a resource's daemon is also enabled in systemd on this machine, so that it starts at
- * boot outside the cluster's control.
+ * Warns if a resource's daemon is also enabled in systemd on this machine. Such a daemon starts at
+ * boot, outside the cluster's control.
  */
 import { type XmlElement, attribute, definitionsOf } from "@quorate/cib";
 import type { Issue } from "@quorate/core";

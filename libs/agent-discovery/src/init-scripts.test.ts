@@ -25,7 +25,7 @@ test.each([
   ["systemd", "oven@2", null],
   ["systemd", "bread.mount", null],
   ["systemd", "backery", "bakery"],
-  ["systemd", "mill", null], // may exist on another machine
+  ["systemd", "mill", null], // the unit may exist on another machine
   ["lsb", "mil", "mill"],
   ["service", "mill", null],
   ["service", "bakry", "bakery"],

@@ -27,7 +27,7 @@ const UNIT = /^(.+)\.(?:service|socket|mount|automount|swap|target|timer|path|sl
 
 export interface FoundService {
   readonly isHere: boolean;
-  /** A similar installed name to suggest if the service is not installed. */
+  /** If the service is not installed, the name of a similar installed service to suggest. */
   readonly similar: string | null;
 }
 
@@ -64,7 +64,10 @@ export async function serviceNames(directories: readonly string[]): Promise<read
   return (await unitNames(directories)).filter((name) => !UNIT.test(name));
 }
 
-/** Lists all units, dropping the `.service` suffix as users usually do. */
+/**
+ * Lists the systemd units of all types. Service units are listed without their `.service` suffix,
+ * as users usually type them.
+ */
 async function unitNames(directories: readonly string[]): Promise<readonly string[]> {
   const files = (await Promise.all(directories.map(filesIn))).flat();
   const names = files.filter((name) => UNIT.test(name));

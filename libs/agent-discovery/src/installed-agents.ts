@@ -19,11 +19,14 @@ export type AgentClass = (typeof AGENT_CLASSES)[number];
 
 /** The directory in which cluster-glue installs plugins such as `external/ipmi`. */
 const PLUGINS = "/usr/lib/stonith/plugins/external";
-/** The classes searched, in order, for an agent name without a class. */
+/** The agent classes to search, in this order, if an agent name is given without a class. */
 const SHORT_CLASSES: readonly AgentClass[] = ["ocf", "stonith"];
-/** Classes managed by the init system. Their agents take no parameters. */
+/** The agent classes that the init system manages. Agents of these classes take no parameters. */
 const SYSTEM_CLASSES: readonly string[] = ["systemd", "lsb", "service"];
-/** The providers preferred, as in Pacemaker, if several offer the same agent type. */
+/**
+ * If several OCF providers offer the same agent type, these providers are preferred, as in
+ * Pacemaker.
+ */
 const USUAL_PROVIDERS: readonly string[] = ["heartbeat", "pacemaker"];
 
 /** Returns the full names of the installed agents of one class. */
@@ -85,7 +88,7 @@ async function isProgram(path: string): Promise<boolean> {
 export type FoundAgent =
   | { readonly kind: "found"; readonly name: string }
   | { readonly kind: "several"; readonly names: readonly string[] }
-  /** `similar` is an installed agent to suggest instead. */
+  /** The agent is not installed. `similar` names an installed agent to suggest instead. */
   | { readonly kind: "absent"; readonly similar: string | null };
 
 /**
@@ -136,8 +139,8 @@ function fitting(
 }
 
 /**
- * Returns the metadata of the agent with the full name `name`, or null if it has none (such as a
- * systemd unit) or does not respond.
+ * Returns the metadata of the agent whose full name is `name`. Returns null if the agent does not
+ * respond, or has no metadata (a systemd unit, for example).
  */
 export async function metaDataOf(
   environment: CliEnvironment,

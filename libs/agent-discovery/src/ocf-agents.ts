@@ -25,7 +25,7 @@ const TIMEOUT_MS = 10_000;
 const AGENTS_MAX = 32;
 
 export interface OcfAnswer {
-  /** Null if the agent is not installed or returns no valid metadata. */
+  /** The agent's metadata, or null if the agent is not installed or returns no valid metadata. */
   readonly metaData: AgentMetaData | null;
   /** A similar installed agent to suggest if this agent is not installed. */
   readonly similar: string | null;
@@ -72,15 +72,15 @@ async function ask(definition: XmlElement, places: AgentPlaces): Promise<OcfAnsw
 }
 
 interface AgentTask {
-  /** Only read-only actions are allowed. */
+  /** The agent action to run. Only read-only actions are allowed. */
   readonly task: "meta-data" | "validate-all";
   readonly timeoutMs: number;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
 /**
- * Runs the agent with the environment that the executor would use. Returns null if it is not
- * installed.
+ * Runs an OCF agent with the environment variables that the executor would set. Returns null if the
+ * agent is not installed.
  */
 export async function runOcfAgent(
   environment: CliEnvironment,
@@ -112,9 +112,8 @@ function nameOf(definition: XmlElement): CandidateName {
 }
 
 /**
- * Suggests an installed agent with a similar name. Returns null if neither the provider nor one
- * with a similar name is installed, because the CIB may be meant for other machines that have this
- * provider.
+ * Suggests an installed agent with a similar name. Returns null if no installed OCF provider has
+ * the same or a similar name as `provider`: the CIB may then be meant for other machines.
  */
 async function similarAgent(
   { provider, type }: CandidateName,

@@ -1,6 +1,7 @@
 /**
- * Finds programs that agents need but nodes lack. On this machine it runs the read-only
- * `validate-all` action; for other nodes it reads the operation history.
+ * Finds programs that resource agents need but that are not installed. This machine is checked by
+ * running each agent's read-only `validate-all` action. Other nodes are checked by reading their
+ * operation history in the CIB.
  */
 import {
   type XmlElement,
@@ -90,7 +91,10 @@ interface Missing {
   readonly program: MissingProgram;
 }
 
-/** Validates each agent once, with the first resource that uses it. */
+/**
+ * Finds the programs that are missing on this machine. Runs `validate-all` once per agent, with the
+ * parameters of the first resource that uses the agent.
+ */
 async function missingHere(
   environment: CliEnvironment,
   root: XmlElement,

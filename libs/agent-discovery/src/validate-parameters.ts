@@ -62,7 +62,10 @@ export async function validate(
 }
 
 export interface Refusals {
-  /** Errors for which the agent would reject the parameters on every node. */
+  /**
+   * Validation errors that do not depend on the machine: the agent would reject the parameters on
+   * every node.
+   */
   readonly wrong: readonly Issue[];
   /**
    * Errors that may be specific to this machine or moment, such as a file on a disk that is not
@@ -111,8 +114,8 @@ const COMPLAINTS: ReadonlySet<number | null> = new Set([
 ]);
 
 /**
- * Returns the agent's error message, or "" if there is none. Prefers the last logged ERROR line,
- * which is often more detailed than the exit reason.
+ * Returns the error message of an agent's `validate-all` run, or "" if there is none. Prefers the
+ * last ERROR line that the agent logged, which is often more detailed than the exit reason.
  */
 function complaint({ run }: Validation): string {
   if (!COMPLAINTS.has(run.code)) return "";

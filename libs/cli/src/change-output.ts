@@ -8,12 +8,14 @@ import { type FailureJson, failureOf } from "./failure/failure-json.ts";
 
 type Change<Args extends readonly unknown[]> = (cli: Cli, ...args: Args) => Promise<number>;
 
-/** Environment overrides for JSON output: the caller is a script, so never prompt. */
+/**
+ * Overrides that disable prompts. They apply with JSON output, because the caller is then a script.
+ */
 const UNATTENDED = { isTerminal: false, isTyped: false, askLine: async () => null } as const;
 
 /**
- * Sets `change` as the command's action. `change` must use only the `cli` passed to it, so that its
- * output can be captured.
+ * Registers the function `change` as the command's action. The function must use only the `cli`
+ * argument that it receives, so that its output can be captured.
  */
 export function addChangeAction<Args extends readonly unknown[]>(
   cli: Cli,
@@ -39,10 +41,10 @@ export function withChangeFormat(cli: Cli, command: Command): Command {
 }
 
 /**
- * Runs `change` and prints its result as text or JSON.
- * JSON example: `{ "cib": "0.13.0", "said": ["web now prefers node2"] }`, plus any fields passed to
- * `cli.note`. `cib` is the new CIB version, or null if the configuration did not change. `said`
- * holds the text output. A failure adds `error` and is still printed to standard error.
+ * Runs `change` and prints its result as text or JSON. JSON example: `{ "cib": "0.13.0", "said":
+ * ["web now prefers node2"] }`, plus any fields passed to `cli.note`. `cib` is the new CIB version,
+ * or null if the configuration did not change. `said` holds the text output. On failure, the JSON
+ * gets an `error` field, and the error is also printed to standard error.
  */
 export async function reportChange(
   cli: Cli,
@@ -81,8 +83,8 @@ export async function reportChange(
 }
 
 /**
- * Runs `work` and, in JSON mode, prints a thrown error as JSON. On success `work` prints its own
- * JSON.
+ * Runs `work`. If `work` throws and JSON output was requested, prints the error as JSON. On
+ * success, `work` must print its own JSON.
  */
 export async function withJsonFailure<T>(
   cli: Cli,

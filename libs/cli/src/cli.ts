@@ -10,11 +10,14 @@ export type Facts = Readonly<Record<string, unknown>>;
 
 export interface Cli {
   readonly environment: CliEnvironment;
-  /** The address that `client` connects to. */
+  /** Returns the address of the policy-engine that `client()` connects to. */
   address(): Promise<string>;
-  /** Returns the connection. It is opened on first use and closed when the command finishes. */
+  /**
+   * Returns the connection to the cluster, which is opened on first use and closed when the command
+   * finishes.
+   */
   client(): Promise<QuorateClient>;
-  /** Prints one line as is. */
+  /** Prints one line without wrapping or escaping it. */
   print(line: string): void;
   /**
    * Prints human-readable text, wrapped on a terminal. Control characters other than newlines are
@@ -29,7 +32,9 @@ export interface Cli {
    * the text.
    */
   note(facts: Facts): void;
-  /** Wraps a function that returns an exit code as a commander action. */
+  /**
+   * Turns a function that returns an exit code into an action handler for the `commander` library.
+   */
   action<Args extends readonly unknown[]>(
     work: (...args: Args) => Promise<number>,
   ): (...args: Args) => Promise<void>;
@@ -60,7 +65,7 @@ export function createCli(
     printText,
     printLine: (line) => printText(visibleLine(line)),
     printJson: (value) => print(JSON.stringify(value, null, 2)),
-    note: () => {}, // only used for JSON output
+    note: () => {}, // the fields are needed only for JSON output
     action:
       (work) =>
       async (...args) => {

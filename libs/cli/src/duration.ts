@@ -15,7 +15,10 @@ const UNIT_MS: ReadonlyMap<string, number> = new Map(
 const NUMBER = String.raw`\d{1,9}(?:\.\d{1,9})?|\.\d{1,9}`;
 const BARE = new RegExp(`^(?:${NUMBER})$`);
 const PART = new RegExp(`(${NUMBER}) *([a-z]+) *`, "gy");
-/** ISO 8601 without years and months, which have no fixed length. */
+/**
+ * Matches an ISO 8601 duration. Years and months are not accepted, because they have no fixed
+ * length.
+ */
 const ISO = /^p((?:\d+w)?(?:\d+d)?)(?:t(?=\d)((?:\d+h)?(?:\d+m)?(?:\d+s)?))?$/;
 
 /**

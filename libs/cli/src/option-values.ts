@@ -1,6 +1,6 @@
 /**
- * Parsers for option values shared by several commands. Each throws commander's
- * InvalidArgumentError.
+ * Parsers for option values that several commands share. On invalid input, each parser throws
+ * commander's InvalidArgumentError.
  */
 import { InvalidArgumentError } from "commander";
 import { parseDuration } from "./duration.ts";

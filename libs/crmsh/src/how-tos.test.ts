@@ -8,7 +8,7 @@ import { readStatements } from "./read/read-statements.ts";
 interface HowTo {
   readonly name: string;
   readonly text: string;
-  /** The expected output when the resulting CIB is printed. */
+  /** The expected crmsh text when the resulting CIB is printed. */
   readonly printed: string;
 }
 

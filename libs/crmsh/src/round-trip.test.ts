@@ -41,7 +41,10 @@ function flawOf(root: XmlElement): string | null {
 const RULE = `<rule id="r" score="INFINITY"><expression id="e" attribute="#uname" operation="eq" value="n1"/></rule>`;
 const DUMMY = `class="ocf" provider="heartbeat" type="Dummy"`;
 
-/** Edge cases. A `want` that starts with `xml` means that crmsh syntax cannot express the case. */
+/**
+ * Edge cases for printing. If the expected text (`want`) starts with `xml`, crmsh syntax cannot
+ * express the element.
+ */
 const PARTS: readonly { readonly name: string; readonly xml: string; readonly want: RegExp }[] = [
   {
     name: "values with spaces, quotes and backslashes",

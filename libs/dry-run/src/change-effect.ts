@@ -23,13 +23,13 @@ export interface Effect {
 
 export interface DescribedEffect {
   readonly effect: Effect;
-  /** The effect as text. Empty if no resource would be affected. */
+  /** The effect of the change as lines of text. Empty if no resource would be affected. */
   readonly lines: readonly string[];
 }
 
 /**
- * Describes the effect of a change. `tried` is an in-memory cluster that started from `before` and
- * applied the change.
+ * Describes the effect of a change. `before` is the CIB before the change, and `tried` is an
+ * in-memory copy of the cluster to which the change was applied.
  */
 export function describeEffect(
   before: Cib,
@@ -42,8 +42,8 @@ export function describeEffect(
 }
 
 /**
- * Compares the decisions made after the change with the decision that the cluster would make
- * without it.
+ * Compares the scheduler's `decisions` after the change with `baseline`, the decision that the
+ * scheduler would make without the change.
  */
 function effectOf(baseline: Decision, decisions: readonly Decision[]): Effect {
   const keyOf = ({ cause: _cause, ...step }: Step): string => JSON.stringify(step);

@@ -18,8 +18,8 @@ interface DryRunOptions {
 }
 
 /**
- * Sets `change` as the command's action and adds `--dry-run`. `change` must use only the `cli`
- * passed to it, or a dry run would change the real cluster.
+ * Registers the function `change` as the command's action and adds `--dry-run`. The function must
+ * use only the `cli` argument that it receives, or a dry run would change the real cluster.
  */
 export function addChange<Args extends readonly unknown[]>(
   cli: Cli,

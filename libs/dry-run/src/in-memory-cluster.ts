@@ -35,7 +35,8 @@ export interface InMemoryCluster {
 }
 
 /**
- * The fields common to all commands. The request id prevents a command from being applied twice.
+ * The fields that all state machine commands have. The request id prevents a command from being
+ * applied twice.
  */
 interface CommandHeader {
   readonly atMs: number;
@@ -107,9 +108,9 @@ export function inMemoryCluster(real: QuorateClient, start: Cib, nowMs: number):
 }
 
 /**
- * Builds the replicated state of a cluster whose nodes are in the states recorded in `cib`. Resets
- * `num_updates`, so that a CIB that the user read earlier is not rejected as stale because of later
- * status updates.
+ * Builds the state machine's state from `cib`, with each node in the state that `cib` records.
+ * Resets `num_updates` to 0. Otherwise a CIB that the user read earlier could be rejected as stale
+ * merely because the status section has changed since.
  */
 function replicaOf(cib: Cib, nowMs: number): Replica {
   const { nodes } = readState(cib, nowMs);
@@ -124,7 +125,10 @@ function replicaOf(cib: Cib, nowMs: number): Replica {
   return replica;
 }
 
-/** Rejects features that a live cluster does not support, unless the CIB already contained them. */
+/**
+ * Rejects an operation that adds a feature that a live cluster does not support. Unsupported
+ * features that the CIB already contains are tolerated.
+ */
 function refuseUnsupported(cib: Cib, operation: Parameters<typeof applyOperation>[1]): void {
   const changed = applyOperation(cib, operation);
   if (!changed.ok || compareVersions(changed.value.version, cib.version) === 0) return;
@@ -157,8 +161,9 @@ function afterReprobe(cib: Cib, known: readonly ResourceState[], nowMs: number):
 type Changing = "cibApply" | "cibQuery" | "cleanup" | "fenceNode" | "setAttribute";
 
 /**
- * Forwards read calls to the real client and rejects the rest. Every method is listed explicitly,
- * so that a new mutating method cannot be forwarded by accident.
+ * Returns client methods that forward read-only calls to the real cluster and reject all other
+ * calls. Every method is listed explicitly, so that a new mutating method cannot be forwarded by
+ * accident.
  */
 function readingCalls(real: QuorateClient): Omit<QuorateClient, Changing> {
   const refuse = (): Promise<never> =>

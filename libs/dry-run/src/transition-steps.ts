@@ -6,8 +6,8 @@ import type { Decision, FencingDecision, ResourceTree, SummaryAction } from "@qu
 
 export interface Step {
   /**
-   * The action as `crm_simulate` names it: Start, Stop, Move, Migrate, Restart, Recover, Reload,
-   * Promote or Demote.
+   * The kind of action, as `crm_simulate` names it: Start, Stop, Move, Migrate, Restart, Recover,
+   * Reload, Promote or Demote.
    */
   readonly task: string;
   /** A primitive, an instance of a clone, or a group. */
@@ -16,7 +16,7 @@ export interface Step {
   readonly to: string | null;
   /** True if the action is needed but cannot run. */
   readonly blocked: boolean;
-  /** The immediate cause of the action, or null if the user requested it. */
+  /** The immediate cause of the action, or null if the user requested the action. */
   readonly cause: string | null;
 }
 

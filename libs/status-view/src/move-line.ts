@@ -1,5 +1,6 @@
 /**
- * Describes a constraint left by `quorate resource move` or `ban`, as a reminder to clear it. Pure.
+ * Describes a constraint that `quorate resource move` or `ban` left in the CIB, to remind the user
+ * to clear the constraint. Pure.
  */
 import type { MoveInForce } from "@quorate/cib";
 import type { MomentText } from "@quorate/terminal";

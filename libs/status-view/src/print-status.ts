@@ -1,4 +1,7 @@
-/** Prints the status once. Implements `quorate status -1`, both in the CLI and in the executor. */
+/**
+ * Prints the status once (`quorate status -1`). Used by the CLI, and by the executor, which can
+ * answer that command without starting a new process.
+ */
 import { type Cli, type OutputAs, columnsOf } from "@quorate/cli";
 import { LOCAL_TIMES, foldText } from "@quorate/terminal";
 import { hasColours, paintStatus } from "./status-colours.ts";
@@ -7,7 +10,7 @@ import { renderStatus } from "./render-status.ts";
 import { fetchView } from "./fetch-status.ts";
 
 export interface StatusOptions {
-  /** Include inactive resources. */
+  /** If true, inactive resources are shown too. */
   readonly inactive: boolean;
   readonly outputAs: OutputAs;
 }
@@ -16,7 +19,8 @@ export async function printStatus(cli: Cli, { inactive, outputAs }: StatusOption
   const { environment } = cli;
   const { status, moves } = await fetchView(await cli.client());
   if (outputAs === "json") {
-    // The version of the node that answered, not of this CLI. Nodes before 0.3.0 report none.
+    // Report the Quorate version of the node that answered, not the version of this CLI. Nodes
+    // older than 0.3.0 report no version.
     const version = status.nodes.find(({ name }) => name === status.node)?.version ?? null;
     cli.printJson({ ...withDeviceChecks(status), version, moves });
     return;

@@ -1,6 +1,6 @@
 /**
- * Shows when each node's fence devices last passed a device check, which reads the node's power
- * status through them. Pure.
+ * Shows when each node's fence devices last passed a device check. A device check asks the fence
+ * devices for the node's power status. Pure.
  */
 import {
   type DeviceCheckRecord,
@@ -11,11 +11,17 @@ import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 import { bulletList } from "@quorate/terminal";
 
 export type StatusWithDeviceChecks = Omit<ClusterStatus, "nodes"> & {
-  /** `fencingProof` is the node's device check result, or null if there is none. */
+  /**
+   * `fencingProof` is the result of the last check of the node's fence devices, or null if there is
+   * no result.
+   */
   readonly nodes: readonly (NodeStatus & { readonly fencingProof: DeviceCheckRecord | null })[];
 };
 
-/** Adds each node's device check result, parsed from its node attribute, to the status. */
+/**
+ * Returns the status with the result of each node's last fence device check, which is parsed from a
+ * node attribute.
+ */
 export function withDeviceChecks(status: ClusterStatus): StatusWithDeviceChecks {
   const nodes = status.nodes.map((node) => ({ ...node, fencingProof: deviceCheckOf(node) }));
   return { ...status, nodes };

@@ -35,8 +35,8 @@ export function renderFailedOperations(
 }
 
 /**
- * Renders the records in the given order, each with the reason for the fencing and, unless it
- * succeeded, the devices' responses.
+ * Renders fencing records in the given order. Each record shows why the node was fenced. A record
+ * of a fencing that did not succeed also shows the fence devices' responses.
  */
 export function renderFenceRecords(records: readonly FenceRecord[], time: TimeText): string[] {
   return records.flatMap((record) => {

@@ -1,4 +1,6 @@
-/** Renders the move constraints in the CIB, each with the command that clears it. Pure. */
+/**
+ * Renders the move constraints in the CIB, each with the command that clears the constraint. Pure.
+ */
 import type { MoveInForce } from "@quorate/cib";
 import { moveLine } from "./move-line.ts";
 import { type MomentText, bullet, section } from "@quorate/terminal";

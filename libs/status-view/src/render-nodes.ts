@@ -1,6 +1,6 @@
 /**
- * Renders crm_mon's Node List. Nodes in a special state get a line each; online and offline nodes
- * follow as lists.
+ * Renders the Node List section of crm_mon. Each node in a special state gets its own line. The
+ * remaining nodes follow in an online list and an offline list.
  */
 import type { NodeStatus, PendingNode } from "@quorate/wire";
 import { bullet, bulletList } from "@quorate/terminal";

@@ -6,8 +6,8 @@ import type { ResourceStatus } from "@quorate/wire";
 import { bullet, bulletList } from "@quorate/terminal";
 
 /**
- * A resource to display. `unique` is true for a globally unique clone, whose instances each get a
- * line.
+ * A resource to display. `unique` is true for a globally unique clone; each instance of such a
+ * clone gets its own line.
  */
 export interface ResourceView extends ResourceStatus {
   readonly unique?: boolean;
@@ -16,11 +16,11 @@ export interface ResourceView extends ResourceStatus {
 
 export interface ResourceOptions {
   readonly depth: number;
-  /** Include inactive resources. */
+  /** If true, inactive resources are shown too. */
   readonly inactive: boolean;
   /** All cluster nodes, used to list the nodes on which a clone is stopped. */
   readonly nodes: readonly { readonly name: string; readonly unclean: boolean }[];
-  /** Print one line per clone instance. */
+  /** If true, each clone instance gets its own line. */
   readonly detail?: boolean;
 }
 
@@ -53,7 +53,10 @@ function leavesOf(resource: ResourceStatus): ResourceStatus[] {
   return resource.kind === "primitive" ? [resource] : resource.children.flatMap(leavesOf);
 }
 
-/** Resources that are active, failed, blocked or have a pending task are always shown. */
+/**
+ * True if the resource should be listed. A resource that is active, failed or blocked, or has a
+ * pending operation, is listed even without the `inactive` option.
+ */
 function isShown(resource: ResourceView, { inactive }: ResourceOptions): boolean {
   return (
     inactive ||
@@ -97,8 +100,8 @@ function primitiveLines(resource: ResourceView, name: string, options: ResourceO
 }
 
 /**
- * A monitor is the only pending operation that does not change the resource's role, so the role is
- * shown along with it.
+ * The label of a pending monitor operation. Unlike other pending operations, a monitor does not
+ * change the resource's role, so the status shows both the role and this label.
  */
 const MONITORING = "Monitoring";
 
@@ -132,8 +135,8 @@ function onUnclean(resource: ResourceView, { nodes }: ResourceOptions): boolean 
 }
 
 /**
- * Returns the flags of a group, clone or bundle. Omits "unmanaged" if a member is blocked, since
- * that member's line says so.
+ * Returns the labels "disabled" and "unmanaged" as they apply to a group, clone or bundle. Omits
+ * "unmanaged" if a member is blocked, because the member's own line already shows that.
  */
 function wholeFlags(resource: ResourceView): string[] {
   const unmanaged = resource.unmanaged && leavesOf(resource).every(({ blocked }) => !blocked);
@@ -155,14 +158,17 @@ function groupLines(resource: ResourceView, name: string, options: ResourceOptio
   return [...bullet(options.depth, `Resource Group: ${name}${flags(notes)}:`), ...members];
 }
 
-/** Renders a member under its configured id, without the instance suffix of an anonymous clone. */
+/**
+ * Renders a member of a group or clone under its configured id, without the instance suffix (such
+ * as `:0`) of an anonymous clone.
+ */
 function renderMember(member: ResourceView, options: ResourceOptions): string[] {
   return member.kind === "primitive"
     ? primitiveLines(member, memberName(member), options)
     : renderResource(member, options);
 }
 
-/** The configured id: `child:0` is an instance of `child`. */
+/** Returns the resource's configured id, without any instance suffix: `child:0` becomes `child`. */
 function memberName(resource: ResourceStatus): string {
   return resource.id.replace(/:\d+$/, "");
 }
@@ -204,7 +210,10 @@ function isActiveOrWrong(instance: ResourceView, options: ResourceOptions): bool
   return isShown(instance, { ...options, inactive: false });
 }
 
-/** True if the instance runs on one node in one role and has no flags to show. */
+/**
+ * True if a clone instance can be collapsed into the clone's node list: the instance runs on one
+ * node in one role, and has no label such as failed or blocked.
+ */
 function isFoldable(
   instance: ResourceView,
   clone: ResourceView,

@@ -94,7 +94,8 @@ function whole(
 }
 
 /**
- * A PVFS2 server group as in the 2007 document (see the glossary): address, file system and daemon.
+ * Builds the status of a PVFS2 server group, which consists of an IP address, a file system and a
+ * daemon. The layout follows the 2007 PVFS2 failover document (see docs/glossary.md).
  */
 function server(
   number: number,

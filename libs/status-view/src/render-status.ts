@@ -18,12 +18,12 @@ import { renderMoves } from "./render-moves.ts";
 import { renderVersions } from "./render-versions.ts";
 
 export interface StatusOptions {
-  /** Include inactive resources. */
+  /** If true, inactive resources are shown too. */
   readonly inactive: boolean;
   readonly time: TimeText;
   /** Move constraints to list. Default: none. */
   readonly moves?: readonly MoveInForce[];
-  /** Formatter for the expiry time of a move. Default: `time`. */
+  /** Formats the expiry time of a move constraint. Defaults to the `time` formatter. */
   readonly moment?: MomentText;
 }
 
@@ -122,7 +122,10 @@ function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** Renders the server's warnings and the maintenance-mode notice as `***` lines. */
+/**
+ * Renders the cluster's warnings, and the message that maintenance mode is on, as lines that start
+ * with `***`.
+ */
 function warningLines({ warnings, options }: ClusterStatus): string[] {
   const maintenance =
     "Resource management is DISABLED (maintenance-mode): nothing is started, stopped or recovered";

@@ -21,8 +21,8 @@ export function hasColours(
 }
 
 /**
- * Colours the output of `renderStatus` and wraps it like `foldText`. Continuation lines keep their
- * colour.
+ * Colours the output of `renderStatus`, and wraps long lines as `foldText` does. Continuation lines
+ * keep their colour.
  */
 export function paintStatus(text: string, columns: number): string {
   return text
@@ -55,7 +55,8 @@ const RULES: readonly Rule[] = [
 ];
 
 /**
- * Colours `parts`, the wrapped pieces of `line`. The rule is chosen by matching the unwrapped line.
+ * Colours `parts`, the pieces into which `line` was wrapped. The colour is chosen by matching the
+ * whole, unwrapped line against RULES.
  */
 function paintLine(line: string, parts: readonly string[]): string {
   for (const { pattern, colour } of RULES) {

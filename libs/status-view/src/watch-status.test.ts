@@ -126,7 +126,7 @@ describe("a lost connection", () => {
       /^\*\*\* No answer from unix:\/x \(QUORATE_DISCONNECTED\); trying again\..*OLD/s,
     );
     expect(screen()).toContain("CIB version: 0.1.0");
-    poke(); // a late event must not speed up the retry
+    poke(); // an event that arrives while disconnected must not speed up the retry
     await after(999);
     expect(reads).toBe(2);
     broken = false;

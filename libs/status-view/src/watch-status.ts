@@ -1,7 +1,7 @@
 /**
- * The live status screen. Redraws after events and at a fixed interval until Ctrl-C, and survives
- * lost connections. A terminal's previous content is restored on exit; a pipe or file gets one
- * status after another.
+ * The live status screen, which is redrawn after cluster events and at a fixed interval until
+ * Ctrl-C. Reconnects if the connection is lost. On a terminal, the previous content is restored on
+ * exit. On a pipe or file, each new status is appended.
  */
 import type { QuorateClient } from "@quorate/client";
 import { type QuorateError, isQuorateError } from "@quorate/core";
@@ -14,7 +14,7 @@ import { renderStatus } from "./render-status.ts";
 interface WatchTarget {
   readonly client: QuorateClient;
   readonly environment: CliEnvironment;
-  /** Shown in the message about a lost connection. */
+  /** The cluster's address, which is shown in the message about a lost connection. */
   readonly address: string;
   readonly intervalMs: number;
 }
@@ -31,7 +31,10 @@ export interface Snapshot {
 
 export interface ScreenOptions extends WatchTarget {
   readonly poll: () => Promise<Snapshot>;
-  /** The command that prints the full text once, suggested when the screen is too small. */
+  /**
+   * The command to suggest if the text does not fit on the screen. That command prints the full
+   * text once.
+   */
   readonly printer: string;
   /** Wraps the text to the given width. Default: `foldText`, without colours. */
   readonly fold?: (text: string, columns: number) => string;
@@ -39,7 +42,10 @@ export interface ScreenOptions extends WatchTarget {
 
 /** Delay between an event and the redraw, so that a burst of events causes one redraw. */
 const SETTLE_MS = 100;
-/** Retry interval while disconnected. The refresh interval is used instead if it is shorter. */
+/**
+ * The retry interval while disconnected. If the screen's refresh interval is shorter, the refresh
+ * interval is used instead.
+ */
 const RETRY_MS = 1_000;
 
 /** Shows the live status. Resolves after an interrupt, once the terminal is restored. */
@@ -98,8 +104,8 @@ async function drawAgain(
       (await isFinal(read.error, { isNew: !wasLost, address, environment }))
     )
       throw read.error;
-    // While disconnected, a terminal shows the stale status below the notice. A pipe or file gets
-    // the notice only once.
+    // While disconnected, a terminal shows the "connection lost" message above the stale status. A
+    // pipe or file gets only the message, and only once.
     if (environment.isTerminal || !isLost || !wasLost)
       screen.draw(
         screenText({
@@ -116,17 +122,20 @@ async function drawAgain(
 }
 
 /**
- * A timer for the pause between redraws. An interrupt (Ctrl-C) always ends the wait, and a cluster
- * event ends it if `wakes` is set.
+ * A timer for the pause between redraws. An interrupt (Ctrl-C) always ends the pause early. A
+ * cluster event ends the pause early only if `wakes` is true.
  */
 interface WakeTimer {
   ring(this: void): void;
   stop(this: void): void;
   reset(): void;
   isStopped(): boolean;
-  /** Resolves with null on interrupt. */
+  /** Resolves with null when the user interrupts the command. */
   readonly stopped: Promise<null>;
-  /** Waits up to `ms`. Returns true if an event arrived since `reset`. */
+  /**
+   * Waits for at most `ms` milliseconds. Returns true if a cluster event has arrived since the last
+   * call of `reset`.
+   */
   wait(ms: number, options: { readonly wakes: boolean }): Promise<boolean>;
 }
 
@@ -209,7 +218,10 @@ interface ScreenContent {
   readonly address: string;
 }
 
-/** Returns the screen's text. After an error, prepends a notice that the status is stale. */
+/**
+ * Returns the screen's text. After an error, the text starts with a warning that the status is
+ * stale.
+ */
 function screenText({ last, error, address }: ScreenContent): string {
   const status = last === null ? "" : last.text;
   if (error === null) return status;

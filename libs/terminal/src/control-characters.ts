@@ -1,7 +1,7 @@
 /**
  * Escapes control characters in output. Cluster messages can contain untrusted text from agents,
- * scripts and nodes, which must not be able to send terminal commands, forge lines or reverse the
- * text direction.
+ * scripts and nodes. That text must not be able to send terminal commands, forge lines or reverse
+ * the text direction.
  */
 
 /** Matches control characters (except tab), Unicode line separators and bidirectional marks. */

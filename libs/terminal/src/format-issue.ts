@@ -1,4 +1,7 @@
-/** Formats validation issues one per line, in the format that editors and CI logs link to. */
+/**
+ * Formats validation issues one per line, as `FILE:LINE:COLUMN: ...`, which editors and CI logs
+ * turn into links.
+ */
 import type { Issue } from "@quorate/core";
 import { visibleLine } from "./control-characters.ts";
 

@@ -4,12 +4,12 @@ const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /**
- * Formats milliseconds since the Unix epoch. Renderers take this as an argument so that they do not
- * depend on the local time zone.
+ * A function that formats a time given in milliseconds since the Unix epoch. Renderers take such a
+ * function as an argument, so that they do not depend on the local time zone.
  */
 export type TimeText = (atMs: number) => string;
 
-/** `Tue Nov 24 00:47:27 2026` in the local zone. */
+/** Formats a time in the local time zone, such as `Tue Nov 24 00:47:27 2026`. */
 export function localTimeText(atMs: number): string {
   const at = new Date(atMs);
   const two = (value: number): string => String(value).padStart(2, "0");
@@ -25,12 +25,15 @@ export function spanText(spanMs: number): string {
   return `${Math.floor(seconds / 60)}m${Math.floor(seconds % 60)}s`;
 }
 
-/** Formats a time briefly, omitting the parts that it shares with `nowMs`. */
+/**
+ * A function that formats the time `atMs` briefly, omitting the date or year if `nowMs` has the
+ * same date or year.
+ */
 export type MomentText = (atMs: number, nowMs: number) => string;
 
 /**
- * Returns local time as `14:05` for today and `Mon Dec 21 14:05` for other days, adding the year if
- * it differs.
+ * Formats a local time as `14:05` if it is today, and otherwise as `Mon Dec 21 14:05`. Adds the
+ * year if it is not the current year.
  */
 export function localMomentText(atMs: number, nowMs: number): string {
   const [day, month, date, clock = "", year] = localTimeText(atMs).split(/ +/);

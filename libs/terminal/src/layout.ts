@@ -49,12 +49,16 @@ function foldLine(line: string, columns: number, hang: number): string[] {
   const isList = first.endsWith("[ ");
   const indent = isList ? first.length : /^ */.exec(plain)![0].length + hang;
   const rest = " ".repeat(Math.min(indent, Math.floor(columns / 2)));
-  // Keep the closing bracket with the last name, so that it never wraps onto a line of its own.
+  // Join a list's closing bracket to the last name with a non-breaking space, so that the bracket
+  // never wraps onto a line of its own.
   const text = plain.slice(first.length).replace(LIST_END, "\u00A0");
   return wrap(text, { first, rest, columns }).map((part) => part.replace(/\u00A0(?=.$)/, " "));
 }
 
-/** True for a `quorate` command line. These are never wrapped, so that users can copy them. */
+/**
+ * True if the line is a `quorate` command. Command lines are never wrapped, so that users can copy
+ * them.
+ */
 function isCommand(line: string): boolean {
   return line.trimStart().startsWith("quorate ");
 }

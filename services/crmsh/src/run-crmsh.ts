@@ -4,7 +4,8 @@ import { visibleText } from "@quorate/terminal";
 import type { Translation } from "./translate.ts";
 
 /**
- * `run` executes one `quorate` command line. Returns the exit code of the last command that ran.
+ * Runs the translated commands, and returns the exit code of the last command that ran. The
+ * callback `run` executes one `quorate` command line.
  */
 export async function runCrmsh(
   translation: Translation,
@@ -19,8 +20,8 @@ export async function runCrmsh(
   for (const [at, args] of translation.calls.entries()) {
     const code = await run(args);
     if (code === EXIT.ok) continue;
-    // List the skipped steps: a restart that fails between stop and start leaves the resource
-    // stopped
+    // List the commands that were skipped, because the user may need to run them. For example, a
+    // restart that fails between stop and start leaves the resource stopped
     const left = translation.calls.slice(at + 1).map((words) => `  quorate ${words.join(" ")}\n`);
     if (left.length > 0) environment.writeError(visibleText(`Not done:\n${left.join("")}`));
     return code;

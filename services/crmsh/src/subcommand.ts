@@ -1,17 +1,17 @@
 /**
- * Types for translating one crmsh command to other command lines, or to advice on what to use
- * instead. Pure.
+ * Types for translating a crmsh command. The result is either a list of `quorate` command lines, or
+ * advice on what to use instead. Pure.
  */
 
 export interface Subcommand {
   /** The arguments, as shown in the usage line. */
   readonly usage: string;
-  /** Returns null if the arguments are invalid. */
+  /** Translates the subcommand's arguments. Returns null if the arguments are invalid. */
   readonly make: (args: readonly string[]) => Meaning | null;
 }
 
 export type Meaning =
-  /** `quorate` command lines, run in order until one fails. */
+  /** A list of `quorate` command lines to run in order, stopping at the first failure. */
   | { readonly kind: "calls"; readonly calls: readonly (readonly string[])[] }
   | { readonly kind: "refused"; readonly instead: string };
 

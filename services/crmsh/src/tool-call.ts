@@ -3,11 +3,14 @@
 export interface ToolCall {
   /** The arguments after `crm` or `pcs`. */
   readonly args: readonly string[];
-  /** The value of a preceding `--connect`. */
+  /** The value of a `--connect` option that comes before `crm` or `pcs`. */
   readonly connect?: string;
 }
 
-/** Returns null if the arguments are for a different command. */
+/**
+ * Recognizes a call of `quorate crm` or `quorate pcs`, as selected by `name`. Returns null if
+ * `args` are for a different command.
+ */
 export function toolCallOf(name: "crm" | "pcs", args: readonly string[]): ToolCall | null {
   const [first = "", second = "", ...rest] = args;
   if (first === name) return { args: args.slice(1) };

@@ -104,10 +104,16 @@ const LEVELS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
   cib: CIB_COMMANDS,
 };
 
-/** Global crm flags that are ignored, because no command prompts and every command waits. */
+/**
+ * Matches the global crm flags that Quorate ignores. They are not needed, because translated
+ * commands never prompt and always wait.
+ */
 const IGNORED = /^(?:-[Fdw]|--(?:force|wait|debug))$/;
 
-/** `args` are the arguments after `crm`. Returns null if they are not a crmsh command. */
+/**
+ * Translates one crmsh command line. `args` are the arguments after `crm`. Returns null if `args`
+ * are not a crmsh command.
+ */
 export function translate(args: readonly string[]): Translation | null {
   const from = args.findIndex((arg) => !IGNORED.test(arg));
   const [first = "", ...rest] = from < 0 ? [] : args.slice(from);

@@ -1,12 +1,15 @@
 /** Flags that most of the tools have. */
 import { type ToolFlag, differs, works } from "./tool.ts";
 
-/** Matches Pacemaker's `--help-GROUP` flags, which all print the same help here. */
+/**
+ * Matches Pacemaker's `--help-GROUP` flags. In Quorate, all of these flags print the same help
+ * text.
+ */
 export const HELP_GROUP: RegExp = /^--help-[a-z]+$/;
 
 /**
- * Returns the help, version and verbose flags. The help spelling is a parameter because some tools
- * use `-h` for something else.
+ * Returns the help, version and verbose flags. The caller passes the spelling of the help flag,
+ * because some tools use `-h` for something else.
  */
 export function generalFlags(help: string): {
   help: ToolFlag;

@@ -33,7 +33,10 @@ interface Run {
   readonly errors: string;
 }
 
-/** Runs the script. In PATH, the link directory follows that of a fake Pacemaker installation. */
+/**
+ * Runs install.sh. In PATH, the directory of a fake Pacemaker installation comes before the
+ * directory in which the script creates its symlinks.
+ */
 function install(...args: string[]): Promise<Run> {
   const PATH = `${peers}:${links}:${process.env["PATH"]}`;
   return new Promise((resolve) => {

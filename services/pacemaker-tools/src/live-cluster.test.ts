@@ -40,8 +40,8 @@ let errors: string;
 let broken: QuorateError | null;
 let answer: string | null;
 /**
- * If set, the fake cluster reports this fence action instead of the requested one, as if such a
- * fencing had already been in progress.
+ * If not null, the fake cluster reports this fence action instead of the requested action, as if
+ * such a fencing had already been in progress.
  */
 let done: "reboot" | null;
 

@@ -1,6 +1,6 @@
 /**
- * Compares our tools with Pacemaker's on the same CIB files, without a cluster. Runs only if
- * Debian's package is available.
+ * Compares Quorate's tools with Pacemaker's tools on the same CIB files, without a cluster. Runs
+ * only if Debian's pacemaker-cli-utils package is available.
  */
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -45,7 +45,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 interface Outcome {
   readonly exit: number | null;
   readonly out: string;
-  /** The CIB file after the call, without its version attributes. */
+  /** The content of the CIB file after the tool has run, without the CIB's version attributes. */
   readonly cib: string;
 }
 

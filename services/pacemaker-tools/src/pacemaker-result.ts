@@ -4,7 +4,10 @@
  */
 import { type XmlElement, makeElement, serializeXml } from "@quorate/cib";
 
-/** The Pacemaker API version that this output follows, as used by Pacemaker 2.1.5. */
+/**
+ * The version of Pacemaker's XML output API that this output follows. Pacemaker 2.1.5 uses this
+ * version.
+ */
 export const API_VERSION = "2.25";
 
 const MESSAGES: Readonly<Record<number, string>> = {

@@ -21,7 +21,10 @@ interface Spelled {
   readonly takes: Taking;
 }
 
-/** @throws FlagError */
+/**
+ * Parses `args` according to a tool's flag table.
+ * @throws FlagError
+ */
 export function parseFlags(table: FlagTable, args: readonly string[]): ParsedLine {
   const spellings = spellingsOf(table);
   const all: GivenFlag[] = [];
@@ -113,8 +116,8 @@ function readShort(arg: string, left: string[], spellings: Spellings): GivenFlag
 }
 
 /**
- * Consumes the next argument as the flag's value. An optional value is consumed only if it does not
- * start with a dash.
+ * Consumes the next argument as the flag's value. If the value is optional, the next argument is
+ * consumed only if it does not start with a dash.
  */
 function valueFrom(word: string, takes: Taking, left: string[]): string | null {
   if (takes === "nothing") return null;

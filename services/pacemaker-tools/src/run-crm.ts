@@ -1,6 +1,7 @@
 /**
  * Entry point of the Pacemaker-compatible tools, called through a symlink (`cibadmin -Q`) or as
- * `quorate crm cibadmin -Q`. Each tool maps its flags to the requests that `quorate` commands use.
+ * `quorate crm cibadmin -Q`. Each tool translates its flags into the same cluster requests that the
+ * `quorate` commands send.
  */
 import { basename } from "node:path";
 import {
@@ -22,7 +23,10 @@ import type { CrmTool, GivenFlags, ToolContext } from "./tool.ts";
 import { helpText } from "./tool-help.ts";
 import { TOOLS, toolNamed } from "./tools.ts";
 
-/** Returns the tool name if the program was invoked under one, otherwise null. */
+/**
+ * Returns the tool's name if the program was invoked under the name of a Pacemaker tool, such as
+ * `cibadmin`. Otherwise returns null.
+ */
 export function crmToolOf(program: string): string | null {
   const name = basename(program).replace(/\.cgi$/, "");
   return toolNamed(name) === null ? null : basename(program);
@@ -123,8 +127,8 @@ function fileOf({ env }: CliEnvironment): string | null {
 }
 
 /**
- * Rejects CIB_server, CIB_port and an invalid CIB_shadow. They refer to another CIB, so ignoring
- * them would modify the wrong one.
+ * Rejects the environment variables CIB_server and CIB_port, and an invalid CIB_shadow. These
+ * variables select a different CIB, so ignoring them would make the tool modify the wrong CIB.
  */
 export function refuseSources(env: CliEnvironment["env"]): void {
   cibFileOf(env);
@@ -136,8 +140,8 @@ export function refuseSources(env: CliEnvironment["env"]): void {
 }
 
 /**
- * Rejects unsupported flags, listing all of them, and positional arguments. Nothing is silently
- * ignored.
+ * Throws a usage error if the command line has unsupported flags or positional arguments, so that
+ * nothing is silently ignored. The error lists all unsupported flags.
  */
 function refuseFlags(tool: CrmTool, given: GivenFlags, words: readonly string[]): void {
   const refusals = new Set(
@@ -166,8 +170,8 @@ function parse(tool: CrmTool, args: readonly string[]): ReturnType<typeof parseF
 }
 
 /**
- * Prints the error and returns its exit code, using Pacemaker's code where it differs from
- * `quorate`'s.
+ * Prints the error and returns the exit code. If Pacemaker's tool and `quorate` use different exit
+ * codes for the error, returns Pacemaker's code.
  */
 async function explained(error: unknown, failed: Failed): Promise<number> {
   const exit = await explainError(error, failed);

@@ -12,7 +12,8 @@ export interface ToolRequest {
 }
 
 /**
- * The reply to a tool call. If the call threw, `answer` is null and `why` holds the error message.
+ * The reply to a tool call. If the call threw an error, `answer` is null and `why` holds the error
+ * message.
  */
 export interface ToolReply {
   readonly id: number;
@@ -22,7 +23,10 @@ export interface ToolReply {
 
 const version = programVersion();
 const own = processEnvironment();
-/** Connections by address. They are reused because connecting costs more than most calls. */
+/**
+ * The open policy-engine connections, keyed by address. Connections are reused, because connecting
+ * takes longer than most tool calls.
+ */
 const clients = new Map<string, QuorateClient>();
 
 async function connect(address: string): Promise<QuorateClient> {

@@ -7,16 +7,19 @@ export interface ToolFlag {
    */
   readonly spelling: string;
   readonly about: string;
-  /** Deprecated spellings in the same format. They are accepted but not listed in the help. */
+  /**
+   * Deprecated spellings of the flag, in the same format as `spelling`. These spellings are
+   * accepted but not listed in the help.
+   */
   readonly old: string;
   readonly support: Support;
 }
 
-/** How a flag compares with the same flag in Pacemaker 2.1. */
+/** How Quorate's support for a flag compares with that of Pacemaker 2.1. */
 export type Support =
   | { readonly kind: "works" }
   | { readonly kind: "differs"; readonly how: string }
-  /** `instead` tells the user what to do instead. */
+  /** The flag is not supported. `instead` describes an alternative for the user. */
   | { readonly kind: "refused"; readonly instead: string };
 
 export type FlagTable<Name extends string = string> = Readonly<Record<Name, ToolFlag>>;
@@ -36,7 +39,9 @@ export function refused(spelling: string, about: string, instead: string): ToolF
 /** Access to the parsed values of a set of flags. */
 export interface FlagValues<Name extends string = string> {
   has(name: Name): boolean;
-  /** Returns the flag's last value, or null if it is absent or has no value. */
+  /**
+   * Returns the value of the flag's last occurrence, or null if the flag is absent or has no value.
+   */
   value(name: Name): string | null;
 }
 
@@ -61,8 +66,8 @@ export interface ToolContext {
   /** The node on which the tool runs. */
   localNode(): Promise<string>;
   /**
-   * Names the `quorate` command that this call is equivalent to. It determines the advice printed
-   * after an error. Default: `status`.
+   * Declares which `quorate` command this tool call is equivalent to. That command determines the
+   * advice printed after an error. Default: `status`.
    */
   actsAs(command: string): void;
 }
@@ -73,6 +78,6 @@ export interface CrmTool<Name extends string = string> {
   readonly flags: FlagTable<Name>;
   /** If true, the tool connects to the live cluster even when `CIB_shadow` is set. */
   readonly meansCluster?: true;
-  /** Returns the exit code. */
+  /** Runs the tool and returns its exit code. */
   run(given: GivenFlags<Name>, context: ToolContext): Promise<number>;
 }

@@ -1,6 +1,7 @@
 /**
- * Runs the bundled CLI as a process against a real gRPC server. The bundle and the packages it
- * loads each have their own copy of every shared class, which source-level tests cannot cover.
+ * Runs the bundled CLI as a process against a real gRPC server. The bundle and the packages that it
+ * loads each have their own copy of every shared class. Tests that run from source cannot detect
+ * bugs caused by these copies.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";

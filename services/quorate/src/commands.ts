@@ -1,5 +1,6 @@
 /**
- * Registers all `quorate` commands. Frequently scripted ones are also listed in load-commands.ts.
+ * Registers all `quorate` commands. Commands that scripts call frequently are also listed in
+ * load-commands.ts.
  */
 import type { Cli } from "@quorate/cli";
 import { addSimulateCommand } from "@quorate/service-pacemaker-tools";
@@ -40,8 +41,8 @@ import { addWaitCommands } from "./status/wait.ts";
 import { addWhyCommand } from "./status/why.ts";
 
 /**
- * Call this after configuring the program's output and error handling, because subcommands copy
- * those settings when they are added.
+ * Adds all subcommands to `program`. Configure the program's output and error handling first,
+ * because each subcommand copies those settings when it is added.
  */
 export function addCommands(program: Command, cli: Cli): void {
   addStatusCommand(program, cli);

@@ -1,4 +1,7 @@
-/** Lists `quorate crm` and `quorate pcs` in the help. run-cli.ts dispatches them before parsing. */
+/**
+ * Adds `quorate crm` and `quorate pcs` to the help text only. run-cli.ts runs these two commands
+ * itself, before the normal argument parsing.
+ */
 import type { Command } from "commander";
 
 export function addCrmCommand(program: Command): void {

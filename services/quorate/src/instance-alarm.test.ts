@@ -1,5 +1,6 @@
 /**
- * Tests fs-instance-alarm.pl (from the 2007 document) end to end, through the CLI to a gRPC server.
+ * Tests the script fs-instance-alarm.pl end to end, through the CLI to a gRPC server. The script is
+ * named in the 2007 PVFS2 failover document (see docs/glossary.md).
  */
 import { execFile } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

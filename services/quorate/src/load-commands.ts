@@ -1,13 +1,13 @@
 /**
- * Loads only the commands that a command line needs. Loading all of them takes longer than most
- * take to run, so frequently scripted commands are loaded on their own.
+ * Loads only the command modules that a command line needs. Loading all modules takes longer than
+ * running most commands, so each command that scripts call frequently can be loaded on its own.
  */
 import type { Cli } from "@quorate/cli";
 import type { Command } from "commander";
 
 type AddCommands = (program: Command, cli: Cli) => void;
 
-/** Loaders for the frequently scripted commands, keyed by command name. */
+/** The loaders for the commands that scripts call frequently, keyed by command name. */
 export const STANDALONE_COMMANDS: Readonly<Record<string, () => Promise<AddCommands>>> = {
   check: async () => (await import("./status/check.ts")).addCheckCommand,
   cib: async () => (await import("./configuration/cib.ts")).addCibCommands,

@@ -1,5 +1,8 @@
 #!/usr/bin/env -S node --max-semi-space-size=4 --single-threaded-gc --no-concurrent-recompilation --no-concurrent-sparkplug
-/** Entry point of the `quorate` command. Read run-cli.ts next, then a directory such as status/. */
+/**
+ * Entry point of the `quorate` command. To follow the code, read run-cli.ts next, and then a
+ * command directory such as status/.
+ */
 import { basename } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { EXIT, defectLine, keepDetails, processEnvironment } from "@quorate/cli";
@@ -26,22 +29,24 @@ process.on("uncaughtException", (error) => {
 
 const version = programVersion();
 
-// These V8 flags would invalidate Node.js's built-in code cache if they were in the shebang line,
-// so they are set here, after most built-in modules have loaded
+// V8 flags. They are set at run time, after most built-in modules have loaded, because setting them
+// in the shebang line would invalidate Node.js's built-in code cache
 const OPTIONS = [
   // A command exits too soon to gain from V8's TurboFan compiler. The Maglev compiler is worthwhile
   // only for the most frequently called functions
   "--no-turbofan",
   "--invocation-count-for-maglev=3000",
-  // Reusing memory is cheaper than growing the heap: this saves a fifth of the CPU time and a third
-  // of the memory on a large scheduler run
+  // Do not grow V8's young generation, because reusing memory is cheaper. This saves a fifth of the
+  // CPU time and a third of the memory on a large scheduler run
   "--semi-space-growth-factor=1",
-  // Building a large document creates little garbage, so one full marking pass is cheaper
+  // Building a large document creates little garbage, so one full garbage collection pass is
+  // cheaper than incremental marking
   "--no-incremental-marking",
 ];
 for (const option of OPTIONS) setFlagsFromString(option);
 
-// No top-level await: once bundled, lazily loaded commands import from this module
+// Do not use top-level await. In the bundle, lazily loaded commands import from this module, so
+// they could not load while this module is waiting for them
 process.exitCode = EXIT.error; // replaced when the command finishes
 void run(process.argv.slice(2));
 
@@ -53,7 +58,7 @@ async function run(args: readonly string[]): Promise<void> {
   process.exitCode = exitOverride ?? exit;
   // Exit at once, so that a hung agent or cluster does not block tab completion
   if (args[0] === "__complete") process.exit();
-  setImmediate(exitIfFlushed); // by then, any write error has been reported
+  setImmediate(exitIfFlushed); // runs after any pending write error has been reported
 }
 
 /** Exits as soon as all output is flushed, to skip the slow teardown of a large heap. */

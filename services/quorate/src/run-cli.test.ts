@@ -46,7 +46,10 @@ const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_e
   </status>
 </cib>`;
 
-/** Each status call runs the next of these, to change what the following call returns. */
+/**
+ * A queue of callbacks. Each status call runs one callback, which can change the result of the next
+ * status call.
+ */
 let afterStatus: (() => void)[] = [];
 let statusNow: ClusterStatus = fakeClusterStatus();
 const history: FenceRecord = {
@@ -652,8 +655,8 @@ describe("nodes", () => {
       statusNow = { ...statusNow, nodes: two.map((more, index) => node(`node${index + 1}`, more)) };
     };
     /**
-     * Changes the fake cluster's nodes after the command's second status call: its initial read and
-     * its first poll.
+     * Runs `work`, and changes the fake cluster's nodes after the command has made two status calls
+     * (the initial read and the first poll).
      */
     const meanwhile = async (work: Promise<number>, ...two: readonly object[]): Promise<number> => {
       afterStatus = [() => {}, () => nodes(...two)];
@@ -709,7 +712,8 @@ describe("nodes", () => {
       expect(await meanwhile(run(["node", "stop"]), left, {})).toBe(0);
       expect(changes()).toContain("attribute node1 shutdown=0");
       expect(out).toBe("node1 is already offline and runs no resources\n");
-      // If the DC admits the node concurrently, it must leave like any other node
+      // If the DC admits the node while `node stop` is running, the node must leave in the normal
+      // way
       nodes({ online: false }, {});
       const joined = (): void => nodes({ resourceCount: 1, shutdown: true }, {});
       afterStatus = [() => {}, joined, () => nodes(left, {})];

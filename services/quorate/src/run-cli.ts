@@ -11,7 +11,10 @@ const EXIT_HELP =
   "105 no such object, 106 no quorum, 107 unsafe, 108 exists, 112 indeterminate,\n" +
   "124 timeout, 130 interrupted.";
 
-/** `args` excludes the program name. Never throws and never exits the process. */
+/**
+ * Runs one command line and returns its exit code. `args` excludes the program name. Never throws
+ * and never exits the process.
+ */
 export async function runCli(
   args: readonly string[],
   given: CliEnvironment,
@@ -34,7 +37,8 @@ export async function runCli(
     const place = crm.connect === undefined ? [] : ["--connect", crm.connect];
     return runCrmsh(meant, given, (words) => runCli([...place, ...words], given, version));
   }
-  // Always escape control characters on standard error, since people read it
+  // Always escape control characters on standard error, because that output is meant for people and
+  // not for scripts
   const writeError = (text: string): void => given.writeError(visibleText(text));
   const environment = { ...given, ...connectionOf(args, given), writeError };
   const program = new Command("quorate");
@@ -49,8 +53,8 @@ export async function runCli(
         "(default: QUORATE_SOCKET, then the current context, then this node)",
     )
     .addHelpText("after", EXIT_HELP)
-    // With commander's default of 40 columns, descriptions next to long command names would not be
-    // wrapped
+    // By default, commander does not wrap a description that has fewer than 40 columns, as happens
+    // next to long command names
     .configureHelp({ minWidthToWrap: 30 })
     .showHelpAfterError("(see --help)")
     .exitOverride()
@@ -74,7 +78,10 @@ export async function runCli(
   }
 }
 
-/** Honors `CIB_file` and `CIB_shadow` as Pacemaker's tools do, unless `--connect` is given. */
+/**
+ * Selects a CIB file instead of the cluster if `CIB_file` or `CIB_shadow` is set, as Pacemaker's
+ * tools do. `--connect` overrides both variables.
+ */
 function connectionOf(
   args: readonly string[],
   given: CliEnvironment,

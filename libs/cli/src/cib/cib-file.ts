@@ -47,8 +47,8 @@ export function documentTimeMs({ root }: Cib): number | null {
 }
 
 /**
- * Prints the time at which rules and failure timeouts are evaluated, since the result depends on
- * it.
+ * Prints the time for which the scheduler evaluates rules and failure timeouts, because the
+ * scheduler's result depends on that time.
  */
 export function printEvaluationTime(cli: Cli, atMs: number): void {
   cli.environment.writeError(

@@ -44,7 +44,10 @@ function optionChanges(before: Elements, after: Elements): string[] {
   return changed.length > 0 || isSame ? changed : ["options: their sets or rules change"];
 }
 
-/** Maps option names to values. An option that depends on a rule gets a separate key. */
+/**
+ * Maps option names to values. An option in a set with a rule gets a different key from the same
+ * option without a rule.
+ */
 function valuesOf(sets: Elements): ReadonlyMap<string, string> {
   return new Map(
     sets.flatMap((set) => {
@@ -97,7 +100,7 @@ function detailsOf(before: XmlElement, after: XmlElement): string {
   const differing = [...new Set([...old.keys(), ...next.keys()])].filter(
     (name) => old.get(name) !== next.get(name),
   );
-  // If a child is added or removed as a whole, list only its id and not its contents.
+  // If a whole child element is added or removed, list only the child's id and not its contents.
   const inside = new Set(
     [...descendants(before), ...descendants(after)]
       .filter((one) => OWNERS.has(one.name) && differing.includes(attribute(one, "id") ?? ""))

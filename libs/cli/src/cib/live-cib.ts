@@ -5,13 +5,13 @@ import { QuorateError } from "@quorate/core";
 import { issueLine } from "@quorate/terminal";
 
 /**
- * Cache of the last parsed CIB. A process that serves many tool calls usually fetches the same XML
- * again.
+ * Caches the last parsed CIB. The executor serves many calls of tools such as `cibadmin` in one
+ * process, and most of those calls fetch the same XML.
  */
 let last: { readonly xml: string; readonly cib: Cib } | null = null;
 
 /**
- * Fetches the live CIB. With `latest`, the result includes every change that any node has
+ * Fetches the live CIB. If `latest` is true, the result includes every change that any node has
  * acknowledged.
  * @throws QuorateError on a connection error, or QUORATE_CIB_INVALID if the server's CIB is too new
  *   for this version to parse.

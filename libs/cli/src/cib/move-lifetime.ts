@@ -1,4 +1,7 @@
-/** Parses the lifetime of a move constraint: an ISO 8601 duration or a short form. Pure. */
+/**
+ * Parses the lifetime of a move constraint, given in ISO 8601 (`PT8H`) or in short form (`8h`).
+ * Pure.
+ */
 import { parseDuration } from "../duration.ts";
 
 const MINUTE_MS = 60_000;

@@ -5,8 +5,8 @@ import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 import { fetchCib } from "./live-cib.ts";
 
 /**
- * Sets a permanent node attribute. Deletes any transient attribute of the same name, which would
- * override it.
+ * Sets a permanent node attribute. Also deletes any transient attribute of the same name, because a
+ * transient value would override the permanent value.
  */
 export async function setNodeAttribute(
   cli: Cli,

@@ -14,7 +14,7 @@ import { type AgentActions, fencingWarnings } from "@quorate/fencing-gateway";
 import { watchdogErrors } from "@quorate/watchdog";
 
 export interface Checked {
-  /** Null if the CIB is invalid. */
+  /** The parsed CIB, or null if the document is invalid. */
   readonly cib: Cib | null;
   readonly issues: readonly Issue[];
 }

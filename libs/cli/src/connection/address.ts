@@ -10,8 +10,8 @@ const DEFAULT_ADDRESS = "unix:/run/quorate/policy-engine.sock";
 /**
  * Returns the policy-engine address. QUORATE_SOCKET holds an address or a socket path.
  * QUORATE_CONFIG names the node's configuration file, whose `paths.run` directory contains the
- * socket. Other errors in that file are ignored: the services may still be running, and the node
- * must be able to leave the cluster.
+ * socket. Errors elsewhere in that file are ignored, so that an administrator can still reach the
+ * running services and make the node leave the cluster.
  * @throws QuorateError QUORATE_CONFIG_INVALID if `paths.run` cannot be read from the file.
  */
 export async function chooseAddress(

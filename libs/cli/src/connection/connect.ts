@@ -48,8 +48,9 @@ function tlsOf({ ca, certificate, key }: Pick<ClusterContext, "ca" | "certificat
 const LOOKUP_MS = 2_000;
 
 /**
- * Returns the gRPC target for `address`. If it names a host, only that host is used. If it names a
- * cluster, all of the cluster's addresses are used, so that any reachable node can answer.
+ * Returns the gRPC target for `address`. If `address` names a host, the target is that host only.
+ * If `address` names a cluster, the target lists all of the cluster's addresses, so that any
+ * reachable node can answer.
  */
 async function targetOf({ addresses }: ClusterContext, address: string): Promise<string> {
   const named = withPort(address).toLowerCase();

@@ -14,14 +14,17 @@ export interface ClusterContext {
    * login comes first.
    */
   readonly addresses: readonly string[];
-  /** The cluster's CA certificate. Like the user's `certificate` and `key`, it is in PEM format. */
+  /** The cluster's CA certificate. `ca`, `certificate` and `key` are all in PEM format. */
   readonly ca: string;
   readonly certificate: string;
   readonly key: string;
 }
 
 export interface ContextList {
-  /** The current context, used when no address is given. Null means the local node. */
+  /**
+   * The name of the current context (saved login), which is used when no address is given. Null
+   * means the local node.
+   */
   readonly present: string | null;
   readonly contexts: Readonly<Record<string, ClusterContext>>;
 }

@@ -1,6 +1,6 @@
 /**
- * Detects that a cluster's keys changed after the user logged in, in which case retrying cannot
- * help.
+ * Detects that a cluster's keys have changed since the user logged in. Retrying the connection
+ * cannot help in that case.
  */
 import { connect } from "node:tls";
 import { type ClusterContext, readContexts } from "./context-file.ts";
@@ -8,7 +8,10 @@ import type { EnvironmentVariables } from "../environment/variables.ts";
 import { findContext, hostAndPort } from "./find-context.ts";
 
 const ANSWER_MS = 3_000;
-/** TLS errors that suggest a wrong clock on either side rather than new keys. */
+/**
+ * TLS errors that point to a wrong clock on the client or the server, rather than to changed
+ * cluster keys.
+ */
 const CLOCK_ERRORS: ReadonlySet<string> = new Set(["CERT_HAS_EXPIRED", "CERT_NOT_YET_VALID"]);
 
 /**
@@ -43,7 +46,7 @@ function isForeign(address: string, { ca }: Pick<ClusterContext, "ca">): Promise
       ca,
       ALPNProtocols: ["h2"],
       checkServerIdentity: () => undefined,
-      rejectUnauthorized: false, // safe: no data is sent
+      rejectUnauthorized: false, // safe, because this connection sends no data
       timeout: ANSWER_MS,
     });
     const end = (answer: boolean): void => {

@@ -41,9 +41,9 @@ async function findAddress(name: string, { context, connect }: NodeSearch): Prom
     const known = `the cluster ${cluster} has no node of that name (it has ${nodes.join(", ")})`;
     throw new CommandFailure(EXIT.usage, `you have not logged in to ${name}, and ${known}`);
   }
-  // Try the addresses in the cluster's network document and those saved at login. The document
-  // includes nodes that joined or moved since the login, but a user behind NAT can reach only the
-  // saved addresses.
+  // Try both the addresses that the cluster currently stores and the addresses saved at login. Only
+  // the cluster's list has nodes that joined or moved since the login, but a user behind NAT can
+  // reach only the saved addresses.
   const candidates = new Set([...listedAddresses(name, network?.text ?? null), ...addresses]);
   const answers = [...candidates].map(async (address) => {
     const { node } = await (await connect(address)).status();

@@ -23,7 +23,7 @@ export interface CliEnvironment {
    * agent queries.
    */
   readonly agentDirectories?: readonly string[];
-  /** Where enabled systemd units are looked up. Default: /etc. */
+  /** The directory in which to look for enabled systemd units. Default: /etc. */
   readonly etcDirectory?: string;
   /** The caller's identity for logs and events, such as `root@node1`. */
   readonly user: string;
@@ -52,7 +52,8 @@ export interface CliEnvironment {
   /** Prompts on the terminal. Returns null if there is no terminal or no answer. */
   askLine?(question: string): Promise<string | null>;
   /**
-   * Opens a line reader on the terminal. Close it before reading standard input in any other way.
+   * Opens a line reader on the terminal. Close the reader before reading standard input in any
+   * other way.
    */
   openTypedLines?(): TypedLines;
   /**
@@ -64,7 +65,7 @@ export interface CliEnvironment {
   wallMs(): number;
   /**
    * Calls `handler` once on Ctrl-C, SIGTERM, SIGHUP or a closed output pipe. Returns a function
-   * that unregisters it.
+   * that unregisters the handler.
    */
   onInterrupt(handler: () => void): () => void;
 }
@@ -87,7 +88,8 @@ export function processEnvironment(): CliEnvironment {
     isTerminal: process.stdout.isTTY === true,
     isTyped: process.stdin.isTTY === true,
     terminalRows: () => process.stdout.rows ?? Number.POSITIVE_INFINITY,
-    terminalColumns: () => process.stdout.columns || COLUMNS_DEFAULT, // 0 if the size was never set
+    // `columns` is 0 if the terminal size was never set
+    terminalColumns: () => process.stdout.columns || COLUMNS_DEFAULT,
     write: (chunk) => void process.stdout.write(chunk),
     writeError: (chunk) => void process.stderr.write(chunk),
     readFile: async (path) => {
@@ -121,7 +123,9 @@ export function processEnvironment(): CliEnvironment {
   };
 }
 
-/** Returns the user name, or the uid if it has no passwd entry, as is common in containers. */
+/**
+ * Returns the user name, or the uid if the user has no passwd entry, as is common in containers.
+ */
 function userName(): string {
   try {
     return userInfo().username;

@@ -7,8 +7,8 @@ import type { CliEnvironment } from "./environment.ts";
 import { CommandFailure, EXIT } from "../failure/exit-code.ts";
 
 /**
- * Resolves `file` against INIT_CWD if set, because `npm run` changes the working directory to the
- * package's.
+ * Reads an input file. A relative path is resolved against INIT_CWD if that variable is set,
+ * because `npm run` changes the working directory to the package directory.
  */
 export async function readInputFile(file: string, environment: CliEnvironment): Promise<string> {
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, file);

@@ -28,8 +28,8 @@ export async function replaceOutputFile(
 }
 
 /**
- * Atomically writes a file without secrets that others, such as a web server, need to read. An
- * existing file keeps its owner and mode.
+ * Atomically writes a file that other users, such as a web server, need to read. The content must
+ * not include secrets. An existing file keeps its owner and mode.
  */
 export async function replacePublicFile(
   file: string,

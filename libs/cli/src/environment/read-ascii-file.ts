@@ -1,6 +1,6 @@
 /**
- * Fast path for reading a large XML file. Most are plain ASCII, which needs no decoding and can be
- * read in chunks without buffering all bytes.
+ * Fast path for reading a large XML file. Most XML files are plain ASCII, which needs no decoding
+ * and can be read in chunks without buffering all bytes.
  */
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
@@ -13,11 +13,12 @@ const PIECE = 2 ** 19;
 const LESS = 0x3c;
 
 /**
- * Returns the file's text, or null if it is not a regular file, exceeds `bytesMax` or is not ASCII
- * XML. The caller then falls back to read-text.ts, which reports any problem. Throws system errors.
+ * Returns the file's text. Returns null if the file is not a regular file, exceeds `bytesMax` or is
+ * not ASCII XML; the caller then falls back to read-text.ts, which reports any problem. Throws
+ * system errors.
  */
 export function readAsciiFile(path: string, bytesMax: number): string | null {
-  // Check the type before opening, because a pipe can be read only once.
+  // Check the file type before opening the file, because a pipe can be read only once.
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat?.isFile() !== true || stat.size > bytesMax) return null;
   const file = openSync(path, "r");

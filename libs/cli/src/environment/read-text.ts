@@ -15,7 +15,7 @@ const KINDS: readonly { readonly start: readonly number[]; readonly what: string
 
 /**
  * Reads the whole stream as text.
- * @throws CommandFailure with only the reason; the caller prepends the file name.
+ * @throws CommandFailure whose message gives only the reason. The caller prepends the file name.
  */
 export async function readText(stream: AsyncIterable<Uint8Array>): Promise<string> {
   const chunks: Uint8Array[] = [];
@@ -39,7 +39,10 @@ export async function readText(stream: AsyncIterable<Uint8Array>): Promise<strin
 
 const [CHUNK_MIN, CHUNK_MAX] = [2 ** 16, 2 ** 24];
 
-/** Returns a read size that fits the file in one chunk if possible, to avoid concatenation. */
+/**
+ * Returns the chunk size for reading a file. If possible, the whole file fits in one chunk, so that
+ * no chunks have to be concatenated.
+ */
 export function chunkLength(fileSize: number): number {
   return Math.min(Math.max(fileSize, CHUNK_MIN), CHUNK_MAX);
 }
@@ -80,7 +83,10 @@ function markedEncoding(bytes: Buffer): "UTF-16LE" | "UTF-16BE" | null {
   return bytes[0] === 0xfe && bytes[1] === 0xff ? "UTF-16BE" : null;
 }
 
-/** Returns null if the encoding is unsupported or the bytes are invalid in it. */
+/**
+ * Decodes `bytes`. Returns null if the encoding is unsupported or the bytes are not valid in that
+ * encoding.
+ */
 function decodeAs(bytes: Buffer, encoding: string): string | null {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
@@ -91,7 +97,10 @@ function decodeAs(bytes: Buffer, encoding: string): string | null {
 
 const DECLARATION_MAX = 200;
 
-/** Returns the encoding named in the XML declaration, or null if it is absent or UTF-8. */
+/**
+ * Returns the encoding named in the XML declaration, or null if no encoding is declared or the
+ * encoding is UTF-8.
+ */
 function declaredEncoding(text: string): string | null {
   const declared = /^<\?xml[^>]{0,100}\sencoding\s*=\s*["']([\w.-]{1,40})["']/.exec(text)?.[1];
   return declared === undefined || /^utf-?8$/i.test(declared) ? null : declared;
@@ -114,8 +123,8 @@ function inPieces(bytes: Buffer): string {
 }
 
 /**
- * Returns the offset of the first byte that is not valid UTF-8. It is found as the first
- * replacement character (U+FFFD) that decoding inserted into `text`.
+ * Returns the offset of the first byte that is not valid UTF-8. Finds that byte by locating the
+ * first replacement character (U+FFFD) that decoding inserted into `text`.
  */
 function firstInvalid(bytes: Buffer, text: string): number {
   const replacement = Buffer.from("\u{FFFD}");

@@ -5,7 +5,7 @@ const MODE = 0o600;
 const PERMISSIONS = 0o7777;
 
 export interface ReplaceOptions {
-  /** Keep the owner and mode of an existing file. Otherwise the file gets `mode`. */
+  /** If true, an existing file keeps its owner and mode. Otherwise the file gets `mode`. */
   readonly keepsOwner?: boolean;
   /** Mode of a new file. Default: 0600. */
   readonly mode?: number;

@@ -9,8 +9,8 @@ export interface Attempt {
 }
 
 /**
- * The read-only commands. If the reply to one is lost, the user need not check whether it took
- * effect.
+ * The read-only commands. If the reply to such a command is lost, the user need not check whether
+ * the command took effect.
  */
 const READING: ReadonlySet<string> = new Set([
   "status",
@@ -36,7 +36,10 @@ const READING: ReadonlySet<string> = new Set([
   "wait resource",
 ]);
 
-/** Returns one line of advice. It never suggests the command that just failed. */
+/**
+ * Returns one line of advice for an error code. The advice never suggests the command that just
+ * failed.
+ */
 export function adviceFor(code: QuorateErrorCode, attempt: Attempt): string {
   switch (code) {
     case "QUORATE_CONFIG_INVALID":

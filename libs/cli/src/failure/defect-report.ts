@@ -22,8 +22,9 @@ export function defectLine(error: unknown, keep: (details: string) => string | n
 }
 
 /**
- * Writes the details to a per-user file with mode 0600. Each error overwrites the previous one, so
- * a failing cron job cannot fill the disk. Refuses to write to a symlink or to another user's file.
+ * Writes the details of an internal error to a per-user file with mode 0600. Each error overwrites
+ * the file, so a failing cron job cannot fill the disk. Refuses to write to a symlink or to another
+ * user's file.
  */
 export function keepDetails(details: string): string | null {
   const user = process.getuid?.() ?? 0;
@@ -44,6 +45,6 @@ export function keepDetails(details: string): string | null {
       closeSync(descriptor);
     }
   } catch {
-    return null; // e.g. a full or read-only disk; the caller reports it
+    return null; // e.g. a full or read-only disk; the caller reports the failure
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Exit codes of all commands. They match Pacemaker's where it defines one (its manual, "Exit
- * codes").
+ * The exit codes of all commands. Where Pacemaker defines a code for the same condition, the number
+ * is the same (Pacemaker's manual, "Exit codes").
  */
 import { QUORATE_ERRORS, type QuorateErrorCode } from "@quorate/core";
 
@@ -31,8 +31,8 @@ export function exitOfCode(code: QuorateErrorCode): number {
 }
 
 /**
- * Error codes that only the CLI produces, with their exit codes. They are stable and documented in
- * docs/errors.md.
+ * Maps the error codes that only the CLI produces to their exit codes. Both kinds of code are
+ * stable and documented in docs/errors.md.
  */
 export const COMMAND_CODES = {
   QUORATE_FAILED: 1,
@@ -71,8 +71,8 @@ export class CommandFailure extends Error {
   override readonly name = "CommandFailure";
   readonly exit: number;
   /**
-   * This property is not named `code`, because `isQuorateError` recognizes service errors by that
-   * name.
+   * The error code. The property must not be named `code`, because `isQuorateError` treats an error
+   * with a `code` property as an error from a service.
    */
   readonly errorCode: CommandErrorCode;
 

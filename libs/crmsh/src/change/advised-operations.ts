@@ -1,6 +1,7 @@
 /**
- * Adds the timeouts and the monitor that an agent's metadata advises, unless the user specified
- * them. Without them, Pacemaker would use 20 s for every operation and never monitor the resource.
+ * Adds to a resource the timeouts and the monitor operation that its agent's metadata advises,
+ * unless the user specified them. Otherwise, as in Pacemaker, every operation would time out after
+ * 20 s and the resource would never be monitored.
  */
 import {
   type AdvisedOperation,
@@ -33,9 +34,9 @@ const INTERVAL_MS = 60_000;
 const ROLES = ["Promoted", "Unpromoted", "Master", "Slave", "Started", "Stopped"] as const;
 
 /**
- * Returns `after` with the operations that the agents advise added to its new resources. A
- * redefined resource gets only the advised operations that it already had, so applying the same
- * text twice changes nothing.
+ * Returns the CIB `after`, in which each new resource has the operations that its agent advises. A
+ * redefined resource gets an advised operation only if its old definition had that operation, so
+ * applying the same text twice changes nothing.
  */
 export function withAdvisedOperations(
   before: XmlElement,
@@ -91,7 +92,10 @@ function withoutCoveredTimeout(
   return isCovered ? { ...advised, timeoutMs: null } : advised;
 }
 
-/** `old` holds the operations of the definition being replaced, or is null for a new resource. */
+/**
+ * Adds the advised operations to a resource. `old` holds the operations of the definition being
+ * replaced, or is null for a new resource.
+ */
 function withOperations(
   resource: XmlElement,
   advised: readonly AdvisedOperation[],
@@ -129,8 +133,8 @@ function withTimeout(op: XmlElement, advised: readonly AdvisedOperation[]): XmlE
 }
 
 /**
- * Builds the advised operation. Returns null if the user already defined it or the agent advises no
- * timeout.
+ * Builds the `op` element for an advised operation. Returns null if the user already defined that
+ * operation or the agent advises no timeout.
  */
 function newOperation(advised: AdvisedOperation, given: readonly XmlElement[]): XmlElement | null {
   const { name, timeoutMs, intervalMs, role } = advised;

@@ -1,4 +1,4 @@
-/** Applies statements to a document atomically. Pure; the caller validates the result. */
+/** Applies crmsh statements to a CIB, all or nothing. Pure. The caller must validate the result. */
 import {
   type CibError,
   type XmlElement,
@@ -16,7 +16,10 @@ import { type Issue, type Result, err, ok } from "@quorate/core";
 import { type ChangeMode, ConfigurationDraft } from "./configuration-draft.ts";
 import type { Statement } from "../read/read-statements.ts";
 
-/** `root` is the whole CIB. Only its `configuration` section changes. */
+/**
+ * Returns the CIB with the statements applied. `root` is the whole CIB, but only its
+ * `configuration` section changes.
+ */
 export function changeConfiguration(
   root: XmlElement,
   statements: readonly Statement[],
@@ -26,8 +29,8 @@ export function changeConfiguration(
     child(root, "configuration") ?? makeElement("configuration"),
     mode,
   );
-  // These statements are applied last. Fencing levels may apply to all nodes, and a `monitor`
-  // statement may come before its resource is defined
+  // Apply `monitor` and `fencing_topology` statements last, because they can depend on resources
+  // and nodes that are defined later in the text
   const isLate = (statement: Statement): boolean =>
     statement.kind === "monitor" ||
     (statement.kind === "define" && statement.element.name === "fencing-topology");
@@ -46,12 +49,16 @@ export function changeConfiguration(
   return ok(withSection(root, withCanonicalCase(changed)));
 }
 
-/** Elements whose `id` refers to another element. */
+/**
+ * Element types whose `id` attribute refers to another element instead of identifying the element
+ * itself.
+ */
 const NAMING: ReadonlySet<string> = new Set(["resource_ref", "obj_ref", "role"]);
 
 /**
- * An `$id-ref` may name a resource or constraint instead of one of its sets. Replaces each such
- * reference with the id of the set.
+ * Resolves `$id-ref` shortcuts. crmsh lets an `$id-ref` name a resource or constraint instead of an
+ * attribute set or rule inside it. Each such reference is replaced with the id of the inner
+ * element.
  */
 function withReferences(configuration: XmlElement, issues: Issue[]): XmlElement {
   const references = [...descendants(configuration)].filter(

@@ -1,7 +1,10 @@
 /** Generates missing ids, following crmsh's naming pattern. */
 import { type XmlElement, attribute, descendants } from "@quorate/cib";
 
-/** The suffix that each element type appends to its parent's id. */
+/**
+ * Maps each element type to the suffix of its generated id. The id is the parent's id plus this
+ * suffix.
+ */
 const SUFFIXES: Readonly<Record<string, (element: XmlElement) => string>> = {
   instance_attributes: () => "instance_attributes",
   meta_attributes: () => "meta_attributes",
@@ -51,7 +54,9 @@ export function freeId(wanted: string, taken: Set<string>): string {
   return id;
 }
 
-/** Copies the ids of the old definition to the matching parts of a redefined element. */
+/**
+ * Copies the ids in the `old` definition of an element to the matching parts of the new definition.
+ */
 export function withOldIds(element: XmlElement, old: XmlElement): XmlElement {
   const left = [...old.children];
   const children = element.children.map((inner) => {

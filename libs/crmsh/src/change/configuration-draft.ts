@@ -24,9 +24,9 @@ import { regroup } from "./modgroup.ts";
 import { type Word, nearestWord } from "../read/keywords.ts";
 
 /**
- * How definitions are applied:
+ * How crmsh definitions are applied to the existing configuration:
  * - create: only new ids may be defined.
- * - update: a definition replaces the old one, and unmentioned elements are kept.
+ * - update: a definition replaces the element with the same id, and all other elements are kept.
  * - replace: everything except the nodes is removed first.
  */
 export type ChangeMode = "create" | "update" | "replace";
@@ -52,14 +52,17 @@ const SECTION_OF: Readonly<Record<string, string>> = {
   alert: "alerts",
 };
 
-/** The default set id for options in each section. */
+/** Maps each section to the id of the nvpair set that holds its options by default. */
 const OPTION_SETS: Readonly<Record<string, string>> = {
   crm_config: "cib-bootstrap-options",
   rsc_defaults: "rsc-options",
   op_defaults: "op-options",
 };
 
-/** Meta-attributes that operators set to stop or unmanage a resource. An update preserves them. */
+/**
+ * Meta-attributes that operators set to stop or unmanage a resource. Redefining the resource in
+ * `update` mode preserves these attributes.
+ */
 const OPERATOR_SETTINGS: ReadonlySet<string> = new Set([
   "target-role",
   "is-managed",
@@ -109,8 +112,8 @@ export class ConfigurationDraft {
   }
 
   /**
-   * Deletes the elements and the references to them. A group or clone is deleted with its last
-   * member.
+   * Deletes the elements with the given ids and all references to them. A group or clone that loses
+   * its last member is deleted too.
    */
   delete(ids: readonly Word[]): void {
     const gone = new Set<string>();
@@ -191,7 +194,9 @@ export class ConfigurationDraft {
     this.issues.push({ severity: "error", path: "", place, message });
   }
 
-  /** Builds the resulting configuration. It is valid only if `issues` is empty afterwards. */
+  /**
+   * Builds the resulting configuration. The result is valid only if `issues` is empty afterwards.
+   */
   finish(): XmlElement {
     let result = this.#before;
     for (const [name, entries] of this.#sections) {
@@ -205,8 +210,9 @@ export class ConfigurationDraft {
   }
 
   /**
-   * Returns the entry to store: the old entry with the same id if the two are equivalent, or else
-   * the new entry with the ids of the old one's parts.
+   * Returns the element to store for a new definition, `entry`. If an existing element has the same
+   * id and is equivalent, returns the existing element. Otherwise returns `entry`, whose children
+   * reuse the ids of the existing element's children.
    */
   #settled(section: string, entry: XmlElement): XmlElement {
     const id = attribute(entry, "id");
@@ -259,13 +265,17 @@ export class ConfigurationDraft {
     }
   }
 
-  /** Redirects the constraints on the members of a new group or clone to that group or clone. */
+  /**
+   * Rewrites constraints that name a member of a new group or clone (`holder`), so that they name
+   * the group or clone instead.
+   */
   #redirectTo(holder: XmlElement): void {
     const members = new Set(this.#insideOf(holder));
     if (members.size === 0) return;
     const id = attribute(holder, "id") ?? "";
     const constraints = this.#entries("constraints").flatMap((constraint) => {
-      // A constraint defined in the same text as the group may target a member on purpose
+      // Do not redirect a constraint that is defined in the same input as the group, because the
+      // user may have named the member on purpose
       const isMeant =
         holder.name === "group" && this.#defined.has(attribute(constraint, "id") ?? "");
       return isMeant ? [constraint] : redirectConstraint(constraint, members, id);
@@ -286,7 +296,7 @@ export class ConfigurationDraft {
 
   /**
    * Returns a map from entry id to position in `entries`. The map is cached, and is reused for
-   * lists derived from this one.
+   * modified copies of `entries`.
    */
   #indexOf(entries: readonly XmlElement[]): Map<string, number> {
     const known = this.#indexes.get(entries);
@@ -319,7 +329,8 @@ export class ConfigurationDraft {
   }
 
   /**
-   * Merges a node statement into the existing node. Attributes that it does not mention are kept.
+   * Merges a `node` statement into the existing node. Node attributes that the statement does not
+   * mention are kept.
    */
   #setNode(node: XmlElement): void {
     const nodes = this.#entries("nodes");

@@ -8,8 +8,8 @@ type Sections = ReadonlyMap<string, readonly XmlElement[]>;
 interface Remains {
   readonly sections: Sections;
   /**
-   * The deleted fence devices that a fencing level still uses. They are reported, because silently
-   * removing them would weaken that level.
+   * The deleted fence devices that a fencing level still uses. These devices are reported to the
+   * user, because silently removing a device from a level would weaken the level.
    */
   readonly devices: readonly { readonly device: string; readonly target: string }[];
 }

@@ -1,7 +1,7 @@
 /** Sets individual nvpairs in existing sets: cluster options, defaults and node attributes. */
 import { type XmlElement, attribute, makeElement } from "@quorate/cib";
 
-/** True for an unconditional set: it has no rule and no `id-ref`. */
+/** True if an nvpair set is unconditional, meaning that it has no rule and no `id-ref`. */
 export function isPlainSet(set: XmlElement): boolean {
   return attribute(set, "id-ref") === null && set.children.every(({ name }) => name === "nvpair");
 }
@@ -10,14 +10,15 @@ interface Wanted {
   /** The element name of the sets, such as `meta_attributes`. */
   readonly name: string;
   /**
-   * The id of the preferred set for new pairs, also used if a set must be created. Null means any
-   * set.
+   * The id of the nvpair set to which new pairs are preferably added. If a set must be created, it
+   * gets this id. Null means no preference.
    */
   readonly id: string | null;
 }
 
 /**
- * Updates each pair in the set that already has its name. New pairs go into an unconditional set.
+ * Writes `pairs` into the nvpair `sets`. A pair whose name already exists is updated in place, and
+ * a new pair is added to a set. Sets with a rule or an `id-ref` are never changed.
  */
 export function withPairs(
   sets: readonly XmlElement[],
@@ -50,7 +51,8 @@ export function withPair(set: XmlElement, pair: XmlElement): XmlElement {
 }
 
 /**
- * Like `withPairs`, but an empty value removes the pair. A set that loses its last pair is removed.
+ * Like `withPairs`, but a pair with an empty value is removed. An nvpair set that becomes empty is
+ * removed too.
  */
 export function changedPairs(
   sets: readonly XmlElement[],

@@ -1,4 +1,7 @@
-/** Implements `modgroup`, which adds a resource to a group or removes it. */
+/**
+ * Implements crmsh's `modgroup`, which adds a resource to a group or removes a resource from a
+ * group.
+ */
 import { type XmlElement, attribute, withChildren } from "@quorate/cib";
 import { MEMBER, elementAt } from "../read/positioned-element.ts";
 import { membersOf } from "./flatten-resources.ts";
@@ -11,7 +14,10 @@ export interface Regrouped {
   readonly problem: { readonly message: string; readonly word: Word } | null;
 }
 
-/** `resources` must be in the flat form of flatten-resources.ts. */
+/**
+ * Applies a change of group membership. `resources` must be a flat list, as returned by
+ * `flattenResources`.
+ */
 export function regroup(resources: readonly XmlElement[], change: GroupChange): Regrouped {
   const { group, member, isAdded, beside } = change;
   const fail = (message: string, word: Word): Regrouped => ({

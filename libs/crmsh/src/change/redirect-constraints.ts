@@ -1,14 +1,15 @@
 /**
- * Redirects constraints from a resource to the group or clone that it joins, as crmsh does. A
- * constraint on a resource inside a clone would have no effect.
+ * When a resource joins a group or clone, rewrites the resource's constraints to name the group or
+ * clone, as crmsh does. A constraint on a resource inside a clone would have no effect.
  */
 import { type XmlElement, attribute, withAttribute, withChildren } from "@quorate/cib";
 
 const SUBJECTS: readonly string[] = ["rsc", "with-rsc", "first", "then"];
 
 /**
- * Replaces the resource ids in `members` with `holder`, the id of their group or clone. Drops the
- * constraint if it would then relate `holder` only to itself.
+ * Rewrites a constraint so that it names `holder`, the id of a group or clone, instead of any
+ * resource in `members`. Returns an empty list if the constraint would then only relate `holder` to
+ * itself.
  */
 export function redirectConstraint(
   constraint: XmlElement,

@@ -1,6 +1,7 @@
 /**
- * Decides whether two elements are equivalent for the cluster. Unreferenced generated ids, explicit
- * default values and insignificant child order are ignored.
+ * Decides whether two CIB elements mean the same to the cluster. The comparison ignores generated
+ * ids that nothing refers to, explicitly written default values, and the order of children where
+ * order has no meaning.
  */
 import { type XmlElement, attribute, descendants, equalElements } from "@quorate/cib";
 
@@ -40,7 +41,7 @@ const LISTS: ReadonlySet<string> = new Set([
   "operations",
 ]);
 
-/** Elements whose children of different types may come in any order. */
+/** Element types in which the order of children of different types has no meaning. */
 const MIXED: ReadonlySet<string> = new Set([
   "node",
   "primitive",
@@ -59,8 +60,8 @@ const MIXED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * `referenced` holds the ids that other elements refer to. The ids of `a` and `b` themselves must
- * always match.
+ * True if `a` and `b` have the same id and the same meaning. Generated ids of their children are
+ * ignored, unless the ids are in `referenced` (the ids that other elements refer to).
  */
 export function areEquivalent(
   a: XmlElement,
@@ -72,8 +73,8 @@ export function areEquivalent(
 }
 
 /**
- * Returns the ids that are referenced in the document. These must be preserved even if they were
- * generated.
+ * Returns the ids that other elements of the document refer to. Such an id must be preserved even
+ * if it was generated.
  */
 export function referencedIds(root: XmlElement): ReadonlySet<string> {
   const ids = new Set<string>();

@@ -1,6 +1,6 @@
 /**
- * Converts one CIB element to the tokens of its crmsh statement, grouped by clause. The caller must
- * check that the statement captures the whole element.
+ * Converts one CIB element to the tokens of its crmsh statement, grouped by clause. The conversion
+ * can lose details, so the caller must check that the statement describes the whole element.
  */
 import { type XmlElement, attribute, children } from "@quorate/cib";
 import { targetOf } from "../change/complete-ids.ts";
@@ -18,7 +18,10 @@ import { pairWord, quoted } from "./statement-layout.ts";
 type Parts = string[][];
 type Ids = ReadonlySet<string>;
 
-/** Returns null if this element type has no crmsh syntax. */
+/**
+ * Returns the tokens of the element's crmsh statement, or null if this element type has no crmsh
+ * syntax.
+ */
 export function describeElement(element: XmlElement, referenced: Ids): Parts | null {
   switch (element.name) {
     case "node":

@@ -19,7 +19,7 @@ import { referencedIds, areEquivalent } from "./element-equivalence.ts";
 import { layOut } from "./statement-layout.ts";
 
 interface Printed {
-  /** The ids that select this statement in `configure show`. */
+  /** The ids for which `configure show ID` prints this statement. */
   readonly ids: readonly string[];
   readonly text: string;
 }
@@ -39,7 +39,7 @@ const SECTIONS: readonly string[] = [
 
 export interface PrintedConfiguration {
   readonly text: string;
-  /** All ids that can be selected. */
+  /** All ids that `configure show ID` accepts. */
   readonly ids: readonly string[];
   /** The requested ids that do not exist. */
   readonly unknown: readonly string[];

@@ -4,7 +4,10 @@ import { SET_MARK } from "../read/read-resource-sets.ts";
 import { scoreWord } from "../read/score.ts";
 import { pairWord, quoted } from "./statement-layout.ts";
 
-/** Prints `$id-ref=ID` for a reference, or `$id=ID` if the element's id is in `referenced`. */
+/**
+ * Prints `$id-ref=ID` if the element is a reference. Prints `$id=ID` if other elements refer to
+ * this element (its id is in `referenced`).
+ */
 export function idWords(element: XmlElement, referenced: ReadonlySet<string>): string[] {
   const [reference, id] = [attribute(element, "id-ref"), attribute(element, "id")];
   if (reference !== null) return [`$id-ref=${quoted(reference)}`];

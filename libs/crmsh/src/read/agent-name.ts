@@ -13,8 +13,8 @@ const CLASSES: readonly string[] = [
 ];
 
 /**
- * Agents that only the provider `pacemaker` has. For all others, the default provider is
- * `heartbeat`.
+ * Agent types that only the OCF provider `pacemaker` has. Any other type that is given without a
+ * provider defaults to `heartbeat`.
  */
 const PACEMAKER_AGENTS: ReadonlySet<string> = new Set([
   "attribute",

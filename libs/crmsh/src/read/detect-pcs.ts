@@ -4,7 +4,10 @@
  */
 import type { Issue } from "@quorate/core";
 
-/** Matches `[root@n1 ~]# `, `root@n1:~# ` and `$ `. A bare # starts a comment. */
+/**
+ * Matches a shell prompt: `[root@n1 ~]# `, `root@n1:~# ` or `$ `. A bare `#` is not matched,
+ * because it starts a comment.
+ */
 const PROMPT = "(?:(?:\\[[^\\]\\n]{1,80}\\]|[\\w.-]{1,80}@[\\w.:~/ -]{1,80})[#$]|\\$)";
 /**
  * Matches a line that starts with the command `pcs`. Does not match a continuation line, where
@@ -15,8 +18,8 @@ const PCS_LINE = new RegExp(
   "m",
 );
 /**
- * Matches a text in which every line starts with #. That # is then probably root's shell prompt,
- * not a comment.
+ * Matches a text in which every non-blank line starts with `#`. In such a text, `#` is probably
+ * root's shell prompt and not a comment marker.
  */
 const ALL_COMMENTS = /^(?:\s*(?:#.*)?\n)*\s*(?:#.*)?$/;
 const PCS_COMMENT = /^[ \t]*#[ \t]+pcs(?=[ \t]+[a-z])/m;

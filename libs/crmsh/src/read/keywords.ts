@@ -5,7 +5,10 @@ import type { Place } from "@quorate/core";
 /** One token of a statement, without its quotes. */
 export interface Word {
   readonly text: string;
-  /** The position in the source text, or null if the token came from a command-line argument. */
+  /**
+   * The token's position in the source text, or null if the token came from a command-line
+   * argument.
+   */
   readonly place: Place | null;
   readonly startsLine: boolean;
 }
@@ -36,7 +39,10 @@ export const STATEMENT_WORDS: readonly string[] = [
   "xml",
 ];
 
-/** Keywords that start a clause, and so end a list of pairs. */
+/**
+ * The keywords that start a clause of a statement. Such a keyword also ends the preceding list of
+ * NAME=VALUE pairs.
+ */
 export const PART_WORDS: readonly string[] = [
   "params",
   "meta",
@@ -51,7 +57,10 @@ export const PART_WORDS: readonly string[] = [
 
 const LENGTH_MAX = 40;
 
-/** Returns the known word that was probably meant, or null if none is close. */
+/**
+ * Returns the word in `known` of which `given` is probably a misspelling, or null if no word is
+ * similar.
+ */
 export function nearestWord(given: string, known: Iterable<string>): string | null {
   if (given.length > LENGTH_MAX) return null;
   const plain = given.toLowerCase();

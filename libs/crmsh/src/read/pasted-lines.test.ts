@@ -44,7 +44,7 @@ describe("prompts and commands before a statement", () => {
 
   test("a long line without a prompt is parsed quickly", () => {
     for (const part of [" ", "a", "a@", "[", "~/"]) {
-      // a slow parse hits the test timeout
+      // if parsing is slow, the test fails by timing out
       expect(read(`${part.repeat(400_000)} crm`).ids).toEqual([]);
     }
   });

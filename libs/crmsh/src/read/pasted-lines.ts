@@ -1,6 +1,6 @@
 /**
- * Classifies lines that were pasted from web pages and terminals. They may include shell or crmsh
- * prompts, a leading `crm configure`, here-documents and unrelated commands.
+ * Classifies input lines that were pasted from web pages and terminals. Such lines may include
+ * shell or crmsh prompts, a leading `crm configure`, here-documents and unrelated commands.
  */
 import { STATEMENT_WORDS } from "./keywords.ts";
 
@@ -10,14 +10,14 @@ export type PastedLine =
    * numbers match the original text.
    */
   | { readonly kind: "statement"; readonly text: string }
-  /** A command other than `configure`. */
+  /** A shell command, or a crmsh command other than `configure`. */
   | { readonly kind: "command"; readonly text: string; readonly column: number }
-  /** `hidden` is true if the line would be a statement without its `#`. */
+  /** A comment line. `hidden` is true if the line is a commented-out statement. */
   | { readonly kind: "comment"; readonly hidden: boolean };
 
 /**
- * Matches `[root@n1 ~]#`, `root@n1:~#`, `n1:~ #`, `root #`, `~$` and `$`. Repeats are bounded,
- * because a line may be very long.
+ * Matches the shell prompts `[root@n1 ~]#`, `root@n1:~#`, `n1:~ #`, `root #`, `~$` and `$`. The
+ * quantifiers are bounded, so that matching stays fast on very long lines.
  */
 const SHELL_PROMPT =
   /^\s{0,80}(?:\[[^\]]{1,80}\]|[\w.-]{1,80}@[\w.:~/ -]{1,80}|[\w.-]{0,80}:[\w.~/-]{1,80}|~[\w./-]{0,80}|root)?\s{0,8}[#$]\s+/;
@@ -26,20 +26,29 @@ const SHELL_CALL =
 /** Matches `configure` and the abbreviations of it that crmsh accepts. */
 const CONFIGURE = /^conf(?:i(?:g(?:u(?:re?)?)?)?)?(?=[\s<]|$)\s*/;
 const HERE_DOCUMENT = /^<<-?\s*(["']?)(\w+)\1/;
-/** Matches `crm(live)configure#` or `crm(live/n1)node#`, and captures the crmsh level. */
+/**
+ * Matches a crmsh prompt such as `crm(live)configure#` or `crm(live/n1)node#`, and captures the
+ * crmsh menu level (`configure`, `node`).
+ */
 const CRM_PROMPT = /^\s*crm\([^()]*\)\s?([\w-]*)[\w/ -]{0,80}#\s?/;
 /** Matches crmsh's own output lines. */
 const ANSWER = /^(?:INFO|WARNING|ERROR): /;
-/** Matches crmsh levels other than `configure`, and the `crm` that starts a session. */
+/**
+ * Matches the name of a crmsh menu level other than `configure`, or the `crm` command that starts a
+ * session.
+ */
 const OTHER_LEVEL =
   /^\s*(?:cib|resource|ra|cluster|corosync|site|options|history|script|report|status|crm)(?=\s|$)/;
 
-/** Classifies the lines of one text. They must be read in order. */
+/**
+ * Classifies the lines of one pasted text. Call `read` for the lines in order, because the class
+ * tracks here-documents.
+ */
 export class PastedLines {
   readonly #lines: readonly string[];
   /**
-   * True if the `#` in `# crm configure ...` is root's shell prompt. It starts a comment instead if
-   * the text also has statements without a prompt.
+   * True if the `#` in `# crm configure ...` is treated as root's shell prompt. False if the text
+   * also has statements without a prompt, in which case `#` starts a comment.
    */
   readonly #isHashPrompt: boolean;
   #hereEnd: string | null = null;
@@ -50,7 +59,8 @@ export class PastedLines {
   }
 
   /**
-   * Classifies the line with index `at`, which must not continue a previous line that ends in `\`.
+   * Classifies the line with index `at`. Do not call this for a continuation line (the line after a
+   * trailing `\`).
    */
   read(at: number): PastedLine {
     const line = this.#lines[at] ?? "";
@@ -65,7 +75,7 @@ export class PastedLines {
     if (typed !== null) return readTyped(line, typed[0].length, typed[1] ?? "");
     const prompt = SHELL_PROMPT.exec(line)?.[0] ?? "";
     const call = SHELL_CALL.exec(line.slice(prompt.length))?.[0] ?? "";
-    // Any other input at a user@host prompt is a shell command
+    // A line at a user@host prompt that does not call `crm` is a shell command
     if (call === "") return prompt.includes("@") ? commandIn(line, prompt.length) : readBare(line);
     const read = this.#readCall(line, { from: prompt.length, length: call.length });
     if (!isHashCall(line) || this.#isHashPrompt) return read;
@@ -94,7 +104,8 @@ function readTyped(line: string, from: number, level: string): PastedLine {
   if (level.startsWith("conf")) return readBare(blanked(line, from));
   const [word = ""] = /\S+/.exec(text) ?? [];
   if (/^(?:quit|exit|bye|up|end|cd)?$/.test(word)) return statementIn(line, line.length);
-  // At the top level, `node` is a command (as in `node standby`), not a statement
+  // At crmsh's top-level prompt, `node` starts a command (such as `node standby`), not a
+  // configuration statement
   const isStatement =
     level === "" && word !== "node" && STATEMENT_WORDS.includes(word.toLowerCase());
   return isStatement ? statementIn(line, from) : commandIn(line, from);
@@ -133,7 +144,10 @@ function isHashCall(line: string): boolean {
   return hash !== "" && SHELL_CALL.test(line.slice(hash.length));
 }
 
-/** True if a line outside any here-document is neither blank, a comment nor a continuation. */
+/**
+ * True if the text has a line outside any here-document that is not blank, not a comment and not a
+ * continuation line.
+ */
 function hasBareStatement(lines: readonly string[]): boolean {
   const ends = new Set(lines.map((line) => line.trim()));
   let end: string | null = null;

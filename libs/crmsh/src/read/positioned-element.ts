@@ -8,7 +8,10 @@ interface Parts {
   readonly place: Place | null;
 }
 
-/** Null and undefined attributes are omitted. */
+/**
+ * Builds an XML element that records its position in the source text. Attributes whose value is
+ * null or undefined are omitted.
+ */
 export function elementAt(
   name: string,
   { attributes = {}, children = [], place }: Parts,
@@ -19,5 +22,8 @@ export function elementAt(
   return { name, attributes: Object.fromEntries(given), children, place };
 }
 
-/** A placeholder element in a group or clone that refers, by id, to a separately defined member. */
+/**
+ * The name of the placeholder element with which a group or clone refers, by id, to a separately
+ * defined member.
+ */
 export const MEMBER = "resource-member";

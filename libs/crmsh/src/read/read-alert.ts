@@ -24,7 +24,10 @@ export function readAlert(words: WordReader): XmlElement {
   return elementAt("alert", { attributes: { id, description, path }, children, place });
 }
 
-/** Pairs that come before any keyword are `attributes`. */
+/**
+ * Parses the nvpair sets of an alert or a recipient. Pairs that come before any keyword belong to
+ * the `attributes` set.
+ */
 function readSets(words: WordReader): XmlElement[] {
   const sets: XmlElement[] = [];
   if (/^[^=]+=/.test(words.peek()?.text ?? ""))
@@ -61,7 +64,7 @@ function readNames(words: WordReader): XmlElement[] {
   return names;
 }
 
-/** Parses a recipient. Optional braces enclose it together with its own attributes. */
+/** Parses an alert recipient. The recipient and its attributes may be enclosed in braces. */
 function readRecipient(words: WordReader): XmlElement {
   const isBraced = words.takeWord("{");
   const { text: value, place } = words.take("a recipient");

@@ -143,13 +143,16 @@ function readScoreWord(words: WordReader, expected: string): string {
   return score;
 }
 
-/** Detects `inf a b` where `inf: a b` was meant. */
+/** Detects a score that lacks its colon, such as `inf a b` instead of `inf: a b`. */
 function isScoreWithoutColon(words: WordReader): boolean {
   const text = words.peek()?.text ?? "";
   return readScore(text) !== null || KINDS.includes(text);
 }
 
-/** Consumes the remaining tokens and extracts the option, which may appear anywhere among them. */
+/**
+ * Consumes the remaining tokens, and separates the option that matches `pattern` from the other
+ * tokens. The option may be at any position.
+ */
 function takeOption(words: WordReader, pattern: RegExp): { rest: Word[]; option: string | null } {
   const all = words.takeAll();
   const found = all.find(({ text }) => pattern.test(text));

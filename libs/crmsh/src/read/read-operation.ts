@@ -19,7 +19,10 @@ const OPERATIONS: readonly string[] = [
   "validate-all",
 ];
 
-/** The options of an operation. Any other pair is an agent parameter for this operation only. */
+/**
+ * The option names that the cluster interprets in an `op` clause. Any other NAME=VALUE pair is
+ * passed to the agent as a parameter of that operation only.
+ */
 const OPTIONS: ReadonlySet<string> = new Set([
   "interval",
   "timeout",
@@ -30,7 +33,7 @@ const OPTIONS: ReadonlySet<string> = new Set([
   "enabled",
   "record-pending",
   "description",
-  // Obsolete; now a meta-attribute of the resource
+  // `requires` is obsolete on an operation; it is now a meta-attribute of the resource
   "requires",
 ]);
 
@@ -76,7 +79,7 @@ export function readOperation(words: WordReader): XmlElement {
   return elementAt("op", { attributes, children, place });
 }
 
-/** Parses the times of `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`. */
+/** Parses the interval and timeout of `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`. */
 export function readMonitor(words: WordReader, role: string | null): XmlElement {
   const place = words.place();
   const [interval, timeout] = words.takeMatch(BARE_TIMES) ?? [];

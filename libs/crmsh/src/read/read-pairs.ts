@@ -26,7 +26,8 @@ export function readPairSet(words: WordReader, name: string): XmlElement {
 }
 
 /**
- * Renames Heartbeat 2 meta-attributes such as `target_role`, which would otherwise have no effect.
+ * Converts a meta-attribute name from Heartbeat 2, such as `target_role`, to its current spelling.
+ * The old spelling would have no effect.
  */
 function inNewSpelling(pair: XmlElement): XmlElement {
   const name = HEARTBEAT_META_NAMES.get(attribute(pair, "name") ?? "");
@@ -55,7 +56,7 @@ export function readPairs(words: WordReader): XmlElement[] {
   return pairs;
 }
 
-/** Rejects `ip = 10.0.0.1`, which splits into three tokens, with a specific message. */
+/** Throws a specific error if a pair has spaces around the `=`, as in `ip = 10.0.0.1`. */
 function rejectSpacedPair(words: WordReader): void {
   const [name, next, value] = [words.peek(), words.peek(1), words.peek(2)];
   if (name === null || next?.text.startsWith("=") !== true) return;

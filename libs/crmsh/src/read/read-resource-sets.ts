@@ -20,7 +20,10 @@ export const ROLE: Qualifier = {
 };
 export const ACTION: Qualifier = { name: "action", words: ["start", "stop", "promote", "demote"] };
 
-/** Forces two resources to be read as a resource set instead of a plain pair. */
+/**
+ * A keyword that makes a constraint on two resources use a resource set instead of the plain
+ * two-resource form.
+ */
 export const SET_MARK = "_rsc_set_";
 
 export interface Reference {
@@ -29,7 +32,10 @@ export interface Reference {
 }
 
 export interface ResourceSets {
-  /** The resources, if they were listed without brackets or set options. Otherwise null. */
+  /**
+   * The constraint's resources if they were listed without brackets or set options, and null
+   * otherwise.
+   */
   readonly plain: readonly Reference[] | null;
   readonly sets: readonly XmlElement[];
 }

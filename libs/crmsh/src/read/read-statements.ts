@@ -1,6 +1,7 @@
 /**
- * Parses crmsh statements into CIB elements. Generated ids are still missing, and groups and clones
- * only refer to their members. `changeConfiguration` applies the statements to a document.
+ * Parses crmsh statements into CIB elements. In these elements, ids are not generated yet, and
+ * groups and clones refer to their members by id instead of containing them. `changeConfiguration`
+ * then applies the statements to a CIB.
  */
 import { type XmlElement, parseXml } from "@quorate/cib";
 import type { Issue, Place } from "@quorate/core";
@@ -30,19 +31,19 @@ export type Statement =
 
 /** Changes individual parameters or meta-attributes of an existing resource, or cluster options. */
 export interface PairChange {
-  /** Null for cluster options. */
+  /** The id of the resource to change, or null to change cluster options. */
   readonly resource: string | null;
   readonly set: "cluster_property_set" | "instance_attributes" | "meta_attributes";
-  /** An empty value removes the pair. */
+  /** The pairs to set. A pair with an empty value is removed. */
   readonly pairs: readonly (readonly [name: string, value: string])[];
 }
 
-/** Adds a resource to a group or removes it. */
+/** Adds a resource to a group, or removes a resource from a group. */
 export interface GroupChange {
   readonly group: Word;
   readonly member: Word;
   readonly isAdded: boolean;
-  /** Where to insert the member. Null appends it. */
+  /** Where in the group to insert the new member. Null means at the end. */
   readonly beside: { readonly side: "after" | "before"; readonly member: Word } | null;
 }
 
@@ -70,8 +71,8 @@ export function readStatements(text: string): ReadStatements {
 }
 
 /**
- * Parses command arguments as one statement. A single argument that contains whitespace is parsed
- * as text.
+ * Parses command-line arguments as the tokens of one statement. If there is only one argument and
+ * it contains whitespace, the argument is tokenized like the text of a file.
  */
 export function readArguments(args: readonly string[]): ReadStatements {
   const [first = "", ...others] = args;
@@ -90,7 +91,10 @@ export function readWords(lines: readonly (readonly string[])[]): ReadStatements
   );
 }
 
-/** Parsing stops after this many errors, because the text is probably not crmsh syntax. */
+/**
+ * The maximum number of errors to report. Parsing then stops, because the text is probably not in
+ * crmsh syntax.
+ */
 const ERRORS_MAX = 20;
 
 function readAll(texts: readonly StatementText[], found: readonly Issue[]): ReadStatements {
@@ -116,8 +120,8 @@ function readAll(texts: readonly StatementText[], found: readonly Issue[]): Read
 }
 
 /**
- * Commands that matter only at an interactive crmsh prompt. They are ignored, because the whole
- * text is applied at once.
+ * Matches commands that matter only at an interactive crmsh prompt. The parser ignores these
+ * commands, because the whole text is applied at once.
  */
 const SESSION_WORDS = /^(?:configure|commit|verify|show|up|end|cd|exit|quit|bye|eof)$/i;
 
@@ -136,7 +140,9 @@ const UNSUPPORTED_ADVICE: Readonly<Record<string, string>> = {
   upgrade: "a running cluster always uses the newest schema",
 };
 
-/** crmsh statements that are supported only in their `xml` form, mapped to the element name. */
+/**
+ * Maps the crmsh statements that can be given only as `xml <...>` to the name of their XML element.
+ */
 const AS_XML: Readonly<Record<string, string>> = {
   bundle: "bundle",
   acl_target: "acl_target",

@@ -9,7 +9,8 @@ import type { Word } from "./keywords.ts";
 export interface StatementText {
   readonly words: readonly Word[];
   /**
-   * The text after `xml`, padded to keep its line and column numbers. Null for other statements.
+   * For an `xml <...>` statement, the XML text, padded with whitespace so that line and column
+   * numbers match the input. Null for other statements.
    */
   readonly xml: string | null;
 }
@@ -36,7 +37,10 @@ export function splitText(text: string): SplitText {
   return { statements, issues };
 }
 
-/** Converts command arguments to tokens. The shell has already split them. */
+/**
+ * Converts command-line arguments to tokens, one token per argument, because the shell has already
+ * split the line.
+ */
 export function wordsOfArguments(args: readonly string[]): readonly Word[] {
   return args.map((text) => ({ text, place: null, startsLine: false }));
 }

@@ -5,7 +5,10 @@
 import type { Issue, Place } from "@quorate/core";
 import { PART_WORDS, STATEMENT_WORDS, type Word, nearestWord } from "./keywords.ts";
 
-/** Internal to this package: the statement parser converts it to an `Issue`. */
+/**
+ * A syntax error in one statement. The error never leaves this package, because the statement
+ * parser converts it to an `Issue`.
+ */
 export class StatementError extends Error {
   readonly place: Place | null;
 
@@ -32,12 +35,18 @@ export class WordReader {
     return this.#warnings;
   }
 
-  /** Returns the next token, or the one `ahead` positions after it, or null past the end. */
+  /**
+   * Returns the next token without consuming it, after skipping `ahead` tokens. Returns null past
+   * the end of the statement.
+   */
   peek(ahead = 0): Word | null {
     return this.#words[this.#at + ahead] ?? null;
   }
 
-  /** Returns the position of the next token, or of the last token at the end of the statement. */
+  /**
+   * Returns the source position of the next token. If no token is left, returns the position of the
+   * last token.
+   */
   place(): Place | null {
     return (this.peek() ?? this.#words.at(-1))?.place ?? null;
   }
@@ -63,7 +72,10 @@ export class WordReader {
     return true;
   }
 
-  /** Consumes the next token if it matches, and returns the capture groups, starting at index 0. */
+  /**
+   * Consumes the next token if it matches `pattern`, and returns the capture groups (the first
+   * group is at index 0). Returns null if the token does not match.
+   */
   takeMatch(pattern: RegExp): readonly string[] | null {
     const found = pattern.exec(this.peek()?.text ?? "");
     if (found === null) return null;

@@ -59,16 +59,16 @@ export interface CibChange {
   /** The output format of a dry run. Default: text. */
   readonly outputAs?: OutputAs;
   /**
-   * Set for commands with pcs-style arguments, such as `resource create`, which reject likely
-   * mistakes unless `force` is set. Other commands only warn about them, because existing scripts
-   * rely on that.
+   * Present only for commands with pcs-style arguments, such as `resource create`. Those commands
+   * reject likely mistakes unless `force` is true. All other commands only warn about likely
+   * mistakes, so that existing scripts keep working.
    */
   readonly typed?: { readonly force: boolean };
 }
 
 /**
- * The maximum number of attempts at a change, if other clients keep modifying the CIB between the
- * read and the write.
+ * The maximum number of attempts to apply a change. An attempt fails if another client modifies the
+ * CIB between the read and the write.
  */
 export const ATTEMPTS_MAX = 10;
 
@@ -131,7 +131,7 @@ async function printPlan(
 
 /**
  * Simulates the cluster's reaction to the change. Returns null if no node is online, as in a CIB
- * file that never ran.
+ * file that no cluster has used yet.
  */
 async function predictEffect(
   cli: Cli,
@@ -147,8 +147,8 @@ async function predictEffect(
 }
 
 /**
- * A computed change. It stays valid while the configuration equals `before`, even if the status
- * changes.
+ * A computed configuration change. The change stays valid as long as the cluster's configuration
+ * equals `before`, even if the status section changes.
  */
 interface Plan {
   readonly before: XmlElement;
@@ -187,9 +187,9 @@ export function configurationOf(root: XmlElement): XmlElement {
 }
 
 /**
- * Replaces the CIB and returns the new version, or null if another client changed it first. The
- * document carries the version that it was based on, so no concurrent change is lost. The status
- * section is not sent, because the cluster keeps its own.
+ * Replaces the CIB and returns the new CIB version. Returns null if another client changed the CIB
+ * first. The new document carries the version from which it was derived, so no concurrent change is
+ * lost. The status section is not sent, because the cluster keeps its current status.
  */
 export async function replaceCib(
   cli: Cli,
@@ -219,8 +219,8 @@ interface Changed extends Upgraded {
   /** The issues that this change introduces. Existing issues are omitted. */
   readonly issues: readonly Issue[];
   /**
-   * The messages of the warnings that point to a mistake in the input. Other warnings describe the
-   * change's consequences for the cluster.
+   * The texts of the warnings that indicate a mistake in the user's input. All other warnings
+   * describe the consequences of the change for the cluster.
    */
   readonly mistakes: ReadonlySet<string>;
 }
@@ -235,8 +235,8 @@ async function changedRoot(
     const { code, issues } = changed.error;
     const [only] = issues;
     if (issues.length === 1 && only?.place === null) {
-      // For commands such as `resource create`, drop the advice after the message's colon, which
-      // applies only to `configure`
+      // For commands such as `resource create`, cut the message at its colon, because the advice
+      // after the colon applies only to `quorate configure`
       const isKnown = change.typed !== undefined && code === "QUORATE_EXISTS";
       throw new QuorateError(code, isKnown ? only.message.replace(/:.*/s, "") : only.message);
     }
@@ -250,7 +250,8 @@ async function changedRoot(
   const nodeErrors = isLive ? await unknownNodes(target, before, root) : [];
   const touched = touchedBy(before, root);
   const found = (await checkCib(cli, root, isLive, touched)).issues;
-  // If the cluster has no resources yet, report all issues as new
+  // Normally only the issues that the change introduces are reported. If the cluster has no
+  // resources yet, report existing issues too
   const isFirst = resourcesOf(before).length === 0;
   const old =
     found.length === 0 || isFirst ? [] : (await checkCib(cli, before, isLive, touched)).issues;
@@ -290,8 +291,9 @@ async function changedRoot(
 }
 
 /**
- * Returns the ids of the changed resources, so that only their agents are queried (there may be
- * hundreds). Returns undefined, meaning all, if the default timeout changed.
+ * Returns the ids of the changed resources, so that only their agents are queried (a cluster may
+ * have hundreds of resources). If the default operation timeout changed, returns undefined, which
+ * means all resources.
  */
 function touchedBy(before: XmlElement, after: XmlElement): ReadonlySet<string> | undefined {
   if (defaultTimeoutMs(before) !== defaultTimeoutMs(after)) return undefined;
@@ -306,8 +308,8 @@ function noMetadataWarning(name: string): Issue {
 }
 
 /**
- * Warns about new resources without a monitor. This happens if the agent's advised operations could
- * not be read.
+ * Warns about new resources that have no monitor operation. A monitor is missing if the operations
+ * that the agent advises could not be read.
  */
 function missingMonitorWarnings(before: XmlElement, after: XmlElement): Issue[] {
   const known = new Set(resourcesOf(before).map((one) => attribute(one, "id")));
@@ -338,8 +340,9 @@ function keyOf({ severity, path, message }: Issue): string {
 }
 
 /**
- * Converts options from Pacemaker 1, which how-tos still use, by running the schema upgrade on the
- * changed CIB. Does nothing if the upgrade would also alter the existing configuration.
+ * Converts Pacemaker 1 options, which how-tos still use, to their current form by running the
+ * schema upgrade on the changed CIB (`after`). Does nothing if the upgrade would also alter the
+ * existing configuration (`before`).
  */
 function upgraded(before: XmlElement, after: XmlElement): Upgraded {
   const asOld = (root: XmlElement): Upgraded =>
@@ -350,8 +353,8 @@ function upgraded(before: XmlElement, after: XmlElement): Upgraded {
 }
 
 /**
- * Rejects node statements for unknown nodes, which are often copied from a how-to. Nodes are added
- * with `quorate join`, not through the CIB.
+ * Rejects `node` statements for nodes that are not in the cluster. Such statements are often copied
+ * from a how-to. Nodes are added with `quorate join`, not through the CIB.
  */
 async function unknownNodes(
   { client }: Target,
@@ -376,7 +379,7 @@ async function unknownNodes(
 
 /**
  * Prints the issues.
- * @throws QuorateError if any of them is an error.
+ * @throws QuorateError if any issue is an error.
  */
 function reportIssues(cli: Cli, issues: readonly Issue[], change: CibChange, target: Target): void {
   writeIssues(cli, issues, change, target);

@@ -27,13 +27,16 @@ interface TypedOptions {
 }
 
 export interface TypedWords {
-  /** The arguments as they would follow `pcs`, such as `resource create ...`. */
+  /** The arguments of the equivalent `pcs` command, such as `resource create ...`. */
   readonly words: readonly string[];
   /** The usage line of the `quorate` command, for error messages. */
   readonly usage: string;
 }
 
-/** Ready-made statements, for changes that no single pcs command expresses. */
+/**
+ * A change given directly as crmsh statements. Used for changes that no single pcs command can
+ * express.
+ */
 export interface TypedStatements {
   readonly statements: readonly Statement[];
   readonly name: string;
@@ -79,7 +82,10 @@ async function change(
   return changeCib(cli, target, { read, ...how });
 }
 
-/** Rejects two different values for the same name, because the intent is ambiguous. */
+/**
+ * Rejects arguments that give the same NAME two different values, because the user's intent is
+ * ambiguous.
+ */
 function refuseRepeated(words: readonly string[]): void {
   let part = new Map<string, string>();
   for (const word of words) {

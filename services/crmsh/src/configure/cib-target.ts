@@ -1,15 +1,18 @@
-/** Selects the CIB to configure: the running cluster's or a file. */
+/** Selects the CIB to configure: either the CIB of the running cluster or a CIB file. */
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { cibFileClient, cibFileOf, refuseSources } from "@quorate/service-pacemaker-tools";
 
 export interface Target {
   readonly client: QuorateClient;
-  /** Null for the running cluster. */
+  /** The path of the CIB file, or null if the target is the running cluster. */
   readonly file: string | null;
 }
 
-/** As with Pacemaker's tools, setting `CIB_file` also selects a file instead of the cluster. */
+/**
+ * Returns the CIB to configure: the file `given` with `--file`, or else the file that `CIB_shadow`
+ * or `CIB_file` selects (as in Pacemaker's tools), or else the running cluster.
+ */
 export async function targetOf(cli: Cli, given: string | undefined): Promise<Target> {
   const { environment } = cli;
   const file = given ?? cibFileOf(environment.env);

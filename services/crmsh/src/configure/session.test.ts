@@ -6,7 +6,10 @@ import { expect, test } from "vitest";
 import { runSession } from "./session.ts";
 
 interface Outcome {
-  /** The ids in each change. Dry runs are prefixed with `?`. */
+  /**
+   * One entry per applied change, listing the ids in that change. The entry for a dry run starts
+   * with `?`. Calls of `show` are recorded too.
+   */
   readonly changes: readonly string[];
   readonly stderr: string;
   readonly exit: number;

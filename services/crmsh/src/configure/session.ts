@@ -7,7 +7,7 @@ import { issueLine } from "@quorate/terminal";
 import { type ReadStatements, type Statement, readStatements } from "@quorate/crmsh";
 
 export interface SessionActions {
-  /** Prints the configuration, or only the given ids. */
+  /** Prints the elements with the given ids, or the whole configuration if `ids` is empty. */
   show(ids: readonly string[]): Promise<number>;
   change(read: ReadStatements, options: { readonly dryRun: boolean }): Promise<number>;
 }
@@ -25,8 +25,8 @@ const MORE = "> ";
 const LEAVING = /^(?:quit|exit|bye|end|up|cd)$/;
 
 /**
- * Returns the exit code of the last command. Ctrl-D commits the pending statements, and Ctrl-C
- * discards them.
+ * Runs the interactive prompt, and returns the exit code of the last command. Ctrl-D commits the
+ * pending statements, and Ctrl-C discards them.
  */
 export async function runSession(
   cli: Cli,

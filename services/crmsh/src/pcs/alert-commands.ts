@@ -89,7 +89,10 @@ interface Parts {
   readonly meta: ReadonlyMap<string, string>;
 }
 
-/** Returns null if an argument is not a NAME=VALUE pair with a non-empty value. */
+/**
+ * Parses the arguments of an alert or a recipient. Returns null if an argument is not a NAME=VALUE
+ * pair with a non-empty value.
+ */
 function readParts(words: readonly string[]): Parts | null {
   const parts = { own: new Map(), options: new Map(), meta: new Map() };
   let into: Map<string, string> = parts.own;
@@ -102,7 +105,10 @@ function readParts(words: readonly string[]): Parts | null {
   return parts;
 }
 
-/** Builds the element, reusing existing ids so that `cibadmin --modify` updates it in place. */
+/**
+ * Builds an alert or recipient element. Reuses existing ids, so that `cibadmin --modify` updates
+ * the element in place.
+ */
 function elementOf(
   name: "alert" | "recipient",
   id: string,

@@ -127,7 +127,7 @@ function colocation(words: readonly string[]): PcsMeaning {
 
 interface Side {
   readonly id: string;
-  /** The id with its `:action` or `:role` suffix, if any. */
+  /** The resource id with its `:action` or `:role` suffix, if any. */
   readonly text: string;
 }
 

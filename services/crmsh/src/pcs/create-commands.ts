@@ -6,14 +6,17 @@ const USAGE =
   "pcs resource create ID AGENT [PARAMETER=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...] " +
   "[--group GROUP | clone [ID] [NAME=VALUE ...] | promotable [ID] [NAME=VALUE ...]] [--disabled]";
 const PARTS: ReadonlySet<string> = new Set(["op", "meta", "clone", "promotable", "master"]);
-/** Flags that only control how pcs validates, prompts and waits. */
+/**
+ * Matches the pcs flags that Quorate ignores, because they only control how pcs validates, prompts
+ * and waits.
+ */
 const IGNORED = /^--(?:force|wait(?:=\S*)?|no-default-ops|future|agent-validation)$/;
 
 interface Parts {
   readonly parameters: readonly string[];
   readonly op: readonly string[];
   readonly meta: readonly string[];
-  /** Null if the resource is not cloned. */
+  /** The clone keyword and the arguments after it, or null if the resource is not cloned. */
   readonly clone: { readonly word: string; readonly given: readonly string[] } | null;
   readonly group: string | null;
   /** The position in the group, from `--before` or `--after`. */
@@ -21,7 +24,10 @@ interface Parts {
   readonly isDisabled: boolean;
 }
 
-/** `prefix` is the agent class that pcs implies, such as `stonith:`. */
+/**
+ * Translates the arguments of `create`. `prefix` is the agent class that the pcs command implies:
+ * `stonith:` for `pcs stonith create`.
+ */
 export function createResource(args: readonly string[], root: XmlElement, prefix = ""): PcsMeaning {
   const [id, agent, ...rest] = args;
   if (id === undefined || agent === undefined) return usage(USAGE);
@@ -44,8 +50,8 @@ function wordsOf({ parameters, op, meta, isDisabled }: Parts): readonly string[]
 }
 
 /**
- * In pcs, one `op` may be followed by several actions, each with its options. crmsh needs an `op`
- * for each.
+ * Inserts `op` before each action name. pcs allows several actions after a single `op`, but crmsh
+ * needs a separate `op` for each action.
  */
 function operationWords(words: readonly string[]): readonly string[] {
   return words.flatMap((word) => (pairOf(word) === null ? ["op", word] : [word]));
@@ -65,8 +71,8 @@ export function cloneWords(id: string, word: string, given: readonly string[]): 
 }
 
 /**
- * Builds the statements that create the group, or add members to it if it exists. They are appended
- * unless `place` gives a position.
+ * Builds the statements that create the group or, if the group exists, add members to it. New
+ * members go at the end of the group unless `place` gives a position.
  */
 export function groupLines(
   group: string,

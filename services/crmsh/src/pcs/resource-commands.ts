@@ -30,10 +30,15 @@ function agents(verb: "describe" | "list", prefix = ""): PcsSubcommand {
   };
 }
 
-/** Flags that only control how pcs prompts and waits. */
+/**
+ * Matches the pcs flags that Quorate ignores, because they only control how pcs prompts and waits.
+ */
 const IGNORED = /^--(?:force|wait(?:=\S*)?)$/;
 
-/** Translates a pcs subcommand through its crmsh equivalent `verb`. */
+/**
+ * Translates a `pcs resource` subcommand by treating it as `crm resource VERB`. `word` is the
+ * subcommand's name in pcs, for usage messages.
+ */
 function asInCrmsh(verb: string, word = verb): PcsSubcommand {
   return (args) => {
     const meant = translate(["resource", verb, ...args.filter((word) => !IGNORED.test(word))]);
@@ -72,8 +77,9 @@ const DEFAULTS = {
 };
 
 /**
- * Translates `[update|set] NAME=VALUE ...`. An empty value removes the pair. Without arguments,
- * shows the section.
+ * Translates the arguments `[update|set] NAME=VALUE ...`, which change resource or operation
+ * defaults. A pair with an empty value is removed. With no arguments, the current defaults are
+ * shown.
  */
 export function defaultsOf(section: keyof typeof DEFAULTS): PcsSubcommand {
   return (args, root) => {

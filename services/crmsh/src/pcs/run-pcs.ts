@@ -1,4 +1,7 @@
-/** Runs `quorate pcs ...`, so that how-tos for Red Hat systems work. */
+/**
+ * Runs `quorate pcs ...`, so that users can follow how-tos that were written for pcs on Red Hat
+ * systems.
+ */
 import {
   type CliEnvironment,
   CommandFailure,
@@ -16,10 +19,16 @@ import { runCrmsh } from "../run-crmsh.ts";
 import type { ToolCall } from "../tool-call.ts";
 import { translatePcs } from "./translate.ts";
 
-/** Flags that only control how pcs prompts, logs and waits. */
+/**
+ * Matches the pcs flags that Quorate ignores, because they only control how pcs prompts, logs and
+ * waits.
+ */
 const IGNORED = /^--(?:force|debug|yes|request-timeout(?:=.*)?)$/;
 
-/** `run` executes one `quorate` command line. */
+/**
+ * Translates a pcs command line and runs the result. The callback `run` executes one `quorate`
+ * command line.
+ */
 export async function runPcs(
   { args, connect }: ToolCall,
   outside: CliEnvironment,
@@ -58,7 +67,10 @@ export async function runPcs(
   }
 }
 
-/** Extracts a leading `-f FILE`. `words` is null if the file is missing. */
+/**
+ * Extracts a leading `-f FILE` from the arguments. `words` holds the remaining arguments, or is
+ * null if `-f` has no FILE after it.
+ */
 function fileOf(args: readonly string[]): {
   readonly file: string | null;
   readonly words: readonly string[] | null;

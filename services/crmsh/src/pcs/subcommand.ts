@@ -4,13 +4,14 @@ import type { XmlElement } from "@quorate/cib";
 export type PcsMeaning =
   /** crmsh statements, applied as one change. */
   | { readonly kind: "statements"; readonly lines: readonly (readonly string[])[] }
-  /** `quorate` command lines, run in order until one fails. */
+  /** A list of `quorate` command lines to run in order, stopping at the first failure. */
   | { readonly kind: "calls"; readonly calls: readonly (readonly string[])[] }
   | { readonly kind: "refused"; readonly instead: string }
   | { readonly kind: "usage"; readonly problem: string };
 
 /**
- * Translates one pcs subcommand. `args` are the arguments after it, and `root` is the current CIB.
+ * Translates one pcs subcommand. `args` are the arguments after the subcommand's name, and `root`
+ * is the current CIB.
  */
 export type PcsSubcommand = (args: readonly string[], root: XmlElement) => PcsMeaning;
 export type PcsSubcommands = Readonly<Record<string, PcsSubcommand>>;
@@ -37,7 +38,10 @@ export function pairOf(word: string): readonly [name: string, value: string] | n
   return at < 1 ? null : [word.slice(0, at), word.slice(at + 1)];
 }
 
-/** Returns null if the list is empty or any argument is not a pair. */
+/**
+ * Splits each `NAME=VALUE` argument. Returns null if the list is empty or any argument is not such
+ * a pair.
+ */
 export function pairsOf(
   words: readonly string[],
 ): readonly (readonly [name: string, value: string])[] | null {

@@ -24,8 +24,8 @@ const BY_SYSTEMD =
   "`quorate node stop` takes the node out of the cluster first";
 
 /**
- * Runs the command for each named node. `--all` means all nodes in the CIB, and no name means the
- * local node.
+ * Translates a pcs subcommand that takes node names into one command per node. `--all` selects all
+ * nodes in the CIB. If no node is named, the local node is used.
  */
 function ofNodes(make: (node: readonly string[]) => readonly string[]): PcsSubcommand {
   return (args, root) => {
@@ -123,7 +123,7 @@ const TOP_COMMANDS: PcsSubcommands = {
   acl: refused("manage access with `quorate user add NAME --role ROLE`: see docs/access.md"),
 };
 
-/** `args` are the arguments after `pcs` and its global flags. */
+/** Translates one pcs command line. `args` are the arguments after `pcs` and its global flags. */
 export function translatePcs(args: readonly string[], root: XmlElement): PcsMeaning {
   const [first = "", verb = "", ...rest] = args;
   if (Object.hasOwn(TOP_COMMANDS, first)) return TOP_COMMANDS[first]!(args.slice(1), root);

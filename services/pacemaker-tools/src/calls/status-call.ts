@@ -1,7 +1,7 @@
 /**
- * Answers `quorate status -1` inside the executor process on behalf of bin/quorate, as
- * tool-calls.ts does for Pacemaker's tools. Only successful output is returned. After a failure,
- * bin/quorate starts the full CLI, which prints the proper error.
+ * Lets the executor process answer `quorate status -1` for the bin/quorate script, which saves
+ * starting Node.js. tool-calls.ts does the same for Pacemaker's tools. Only successful output is
+ * returned. After a failure, bin/quorate starts the full CLI, which prints the proper error.
  */
 import { parseArgs } from "node:util";
 import { type CliEnvironment, EXIT, createCli } from "@quorate/cli";
@@ -15,7 +15,10 @@ const FLAGS = {
   "output-as": { type: "string" },
 } as const;
 
-/** Parses the arguments after `quorate`. Returns null if the call needs a separate process. */
+/**
+ * Parses the arguments after `quorate`. Returns null if the executor cannot answer this command, so
+ * that the full CLI must run in a separate process.
+ */
 export function statusCall(
   [command, ...args]: readonly string[],
   { isTerminal }: Pick<CliEnvironment, "isTerminal">,
@@ -24,7 +27,8 @@ export function statusCall(
   if (given === null) return null;
   const { "output-as": outputAs = "text", "one-shot": isOnce = false, inactive = false } = given;
   if (outputAs === "json") return { inactive, outputAs };
-  // On a terminal, `status` without -1 keeps running, so it needs a separate process.
+  // On a terminal, `quorate status` without `-1` runs until interrupted, so that command needs a
+  // separate process.
   return outputAs === "text" && (isOnce || !isTerminal) ? { inactive, outputAs } : null;
 }
 

@@ -1,4 +1,7 @@
-/** Tests tool calls in the form that the executor forwards. See deploy/ocf/tools/quorate-tool. */
+/**
+ * Tests calls of Pacemaker's tools, in the request format in which the executor forwards them. See
+ * deploy/ocf/tools/quorate-tool.
+ */
 import { join } from "node:path";
 import { processEnvironment } from "@quorate/cli";
 import type { NodeStatus } from "@quorate/wire";

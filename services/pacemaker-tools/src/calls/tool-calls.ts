@@ -1,11 +1,10 @@
 /**
- * Runs Pacemaker-compatible tools inside a long-lived process, which saves frequent callers such as
- * agents the 0.5 s start of Node.js.
- * A request is one line of percent-encoded words: `TOOL NAME=VALUE... -- FLAG...` (environment,
- * then flags).
- * The reply is a line `EXIT BYTES`, then BYTES bytes of standard output, then standard error. The
- * reply `none` means that the call needs a separate process, because it accesses files or may take
- * long.
+ * Runs Pacemaker-compatible tools inside a long-lived process, so that frequent callers such as
+ * agents avoid the 0.5 s startup of Node.js.
+ * A request is one line of percent-encoded words: `TOOL NAME=VALUE... -- FLAG...` (environment
+ * variables, then flags). The reply is a line `EXIT BYTES`, then BYTES bytes of standard output,
+ * then standard error. The reply `none` means that the caller must run the tool in a separate
+ * process, because the call accesses files or may take long.
  */
 import type { CliEnvironment } from "@quorate/cli";
 import { QuorateError } from "@quorate/core";
@@ -21,7 +20,10 @@ export interface ToolCallParts {
 }
 
 const NONE = "none";
-/** Tools that neither access files nor block, except with the flags matched below. */
+/**
+ * The tools that can run inside this process, because they neither access files nor block. Calls
+ * with a flag that OWN_PROCESS matches are the exception.
+ */
 const TOOLS: ReadonlySet<string> = new Set([
   "cibadmin",
   "crm_attribute",
@@ -34,8 +36,8 @@ const TOOLS: ReadonlySet<string> = new Set([
   "pacemakerd",
 ]);
 /**
- * Matches the help spelling (such as `--xml-file=FILE`) of flags that access a file or take long. A
- * call with such a flag needs a separate process.
+ * Matches the flags that access a file or take long, as they are written in the help text (such as
+ * `--xml-file=FILE`). A call with such a flag needs a separate process.
  */
 const OWN_PROCESS = /=(?:FILE|DEST)$|--xml-pipe|--interval=TIMESPEC|--wait/;
 
@@ -62,7 +64,7 @@ export async function answerToolCall(line: string, parts: ToolCallParts): Promis
   return `${exit} ${Buffer.byteLength(output)}\n${output}${errors}`;
 }
 
-/** Returns a function that runs the call, or null if it needs a separate process. */
+/** Returns a function that runs the tool call, or null if the call needs a separate process. */
 function runnerOf(
   name: string,
   args: readonly string[],
@@ -85,8 +87,8 @@ function terminalOf(
 }
 
 /**
- * Decodes a request. Returns no words if any is invalid UTF-8, so that a separate process gets the
- * raw bytes.
+ * Decodes a request line into words. Returns an empty list if any word is invalid UTF-8. The call
+ * then runs in a separate process, which receives the raw bytes.
  */
 function wordsOf(line: string): readonly string[] {
   try {
@@ -97,8 +99,8 @@ function wordsOf(line: string): readonly string[] {
 }
 
 /**
- * True if the call can run in this process. That includes invalid command lines, which the tool
- * rejects immediately.
+ * True if the tool call can run in this process. An invalid command line can run here too, because
+ * the tool rejects it immediately.
  */
 function fitsHere(
   called: string,
@@ -127,7 +129,8 @@ async function refuse(): Promise<never> {
 }
 
 /**
- * Disables file and terminal access: this process does not share the caller's files or terminal.
+ * Environment overrides that disable file and terminal access, because this process does not share
+ * the caller's files or terminal.
  */
 const CLOSED = {
   cwd: "/",

@@ -21,8 +21,8 @@ import { allFenceDevices } from "@quorate/fencing-gateway";
 import { schedulerWarnings } from "./scheduler-warnings.ts";
 
 /**
- * Like `checkCib`, but also reports missing programs. That check suits only the live CIB, since a
- * file may be meant for other machines.
+ * Like `checkCib`, but also reports programs that agents need and that are not installed. Use this
+ * only for the live CIB, because a CIB file may be meant for other machines.
  */
 export async function checkRunningCib(cli: Cli, text: string): Promise<Checked> {
   const { cib, issues } = await checkCib(cli, text, true);
@@ -32,8 +32,9 @@ export async function checkRunningCib(cli: Cli, text: string): Promise<Checked> 
 }
 
 /**
- * Checks a CIB given as text or as a parsed tree. `live` adds the checks for a running cluster.
- * `ids` limits which resources and templates are checked against their agents (default: all).
+ * Checks a CIB given as text or as a parsed tree. If `live` is true, also runs the checks that
+ * apply to a running cluster. `ids` limits which resources and templates are checked against their
+ * agents (default: all).
  */
 export async function checkCib(
   cli: Cli,

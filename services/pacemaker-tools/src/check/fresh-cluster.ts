@@ -17,8 +17,8 @@ export function asFreshCluster(
   nodes: readonly string[] = fullNodes(cib),
 ): Cib {
   const fresh = makeCib(withSection(cib.root, makeElement("status")));
-  // Set `have-watchdog`, because the nodes normally report their watchdogs in the status section,
-  // which was just removed
+  // Nodes normally report their watchdogs in the status section, which was just removed. Set the
+  // `have-watchdog` option instead
   const setOption = hasSelfFencing(cib.root) ? [{ name: "have-watchdog", value: "true" }] : [];
   const injected = inject(
     fresh,

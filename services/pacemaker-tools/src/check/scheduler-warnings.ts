@@ -15,7 +15,10 @@ export function schedulerWarnings(cib: Cib, nowMs: number): Issue[] {
     .map((message) => ({ severity: "warning", path: "", place: null, message }));
 }
 
-/** If the CIB has no node status, assumes that all nodes are online rather than lost. */
+/**
+ * Marks all nodes as online if the CIB has no node status. Otherwise the scheduler would treat the
+ * nodes as lost.
+ */
 function withSomeState(cib: Cib, nowMs: number): Cib {
   const status = child(cib.root, "status");
   const isRun = status !== null && children(status, "node_state").length > 0;

@@ -51,7 +51,8 @@ export async function sendChange(
 }
 
 /**
- * Normalises letter case. Returns the original text if nothing changes, to preserve its comments.
+ * Normalises the letter case in an XML text. If nothing needs to change, returns the original text,
+ * so that its XML comments are preserved.
  */
 function inUsualCase(text: string): string {
   const parsed = parseXml(text);
@@ -60,7 +61,9 @@ function inUsualCase(text: string): string {
   return usual === parsed.value ? text : serializeXml(usual);
 }
 
-/** Returns the XML to send, upgraded if it uses the Heartbeat 2.0 grammar. */
+/**
+ * Returns the XML to send. XML in the Heartbeat 2.0 format is first upgraded to the current schema.
+ */
 function upgradedFragment(operation: CibOperation): {
   readonly xml: string;
   readonly issues: readonly Issue[];

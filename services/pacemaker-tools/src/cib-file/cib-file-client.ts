@@ -147,8 +147,9 @@ function sectionOf(root: XmlElement, section: CibSection): XmlElement | null {
 }
 
 /**
- * Serialises the CIB. If the file named a pacemaker-3.x schema, that name is kept, so that an older
- * Pacemaker can still read the file. Quorate treats all those schemas alike.
+ * Serialises the CIB. If the file's old content (`before`) named a pacemaker-3.x schema, that
+ * schema name is kept, so that an older Pacemaker can still read the file. Quorate treats all
+ * pacemaker-3.x schemas alike.
  */
 function contentOf({ root }: Cib, before: string): string {
   const parsed = parseXml(before);

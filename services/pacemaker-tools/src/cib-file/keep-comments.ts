@@ -1,6 +1,7 @@
 /**
- * Carries XML comments over to the modified document. Each comment stays before the element that
- * followed it or, if that was removed, moves to the end of the nearest surviving ancestor. Pure.
+ * Copies XML comments from a document to its modified version. Each comment stays in front of the
+ * element that followed it. If that element was removed, the comment moves to the end of its
+ * nearest ancestor that still exists. Pure.
  */
 
 interface Comment {
@@ -14,8 +15,8 @@ const TOKEN =
   /<!--[\s\S]*?-->|<!\[CDATA\[[\s\S]*?\]\]>|<\?[\s\S]*?\?>|<![^>]*>|<\/[^>]+>|<(?:"[^"]*"|'[^']*'|[^>"'])*>/g;
 
 /**
- * Copies the comments of `before` into `after`, which must have one tag per line, as serializeXml
- * indents it.
+ * Copies the XML comments of `before` into `after`. `after` must have one tag per line, like the
+ * indented output of serializeXml.
  */
 export function keepComments(before: string, after: string): string {
   if (!before.includes("<!--")) return after;
@@ -60,7 +61,8 @@ function homeOf({ before, inside }: Comment, places: ReadonlySet<string>): strin
 }
 
 /**
- * Lists the path of each element. An element with children is listed again with a trailing slash.
+ * Lists the path of each element. A non-empty element gets a second entry, which is its path with a
+ * trailing slash.
  */
 function placesOf(lines: readonly string[]): string[] {
   const around: string[] = [];
@@ -100,7 +102,10 @@ function commentsOf(text: string): Comment[] {
   return found;
 }
 
-/** Returns a tag's path segment: `nvpair#id`, or only the name if it has no id. */
+/**
+ * Returns the path segment for an XML tag: the element name and id (`nvpair#id`), or only the name
+ * if the element has no id.
+ */
 function nameOf(tag: string): string {
   const name = /<([^\s/>]+)/.exec(tag)?.[1] ?? "";
   const id = /\sid\s*=\s*(?:"([^"]*)"|'([^']*)')/.exec(tag);

@@ -1,7 +1,10 @@
-/** Translates Pacemaker's numeric node ids to Quorate's, which are names. Pure. */
+/** Translates Pacemaker's numeric node ids to Quorate's node ids, which are node names. Pure. */
 import { nodeNumber } from "@quorate/ocf";
 
-/** Replaces node numbers in an XPath with node ids. `drbd-attr` queries node state by number. */
+/**
+ * Replaces numeric node ids in an XPath with Quorate's node ids. This is needed because the
+ * `drbd-attr` agent queries node state by numeric id.
+ */
 export function withNodeIds(path: string, ids: Iterable<string>): string {
   let named = path;
   for (const id of ids) {

@@ -18,7 +18,7 @@ import {
 export interface TransientSetting {
   readonly node: string;
   readonly name: string;
-  /** Null deletes the attribute. */
+  /** The new value, or null to delete the attribute. */
   readonly value: string | null;
 }
 

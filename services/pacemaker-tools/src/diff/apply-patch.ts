@@ -47,8 +47,8 @@ function positionOf(change: XmlElement): number {
 }
 
 /**
- * Returns an error message if the patch's source version differs. Ignores `num_updates`, which only
- * counts status changes.
+ * Returns an error message if the patch was made for a different CIB version than `root` has.
+ * Ignores `num_updates`, which only counts status changes.
  */
 function otherVersion(root: XmlElement, patch: XmlElement): string | null {
   const version = child(patch, "version");

@@ -9,8 +9,8 @@ import {
 } from "@quorate/cib";
 
 /**
- * Returns the patch, or null if the documents are equal. With `versions`, the patch records the
- * source and target versions.
+ * Returns the patch, or null if the documents are equal. If `versions` is true, the patch records
+ * the CIB versions of both documents.
  */
 export function makePatch(
   before: XmlElement,
@@ -47,8 +47,8 @@ export function stepOf(element: XmlElement): string {
 }
 
 /**
- * Finds the child of `among` that corresponds to `inner`. Matches by name and id, and by position
- * among elements without an id.
+ * Finds the child of `among` that corresponds to `inner`, a child of `parent`. Children are matched
+ * by element name and id. Children with the same name and no id are matched by position.
  */
 export function counterpart(
   inner: XmlElement,
@@ -87,7 +87,10 @@ function changesOf(
   ];
 }
 
-/** Returns move operations if the surviving children changed order. */
+/**
+ * Returns the patch's `move` operations if the children that exist in both documents are in a
+ * different order.
+ */
 function moves(kept: readonly XmlElement[], after: XmlElement, path: string): XmlElement[] {
   const order = kept.map((one) => `${one.name} ${attribute(one, "id") ?? ""}`);
   const wanted = after.children

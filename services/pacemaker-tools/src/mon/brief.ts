@@ -3,8 +3,8 @@ import { type ResourceOptions, type ResourceView, renderResources } from "@quora
 import { bullet } from "@quorate/terminal";
 
 /**
- * Counts primitives by agent, and group members under their group's title. Clones are rendered as
- * usual.
+ * Renders the number of primitives per agent. Members of a group are counted separately, under the
+ * group's title. Clones are rendered as without `--brief`.
  */
 export function briefLines(resources: readonly ResourceView[], options: ResourceOptions): string[] {
   const alone = resources.filter(({ kind }) => kind === "primitive");

@@ -1,4 +1,4 @@
-/** Filters the view to one node or resource, for `--node` and `--resource`. Pure. */
+/** Filters crm_mon's data to one node or resource, for `--node` and `--resource`. Pure. */
 import { type Cib, findTag } from "@quorate/cib";
 import type { ResourceView } from "@quorate/status-view";
 import type { MonView } from "./view.ts";
@@ -7,7 +7,9 @@ export interface Selection {
   /** A node name, or a tag that refers to several nodes. */
   readonly node: string | null;
   readonly resource: string | null;
-  /** Keep clones that run only on other nodes, and show them as inactive. */
+  /**
+   * If true, clones that run only on nodes that are filtered out are kept, and shown as inactive.
+   */
   readonly keepsIdle: boolean;
 }
 
@@ -16,7 +18,10 @@ export function selected(view: MonView, { node, resource, keepsIdle }: Selection
   return node === null ? ofResource : onlyNodes(ofResource, namesOf(view.cib, node), keepsIdle);
 }
 
-/** Returns `name` and, if it is a tag, the ids that it refers to. */
+/**
+ * Returns a set that contains `name`. If `name` is a tag, the set also contains the ids that the
+ * tag refers to.
+ */
 function namesOf({ root }: Cib, name: string): ReadonlySet<string> {
   return new Set([name, ...(findTag(root, name) ?? [])]);
 }
@@ -64,7 +69,10 @@ function runsElsewhere(view: MonView, { id }: ResourceView): boolean {
   return view.resources.some((one) => one.id === id && one.nodes.length > 0);
 }
 
-/** Drops primitives that run only on other nodes, but keeps inactive primitives. */
+/**
+ * Filters a resource to the nodes in `names`. Primitives that run only on other nodes are dropped,
+ * but inactive primitives are kept.
+ */
 function onNodes(resource: ResourceView, names: ReadonlySet<string>): ResourceView | null {
   const nodes = resource.nodes.filter((name) => names.has(name));
   if (resource.kind === "primitive") {

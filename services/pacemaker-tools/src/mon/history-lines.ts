@@ -15,8 +15,8 @@ export interface ResourceRecord extends ResourceHistory {
 }
 
 /**
- * Returns the history, fail count and migration threshold of each resource on a node, in history
- * order.
+ * Returns the operation history, fail count and migration threshold of each resource on a node, in
+ * the order of the node's operation history.
  */
 export function recordsOf(view: MonView, node: string): readonly ResourceRecord[] {
   const { cib, state } = view;

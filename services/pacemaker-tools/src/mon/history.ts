@@ -19,12 +19,13 @@ export interface HistoryOperation {
 
 export interface ResourceHistory {
   readonly resource: string;
-  /** Sorted by call id. */
+  /** The resource's operations, sorted by call id. */
   readonly operations: readonly HistoryOperation[];
 }
 
 /**
- * Returns a node's history in document order, omitting notifications and probes that found nothing.
+ * Returns a node's operation history in document order. Omits `notify` operations, and probes that
+ * found the resource stopped.
  */
 export function historyOf({ root }: Cib, node: string): readonly ResourceHistory[] {
   const status = child(root, "status") ?? root;
@@ -41,7 +42,7 @@ export function historyOf({ root }: Cib, node: string): readonly ResourceHistory
   });
 }
 
-/** True for a notification, or for a probe that found the resource stopped. */
+/** True for a `notify` operation, or for a probe that found the resource stopped. */
 function isSilent({ task, intervalMs, rc }: HistoryOperation): boolean {
   return task === "notify" || (task === "monitor" && intervalMs === 0 && rc === 7);
 }

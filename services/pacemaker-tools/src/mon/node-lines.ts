@@ -39,7 +39,9 @@ export function byNodeLines(view: MonView, { inactive, brief, detail }: ByNodeOp
   });
 }
 
-/** Returns the primitives that are active on a node, in the order of its history. */
+/**
+ * Returns the primitives that are active on a node, in the order of the node's operation history.
+ */
 export function runningOn(view: MonView, node: string): readonly ResourceView[] {
   const order = historyOf(view.cib, node).map(({ resource }) => resource);
   const place = (one: ResourceView): number => {
@@ -76,7 +78,10 @@ function agentCounts(running: readonly ResourceView[]): string[] {
   });
 }
 
-/** Returns a line without the node, such as `web (ocf:pacemaker:Dummy): Started (unmanaged)`. */
+/**
+ * Returns a resource's status line without the node name, such as `web (ocf:pacemaker:Dummy):
+ * Started (unmanaged)`.
+ */
 export function runningText(resource: ResourceView): string {
   const { id, failed, orphan, role, blocked, unmanaged, pendingTask } = resource;
   const isRole = !failed || role === "Promoted" || role === "Unpromoted";

@@ -78,8 +78,8 @@ export interface SectionChange {
 }
 
 /**
- * Applies `changes` to the default sections. `full` is for machine-readable output, which defaults
- * to all sections. Returns `{ unknown }` for an invalid section name.
+ * Applies `changes` to the default sections. If `full` is true (for machine-readable output), the
+ * default is all sections. Returns `{ unknown }` for an invalid section name.
  */
 export function chooseSections(
   changes: readonly SectionChange[],

@@ -16,10 +16,10 @@ export interface SimpleStatus {
 /** The parts of the cluster state that determine the one-line status. */
 export interface SimpleSource {
   readonly nodes: readonly Pick<MonNode, "name" | "online" | "standby" | "maintenance">[];
-  /** Null if there is no DC. */
+  /** The DC, or null if there is no DC. */
   readonly dc: unknown;
   readonly counts: Pick<MonView["counts"], "instances">;
-  /** Null if the CIB was read from a file. */
+  /** The status of the live cluster, or null if the CIB was read from a file. */
   readonly live: {
     readonly problems?: readonly Problem[];
     readonly nodes?: readonly NodeStatus[];

@@ -37,7 +37,7 @@ export interface MonOptions extends Shown {
   readonly inactive: boolean;
   readonly detail: boolean;
   readonly brief: boolean;
-  /** Include operation timings. */
+  /** If true, the timings of operations are shown. */
   readonly timing: boolean;
   readonly time: TimeText;
   readonly moment: MomentText;
@@ -156,8 +156,8 @@ function optionLines({ state }: MonView): string[] {
 }
 
 /**
- * Renders the maintenance notice in Pacemaker's wording, which scripts match, followed by Quorate's
- * warnings.
+ * Renders the maintenance-mode banner, followed by Quorate's warnings. The banner uses Pacemaker's
+ * wording, because scripts search for that text.
  */
 function warningLines({ state, live }: MonView): string[] {
   const isOn = (name: "maintenance-mode" | "stop-all-resources"): boolean =>
@@ -198,8 +198,8 @@ function resourceLines(view: MonView, options: MonOptions): string[] {
 }
 
 /**
- * Lists moves for a live cluster only. For a file the output matches Pacemaker's, where -L lists
- * the bans.
+ * Lists the move constraints, but only for a live cluster. For a CIB file, the output must match
+ * that of Pacemaker's crm_mon, which has no such section (`-L` lists bans instead).
  */
 function moveLines({ cib, live, atMs }: MonView, { moment }: MonOptions): string[] {
   return live === null ? [] : renderMoves(movesInForce(cib.root), atMs, moment);

@@ -24,10 +24,10 @@ export interface MonNode extends Omit<NodeState, "kind"> {
 export interface MonView {
   readonly cib: Cib;
   readonly atMs: number;
-  /** Null if the CIB was read from a file. */
+  /** The status of the live cluster, or null if the CIB was read from a file. */
   readonly live: ClusterStatus | null;
   readonly state: ClusterState;
-  /** Sorted by name. */
+  /** The nodes, sorted by name. */
   readonly nodes: readonly MonNode[];
   readonly resources: readonly ResourceView[];
   readonly dc: { readonly name: string; readonly id: string; readonly version: string } | null;
@@ -44,8 +44,8 @@ export function monView(cib: Cib, live: ClusterStatus | null, atMs: number): Mon
   const dcId = attribute(cib.root, "dc-uuid");
   const ofFile = [...ids].find(([, id]) => id === dcId)?.[0] ?? null;
   const dc = live === null ? ofFile : live.dc;
-  // Ignore `dc-version` on a live cluster, where it can only be left over from an imported
-  // Pacemaker CIB.
+  // Ignore the `dc-version` option on a live cluster. Quorate does not set that option, so any
+  // value is left over from an imported Pacemaker CIB.
   const version =
     live === null
       ? (optionOf(cib, "dc-version") ?? "unknown")
@@ -67,8 +67,8 @@ export function monView(cib: Cib, live: ClusterStatus | null, atMs: number): Mon
 }
 
 /**
- * Removes duplicates. The history records each failure twice, as the last operation and as the last
- * failure.
+ * Removes duplicate failed operations. The operation history records each failure twice: as the
+ * last operation and as the last failure.
  */
 function withoutRepeats(
   failed: ClusterState["failedOperations"],
@@ -143,15 +143,18 @@ function wasMember(entry: XmlElement | undefined): boolean {
   return entry !== undefined && attribute(entry, "expected") === "member";
 }
 
-/** Returns the node's feature set. Pacemaker nodes did not report it before 3.15.1. */
+/**
+ * Returns the node's CRM feature set. Falls back to "<3.15.1", because Pacemaker nodes with an
+ * older feature set did not report theirs.
+ */
 function featureSetOf({ root }: Cib, node: NodeState, live: ClusterStatus | null): string {
   const ofCluster = live === null ? null : attribute(root, "crm_feature_set");
   return node.attributes["#feature-set"] ?? ofCluster ?? "<3.15.1";
 }
 
 /**
- * Returns the live resource status, which is more detailed than the CIB's, with each clone's
- * `unique` flag added from the CIB.
+ * Returns the resources from the live status, which has more detail than the CIB. Only each clone's
+ * `unique` flag is taken from the CIB.
  */
 function liveResources(live: ClusterStatus, state: ClusterState): readonly ResourceView[] {
   const byId = new Map(resourceViews(state).map((view) => [view.id, view]));

@@ -16,7 +16,7 @@ import { type MonOptions, lastChange, shownAttributes } from "./text.ts";
 import { ticketsOf } from "./tickets.ts";
 import { type MonNode, type MonView, nodeIds } from "./view.ts";
 
-/** Returns the result's child elements in schema order. */
+/** Returns the child elements of `<pacemaker-result>`, in the order that the schema requires. */
 export function monElements(view: MonView, options: MonOptions): readonly XmlElement[] {
   const { sections } = options;
   const ids = nodeIds(view.cib);

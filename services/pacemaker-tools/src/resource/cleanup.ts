@@ -1,6 +1,6 @@
 /**
- * Implements `crm_resource --cleanup` and `--refresh`, which clear a resource's history and probe
- * it again.
+ * Implements `crm_resource --cleanup` and `--refresh`, which clear a resource's operation history
+ * and probe the resource again.
  */
 import { EXIT } from "@quorate/cli";
 import type { ResourceGiven } from "./parsed-flags.ts";

@@ -115,7 +115,8 @@ export async function listOperations(
 }
 
 /**
- * Detects duplicates. The history records a failure both as an operation and as the last failure.
+ * True if two history entries describe the same operation. The history records a failure twice: as
+ * an operation and as the last failure.
  */
 function isSame(one: HistoryOperation, other: HistoryOperation): boolean {
   const isOperation = one.key === other.key && one.call === other.call && one.rc === other.rc;

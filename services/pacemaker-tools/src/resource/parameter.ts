@@ -30,8 +30,8 @@ interface Named {
 }
 
 /**
- * These names are treated as meta attributes even without --meta, since no agent has such
- * parameters.
+ * Names that are treated as meta attributes even without `--meta`, because no agent has parameters
+ * with these names.
  */
 const META_NAMES: ReadonlySet<string> = new Set(["target-role", "is-managed"]);
 
@@ -117,8 +117,8 @@ export async function setParameter(given: ResourceGiven, context: ToolContext): 
 }
 
 /**
- * Returns the element to modify. A meta attribute of a cloned primitive goes on the clone, unless
- * the primitive already sets it or `force` is given.
+ * Returns the element on which to set the attribute. A meta attribute of a cloned primitive is set
+ * on the clone, unless the primitive already has that attribute or `force` is true.
  */
 function ownerOf(path: readonly XmlElement[], { kind, name }: Named, force: boolean): XmlElement {
   const own = path.at(-1)!;
@@ -155,8 +155,9 @@ interface Setting extends Named {
 }
 
 /**
- * Builds the XML that sets the attribute, and the lines to print. Also updates members that set the
- * same meta attribute, which would otherwise override their group or clone.
+ * Builds the XML that sets the attribute, and the lines to print. If a member of a group or clone
+ * sets the same meta attribute, the member is updated too, because the member's value would
+ * override the new value.
  */
 function changedOwner(
   root: XmlElement,

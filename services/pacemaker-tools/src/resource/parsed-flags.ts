@@ -1,4 +1,4 @@
-/** The `crm_resource` flags that its subcommands read. */
+/** The `crm_resource` flags that the subcommands in this directory read. */
 import type { FlagValues } from "../tool.ts";
 
 export type ResourceGiven = FlagValues<

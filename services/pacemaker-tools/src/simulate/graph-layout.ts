@@ -35,7 +35,10 @@ export interface BoxSizes {
   readonly margin: number;
 }
 
-/** Components are placed side by side up to this width, unless one alone is wider. */
+/**
+ * The maximum width of a row of connected components. A single component that is wider gets a row
+ * of its own.
+ */
 const PREFERRED_WIDTH = 1200;
 
 type Inputs = readonly (readonly ActionId[])[];
@@ -77,8 +80,8 @@ function layoutComponent(ids: readonly ActionId[], inputs: Inputs, sizes: BoxSiz
   const centre = (id: ActionId): Place => graph.node(`${id}`) as Place;
   const arrows = edges.map(({ from, to }) => {
     const { points } = graph.edge(`${from}`, `${to}`) as { points: readonly Place[] };
-    // dagre returns a point in each row of boxes and another between the rows; keep only the points
-    // in a row
+    // dagre returns an arrow's points alternately between two rows of boxes and within a row. Keep
+    // only the points within a row
     const bends = points.slice(1, -1).filter((_, index) => index % 2 === 1);
     return { from, to, points: [centre(from), ...bends, centre(to)] };
   });
@@ -105,7 +108,7 @@ function pack(components: readonly Layout[], { margin, columnGap, layerGap }: Bo
 }
 
 /**
- * In a graph with more actions than this, redundant arrows are not removed. Such a graph is
+ * The maximum number of actions for which redundant arrows are removed. A larger graph is
  * unreadable anyway.
  */
 const REDUCE_MAX = 3_000;
@@ -132,8 +135,8 @@ function orderOf({ actions }: Graph): Order {
 }
 
 /**
- * Computes the transitive reduction: drops an action's dependency on A if another of its
- * dependencies already depends on A.
+ * Computes the transitive reduction: if action C depends on A and B, and B already depends on A,
+ * drops C's direct dependency on A.
  */
 function withoutImplied({ inputs, sequence }: Order): readonly (readonly ActionId[])[] {
   if (inputs.length > REDUCE_MAX) return inputs;

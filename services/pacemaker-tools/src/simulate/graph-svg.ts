@@ -74,7 +74,7 @@ function look({ kind, task }: Action): Look {
   return task === "monitor" ? "monitor" : "other";
 }
 
-/** Returns the two text lines of an action's box: the action and its node. */
+/** Returns the two text lines of an action's box: the action's name and its node. */
 function labels(action: Action): readonly [string, string] {
   const { kind, task, resource, node, intervalMs } = action;
   if (kind === "pseudo") return [action.key.replace(/_0$/, ""), ""];

@@ -25,8 +25,8 @@ const TAGS = {
 } as const;
 
 /**
- * Returns the XML with a trailing newline. Each `synapse` gets the id of its action in `graph`, and
- * the action element inside it gets that id plus 1.
+ * Returns the graph's XML with a trailing newline. If an action has the id N in `graph`, its
+ * `synapse` element gets the id N, and the action element inside the synapse gets the id N + 1.
  */
 export function graphXml(graph: Graph, { options, featureSet }: GraphXmlOptions): string {
   const feature = featureSet ?? FEATURE_SET;

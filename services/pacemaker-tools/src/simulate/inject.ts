@@ -22,7 +22,7 @@ import { didYouMean, injectOperation } from "@quorate/scheduler";
 import type { OperationSpec } from "./op-spec.ts";
 
 export interface Injection {
-  /** Null keeps the CIB's value. */
+  /** Whether the cluster has quorum, or null to keep the value in the CIB. */
   readonly quorum: boolean | null;
   /** Nodes that fail unexpectedly. */
   readonly nodeFail: readonly string[];
@@ -35,7 +35,7 @@ export interface Injection {
   readonly ticketActivate: readonly string[];
   /** Operation results to add to the history. */
   readonly opInject: readonly OperationSpec[];
-  /** Cluster options. */
+  /** The cluster options to set. */
   readonly setOption: readonly { readonly name: string; readonly value: string }[];
 }
 
@@ -52,7 +52,10 @@ export const NO_INJECTION: Injection = {
   setOption: [],
 };
 
-/** One applied modification, named as in crm_simulate where it has an equivalent. */
+/**
+ * One modification that was applied to the CIB. Names match those of crm_simulate if crm_simulate
+ * has the same modification.
+ */
 export type Modification =
   | { readonly kind: "option"; readonly name: string; readonly value: string }
   | { readonly kind: "quorum"; readonly value: boolean }
@@ -76,7 +79,7 @@ export type Modification =
 
 export interface Injected {
   readonly cib: Cib;
-  /** In the order applied. */
+  /** The modifications, in the order in which they were applied. */
   readonly modifications: readonly Modification[];
   /** Nodes that were missing from the CIB and were added. */
   readonly added: readonly string[];
@@ -110,9 +113,10 @@ const DOWN = { in_ccm: "false", crmd: "offline", join: "down", expected: "down" 
 const FAILED = { ...UP, in_ccm: "false" };
 
 /**
- * Applies the injection, timestamped `nowMs`. Returns an error if it names an unknown resource or
- * node. As in crm_simulate, unknown nodes are added to the CIB instead if the injection brings any
- * node up. Without that, an unknown name is probably a typo.
+ * Applies the hypothetical changes in `injection` to the CIB, with the timestamp `nowMs`. An
+ * unknown resource is an error. If `nodeUp` is empty, an unknown node is an error too, because the
+ * name is probably a typo. If `nodeUp` is not empty, unknown nodes are added to the CIB, as
+ * crm_simulate does.
  */
 export function inject(cib: Cib, injection: Injection, nowMs: number): Result<Injected, string> {
   const modifications: Modification[] = [];
@@ -146,7 +150,8 @@ export function inject(cib: Cib, injection: Injection, nowMs: number): Result<In
 }
 
 /**
- * Returns the nodes that the injection names and the CIB lacks, in order and without duplicates.
+ * Returns the nodes that `injection` names but that are not in the CIB, in order and without
+ * duplicates.
  */
 function missingNodes(
   root: XmlElement,
@@ -158,7 +163,8 @@ function missingNodes(
 }
 
 /**
- * Lists the remote and guest nodes. Resources define them, so they must not be added as full nodes.
+ * Lists the remote and guest nodes. These nodes are defined by resources, so they must not be added
+ * as full cluster nodes.
  */
 function remoteNodes(root: XmlElement): string[] {
   const resources = child(child(root, "configuration") ?? root, "resources");
@@ -193,7 +199,7 @@ function nodeNames(root: XmlElement): string[] {
 interface NodeChange {
   readonly node: string;
   readonly state: Readonly<Record<string, string>>;
-  /** Drop history and transient attributes. */
+  /** If true, the node's operation history and transient attributes are removed. */
   readonly forget: boolean;
   readonly action: "Online" | "Offline" | "Failing";
 }

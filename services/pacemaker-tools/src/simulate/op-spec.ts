@@ -1,7 +1,7 @@
 /** Parses crm_simulate's operation syntax, `RESOURCE_TASK_INTERVAL@NODE=RC`. Pure. */
 
 export interface OperationSpec {
-  /** The original text. */
+  /** The operation as the user typed it. */
   readonly text: string;
   /** The resource id, optionally with a clone instance number. */
   readonly resource: string;
@@ -14,12 +14,13 @@ export interface OperationSpec {
 
 const FORM = /^(.+)_([a-z][a-z-]*)_(\d+)@([^=]+)=(\d+)$/;
 /**
- * `migrate_to` and `migrate_from` contain an underscore, so "migrate" must be split off the
- * resource id.
+ * Matches a resource id that ends in `_migrate`. The operation is split at underscores, so the
+ * first half of the task names `migrate_to` and `migrate_from` ends up in the resource id and must
+ * be split off again.
  */
 const TWO_WORDS = /^(.+)_(migrate)$/;
 
-/** Returns null if `text` does not match the syntax. */
+/** Parses `RESOURCE_TASK_INTERVAL@NODE=RC`. Returns null if `text` does not have that form. */
 export function parseOperationSpec(text: string): OperationSpec | null {
   const [, left, word, interval, node, rc] = FORM.exec(text) ?? [];
   if (left === undefined || word === undefined || node === undefined) return null;

@@ -20,14 +20,17 @@ export interface SimulationReport {
   readonly modifications: readonly Modification[];
   /** The scheduler's decision for the modified CIB. */
   readonly decision: Decision;
-  /** The result of simulating the transition, or null with `--run`. */
+  /**
+   * The result of simulating the transition. Null if `--run` was given, which only computes the
+   * transition.
+   */
   readonly execution: Execution | null;
 }
 
 export interface Execution {
   /** The executed actions as `simulateGraph` reports them, such as `rsc start node`. */
   readonly executed: readonly string[];
-  /** The `--op-fail` operation that was triggered, if any. */
+  /** The operation that failed because of `--op-fail`, if any. */
   readonly failure: {
     readonly operation: string;
     readonly rc: number;
@@ -37,17 +40,17 @@ export interface Execution {
 }
 
 export interface SimulationOptions extends StateOptions {
-  /** Show every score and its components. */
+  /** If true, every score and its components are shown. */
   readonly scores: boolean;
-  /** Show node capacity and resource utilization. */
+  /** If true, node capacity and resource utilization are shown. */
   readonly utilization: boolean;
-  /** Show the full chain of causes below each action. */
+  /** If true, the full chain of causes is shown below each action. */
   readonly reasons: boolean;
-  /** Omit the cluster state before and after the transition. */
+  /** If true, the cluster state before and after the transition is omitted. */
   readonly quiet: boolean;
 }
 
-/** Returns the text with a trailing newline. */
+/** Renders the simulation report as text, with a trailing newline. */
 export function renderSimulation(report: SimulationReport, options: SimulationOptions): string {
   const { before, modifications, decision, execution } = report;
   const lines = [
@@ -138,8 +141,8 @@ function fencingLine({ node, op, reason, container }: FencingDecision): string {
 }
 
 /**
- * Renders the actions in aligned columns, with nodes right-aligned so that destinations line up.
- * Stops and blocked actions show their immediate cause even without `reasons`.
+ * Renders the actions in aligned columns, with node names right-aligned so that destinations line
+ * up. Stops and blocked actions show their immediate cause even if `reasons` is false.
  */
 export function actionLines(actions: readonly SummaryAction[], reasons: boolean): string[] {
   const rows = actions.map((action) => ({ action, place: placeText(action) }));

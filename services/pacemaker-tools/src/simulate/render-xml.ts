@@ -322,7 +322,10 @@ function amountElements(amounts: Amounts): XmlElement[] {
   );
 }
 
-/** Builds an `rsc_action` element: with `source` and `dest` for a move, otherwise with `node`. */
+/**
+ * Builds an `rsc_action` element. A move gets the attributes `source` and `dest`, and any other
+ * action gets the attribute `node`.
+ */
 function actionElement({
   task,
   resource,

@@ -128,7 +128,7 @@ export function addSimulateCommand(program: Command, cli: Cli): void {
       "-s, --show-scores",
       "show the score of every resource on every node, with its components",
     )
-    .addOption(new Option("--scores").hideHelp()) // the option's original name
+    .addOption(new Option("--scores").hideHelp()) // the former name of `--show-scores`
     .option(
       "-U, --show-utilization",
       "show node capacity, resource utilization and remaining capacity",
@@ -166,7 +166,8 @@ async function simulate(cli: Cli, given: Options): Promise<number> {
       `quorate: the CIB has no node ${injected.value.added.join(", ")}: added for this simulation\n`,
     );
   if (options.setOption.length > 0) reportOptionIssues(cli, cib, injected.value.cib);
-  // Warn about features that a live cluster ignores, or the simulation would be misleading.
+  // Warn about configured features that a live cluster ignores. Without the warning, the simulation
+  // would be misleading.
   for (const { message } of runtimeWarnings(injected.value.cib.root))
     cli.environment.writeError(`quorate: ${message}\n`);
   const ranked =
@@ -191,8 +192,8 @@ async function simulate(cli: Cli, given: Options): Promise<number> {
 }
 
 /**
- * Reports invalid `--set-option` names and values. They have no effect, so a typo would otherwise
- * give a misleading result.
+ * Reports invalid names and values given with `--set-option`. An invalid option has no effect, so
+ * an unreported typo would give a misleading result.
  */
 function reportOptionIssues(cli: Cli, before: Cib, after: Cib): void {
   const known = new Set(checkCib(before.root, { status: false }).map(({ message }) => message));
@@ -237,7 +238,10 @@ function refuseContradictions({
     );
 }
 
-/** Returns the input CIB and its recorded time, which is null if the current time applies. */
+/**
+ * Returns the input CIB and the time recorded with it. The time is null if the simulation should
+ * use the current time.
+ */
 async function readInput(
   cli: Cli,
   { xmlFile, xmlPipe = false, transition, setDatetime }: Options,
@@ -256,7 +260,7 @@ async function readInput(
 interface SimulateCibOptions {
   readonly nowMs: number;
   readonly failures?: readonly OperationSpec[];
-  /** Compute the transition without simulating it. */
+  /** If true, the transition is computed but its execution is not simulated. */
   readonly run?: boolean;
   /**
    * Whether the scheduler ranks the candidate nodes for all resources ("all"), or only for
@@ -266,8 +270,9 @@ interface SimulateCibOptions {
 }
 
 /**
- * Runs the scheduler and simulates the transition. With `run`, `after` is the unchanged scheduler
- * input. Pure.
+ * Runs the scheduler and simulates the transition. Returns the report and the resulting CIB
+ * (`after`). If the `run` option is true, the transition is not simulated, and `after` is the
+ * scheduler's input. Pure.
  */
 export function simulateCib(
   cib: Cib,
@@ -322,7 +327,8 @@ interface Outcome {
 }
 
 /**
- * Writes the requested files. Runs before any output, so that a write error is the only message.
+ * Writes the output files that the user requested. Runs before anything is printed, so that a write
+ * error is the command's only output.
  */
 async function saveFiles(
   cli: Cli,

@@ -11,9 +11,9 @@ import type { ClusterState, NodeState } from "@quorate/scheduler";
 import { nodeViews, resourceViews } from "./state-view.ts";
 
 export interface StateOptions {
-  /** Show node attributes. */
+  /** If true, node attributes are shown. */
   readonly attributes: boolean;
-  /** Show fail counts. */
+  /** If true, fail counts are shown. */
   readonly failCounts: boolean;
   readonly time: TimeText;
 }

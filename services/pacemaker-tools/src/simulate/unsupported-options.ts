@@ -1,6 +1,6 @@
 /**
- * crm_simulate options that `quorate simulate` lacks. Using one prints the alternative instead of
- * "unknown option".
+ * The crm_simulate options that `quorate simulate` does not support. If the user passes such an
+ * option, the error suggests an alternative instead of saying "unknown option".
  */
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { type Command, Option } from "commander";
@@ -24,7 +24,10 @@ const REPLACED: readonly (readonly [flags: string, instead: string])[] = [
   ["--text-fancy", "there is only one text format"],
 ];
 
-/** Registers the options as hidden, since only former crm_simulate users will type them. */
+/**
+ * Registers the unsupported crm_simulate options. They are hidden from the help, because only
+ * former crm_simulate users will type them.
+ */
 export function addReplacedOptions(command: Command): void {
   for (const [flags, instead] of REPLACED) {
     command.addOption(new Option(flags).hideHelp());

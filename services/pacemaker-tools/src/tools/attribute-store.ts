@@ -32,8 +32,8 @@ export interface PairLocation {
 }
 
 /**
- * Restricts `place` to the set `setId`, which need not exist yet. Returns null if another element
- * has that id or the set has a rule.
+ * Narrows the location `place` to the single nvpair set with the id `setId`. The set need not exist
+ * yet. Returns null if the set has a rule, or if some other element already has that id.
  */
 export function inSet(root: XmlElement, place: PairLocation, setId: string): PairLocation | null {
   const { owner, kind } = place;
@@ -60,7 +60,7 @@ export interface PairChange {
   readonly operation: CibOperation;
   readonly id: string;
   readonly setId: string;
-  /** True if the pair already existed. */
+  /** True if the nvpair existed before the change. */
   readonly wasThere: boolean;
 }
 
@@ -104,8 +104,8 @@ export function nodePlace(
 }
 
 /**
- * Returns the location of the cluster options, with cib-bootstrap-options first because it takes
- * precedence.
+ * Returns the location of the cluster options. The set cib-bootstrap-options is listed first,
+ * because it takes precedence over other sets.
  */
 export function optionPlace(root: XmlElement): PairLocation {
   const config = child(child(root, "configuration") ?? root, "crm_config");

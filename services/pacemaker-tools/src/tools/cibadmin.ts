@@ -350,8 +350,8 @@ async function patch(given: Given, context: ToolContext): Promise<number> {
 }
 
 /**
- * Builds an operation that replaces the whole CIB. It carries the version that was read earlier, so
- * the cluster rejects it if the configuration has changed since.
+ * Builds an operation that replaces the whole CIB. The operation carries the CIB version that was
+ * read earlier, so the cluster rejects the operation if the configuration has changed since.
  */
 function wholeOperation(
   root: XmlElement,
@@ -419,8 +419,8 @@ async function remove(given: Given, context: ToolContext, isAll: boolean): Promi
 }
 
 /**
- * True if a delete by name and id would also hit other elements, such as a resource's history on
- * other nodes.
+ * True if deleting the `found` elements by element name and id would also delete other elements.
+ * For example, a resource's history has the same id on every node.
  */
 function isShared(home: XmlElement, found: readonly XmlElement[]): boolean {
   const all = new Set(descendants(home));
@@ -436,15 +436,16 @@ interface Removal {
 }
 
 /**
- * Deletes only the matched elements, by replacing their innermost uniquely identified ancestor with
- * a copy that lacks them.
+ * Deletes exactly the matched elements. To do so, finds their innermost ancestor that has a unique
+ * identity, and replaces that ancestor with a copy without the matched elements.
  */
 async function removeHere(
   context: ToolContext,
   { section, home, found }: Removal,
 ): Promise<number> {
   if (section === "status" && context.cibFile === null) {
-    // Replacing the live status would lose results that nodes report concurrently.
+    // Refuse, because replacing part of a live cluster's status section would lose operation
+    // results that nodes report concurrently.
     const instead = "crm_resource --refresh -r RESOURCE -N NODE clears the history on one node";
     throw new CommandFailure(
       EXIT.usage,
@@ -517,7 +518,10 @@ async function change(
   return send(operation, context, input.name);
 }
 
-/** If --scope is given and the input is a whole CIB, extracts that section. */
+/**
+ * If `--scope` names a section and the input is a whole CIB, returns only that section of the
+ * input.
+ */
 function partOf(input: Input, section: CibSection | null): Input {
   const root = parseInput(input);
   if (root.name !== "cib" || section === null || section === "all") return input;
@@ -532,7 +536,7 @@ interface Change {
   /** The element matched by --xpath, if any. */
   readonly target: XmlElement | null;
   readonly xml: XmlElement;
-  /** `xml` as text, in the user's own formatting where possible. */
+  /** The element `xml` as text, in the user's own formatting where possible. */
   readonly text: string;
 }
 
@@ -578,7 +582,7 @@ function creation(section: CibSection | null, { root, target, text }: Change): C
   return { kind: "create", section, xml: text, parentId: null };
 }
 
-/** The innermost section that holds the element. */
+/** Returns the innermost CIB section that contains the element. */
 function homeOf(root: XmlElement, element: XmlElement): CibSection {
   const inner = SECTIONS.filter((name) => name !== "configuration");
   return [...inner, "configuration" as const].find((name) => isBelow(root, name, element)) ?? "all";

@@ -100,8 +100,8 @@ export const CRM_ATTRIBUTE: CrmTool = {
 };
 
 /**
- * Returns the attribute names that match --pattern. As in Pacemaker, it is not an error if none
- * match.
+ * Returns the attribute names that match `--pattern`. As in Pacemaker, an empty result is not an
+ * error.
  */
 function matchingNames(given: Given, target: AttributeTarget): readonly string[] {
   const pattern = given.value("pattern");
@@ -115,7 +115,7 @@ function matchingNames(given: Given, target: AttributeTarget): readonly string[]
 
 interface Change extends AttributeTarget {
   readonly name: string;
-  /** Null deletes the attribute. */
+  /** The new value, or null to delete the attribute. */
   readonly value: string | null;
 }
 
@@ -131,7 +131,10 @@ async function change(
     : update(context, { root, place, name, value });
 }
 
-/** Returns the attribute name. With --promotion, it is the resource's promotion score attribute. */
+/**
+ * Returns the name of the attribute to read or change. With `--promotion`, returns the name of the
+ * resource's promotion score attribute.
+ */
 function nameOf(given: Given, { cli }: ToolContext): string | null {
   if (!given.has("promotion")) return given.value("name");
   const resource = given.value("promotion") ?? cli.environment.env["OCF_RESOURCE_INSTANCE"] ?? "";
@@ -318,7 +321,7 @@ export async function remove(
 interface Transient {
   readonly node: string;
   readonly name: string;
-  /** Null deletes the attribute. */
+  /** The new value, or null to delete the attribute. */
   readonly value: string | null;
 }
 

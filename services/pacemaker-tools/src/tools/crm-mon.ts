@@ -285,7 +285,8 @@ function dataOf(view: MonView): FileStatus {
 }
 
 /**
- * Prints the one-line status. Errors also go to standard output, because Nagios reads only that.
+ * Prints the one-line status. Errors are printed to standard output too, because Nagios does not
+ * read standard error.
  */
 async function printSimple(given: Given, context: ToolContext): Promise<number> {
   const { cli } = context;

@@ -146,7 +146,8 @@ async function commit(context: ToolContext, shadow: Shadow): Promise<number> {
       `cibadmin --replace -o configuration -x ${shadow.file} applies the copy anyway`;
     throw new CommandFailure(EXIT.old, message);
   }
-  // Send the version just read, so that a concurrent change is not overwritten.
+  // Send the CIB version that was just read, so that the cluster rejects the commit instead of
+  // overwriting a concurrent change.
   const document = withSection(withSection(root, configurationOf(wanted)), makeElement("status"));
   const xml = serializeXml(document);
   const operation = { kind: "replace", section: "all", xml, force: false } as const;
@@ -157,7 +158,8 @@ async function commit(context: ToolContext, shadow: Shadow): Promise<number> {
 }
 
 /**
- * Writes the shadow CIB and a `.base` copy, which `commit` uses to detect changes in the cluster.
+ * Writes the shadow CIB and an unchanged `.base` copy of it. `--commit` later compares the `.base`
+ * copy with the cluster's configuration to detect concurrent changes.
  */
 async function write({ cli }: ToolContext, shadow: Shadow, root: XmlElement): Promise<void> {
   const text = serializeXml(withAttribute(root, "dc-uuid", null), { indent: true });

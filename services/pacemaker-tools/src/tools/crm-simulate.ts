@@ -76,7 +76,10 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 
 /** Flags that are not forwarded to `quorate simulate`. */
 const OWN: ReadonlySet<string> = new Set(["verbose", "textFancy"]);
-/** Flags that trigger a simulation. Without any of them, the tool only shows the current state. */
+/**
+ * The flags that trigger a simulation. If no such flag is given, the tool only shows the current
+ * state.
+ */
 const WORK: readonly (keyof typeof FLAGS)[] = [
   "run",
   "simulate",

@@ -53,7 +53,10 @@ export const CRM_STANDBY: CrmTool = {
 
 interface Target {
   readonly node: string;
-  /** "forever", "reboot", or null for either. */
+  /**
+   * The lifetime of the standby attribute: "forever" (permanent), "reboot" (transient), or null for
+   * either.
+   */
   readonly lifetime: string | null;
 }
 

@@ -64,7 +64,7 @@ export const CRMADMIN: CrmTool = {
 
 interface Reply {
   readonly text: string;
-  /** The output for --quiet. */
+  /** The text to print if `--quiet` is given. */
   readonly short: string;
   readonly element: XmlElement | null;
 }
@@ -76,7 +76,8 @@ function dcOf({ dc }: ClusterStatus): Reply {
 }
 
 /**
- * Returns the controller's state in Pacemaker's wording: scripts match "S_IDLE" and the final "ok".
+ * Returns the state of a node's controller. Uses Pacemaker's wording, because scripts search for
+ * "S_IDLE" and the final "ok".
  */
 function stateOf(name: string, status: ClusterStatus): Reply {
   const node = status.nodes.find((one) => one.name === name);
@@ -90,8 +91,8 @@ function stateOf(name: string, status: ClusterStatus): Reply {
 }
 
 /**
- * Returns why a node is unreachable, or null if it is reachable. Checks the links too, because a
- * node that just died is still a member.
+ * Returns why a node is unreachable, or null if the node is reachable. Checks the node's network
+ * links as well as its membership, because a node that just died is still a member.
  */
 function whyUnreachable(node: NodeStatus, status: ClusterStatus): string | null {
   if (node.name === status.node) return null;

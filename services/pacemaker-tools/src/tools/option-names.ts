@@ -5,11 +5,14 @@ import { CommandFailure, EXIT } from "@quorate/cli";
 export interface NamedOption {
   readonly scope: string;
   readonly name: string;
-  /** Null if the command sets no value. */
+  /** The value to set, or null if the command sets no value. */
   readonly value: string | null;
 }
 
-/** @throws CommandFailure if the option has no current equivalent */
+/**
+ * Translates an option from Heartbeat 2 or Pacemaker 1 to its current equivalent.
+ * @throws CommandFailure if the option has no current equivalent
+ */
 export function currentOption<Option extends NamedOption>(
   option: Option,
 ): Omit<Option, "scope"> & { readonly scope: Option["scope"] | "op_defaults" | "rsc_defaults" } {

@@ -1,6 +1,7 @@
 /**
- * `pacemakerd`: only reports a version. Debian's agents get the node name from `crm_node` only if
- * they find pacemakerd 1.1.8 or later; otherwise they use the host name.
+ * `pacemakerd`: a stub that only reports a version. Debian's resource agents need the stub: they
+ * ask `crm_node` for the node name only if pacemakerd 1.1.8 or later is installed, and otherwise
+ * use the host name.
  */
 import { FEATURE_SET } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";

@@ -197,8 +197,8 @@ function toleranceOf(given: Given): number {
 }
 
 /**
- * Confirms manually that a node is off. This replaces verification by a fence device, so it needs
- * an explicit acknowledgement.
+ * Records the administrator's confirmation that a node is powered off. No fence device verifies
+ * this, so the administrator must acknowledge the risk explicitly.
  */
 async function confirm(node: string, given: Given, context: ToolContext): Promise<number> {
   const { cli, cibFile } = context;

@@ -46,7 +46,8 @@ interface LoginOptions {
 
 async function login(cli: Cli, host: string, { token, name }: LoginOptions): Promise<number> {
   const { env } = cli.environment;
-  const known = await readContexts(env); // fail before the token is used up
+  // if the contexts file is unreadable, fail before the login token is used up
+  const known = await readContexts(env);
   const { makeUserCertificate, pinnedAuthority, readToken } = await import("@quorate/runtime");
   const { logIn } = await import("@quorate/client");
   const address = withPort(host);

@@ -107,7 +107,7 @@ test("a user logs in, controls the cluster, and loses access as soon as removed"
 
   expect(await atNode("user", "remove", "alice")).toMatchObject({ exit: 0, errors: "" });
   expect(await atHome("status", "-1")).toMatchObject({ exit: 4 });
-  // On a terminal, status normally keeps retrying, but must exit on this error
+  // On a terminal, `quorate status` normally retries after an error, but it must exit on this error
   expect(await run({ HOME: home }, ["status"], true)).toMatchObject({
     exit: 4,
     errors: expect.stringContaining(

@@ -1,6 +1,7 @@
 /**
- * Users try random changes on a real policy-engine, over gRPC and with `cibadmin`. The checks are
- * based only on docs/access.md and use no code from @quorate/access.
+ * Property test in which users try random configuration changes on a real policy-engine, over gRPC
+ * and with `cibadmin`. The checks are based only on docs/access.md and use no code from
+ * @quorate/access.
  */
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -31,7 +32,10 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => cluster?.stop());
 
-/** Tries one change, and returns its description together with all output the user saw. */
+/**
+ * Tries one random change as `user`. Returns a description of the change, and all output that the
+ * user saw.
+ */
 async function tryChange(prng, user, shown) {
   const edit = randomEdit(prng, shown);
   const way = prng.below(10);
@@ -64,7 +68,7 @@ const withoutStatus = (root) => withChildren(root, [child(root, "configuration")
 
 const BOOLEAN = /^(?:true|false|on|off|yes|no|y|n|0|1)$/;
 
-/** True for the elements that docs/access.md lets an operator write. */
+/** True if docs/access.md allows a user with the operator role to write this element. */
 function isOperators({ name, attributes, children }, owner) {
   if (name === "rsc_location") {
     const text = children.map((one) => serializeXml(one)).join("");
@@ -85,8 +89,8 @@ function isOperators({ name, attributes, children }, owner) {
 }
 
 /**
- * Returns the part of `element` that an operator must not change. Omits the elements that an
- * operator may write, and sets that contain nothing else.
+ * Returns the part of `element` that a user with the operator role must not change. Omits the
+ * elements that an operator may write, and sets that contain only such elements.
  */
 function protectedPart(element, above = []) {
   if (isOperators(element, above)) return [];

@@ -31,7 +31,10 @@ const pair = (name, value) => `<nvpair id="new" name="${name}" value="${value}"/
 const parameter = (id, xml) =>
   `<primitive id="${id}"><instance_attributes id="${id}-i">${xml}</instance_attributes></primitive>`;
 
-/** Expects the exit code, and that neither the configuration nor its version changed. */
+/**
+ * Asserts that `attempt` exits with `code`, and that neither the configuration nor its version has
+ * changed.
+ */
 async function expectRefusal(code, attempt) {
   const state = async () => {
     const root = await cluster.cib();

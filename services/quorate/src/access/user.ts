@@ -99,7 +99,10 @@ async function add(cli: Cli, name: string, { role, valid }: AddOptions): Promise
   return EXIT.ok;
 }
 
-/** @throws CommandFailure if the user has no role yet, so `--role` is required. */
+/**
+ * Returns the user's current roles.
+ * @throws CommandFailure if the user has no role yet, in which case `--role` is required.
+ */
 function currentRoles(acls: XmlElement, name: string): readonly string[] {
   const target = targetOf(acls, name);
   const roles = target === null ? [] : rolesOf(target);
@@ -196,8 +199,8 @@ async function list(cli: Cli, outputAs: OutputAs): Promise<number> {
 async function remove(cli: Cli, name: string): Promise<number> {
   const own = findContext(await readContexts(cli.environment.env), await cli.address());
   if (own?.user === name) {
-    // Refuse, because removing the user's keys would close this connection before the role could be
-    // removed
+    // Users cannot remove themselves, because removing their keys would close this connection
+    // before their role could be removed
     const message =
       `you are logged in as ${name} and cannot remove yourself: ` +
       "run this on a node, or ask another administrator";
@@ -233,8 +236,8 @@ async function remove(cli: Cli, name: string): Promise<number> {
 }
 
 /**
- * Lists the machines from which the user has logged in. A machine has one key per login, but is
- * listed only once.
+ * Lists the machines from which the user has logged in. Each login creates a key, so a machine with
+ * several keys is listed only once.
  */
 function machinesOf(keys: readonly { readonly from: string }[]): string {
   return [...new Set(keys.map(({ from }) => from))].join(", ");

@@ -20,9 +20,9 @@ import type { AgentMetaData } from "@quorate/ocf";
 import type { Command } from "commander";
 import { isRequired, oneLine, renderAgent } from "./render-agent.ts";
 
-/** The number of agents queried concurrently. Most are CPU-bound scripts. */
+/** The maximum number of agents to query concurrently. Most agents are CPU-bound scripts. */
 const CONCURRENT_QUERIES = 4;
-/** Descriptions wrap at this width, even when piped to a pager. */
+/** The width at which agent descriptions are wrapped, even if the output is piped to a pager. */
 const PROSE_COLUMNS = 80;
 
 const LIST_HELP =

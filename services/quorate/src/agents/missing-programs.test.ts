@@ -1,4 +1,7 @@
-/** Missing programs that an agent needs are reported before its resource fails. */
+/**
+ * Tests that a program that an agent needs but that is not installed is reported before the
+ * resource fails.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -71,7 +74,7 @@ test("cib verify --live validates each agent once, without passing secrets", asy
   const validations = calls
     .map((call) => call.trim())
     .filter((call) => !call.includes("meta-data"));
-  // The agents run concurrently
+  // Sort the calls, because the agents run concurrently
   expect(validations.toSorted()).toEqual(["Shelf validate-all oak", "Till validate-all oak"]);
 });
 

@@ -1,4 +1,6 @@
-/** Every command that accepts a configuration reports misspelled agents and parameters. */
+/**
+ * Tests that every command that accepts a configuration reports misspelled agents and parameters.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,7 +1,9 @@
 /** Formats an agent's metadata as text. Pure. */
 import type { AgentAction, AgentMetaData, AgentParameter } from "@quorate/ocf";
 
-/** `name` is the agent's full name. The caller wraps long lines. */
+/**
+ * Renders an agent's metadata. `name` is the agent's full name. The caller must wrap long lines.
+ */
 export function renderAgent(
   name: string,
   { shortDescription, longDescription, parameters, actions }: AgentMetaData,
@@ -70,7 +72,8 @@ function operationLines(actions: readonly AgentAction[]): readonly string[] {
 function paragraphs(text: string): readonly string[] {
   const lines = text.replaceAll("\t", "    ").trimEnd().split("\n");
   const margins = lines.filter((line) => line.trim() !== "").map((line) => line.search(/\S/));
-  // ignore the first line, which may directly follow the XML tag
+  // Ignore the first line when measuring the indentation, because that line may directly follow the
+  // XML tag
   const margin = Math.min(...margins.slice(margins.length > 1 ? 1 : 0));
   const joined: string[] = [];
   for (const line of lines) {

@@ -20,11 +20,17 @@ export interface BackupOrigin {
   readonly featureLevel: number;
   /** The Quorate version that wrote the backup. */
   readonly program: string;
-  /** True if the author's role could not read the whole CIB. */
+  /**
+   * True if the backup is incomplete, because the role of the user who created it could not read
+   * the whole CIB.
+   */
   readonly isPartial: boolean;
 }
 
-/** Runtime attributes of <cib>, which are stripped so that a restore cannot bring them back. */
+/**
+ * The attributes of <cib> that describe runtime state. A backup omits them, so that a restore
+ * cannot bring back stale values.
+ */
 const RUNTIME_ATTRIBUTES = { "have-quorum": null, "dc-uuid": null, "execution-date": null };
 
 /** Describes whether the backup includes the whole configuration and its secrets. */

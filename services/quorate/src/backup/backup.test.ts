@@ -257,7 +257,10 @@ describe("restore", () => {
     expect(["10.0.0.1", "M\u00fcnchen"]).toContain(valueOf("w1"));
   });
 
-  /** Runs `work` between the restore's read of the configuration and its write. */
+  /**
+   * Arranges for `work` to run after `quorate restore` has read the configuration and before it
+   * writes the new configuration.
+   */
   function meanwhile(work: () => Promise<void>): void {
     const { cibApply } = client;
     client.cibApply = async (operation, by) => {

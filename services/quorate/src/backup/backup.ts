@@ -159,7 +159,7 @@ function refusePartial(name: string, text: string): void {
 }
 
 interface Restoring {
-  /** The CIB from which the printed changes were computed. */
+  /** The live CIB against which the changes shown to the user were computed. */
   readonly running: Cib;
   readonly wanted: XmlElement;
 }

@@ -11,11 +11,17 @@ import {
 
 export interface Restored {
   readonly root: XmlElement;
-  /** Nodes in the backup that are not in the cluster. Their settings are skipped. */
+  /**
+   * The nodes that are in the backup but not in the cluster. The settings of these nodes are not
+   * restored.
+   */
   readonly unknownNodes: readonly string[];
 }
 
-/** `members` lists the cluster's nodes, including any that are not in the running CIB yet. */
+/**
+ * Returns the `running` CIB with the configuration of the `saved` CIB. `members` lists the
+ * cluster's nodes, including nodes that are not in the running CIB yet.
+ */
 export function restored(
   running: XmlElement,
   saved: XmlElement,
@@ -27,7 +33,7 @@ export function restored(
   const known = new Set([...here.map(nameOf), ...members]);
   const kept = here.map((node) => {
     const old = there.find((one) => nameOf(one) === nameOf(node));
-    // Keep the node's current id, because the status section refers to it
+    // Keep the node's current id, because the status section refers to that id
     return old === undefined ? node : withAttributes(old, { id: attribute(node, "id") ?? "" });
   });
   const missing = there.filter(

@@ -14,7 +14,7 @@ interface Options {
 }
 
 const RECOVER_COMMAND = "quorate recover --force-new-cluster";
-/** How long to wait for the policy-engine to restart and elect itself. */
+/** How long to wait for the policy-engine to restart and elect itself leader. */
 const WAIT_MS = 30_000;
 const POLL_MS = 250;
 

@@ -1,7 +1,8 @@
 /**
- * `quorate init --adopt`: converts a cluster whose addresses and keys are set in files on each node
- * into a cluster that stores and manages them itself. The command is run on each node in turn,
- * without downtime: all nodes keep using the old NATS configuration until the last node is ready.
+ * `quorate init --adopt`: converts a cluster whose addresses and keys are configured in files on
+ * each node. Afterwards, the cluster itself stores and manages its addresses and keys. The command
+ * is run on each node in turn, without downtime: all nodes keep using the old NATS configuration
+ * until the last node is ready.
  */
 import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
@@ -41,7 +42,10 @@ const BUS_FILE = `${CONFIG_DIRECTORY}/nats-server.conf`;
 const BUS_UNIT = "quorate-nats-server";
 const READY_SECONDS = 60;
 
-/** Converts this node. If the command is interrupted, running it again resumes the work. */
+/**
+ * Converts this node to cluster-managed addresses and keys. If the command is interrupted, running
+ * the command again resumes the conversion.
+ */
 export async function adoptCluster(cli: Cli, machine: BootstrapMachine): Promise<Adopted> {
   const printProgress = (text: string): void => cli.environment.writeError(`${text} ...\n`);
   const { loadConfig, readPreviousBus } = await import("@quorate/runtime");
@@ -110,9 +114,9 @@ async function requireAdoptable({ client, config, machine }: Adoption): Promise<
 }
 
 /**
- * Returns the cluster's network (addresses and links). The first node to be converted stores the
- * network from its quorate.yaml in the cluster. On later nodes, quorate.yaml must match the stored
- * network.
+ * Returns the cluster's network configuration (addresses and links). The first node to be converted
+ * copies this configuration from its quorate.yaml into the cluster. On later nodes, quorate.yaml
+ * must match the stored configuration.
  */
 async function commonNetwork({ client, config }: Adoption): Promise<ClusterNetwork> {
   const { networkOfConfig } = await import("@quorate/runtime");
@@ -149,7 +153,10 @@ async function commonNetwork({ client, config }: Adoption): Promise<ClusterNetwo
   throw new CommandFailure(EXIT.configuration, message);
 }
 
-/** Keeps the NATS ports that are already in use. */
+/**
+ * Returns the ports for the converted cluster. The NATS ports are taken from the current
+ * configuration, so that they do not change.
+ */
 async function portsOf({ nats }: QuorateConfig): Promise<ClusterNetwork["ports"]> {
   const { readText } = await import("@quorate/runtime");
   const bus = await readText(BUS_FILE).catch(() => "");
@@ -162,7 +169,10 @@ async function portsOf({ nats }: QuorateConfig): Promise<ClusterNetwork["ports"]
   };
 }
 
-/** Writes quorate.yaml last, so that an interruption leaves the old configuration in effect. */
+/**
+ * Writes the converted node's files. quorate.yaml is written last, so that an interruption leaves
+ * the old configuration in effect.
+ */
 async function writeFiles(config: QuorateConfig, network: ClusterNetwork): Promise<void> {
   const runtime = await import("@quorate/runtime");
   const { cluster, node, paths, nats } = config;
@@ -187,8 +197,8 @@ async function readNetwork(
 }
 
 /**
- * Marks this node as adopted and returns the nodes that are not. Retries, because the services have
- * just restarted and may have no leader yet.
+ * Records in the cluster that this node is converted, and returns the nodes that are not converted
+ * yet. Retries on failure, because the services have just restarted and may have no leader yet.
  */
 async function markAdopted(client: QuorateClient, node: string): Promise<readonly string[]> {
   const left = await pollUntil(

@@ -21,9 +21,12 @@ export interface BootstrapMachine extends Machine {
   platform(): Promise<Platform>;
   /** Returns the local source address for packets to `address`, or null if there is no route. */
   addressTowards(address: string): Promise<string | null>;
-  /** Returns the problems that prevent starting the services here, each with its remedy. */
+  /**
+   * Returns the problems that prevent starting Quorate's services on this machine, each with its
+   * remedy.
+   */
   obstacles(ports: BusPorts): Promise<readonly string[]>;
-  /** Enables the units and starts them. */
+  /** Enables and starts Quorate's systemd units. */
   startUnits(options: { readonly witness: boolean }): Promise<void>;
   /** Restarts the running services one by one, waiting for each to be ready. */
   restartServices(printProgress: (text: string) => void): Promise<void>;
@@ -41,7 +44,10 @@ const BUS = "/usr/sbin/nats-server";
 /** The directories where `quorate install` and the Debian package put the systemd units. */
 const UNIT_DIRECTORIES = ["/etc/systemd/system", "/usr/lib/systemd/system"];
 const DISTRIBUTION_BUS = "nats-server.service";
-/** A server that was just stopped may keep its port for a moment. */
+/**
+ * How many times to check whether a port is free. A server that was just stopped may hold its port
+ * for a moment.
+ */
 const PORT_TRIES = 20;
 const PORT_PAUSE_MS = 100;
 
@@ -64,7 +70,10 @@ function addresses(): readonly OwnAddress[] {
   );
 }
 
-/** Connecting a UDP socket sends no packets: the kernel only selects a route. */
+/**
+ * Returns the local source address for packets to `address`, by connecting a UDP socket. Connecting
+ * sends no packets; the kernel only selects a route.
+ */
 async function addressTowards(address: string): Promise<string | null> {
   const socket = createSocket(isIPv6(address) ? "udp6" : "udp4");
   try {
@@ -100,8 +109,9 @@ async function obstacles(ports: BusPorts): Promise<readonly string[]> {
 }
 
 /**
- * Stops Debian's default nats-server.service, which occupies the cluster's ports. If the server has
- * clients, leaves it running and returns an error message. Otherwise returns null.
+ * Stops Debian's default nats-server.service, which occupies the ports that the cluster needs, and
+ * returns null. If that server has clients, leaves the server running and returns an error message
+ * instead.
  */
 async function stopDistributionBus(): Promise<string | null> {
   const { code } = await systemctl("is-enabled", "--quiet", DISTRIBUTION_BUS);

@@ -12,7 +12,10 @@ const ID_BYTES = 4;
 export const TOKEN_ID: RegExp = /^[0-9a-f]{8}$/;
 
 export interface JoinCommand {
-  /** Identifies the token in `quorate token list` and `revoke`. Not a secret. */
+  /**
+   * The id that identifies the token in `quorate token list` and `quorate token revoke`. The id is
+   * not secret.
+   */
   readonly id: string;
   readonly command: string;
   /** The expiry time, formatted for display. */
@@ -52,8 +55,8 @@ export async function joinCommand(
   const expiresAt = new Date(cli.environment.wallMs() + hours * HOUR_MS);
   const id = randomBytes(ID_BYTES).toString("hex");
   const createdBy = cli.environment.user;
-  // The token is signed with this node's key, so register it through this node, even if the user is
-  // logged in to another cluster
+  // The token is signed with this node's key, so register the token through the local socket, even
+  // if the user is logged in to another cluster
   const client = await cli.environment.connect(serviceAddress(paths.run, "policy-engine"));
   try {
     await register(cli, client, {

@@ -150,8 +150,8 @@ async function join(
 }
 
 /**
- * Converts the error to a failure without the usual advice for its code, because that advice
- * assumes that this machine is already a node.
+ * Converts an error from the cluster into a CommandFailure. This suppresses the usual advice for
+ * the error code, which assumes that this machine is already a node.
  */
 function refusal({ code, message }: QuorateError, address: string): CommandFailure {
   const isNoControlPort = code === "QUORATE_DISCONNECTED" && /SSL|TLS/.test(message);

@@ -1,7 +1,8 @@
 /**
- * Sets `pause-tolerance` in the cluster that `quorate init` creates. Running `init` again must not
- * change the timing of an existing cluster, so the property is written only while a marker file
- * exists. The marker file holds the value of `--pause-tolerance`, if one was given.
+ * Sets the property `pause-tolerance` in the cluster that `quorate init` creates. Running `init`
+ * again must not change the timing of an existing cluster, so the property is written only while a
+ * marker file shows that the cluster is still being created. The marker file holds the value of the
+ * `--pause-tolerance` option, if that option was given.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -17,7 +18,10 @@ import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { type Platform, platformText, recommendedPauseTolerance } from "@quorate/preflight";
 
 export interface ToleranceChoice {
-  /** Null if an existing cluster does not set the property. */
+  /**
+   * The value of `pause-tolerance`, or null if the cluster already existed and does not set that
+   * property.
+   */
   readonly value: string | null;
   readonly source: "platform" | "option" | "existing";
   readonly platform: Platform;
@@ -45,7 +49,11 @@ export async function markTolerancePending(dataDir: string, given = ""): Promise
   await writeDurable(join(dataDir, MARKER), given, 0o600);
 }
 
-/** @throws CommandFailure if `--pause-tolerance` would change an existing cluster */
+/**
+ * Sets `pause-tolerance` in a new cluster, and returns the value in effect.
+ * @throws CommandFailure if the value given with `--pause-tolerance` would change an existing
+ *   cluster
+ */
 export async function applyInitialTolerance(
   client: QuorateClient,
   { dataDir, given, platform, by }: ToleranceRequest,
@@ -70,7 +78,7 @@ export async function applyInitialTolerance(
   return { value: current, source: "existing", platform };
 }
 
-/** Explains the chosen value and how to change it. */
+/** Returns a text that explains the chosen `pause-tolerance` and how to change it. */
 export function toleranceText({ value, source, platform }: ToleranceChoice): string {
   const change = `To change it: quorate property set ${NAME}=TIME`;
   if (source === "existing") return `${NAME} stays ${value ?? "unset"}. ${change}`;

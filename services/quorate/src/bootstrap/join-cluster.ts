@@ -16,7 +16,7 @@ export interface JoinOptions {
   readonly link?: readonly string[];
   readonly replace?: boolean;
   readonly witness?: boolean;
-  /** Join even if the preflight checks find errors. */
+  /** If true, the machine joins even if the preflight checks find errors. */
   readonly force?: boolean;
 }
 
@@ -31,7 +31,10 @@ export interface Joined {
 }
 
 const JOIN_SECONDS = 180;
-/** Maximum clock offset. Certificates, tokens and log timestamps all depend on the clock. */
+/**
+ * The maximum clock difference between this machine and the cluster. Certificates, tokens and log
+ * timestamps all depend on the clock.
+ */
 const CLOCK_MS_MAX = 60_000;
 
 export interface Joining {
@@ -114,7 +117,10 @@ async function localAddresses(
   return { address, links };
 }
 
-/** Returns this machine's address on each cluster link whose subnet it is connected to. */
+/**
+ * Returns this machine's address for each of the cluster's network links. Links in whose subnet
+ * this machine has no address are omitted.
+ */
 function ownLinks(
   { links }: ClusterNetwork,
   node: string,

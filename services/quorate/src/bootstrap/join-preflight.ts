@@ -7,7 +7,7 @@ import { type Membership, pathsOf } from "./node-files.ts";
 
 export interface Inspection {
   readonly calls: Pick<JoinClient, "inspectMachine">;
-  /** With `force`, the machine joins even if a check finds an error. */
+  /** If `force` is true, the machine joins even if a check finds an error. */
   readonly options: { readonly token: string; readonly force?: boolean };
   /** The Quorate version on this machine. */
   readonly version: string;
@@ -19,8 +19,8 @@ export interface JoiningNode extends Membership {
 }
 
 /**
- * Prints the problems found. If the checks cannot run, the machine joins anyway, since `quorate
- * preflight` can check it later.
+ * Runs the preflight checks on this machine and prints the problems found. If the checks cannot
+ * run, the machine joins anyway, because `quorate preflight` can check the machine later.
  * @throws CommandFailure if a check finds an error and `force` is not set
  */
 export async function runJoinPreflight(

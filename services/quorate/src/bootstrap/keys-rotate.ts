@@ -53,8 +53,8 @@ async function rotate(cli: Cli): Promise<number> {
 }
 
 /**
- * Reports that remote users must log in again, because they trust only the CA derived from the
- * previous key.
+ * Tells the administrator that remote users must log in again. Their saved logins trust only the CA
+ * that was derived from the previous cluster key.
  */
 async function reportRemoteUsers(cli: Cli, client: QuorateClient): Promise<void> {
   const document = await client.getDocument(USERS_DOCUMENT).catch(() => null);

@@ -51,7 +51,7 @@ function storeIn(data: string): Promise<readonly string[]> {
   return readdir(join(data, "policy-engine")).catch(() => []);
 }
 
-/** Returns the default paths of a node set up by `init` or `join`. */
+/** Returns the default file paths of a node that `quorate init` or `quorate join` set up. */
 export async function pathsOf(membership: Membership): Promise<QuorateConfig["paths"]> {
   const { parseConfig } = await import("@quorate/runtime");
   const text = clusterYaml(membership) + placeholderNetwork(membership.node);
@@ -59,8 +59,9 @@ export async function pathsOf(membership: Membership): Promise<QuorateConfig["pa
 }
 
 /**
- * Writes quorate.yaml last, because its presence marks the machine as a node. An existing
- * quorate.yaml is kept, since it may have custom settings.
+ * Writes the node's key, network and NATS files, and then quorate.yaml. quorate.yaml comes last,
+ * because its presence marks the machine as a node. An existing quorate.yaml is kept, because it
+ * may have custom settings.
  */
 export async function writeNodeFiles(files: NodeFiles): Promise<void> {
   const { exists, readKeyRing, writeBusFiles, writeDurable, writeNetwork } =

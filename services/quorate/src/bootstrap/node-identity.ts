@@ -13,7 +13,11 @@ export interface NodeIdentity {
   readonly address: string;
 }
 
-/** `named` lists the addresses that the host name resolves to. */
+/**
+ * Chooses the node's address from this machine's addresses (`own`). `given` is the value of
+ * `--address`. `named` lists the addresses that the host name resolves to, which decide if the
+ * machine has several addresses.
+ */
 export function chooseAddress(
   own: readonly OwnAddress[],
   { given, named }: { readonly given: string | undefined; readonly named: readonly string[] },
@@ -36,7 +40,7 @@ export function chooseAddress(
   return err(`this machine has several addresses; choose one with --address: ${list}`);
 }
 
-/** Returns the given name, or else the host name up to its first dot. */
+/** Returns the node name: `given` if it is set, and otherwise the host name up to its first dot. */
 export function chooseName(given: string | undefined, hostname: string): Result<string, string> {
   const name = given ?? hostname.split(".")[0] ?? "";
   if (NODE_NAME.test(name) && name !== "localhost") return ok(name);

@@ -14,7 +14,7 @@ const WORKERS = [
   "quorate-notifier",
   "quorate-leave",
 ];
-/** The restart order, as documented in deploy/README.md. */
+/** The services in the order in which they are restarted, as documented in deploy/README.md. */
 const SERVICES = [
   "policy-engine",
   "membership",
@@ -26,7 +26,7 @@ const SERVICES = [
 ];
 const SYSTEMCTL_MS = 90_000;
 
-/** Returns the units that a full node or a witness runs. */
+/** Returns the systemd units that a full node or a witness (vote-only node) runs. */
 export function unitsOf({ witness }: { readonly witness: boolean }): readonly string[] {
   return witness ? UNITS : [...UNITS, ...WORKERS];
 }
@@ -49,7 +49,10 @@ export async function isActive(unit: string): Promise<boolean> {
   return code === 0;
 }
 
-/** Returns the names of the QUORATE_* variables that the units set. They override quorate.yaml. */
+/**
+ * Returns the names of the QUORATE_* variables that the systemd units set. These variables override
+ * quorate.yaml.
+ */
 export async function unitVariables(): Promise<readonly string[]> {
   const units = SERVICES.map((name) => `quorate-${name}.service`);
   const { stdout } = await systemctl("show", "--property=Environment", ...units);
@@ -72,8 +75,8 @@ export async function restartServices(printProgress: (text: string) => void): Pr
 }
 
 /**
- * Describes why systemctl failed. After a timeout there is no error text, because systemctl prints
- * nothing while it waits, and the jobs that it started keep running.
+ * Describes why systemctl failed. A timeout needs its own message, because systemctl prints nothing
+ * while it waits, and the systemd jobs keep running after the timeout.
  */
 function startFailure({ timedOut, spawnError, stderr, code, signal }: RunResult): string {
   if (spawnError !== null) return `systemctl cannot be run: ${spawnError}`;

@@ -48,7 +48,10 @@ export function revokeAllTokens(client: QuorateClient, by: string): Promise<read
   });
 }
 
-/** Empties the list after a key rotation, which invalidates all existing tokens. */
+/**
+ * Empties the list of join tokens. Called after a key rotation, which invalidates all existing
+ * tokens.
+ */
 export async function clearTokenList(client: QuorateClient, by: string): Promise<void> {
   if ((await client.getDocument(JOIN_TOKENS_DOCUMENT)) === null) return;
   await changeTokens(client, by, (list) => ({ ...list, tokens: [] }));

@@ -85,7 +85,10 @@ async function listed(id: string): Promise<unknown> {
   return JSON.parse(out).find((one: { id: string }) => one.id === id);
 }
 
-/** Requests the cluster key as the machine `n<number>`, which has a loopback address. */
+/**
+ * Uses a join token to request the cluster key, acting as a new machine `n<number>` with a loopback
+ * address.
+ */
 function enter(token: string, number: number): Promise<unknown> {
   const machine = { node: `n${number}`, address: `127.0.0.${number}`, links: {} };
   return calls.enterCluster({
@@ -147,8 +150,8 @@ test("a single-use token yields the key once, even to concurrent requests", asyn
   await expect(enter(token, winners[0]!)).rejects.toThrow(used);
   await expect(calls.describeCluster({ token })).rejects.toThrow(used);
   await expect(calls.admitNode({ token, node: "n2" })).rejects.toThrow(used);
-  // The machine that used the token first passes the token check, and fails only because its
-  // services are not running
+  // The machine that was first to use the token passes the token check. Its request fails only
+  // because its services are not running
   await expect(calls.admitNode({ token, node: winner })).rejects.toMatchObject({
     code: "QUORATE_UNSAFE",
   });

@@ -1,4 +1,6 @@
-/** Commands that read a CIB file must explain invalid input and exit with the documented code. */
+/**
+ * Tests that commands that read a CIB file explain invalid input and exit with the documented code.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -74,13 +74,16 @@ let failures: PretendedResult[];
 let interrupt: () => void;
 let onPoll: () => void;
 
-/** Runs one transition. */
+/** Simulates one transition of the fake cluster, unless `isStuck` is true. */
 function work(): void {
   if (isStuck) return;
   cib = simulateGraph(cib, schedule(cib, NOW), NOW, failures).after;
 }
 
-/** Sets up a cluster with all resources started, and server0 on node1 if it is enabled. */
+/**
+ * Sets up a fake cluster with all enabled resources started. If the group server0 is enabled, it
+ * runs on node1.
+ */
 function begin(given: Given = {}): void {
   const held = '<rsc_location id="first" rsc="server0" node="node1" score="INFINITY"/>';
   cib = load({ ...given, constraints: `${held}${given.constraints ?? ""}` });

@@ -1,4 +1,6 @@
-/** With `CIB_file` set, the tools read and change that file without contacting a cluster. */
+/**
+ * Tests that the tools read and change the file named by `CIB_file`, without contacting a cluster.
+ */
 import {
   chmodSync,
   mkdtempSync,

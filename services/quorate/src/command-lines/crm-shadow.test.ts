@@ -1,4 +1,7 @@
-/** Tests `crm_shadow` and commands that work on shadow CIBs. A file replaces the cluster. */
+/**
+ * Tests `crm_shadow` and the commands that work on shadow CIBs. A CIB file is used instead of a
+ * real cluster.
+ */
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

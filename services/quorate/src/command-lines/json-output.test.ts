@@ -1,6 +1,6 @@
 /**
- * With `--output-as json`, every command that changes something prints one JSON object, even when
- * it fails.
+ * Tests that, with `--output-as json`, every command that changes something prints one JSON object,
+ * even when the command fails.
  */
 import type { QuorateClient } from "@quorate/client";
 import { type CliEnvironment, createCli } from "@quorate/cli";
@@ -12,8 +12,8 @@ import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-envi
 import { runCli } from "../run-cli.ts";
 
 /**
- * Commands without `--output-as`: they are read-only, clean up after themselves (demo), or have
- * their own options (crm, pcs).
+ * The commands that are exempt from this test, because they are read-only, clean up after
+ * themselves (`demo`), or parse their own options (`crm`, `pcs`).
  */
 const READING: readonly string[] = [
   "check",

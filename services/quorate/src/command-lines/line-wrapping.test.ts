@@ -1,4 +1,4 @@
-/** Text output is wrapped to the terminal's width, and is not wrapped in a pipe. */
+/** Tests that text output is wrapped to the terminal's width, and is not wrapped in a pipe. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

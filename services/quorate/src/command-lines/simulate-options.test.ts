@@ -9,8 +9,8 @@ import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-envi
 import { runCli } from "../run-cli.ts";
 
 /**
- * The operation digests of an agent without parameters. The digest of a recurring operation
- * includes its timeout, here the default.
+ * The operation digests for an agent without parameters. The digest of a recurring operation also
+ * covers the operation's timeout, which is the default timeout here.
  */
 const DIGESTS = {
   once: "f2317cad3d54cec5d7d7aa7d0bf35cf8",
@@ -31,8 +31,8 @@ const primitive = (id: string): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"><utilization id="${id}-u"><nvpair id="${id}-uc" name="cpu" value="2"/></utilization><operations><op id="${id}-m" name="monitor" interval="10s"/></operations></primitive>`;
 
 /**
- * A CIB in which web runs on n1, and db, which needs the ticket `site`, runs on n2. The fence
- * device's password is `geheim`.
+ * A CIB in which the resource `web` runs on n1 and the resource `db` runs on n2. `db` needs the
+ * ticket `site`. The fence device's password is `geheim`.
  */
 const CIB = `<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1"><configuration>
   <crm_config><cluster_property_set id="cib-bootstrap-options"><nvpair id="o1" name="placement-strategy" value="utilization"/></cluster_property_set></crm_config>

@@ -69,7 +69,10 @@ function theirs(args: readonly string[]): string {
   });
 }
 
-/** Starts all resources with crm_simulate, so that the tests also read its history entries. */
+/**
+ * Starts all resources with Pacemaker's crm_simulate, so that the tests also cover operation
+ * history that Pacemaker wrote.
+ */
 function settle(name: string, grants: readonly string[]): void {
   for (let step = 0; step < 3; step += 1) {
     theirs(["-x", `${name}.xml`, "-S", "-t", WHEN, ...grants, "-O", `${name}.next.xml`]);
@@ -88,7 +91,10 @@ interface Synapse {
   readonly inputs: readonly string[];
 }
 
-/** Indexes a graph's synapses by action kind, key and node. Action ids differ between the tools. */
+/**
+ * Reads a transition graph, and indexes its `synapse` elements by action kind, key and node. Action
+ * ids cannot be used, because the two tools number actions differently.
+ */
 function readGraph(file: string): Map<string, Synapse> {
   const parsed = parseXml(readFileSync(join(directory, file), "utf8"));
   if (!parsed.ok) throw new Error(`${file} is not well-formed`);
@@ -125,8 +131,8 @@ function readGraph(file: string): Map<string, Synapse> {
 }
 
 /**
- * Attributes to ignore: a marker for Pacemaker's executor, and a name that crm_simulate omits for
- * unconfigured operations.
+ * The attributes that the comparison ignores. The first is a marker for Pacemaker's executor. The
+ * second is the operation name, which crm_simulate omits if the operation is not configured.
  */
 const UNCOMPARED: ReadonlySet<string> = new Set(["CRM_meta_probe_complete", "CRM_meta_name"]);
 
@@ -138,7 +144,10 @@ function sorted(attributes: Readonly<Record<string, string>>): Record<string, st
   );
 }
 
-/** Returns the sorted lines of one output section, without the reasons, which differ by tool. */
+/**
+ * Returns the sorted lines of one output section. The reason given for each action is removed,
+ * because the two tools word it differently.
+ */
 function sectionOf(text: string, title: string): string[] {
   const lines = text.split("\n");
   const from = lines.findIndex((line) => line.startsWith(title));
@@ -147,8 +156,8 @@ function sectionOf(text: string, title: string): string[] {
     (from < 0 ? [] : lines.slice(from + 1, to < 0 ? undefined : to))
       .filter((line) => line.startsWith("  * "))
       .map((line) => line.replace(/ {2}(due to|blocked).*$/, "").replaceAll(/ +/g, " "))
-      // crm_simulate's injected failure has no digest, so it treats the operation as changed and
-      // clears the failure at once
+      // Ignore `clear_failcount` actions. crm_simulate records an injected failure without a
+      // digest, so it treats the operation's definition as changed and clears the failure at once
       .filter((line) => !line.includes("clear_failcount"))
       .sort()
   );
@@ -208,8 +217,8 @@ describe.runIf(crmSimulate !== null)("matches crm_simulate", () => {
     );
   });
 
-  // crm_simulate adds 1 to the fail count for a failed start. A real cluster does that only with
-  // `start-failure-is-fatal=false`, so the test sets it
+  // crm_simulate adds 1 to the fail count for a failed start. A real cluster does so only with
+  // `start-failure-is-fatal=false`, so the test sets that option
   test("an operation that fails leaves the same state behind", async () => {
     const option =
       '<nvpair id="o-s" name="start-failure-is-fatal" value="false"/></cluster_property_set>';

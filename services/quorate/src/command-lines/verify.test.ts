@@ -14,7 +14,7 @@ interface Given {
   readonly constraints?: string;
   readonly more?: string;
   readonly status?: string;
-  /** Shell scripts, keyed by fence agent name. */
+  /** The shell script of each fake fence agent, keyed by agent name. */
   readonly agents?: Readonly<Record<string, string>>;
 }
 

@@ -1,4 +1,7 @@
-/** Every command that `why` suggests must be accepted verbatim and have the promised effect. */
+/**
+ * Tests that every command that `quorate why` suggests is accepted verbatim and has the promised
+ * effect.
+ */
 import { type Cib, applyOperation, parseCib, serializeCib } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import type { CliEnvironment } from "@quorate/cli";

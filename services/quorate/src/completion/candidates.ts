@@ -8,8 +8,8 @@ import { oneLine } from "../agents/render-agent.ts";
 import { type Candidate, type Wanted, texts } from "./pcs-arguments.ts";
 
 /**
- * Timeout for cluster queries, since the user is waiting. A healthy cluster answers in
- * milliseconds.
+ * The timeout for cluster queries. It is short, because the user is waiting for tab completion. A
+ * healthy cluster answers in milliseconds.
  */
 const CLUSTER_MS = 800;
 /** Timeout for loading modules and running agents, which can be slow on a busy machine. */
@@ -64,7 +64,10 @@ async function parametersOf(
   ];
 }
 
-/** Returns `name=`, plus `name=value` for each value that can be enumerated. */
+/**
+ * Returns the completions for an agent parameter: `name=`, plus `name=value` for each value if the
+ * possible values are known.
+ */
 function pairsOf(parameter: AgentParameter): readonly Candidate[] {
   const { name, type, options, required, shortDescription } = parameter;
   const about = `${required ? "(required) " : ""}${oneLine(shortDescription)}`;
@@ -108,7 +111,10 @@ async function queryStatus(cli: Cli): Promise<ClusterStatus | null> {
   return client === null ? null : withTimeout(CLUSTER_MS, client.status(), null);
 }
 
-/** Returns `otherwise` on a timeout or an error, because completion cannot display errors. */
+/**
+ * Returns the fallback value `otherwise` if the work times out or fails, because tab completion
+ * cannot display errors.
+ */
 async function withTimeout<Value, Other>(
   limitMs: number,
   work: Promise<Value>,

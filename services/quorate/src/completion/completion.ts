@@ -35,7 +35,10 @@ interface Question {
   readonly shell: Shell;
   /** The command line up to the cursor. */
   readonly line: string;
-  /** Bash's COMP_WORDBREAKS. Bash replaces only the text after the last of these characters. */
+  /**
+   * The value of Bash's COMP_WORDBREAKS: the characters at which Bash splits words. A completion
+   * replaces only the text after the last such character.
+   */
   readonly breaks: string;
 }
 
@@ -51,7 +54,7 @@ async function answers(
   const found = (await Promise.all(wanted.map((one) => candidatesFor(cli, one)))).flat();
   const current = typed.current.slice(before.length);
   const fit = found.filter(({ value }) => value.startsWith(current) && isNext(value, current));
-  // Once `name=` is typed, offer only its values
+  // Once the user has typed `name=`, offer only `name=value` candidates and not `name=` itself
   const added = fit.filter(({ value }) => value !== current || !value.endsWith("="));
   const kept = Math.max(-1, ...breaks.split("").map((mark) => typed.current.lastIndexOf(mark)));
   return added.map(({ value, about }) => {
@@ -62,8 +65,9 @@ async function answers(
 }
 
 /**
- * True if the candidate `value` should be offered after `current` was typed. `name=value` is
- * offered only once `name=` is typed, and `class:type` only once something is typed.
+ * True if the candidate `value` should be offered when the user has typed `current`. A `name=value`
+ * candidate is offered only after `name=` is typed. A `class:type` candidate is offered only after
+ * at least one character is typed.
  */
 function isNext(value: string, current: string): boolean {
   return current === "" ? !/=.|:/.test(value) : current.includes("=") || !/=./.test(value);

@@ -1,4 +1,7 @@
-/** Derives from the command definitions what may come next on a command line. */
+/**
+ * Determines, from the command definitions, which kinds of argument may come next on a partially
+ * typed command line.
+ */
 import type { Argument, Command, Option } from "commander";
 import type { TypedLine } from "./typed-line.ts";
 import { type Wanted, texts, wordsWanted } from "./pcs-arguments.ts";
@@ -7,7 +10,10 @@ export interface Expected {
   readonly wanted: readonly Wanted[];
   /** The prefix before the text being completed, such as `--section=`. */
   readonly before: string;
-  /** The line's `--connect` value, which selects the cluster to query for names. */
+  /**
+   * The value of `--connect` on the typed command line. It selects the cluster that is queried for
+   * resource and node names.
+   */
   readonly connect: string | null;
 }
 

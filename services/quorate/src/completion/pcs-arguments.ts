@@ -10,7 +10,7 @@ export interface Candidate {
 
 export type Wanted =
   | { readonly kind: "texts"; readonly texts: readonly Candidate[] }
-  /** `only` restricts the resource kind; null allows all kinds. */
+  /** Resource ids. If `only` is "group", only groups are offered. */
   | { readonly kind: "resources"; readonly only: "group" | null }
   | { readonly kind: "nodes" }
   /** Notification recipients. */
@@ -71,7 +71,10 @@ export function wordsWanted(path: readonly string[], given: readonly string[]): 
       return [];
   }
 
-  /** Completes the forms `A then B ...` and `A with B ...`. */
+  /**
+   * Returns the completions for a constraint of the form `A then B ...` or `A with B ...`. `word`
+   * is `then` or `with`.
+   */
   function joined(
     before: string,
     word: string,
@@ -88,7 +91,10 @@ function wordsOf(...values: readonly string[]): Wanted {
   return { kind: "texts", texts: texts(...values) };
 }
 
-/** Completes the words after the agent: its parameters, then the op, meta and clone clauses. */
+/**
+ * Returns the completions for the arguments after the agent name: the agent's parameters, then the
+ * `op`, `meta` and `clone` clauses.
+ */
 function serviceWords(given: readonly string[], parameters: Wanted): readonly Wanted[] {
   const parts = wordsOf("op", "meta", "clone", "promotable");
   const part = given.findLast((word) => /^(?:op|meta|clone|promotable)$/.test(word));
@@ -98,7 +104,10 @@ function serviceWords(given: readonly string[], parameters: Wanted): readonly Wa
   return [pairsOf(META_ATTRIBUTES), parts];
 }
 
-/** Offers `NAME=` for each option, and `NAME=VALUE` for each enumerable value. */
+/**
+ * Offers `NAME=` for each option, plus `NAME=VALUE` for each value if the option has a fixed set of
+ * values.
+ */
 function pairsOf(table: OptionTable): Wanted {
   const pairs = Object.entries(table).flatMap(([name, { kind }]) => {
     const values = kind === "boolean" ? ["true", "false"] : typeof kind === "string" ? [] : kind;

@@ -1,12 +1,16 @@
 /**
- * The bash and zsh completion scripts. They get their candidates from `quorate __complete`, one per
- * line, so new commands need no script change. The candidate `:files` requests file names.
+ * The bash and zsh completion scripts. Each script calls `quorate __complete`, which prints one
+ * candidate per line, so a new command needs no change to the scripts. The special candidate
+ * `:files` makes the shell complete file names.
  */
 
 export const SHELLS = ["bash", "zsh"] as const;
 export type Shell = (typeof SHELLS)[number];
 
-/** Identifies an installed script as Quorate's. */
+/**
+ * The first line of each completion script. It identifies an installed script as written by
+ * Quorate.
+ */
 export const SCRIPT_TITLE = "# Completion of quorate";
 
 const BASH = `${SCRIPT_TITLE} for bash: source <(quorate completion bash)

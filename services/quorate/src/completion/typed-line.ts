@@ -7,7 +7,10 @@ export interface TypedLine {
   readonly current: string;
 }
 
-/** `line` runs from the program name to the cursor. An unclosed quote ends at the cursor. */
+/**
+ * Splits `line`, the text from the program name up to the cursor, into words. An unclosed quote is
+ * treated as closed at the cursor.
+ */
 export function readTypedLine(line: string): TypedLine {
   const words: string[] = [];
   let word: string | null = null;

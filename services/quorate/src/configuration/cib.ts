@@ -71,7 +71,10 @@ interface VerifyOptions {
   readonly strict?: boolean;
 }
 
-/** Prints errors and warnings. Warnings cause a failure only with `strict`. */
+/**
+ * Validates a CIB and prints its errors and warnings. Warnings make the command fail only if
+ * `strict` is true.
+ */
 export async function verifyCib(
   cli: Cli,
   file: string | undefined,
@@ -107,7 +110,10 @@ interface ChangeOptions {
   readonly parent?: string;
 }
 
-/** Adds replace, modify, create and delete. All but replace require `--section`. */
+/**
+ * Adds the subcommands `replace`, `modify`, `create` and `delete`. All except `replace` require
+ * `--section`.
+ */
 function addChangeCommands(cib: Command, cli: Cli): void {
   const change = (name: string, description: string): Command =>
     cib

@@ -1,6 +1,6 @@
 /**
- * `quorate config prepare`: writes the nats-server files before a node's first start. The
- * nats-server unit runs it. Afterwards the policy-engine keeps the files up to date.
+ * `quorate config prepare`: writes the nats-server files before a node's first start. The systemd
+ * unit of nats-server runs this command. Afterwards the policy-engine keeps the files up to date.
  */
 import { mkdir } from "node:fs/promises";
 import { type Cli, EXIT, addChangeAction } from "@quorate/cli";
@@ -17,7 +17,7 @@ export function addConfigPrepareCommand(config: Command, cli: Cli): void {
 
 async function prepare(cli: Cli): Promise<number> {
   const { configFileOf, findNetwork, loadConfig, networkOfConfig, readKeyRing, writeBusFiles } =
-    await import("@quorate/runtime"); // slow to load
+    await import("@quorate/runtime"); // imported lazily: slow to load
   const { env } = cli.environment;
   const file = configFileOf(env);
   const config = loadConfig({ file, env: { ...env, ...(await environmentBeside(file)) } });

@@ -37,7 +37,7 @@ async function verify(
   { outputAs, quiet = false, strict = false }: VerifyOptions,
 ): Promise<number> {
   const { configFileOf, differenceNote, findNetwork, unencryptedBusWarning, verifyConfig } =
-    await import("@quorate/runtime"); // slow to load
+    await import("@quorate/runtime"); // imported lazily: slow to load
   const { environment } = cli;
   const { env } = environment;
   const place = environment.env["INIT_CWD"] ?? environment.cwd;
@@ -67,7 +67,10 @@ async function verify(
   return isValid && !(strict && problems.length > 0) ? EXIT.ok : EXIT.configuration;
 }
 
-/** Makes agent lookups use the paths in the file being verified. */
+/**
+ * Returns an environment in which agents are looked up in the directories configured in `file`, the
+ * quorate.yaml being verified.
+ */
 function asNode(environment: CliEnvironment, file: string): CliEnvironment {
   return { ...environment, env: { ...environment.env, QUORATE_CONFIG: file } };
 }
@@ -84,7 +87,7 @@ function printProblems({ environment }: Cli, problems: readonly ConfigProblem[])
   }
 }
 
-/** Orders problems by line number, with those that have no line last. */
+/** Orders problems by line number. Problems without a line number come last. */
 function byLine(a: ConfigProblem, b: ConfigProblem): number {
   return (a.line ?? Infinity) - (b.line ?? Infinity) || 0;
 }

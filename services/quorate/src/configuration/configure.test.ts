@@ -36,7 +36,10 @@ const CIB = `<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="4" num_up
 let directory: string;
 let cib: Cib;
 let operations: CibOperation[];
-/** A concurrent change to run just before each write arrives. */
+/**
+ * Simulates a concurrent change: the fake cluster calls this function just before it applies each
+ * write.
+ */
 let meanwhile: (() => void) | null;
 let out: string;
 let errors: string;

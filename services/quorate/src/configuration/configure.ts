@@ -24,7 +24,10 @@ import { type Target, changeCib, runSession, targetOf } from "@quorate/service-c
 import type { Command } from "commander";
 import { verifyCib } from "./cib.ts";
 
-/** Commands that crmsh scripts end with. They are accepted and do nothing. */
+/**
+ * Matches the commands with which crmsh scripts usually end. `quorate configure` accepts these
+ * commands and does nothing.
+ */
 const SESSION_WORDS = /^(?:commit|up|end|quit|exit|bye)$/;
 
 interface ConfigureOptions {
@@ -58,7 +61,7 @@ export function addConfigureCommand(program: Command, cli: Cli): void {
     .description("show and change the configuration in crmsh syntax")
     .option("--file <cib.xml>", "work on a CIB file instead of the cluster")
     .option("--dry-run", "show what would change, but change nothing")
-    .allowUnknownOption() // scores such as -inf: look like options
+    .allowUnknownOption() // needed because scores such as `-inf:` look like options
     .addHelpText("after", FORMS)
     .action(
       cli.action((words: readonly string[], options: ConfigureOptions) => {

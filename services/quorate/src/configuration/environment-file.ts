@@ -3,7 +3,10 @@ import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Variables, parseEnvironment } from "@quorate/core";
 
-/** Reads the file `environment` next to `configFile`. Returns no variables if it is unreadable. */
+/**
+ * Reads the file named `environment` in the directory of `configFile`. Returns no variables if that
+ * file is unreadable.
+ */
 export async function environmentBeside(configFile: string): Promise<Variables> {
   try {
     return parseEnvironment(await readFile(join(dirname(configFile), "environment"), "utf8"));

@@ -114,7 +114,8 @@ async function textOf(file: string | null): Promise<string | null> {
 }
 
 /**
- * Before bootstrap, checks the initial CIB. Afterwards, compares `nodes` with the stored members.
+ * If the cluster is not bootstrapped yet, checks the initial CIB. Otherwise compares the `nodes`
+ * list in quorate.yaml with the member list stored on this node.
  */
 async function clusterProblems(config: QuorateConfig): Promise<Found[]> {
   const { readRoster } = await import("@quorate/runtime");

@@ -1,10 +1,16 @@
-/** `quorate demo`: replaces this process with the demo, a failover in a local five-node cluster. */
+/**
+ * `quorate demo`: replaces this process with the demo program, which shows a failover in a local
+ * five-node cluster.
+ */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import type { Command } from "commander";
 
-/** The npm package has the demo next to this module. A checkout has it in scripts/. */
+/**
+ * The possible paths of the demo program. In the npm package it is next to this module, and in a
+ * source checkout it is in scripts/.
+ */
 const DEMO_PATHS = ["./demo.js", "../../../scripts/demo.mjs", "../../../../scripts/demo.mjs"];
 
 export function addDemoCommand(program: Command, cli: Cli): void {

@@ -32,7 +32,10 @@ const completed = (elapsedMs: string) =>
     data: { from: "n1", to: "n2", elapsedMs },
   }) as const;
 
-/** Undefined simulates a node whose version does not report its timers. */
+/**
+ * The failure detection timers that the fake node reports. Undefined simulates an older version
+ * that reports no timers.
+ */
 let timers: ClusterStatus["timers"];
 
 /** A cluster that has failed over twice. */
@@ -51,7 +54,7 @@ const client: Pick<QuorateClient, "status" | "cibQuery" | "followEvents" | "clos
   close() {},
 };
 
-/** Standard input. */
+/** The text that the command reads from standard input. */
 let document = CIB;
 
 async function run(

@@ -71,8 +71,8 @@ export function budgetOf(cib: Cib, settings: NoticeSettings, nowMs: number): Fai
 }
 
 /**
- * Returns the cluster's node names. A CIB that was never used may list no nodes; the names are then
- * taken from fence devices or constraints.
+ * Returns the cluster's node names. A CIB that no cluster has used yet may list no nodes; the names
+ * are then taken from fence devices or constraints.
  */
 function nodesOf(cib: Cib): readonly string[] {
   const listed = fullNodes(cib);
@@ -82,7 +82,10 @@ function nodesOf(cib: Cib): readonly string[] {
   return [...new Set(fed.length > 0 ? fed : preferredNodes(cib))];
 }
 
-/** Returns the nodes named in location constraints. A Heartbeat 2 CIB may name them only there. */
+/**
+ * Returns the nodes named in location constraints. In a Heartbeat 2 CIB, these constraints may be
+ * the only place where nodes are named.
+ */
 function preferredNodes({ root }: Cib): readonly string[] {
   const constraints = child(child(root, "configuration") ?? root, "constraints");
   return [...descendants(constraints ?? root)].flatMap((element) => {
@@ -118,8 +121,8 @@ export async function runningSettings(cli: Cli): Promise<NoticeSettings> {
 }
 
 /**
- * Returns the failure detection timers to assume for a CIB file: those configured on this machine,
- * or the defaults if this machine is not a node.
+ * Returns the failure detection timers to assume for a CIB file. Uses the timers configured on this
+ * machine, or the default timers if this machine is not a node.
  */
 export async function noticeSettings(cli: Cli): Promise<NoticeSettings> {
   return (await configuredSettings(cli)) ?? DEFAULT_SETTINGS;
@@ -134,7 +137,10 @@ async function configuredSettings(cli: Cli): Promise<NoticeSettings | null> {
   return detectionTimers(loadConfig({ file, env: {} }));
 }
 
-/** Returns each group's last failover among the events that the cluster still stores. */
+/**
+ * Returns each resource group's most recent failover, as found in the events that the cluster still
+ * stores.
+ */
 async function lastFailovers(cli: Cli): Promise<ReadonlyMap<string, MeasuredFailover>> {
   const last = new Map<string, MeasuredFailover>();
   let failure: Error | null = null;

@@ -6,7 +6,9 @@ import type { FailoverBudget, FenceBudget, GroupBudget } from "@quorate/policy-e
 export interface MeasuredFailover {
   readonly from: string;
   readonly to: string;
-  /** The time from declaring `from` lost until the failover completed. */
+  /**
+   * The time from the moment when the node `from` was declared lost until the failover completed.
+   */
   readonly elapsedMs: number;
   readonly atMs: number;
 }
@@ -56,7 +58,10 @@ function fencingRows(fencing: FailoverBudget["fencing"]): readonly Row[] {
   ];
 }
 
-/** Describes a node's fencing path, for example `60s by ipmi2, else pdu1 and pdu2`. */
+/**
+ * Describes how long fencing a node can take and which devices are tried, for example `60s by
+ * ipmi2, else pdu1 and pdu2`.
+ */
 function fencePathText({ steps, maxMs }: FenceBudget): string {
   if (steps.length === 0) return "never: no fence device can fence it";
   const levels = [...new Set(steps.map(({ level }) => level))].map((level) =>

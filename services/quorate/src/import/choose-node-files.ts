@@ -1,6 +1,7 @@
 /**
- * Chooses the file format for an imported node. A new cluster is encrypted and manages its own
- * addresses. A node that rejoins a cluster imported by 0.2.0 needs the older, unencrypted format.
+ * Chooses between the encrypted and the unencrypted set of configuration files for an imported
+ * node. A new cluster is encrypted and manages its own addresses. A node that rejoins a cluster
+ * that was imported with Quorate 0.2.0 needs the older, unencrypted files.
  */
 import { join } from "node:path";
 import { CommandFailure, EXIT } from "@quorate/cli";
@@ -10,8 +11,8 @@ import type { Machine } from "./local-machine.ts";
 export interface NodeFileSet {
   readonly files: readonly SetupFile[];
   /**
-   * The name of an existing node that runs unencrypted, if these files use the unencrypted format
-   * to match it. Null if the files are for a secure cluster.
+   * Null if the files are for an encrypted cluster. Otherwise, the name of the existing node that
+   * runs unencrypted, and so forces this node to run unencrypted too.
    */
   readonly unencryptedPeer: string | null;
 }
@@ -26,7 +27,10 @@ interface Sources {
 const CONFIG = "quorate.yaml";
 const BUS = "nats-server.conf";
 
-/** @throws CommandFailure if the node would start with another cluster's data */
+/**
+ * Returns the configuration files to write for this node.
+ * @throws CommandFailure if the node would start with another cluster's data
+ */
 export async function chooseNodeFiles(setup: NodeSetup, sources: Sources): Promise<NodeFileSet> {
   const { secret, folder, machine } = sources;
   const [secure, plain] = [secureFiles(setup, secret), plainFiles(setup, secret)];
@@ -65,7 +69,10 @@ function textOf(files: readonly SetupFile[], path: string): string {
   return files.find((file) => file.path === path)?.text ?? "";
 }
 
-/** Returns null if the file is unreadable. The later write reports the error. */
+/**
+ * Returns the text of a file in the output directory, or null if the file is unreadable. The error
+ * is reported later, when the file is written.
+ */
 async function textIn(folder: string, path: string): Promise<string | null> {
   const { readText } = await import("@quorate/runtime");
   return readText(join(folder, path)).catch(() => null);

@@ -1,4 +1,7 @@
-/** Runs the replacement for the 2007 document's configure script in several common shells. */
+/**
+ * Runs pvfs2-ha-heartbeat-configure.sh in several common shells. That script replaces the script of
+ * the same purpose in the 2007 PVFS2 failover document (see docs/glossary.md).
+ */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +13,10 @@ import { findDebianProgram } from "../../../../integration-tests/peers/debian-pr
 const PROJECT = join(import.meta.dirname, "..", "..", "..", "..");
 const SCRIPT = join(PROJECT, "deploy", "pvfs2", "pvfs2-ha-heartbeat-configure.sh");
 const KEY = "dcdebc13c41977eac8cca0023266a8b16d234262";
-/** `import` connects to the other nodes, so use loopback addresses where nothing listens. */
+/**
+ * The nodes have loopback addresses on which nothing listens, because `quorate import` tries to
+ * connect to the other nodes.
+ */
 const NODES = ["node1=127.77.0.1", "node2=127.77.0.2", "node3=127.77.0.3"];
 const ISOLATE_NETWORK = "unshare --net";
 
@@ -42,7 +48,7 @@ function run(shell: readonly string[], args: readonly string[], input = ""): Pro
       { cwd: directory, env, timeout: 60_000 },
       (error, _, errors) => resolve({ exit: error === null ? 0 : Number(error.code), errors }),
     );
-    // the script does not read its input if it rejects its arguments
+    // Ignore write errors: a script that rejects its arguments exits without reading standard input
     child.stdin?.on("error", () => {});
     child.stdin?.end(input);
   });

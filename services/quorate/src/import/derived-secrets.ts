@@ -1,6 +1,6 @@
 /**
- * Derives the new secrets from the old cluster's shared key, so that every node computes the same
- * values. HKDF (RFC 5869) ensures that no secret reveals another.
+ * Derives the new cluster's secrets from the old cluster's shared key, so that every node computes
+ * the same values. HKDF (RFC 5869) ensures that no derived secret can be computed from another.
  */
 import { hkdfSync } from "node:crypto";
 import type { SecretPurpose } from "@quorate/setup";

@@ -1,4 +1,7 @@
-/** Detects from its INFO greeting whether another node's nats-server is unencrypted. */
+/**
+ * Detects whether another node's nats-server is unencrypted, by reading the INFO line that the
+ * server sends to each new client.
+ */
 import { connect } from "node:net";
 
 const PORT = 4_222;
@@ -6,8 +9,8 @@ const ANSWER_MS = 1_000;
 const LENGTH_MAX = 16_384;
 
 /**
- * True if the address runs an unencrypted nats-server for this cluster, as earlier versions set it
- * up. False if nothing answers.
+ * True if an unencrypted nats-server for this cluster listens at `address`. Earlier Quorate
+ * versions set up such servers. False if nothing answers.
  */
 export async function hasPlainBus(
   address: string,

@@ -138,7 +138,7 @@ async function expectUsable(dir: string): Promise<void> {
   mkdirSync(paths.data, { recursive: true });
   const ring = { key, former: null };
   await writeBusFiles({ paths, cluster, node, network: initialNetwork!, ring, now: new Date() });
-  // Use the same layout as the systemd unit: see bin/quorate-bus-files
+  // Create the same directory layout as the systemd unit does (see bin/quorate-bus-files)
   const run = join(directory, dir, "run");
   mkdirSync(join(run, "credentials", "unit"), { recursive: true });
   cpSync(paths.data, join(run, "quorate-bus"), { recursive: true });
@@ -221,7 +221,8 @@ test("generates identical files on every node, except for the node name", async 
   );
 });
 
-// Nodes may be set up by different releases
+// The nodes of one cluster may be imported with different Quorate releases, and must still get the
+// same secrets
 test("derives the same secrets from a key in all releases", async () => {
   plainAddress = "10.77.0.3";
   await run([...HEARTBEAT, "--output-dir", "new"]);

@@ -103,7 +103,10 @@ export async function importCluster(
   };
 }
 
-/** Warns about nodes that are only in the CIB, because the cluster would treat them as lost. */
+/**
+ * Warns about nodes that are in the CIB but not in the old cluster's node list, because the new
+ * cluster would treat these nodes as lost.
+ */
 function leftOver(cib: readonly CibNode[], names: readonly string[]): readonly ImportNote[] {
   const text = "appears only in the CIB: remove it there, or the cluster will treat it as lost";
   return cib
@@ -149,7 +152,10 @@ function rejectUnknownNodes(given: readonly string[], names: readonly string[]):
   throw usage(`--address: ${unknownNode} is not one of the nodes ${names.join(", ")}`);
 }
 
-/** Finds the local node by `--node`, or else by the full or short host name. */
+/**
+ * Returns the name of the local node: the value of `--node`, or else the node name that matches the
+ * full or short host name.
+ */
 function ownName(given: string | undefined, hostname: string, names: readonly string[]): string {
   const node =
     given === undefined
@@ -192,12 +198,14 @@ function requireAddresses(addresses: NodeAddresses): void {
 }
 
 /**
- * Validates the generated quorate.yaml with the services' parser, to fail now and not at startup.
+ * Validates the generated quorate.yaml with the parser that the services use, so that an error is
+ * reported now instead of when the services start.
  */
 async function validateGeneratedConfig(files: readonly SetupFile[]): Promise<void> {
   const { parseConfig } = await import("@quorate/runtime");
   const text = files.find(({ path }) => path === "quorate.yaml")?.text ?? "";
-  // ignore any network that another cluster stored on this machine
+  // Use an empty data path, so that the parser ignores any network configuration that another
+  // cluster stored on this machine
   const env = { QUORATE_PATHS_DATA: NO_DIRECTORY };
   try {
     parseConfig({ file: "quorate.yaml", text, env });

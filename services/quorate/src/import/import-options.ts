@@ -21,7 +21,10 @@ export type OldFiles =
   | { readonly kind: "heartbeat"; readonly config: string; readonly key: string }
   | { readonly kind: "corosync"; readonly config: string; readonly key: string | null };
 
-/** @throws CommandFailure unless the options select exactly one of Heartbeat 2 and Corosync. */
+/**
+ * Returns the paths of the old cluster's configuration files.
+ * @throws CommandFailure unless the options select exactly one of Heartbeat 2 and Corosync.
+ */
 export function oldFiles({ haCf, authkeys, corosyncConf, authkey }: ImportOptions): OldFiles {
   if ((haCf === undefined) === (corosyncConf === undefined)) {
     throw usage("give either --ha-cf and --authkeys (Heartbeat), or --corosync-conf");
@@ -38,7 +41,8 @@ export function oldFiles({ haCf, authkeys, corosyncConf, authkey }: ImportOption
 }
 
 /**
- * Groups `NAME=ADDRESS` values by node, keeping their order and the first spelling of each name.
+ * Groups `NAME=ADDRESS` values by node, keeping their order. If a node name is spelled in several
+ * ways, the first spelling is used.
  */
 export function readAddresses(
   texts: readonly string[],

@@ -6,18 +6,21 @@ import { unitsOf } from "../bootstrap/systemd-units.ts";
 export interface ImportReport {
   readonly setup: NodeSetup;
   /**
-   * The name of an existing node that runs unencrypted, if this node was set up unencrypted to
-   * match it. Null if the cluster is secure.
+   * Null if the cluster is encrypted. Otherwise, the name of the existing node that runs
+   * unencrypted, and so forces this node to run unencrypted too.
    */
   readonly unencryptedPeer: string | null;
   readonly folder: string;
   /** True if the files were written to /etc/quorate, where the services read them. */
   readonly isInPlace: boolean;
   readonly files: readonly { readonly path: string; readonly isNew: boolean }[];
-  /** If `isInCib` is false, the administrator still has to set the property. */
+  /**
+   * The chosen `pause-tolerance`. If `isInCib` is false, the administrator still has to set that
+   * cluster property.
+   */
   readonly pauseTolerance: { readonly value: string; readonly isInCib: boolean };
   readonly notes: readonly ImportNote[];
-  /** Why the old key is weak, or null if it is strong. */
+  /** Why the old cluster's shared key is weak, or null if the key is strong. */
   readonly weakKey: string | null;
   readonly keyFile: string | null;
 }

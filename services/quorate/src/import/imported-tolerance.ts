@@ -1,4 +1,7 @@
-/** Carries the old cluster's effective dead time over as the property `pause-tolerance`. */
+/**
+ * Converts the old cluster's effective dead time (how long a node may be silent before it is
+ * declared dead) to the cluster property `pause-tolerance`.
+ */
 import { join } from "node:path";
 import {
   type Cib,
@@ -14,9 +17,12 @@ import { cibFile } from "./initial-cib.ts";
 
 export interface ImportedTolerance {
   readonly value: string;
-  /** False if the administrator still has to set the property. */
+  /**
+   * True if the initial CIB sets `pause-tolerance`. If false, the administrator still has to set
+   * that property.
+   */
   readonly isInCib: boolean;
-  /** The new cluster's initial CIB, or null without `--cib`. */
+  /** The new cluster's initial CIB, or null if `--cib` was not given. */
   readonly file: SetupFile | null;
   readonly note: ImportNote;
 }

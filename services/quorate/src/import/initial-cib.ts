@@ -15,7 +15,7 @@ import { QuorateError } from "@quorate/core";
 import type { CibNode, SetupFile } from "@quorate/setup";
 
 /**
- * Prints any problems to standard error.
+ * Reads and validates the old cluster's CIB. Prints any problems to standard error.
  * @throws QuorateError QUORATE_CIB_INVALID
  */
 export async function readOldCib(cli: Cli, file: string): Promise<Cib> {
@@ -36,7 +36,8 @@ export function cibNodes({ root }: Cib): readonly CibNode[] {
 }
 
 /**
- * Drops the old cluster's status. The file is secret because it may hold fence device passwords.
+ * Returns the initial CIB file, without the old cluster's status section. The file is marked
+ * secret, because it may hold fence device passwords.
  */
 export function cibFile({ root }: Cib): SetupFile {
   const text = `${serializeXml(withSection(root, makeElement("status")), { indent: true }).trimEnd()}\n`;

@@ -8,20 +8,23 @@ import { hasPlainBus } from "./detect-unencrypted-nats.ts";
 
 export interface Machine {
   readonly hostname: string;
-  /** Returns this machine's address in the same subnet as `address`, or null if it has none. */
+  /**
+   * Returns this machine's address in the same subnet as `address`, or null if this machine has no
+   * address in that subnet.
+   */
   localAddressInSubnet(address: string): string | null;
   /** Resolves a host name. Returns no addresses if the name is unknown or the lookup times out. */
   lookup(name: string): Promise<readonly string[]>;
-  /** True if the address runs an unencrypted nats-server for this cluster. */
+  /** True if an unencrypted nats-server for this cluster listens at `address`. */
   hasPlainBus(address: string, cluster: string): Promise<boolean>;
   /**
-   * Returns the data directory if `directory` is /etc/quorate and the machine already stores a
-   * cluster's network. Otherwise returns null.
+   * Returns the node's data directory if an earlier cluster has stored its network configuration
+   * there. Checks only if the output `directory` is /etc/quorate. Otherwise returns null.
    */
   existingDataDirectory(directory: string): Promise<string | null>;
 }
 
-/** Limits the wait for an unreachable name server. */
+/** The timeout for name lookups, so that an unreachable name server does not block the import. */
 const LOOKUP_MS = 5_000;
 
 export function localMachine(): Machine {
@@ -44,11 +47,11 @@ function localAddressInSubnet(address: string): string | null {
 }
 
 /**
- * Uses the system resolver through getent, because a process can be killed on timeout and a
- * resolver call cannot.
+ * Resolves a host name by running `getent`. A child process can be killed on timeout, whereas a
+ * direct call to the system resolver cannot be cancelled.
  */
 async function lookup(name: string): Promise<readonly string[]> {
-  if (name.startsWith("-")) return []; // getent would parse it as an option
+  if (name.startsWith("-")) return []; // getent would parse the name as an option
   const { runProcess } = await import("@quorate/runtime");
   const { code, stdout } = await runProcess({
     command: "getent",

@@ -3,7 +3,7 @@ import { open } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type CliEnvironment, CommandFailure, EXIT } from "@quorate/cli";
 
-/** Far larger than any real configuration file. */
+/** The maximum file size, which is far larger than any real configuration file. */
 const BYTES_MAX = 131_072;
 
 export async function readOldFile(file: string, environment: CliEnvironment): Promise<string> {

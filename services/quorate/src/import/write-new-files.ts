@@ -32,7 +32,10 @@ export async function writeNewFiles(
   return written;
 }
 
-/** True if the file exists with this content, false if it is missing. Throws if it differs. */
+/**
+ * True if the file exists with this content, and false if the file is missing. Throws if the file
+ * exists with different content.
+ */
 async function hasContent(path: string, { text, secret }: SetupFile): Promise<boolean> {
   let there: string;
   try {

@@ -1,17 +1,23 @@
-/** Checks that a new version can run on this machine before it replaces the current one. */
+/**
+ * Checks that a new Quorate version can run on this machine, before the new version replaces the
+ * current version.
+ */
 import { join } from "node:path";
 import { CommandFailure, EXIT } from "@quorate/cli";
 import { runProcess } from "@quorate/runtime";
 
 /**
- * The services to test. Each is started without a configuration, so it loads all its modules and
- * then exits.
+ * The services to test. Each service is started without a configuration file, which makes it load
+ * all its modules and then exit.
  */
 const PROGRAMS = ["policy-engine", "membership", "executor", "fencing-gateway", "notifier"];
 const NO_CONFIGURATION = "/dev/null/none";
 const TIMEOUT_MS = 120_000;
 
-/** @throws CommandFailure naming the service that does not start, and the reason. */
+/**
+ * Test-starts each service of the Quorate version in `directory`.
+ * @throws CommandFailure naming the service that does not start, and the reason.
+ */
 export async function checkVersion(directory: string): Promise<void> {
   for (const program of PROGRAMS) {
     const command = join(directory, "bin", `quorate-${program}`);

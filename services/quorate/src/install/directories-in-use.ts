@@ -18,8 +18,8 @@ export function directoriesInUse(directories: readonly string[], proc = "/proc")
 }
 
 /**
- * Returns the paths that a process refers to. Each gets a trailing slash, so that a directory name
- * does not match a longer name.
+ * Returns the paths that a process refers to. Each path gets a trailing slash, so that a search for
+ * `/a/b/` does not match `/a/bc`.
  */
 function pathsUsedBy(process: string): string {
   const links = ["cwd", "exe", ...listed(join(process, "fd")).map((name) => join("fd", name))];

@@ -1,4 +1,4 @@
-/** Hashes a directory tree, and copies one durably. */
+/** Computes the hash of a directory tree, and copies a directory tree durably (with fsync). */
 import { createHash } from "node:crypto";
 import {
   chmodSync,
@@ -18,21 +18,22 @@ import { join } from "node:path";
 
 const READ_BYTES = 1 << 20;
 /**
- * While copying, call fsync after this many bytes. A larger flush could block the services' writes
- * for seconds, so that the node would be declared lost.
+ * While copying, fsync is called after this many bytes. Flushing more data at once could block the
+ * services' disk writes for seconds, and the node would then be declared lost.
  */
 const UNWRITTEN_BYTES_MAX = 4 << 20;
 const EXECUTABLE = 0o111;
 
 interface Entry {
-  /** Relative to the root of the tree. */
+  /** The entry's path, relative to the root of the tree. */
   readonly path: string;
   readonly kind: "folder" | "file" | "link";
   readonly isExecutable: boolean;
 }
 
 /**
- * Returns the SHA-256 of the names, contents and executable bits. Ignores owners and timestamps.
+ * Returns a SHA-256 over the names, contents and executable bits of all files in the tree. Ignores
+ * owners and timestamps.
  */
 export function digestOf(directory: string): string {
   const hash = createHash("sha256");
@@ -55,7 +56,10 @@ export function digestOf(directory: string): string {
   return hash.digest("hex");
 }
 
-/** The copy is world-readable, regardless of the umask. `to` must not exist. */
+/**
+ * Copies the directory tree `from` to `to`, which must not exist, and fsyncs the copy. The copy is
+ * world-readable, regardless of the umask.
+ */
 export function copyDurably(from: string, to: string): void {
   mkdirSync(to, { recursive: true });
   chmodSync(to, 0o755);

@@ -7,7 +7,10 @@ import type { InstallPaths } from "./install-paths.ts";
 
 const MODE = 0o644;
 
-/** Returns the existing files that Quorate did not write. They are left unchanged. */
+/**
+ * Installs the completion script for each shell. An existing file that Quorate did not write is
+ * left unchanged. Returns the paths of such files.
+ */
 export async function installCompletions({
   completions,
 }: Pick<InstallPaths, "completions">): Promise<readonly string[]> {

@@ -3,9 +3,14 @@ import { join } from "node:path";
 import type { Shell } from "../completion/scripts.ts";
 
 export interface InstallPaths {
-  /** The symlink to the current version. The units and the configuration use this path. */
+  /**
+   * The symlink to the current version's directory. The systemd units and quorate.yaml use this
+   * path.
+   */
   readonly current: string;
-  /** Holds one directory per version, and the `previous` symlink. */
+  /**
+   * The directory that holds one subdirectory per installed version, and the `previous` symlink.
+   */
   readonly versions: string;
   readonly previous: string;
   /** The directory where the configuration expects Quorate's resource agents. */
@@ -21,7 +26,10 @@ export interface InstallPaths {
   readonly cache: string;
 }
 
-/** `root` is "/" unless installing into another system's image. */
+/**
+ * Returns the installation paths below `root`. `root` is "/", except when installing into an image
+ * of another system.
+ */
 export function installPaths(root: string): InstallPaths {
   const versions = join(root, "usr/lib/quorate-versions");
   return {

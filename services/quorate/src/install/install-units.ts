@@ -8,11 +8,18 @@ const MODE = 0o644;
 
 export interface InstalledUnits {
   readonly changed: readonly string[];
-  /** The units that had local edits. Each edited file is saved as NAME.old. */
+  /**
+   * The unit files that the administrator had edited. Each edited file is saved as NAME.old before
+   * it is replaced.
+   */
   readonly edited: readonly string[];
 }
 
-/** `before` is the previous version's directory, which is used to detect local edits. */
+/**
+ * Copies the systemd units from the directory `version` to the directory `units`. `before` is the
+ * previous version's directory. An installed unit that differs from the previous version's copy
+ * counts as locally edited.
+ */
 export async function installUnits(
   version: string,
   { units, before }: { readonly units: string; readonly before: string | null },

@@ -1,7 +1,7 @@
 /**
- * Installs the version that this command belongs to and makes it current. Each version has its own
- * directory, and the symlink `/usr/lib/quorate` is switched atomically. So agents are never
- * missing, and running processes keep the files they started with.
+ * Installs the Quorate version that is running this command, and makes that version current. Each
+ * version has its own directory, and the symlink `/usr/lib/quorate` is switched atomically. As a
+ * result, agents are never missing, and running processes keep the files that they started with.
  */
 import {
   existsSync,
@@ -22,35 +22,46 @@ import { removeOldCache, removeOldVersions } from "./old-versions.ts";
 import type { InstallPaths } from "./install-paths.ts";
 import { inspectPath, replaceDirectory, switchLink } from "./switch-link.ts";
 
-/** The path that the units and the configuration use. It is not prefixed with `--root`. */
+/**
+ * The path of the current version, as written in the systemd units and in quorate.yaml. The
+ * `--root` option does not apply to this path.
+ */
 const CURRENT = "/usr/lib/quorate";
 const DIGEST_LENGTH = 8;
 /** Matches the targets of symlinks created by npm or by this command. */
 const OUR_LINK = /(?:^|\/)quorate(?:-versions\/[^/]+)?\/(?:bin|dist\/man)\//;
-/** Matches Pacemaker tool symlinks that point to `quorate`: see deploy/crm-tools/install.sh. */
+/**
+ * Matches the target of a symlink that is named after a Pacemaker tool and points to `quorate`. See
+ * deploy/crm-tools/install.sh.
+ */
 const OUR_TOOL = /(?:^|\/)quorate(?:-versions\/[^/]+)?\/bin\/quorate$/;
 
 export interface Installed {
   /** The name of the version's directory. */
   readonly version: string;
-  /** The previous version's directory, or null if there was none or the version is unchanged. */
+  /**
+   * The previous version's directory. Null if no version was installed before, or if the same
+   * version was reinstalled.
+   */
   readonly before: string | null;
   readonly units: InstalledUnits;
   readonly removed: readonly string[];
   /**
-   * Existing files that Quorate did not install, at paths where it wants to put a command, manual
-   * page or completion script.
+   * The paths at which a command, manual page or completion script could not be installed, because
+   * a file that Quorate did not install is already there.
    */
   readonly foreignFiles: readonly string[];
 }
 
 export interface InstallOptions {
   readonly paths: InstallPaths;
-  /** Prints a progress message. */
   readonly printProgress: (text: string) => void;
 }
 
-/** `source` is the npm package's directory, including its dependencies. */
+/**
+ * Installs the version in `source` and makes it current. `source` is the npm package's directory,
+ * including its dependencies.
+ */
 export async function installVersion(source: string, options: InstallOptions): Promise<Installed> {
   const { paths, printProgress } = options;
   const { version } = JSON.parse(readFileSync(join(source, "package.json"), "utf8")) as {

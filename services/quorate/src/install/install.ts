@@ -60,8 +60,9 @@ function reload(): Promise<boolean> {
 }
 
 /**
- * Starts the guard unit of each running service. A guard unit makes the node leave the cluster
- * before the service stops. Services that an earlier version started do not have one yet.
+ * Starts the guard unit of each running service. A guard unit is a systemd unit that makes the node
+ * leave the cluster before the service stops. A service that an earlier Quorate version started has
+ * no running guard unit yet.
  */
 async function startGuards(): Promise<void> {
   for (const name of GUARDED_SERVICES) {

@@ -16,9 +16,9 @@ export function removeOldVersions(versions: string, kept: ReadonlySet<string>): 
 }
 
 /**
- * Removes compile cache files that are older than every installed version in `kept`. Each version
- * has its own path and the cache is keyed by path, so such files can only belong to removed
- * versions.
+ * Removes the compile cache files that are older than all installed versions in `kept`. The cache
+ * is keyed by path and each version has its own path, so these files can only belong to versions
+ * that were removed.
  */
 export function removeOldCache(cache: string, kept: ReadonlySet<string>): void {
   const oldestMs = Math.min(...[...kept].map((directory) => statSync(directory).ctimeMs));

@@ -1,4 +1,4 @@
-/** Switches symlinks atomically, so that the path always exists. */
+/** Changes the target of a symlink atomically, so that the symlink exists at all times. */
 import { lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { sync } from "./file-tree.ts";
@@ -15,7 +15,10 @@ export function inspectPath(path: string): PathState {
   return stat.isSymbolicLink() ? { kind: "link", target: readlinkSync(path) } : { kind: "other" };
 }
 
-/** `path` must be a symlink or absent. Returns true if the link was changed. */
+/**
+ * Points the symlink `path` at `target`. `path` must be a symlink or must not exist. Returns true
+ * if the link was changed.
+ */
 export function switchLink(path: string, target: string): boolean {
   const present = inspectPath(path);
   if (present.kind === "link" && present.target === target) return false;
@@ -27,8 +30,9 @@ export function switchLink(path: string, target: string): boolean {
 }
 
 /**
- * Moves the directory at `path` to `aside` and puts a symlink in its place. Uses Perl for an atomic
- * exchange, which Node.js lacks. Falls back to two renames if the exchange fails.
+ * Moves the directory at `path` to `aside`, and puts a symlink to `target` in its place. Runs Perl
+ * to swap the two atomically, because Node.js has no call for that. Falls back to two renames if
+ * the swap fails.
  */
 export async function replaceDirectory(path: string, target: string, aside: string): Promise<void> {
   const fresh = newLink(path, target);

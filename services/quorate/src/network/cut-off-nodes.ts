@@ -9,7 +9,8 @@ interface Change {
 
 /**
  * Returns the nodes that are reachable now, but only over links that the change would alter.
- * `status` comes from one node, so only that node's links to the others are considered.
+ * `status` is the view of a single node, so only the links between that node and the other nodes
+ * are considered.
  */
 export function cutOffNodes(
   { node: self, nodes }: Pick<ClusterStatus, "node" | "nodes">,
@@ -26,8 +27,8 @@ export function cutOffNodes(
 }
 
 /**
- * True if the change alters the node's address on this link. The `nats` link is not listed in
- * `links`, because it uses the node's main address.
+ * True if the change alters the node's address on this link. The `nats` link is a special case: it
+ * has no entry in `links` and uses the node's main address.
  */
 function isChanged(node: string, link: string, { before, after }: Change): boolean {
   const addressIn = ({ nodes, links }: ClusterNetwork): string | undefined =>

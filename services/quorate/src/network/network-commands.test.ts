@@ -17,7 +17,7 @@ const NETWORK: ClusterNetwork = {
 
 let document: { version: number; text: string } | null = null;
 let up: readonly string[] = [];
-/** If true, another client changes the document just before the next write. */
+/** If true, another client changes the network document just before the next write. */
 let isOvertaken = false;
 let out = "";
 let errors = "";

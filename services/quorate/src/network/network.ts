@@ -140,7 +140,10 @@ async function present(cli: Cli): Promise<Present> {
   throw new CommandFailure(EXIT.badData, message);
 }
 
-/** Applies `make` to the network document, and retries after a concurrent change. */
+/**
+ * Changes the cluster's stored network configuration with the function `make`. Retries if another
+ * client changed the configuration concurrently.
+ */
 function change(
   cli: Cli,
   options: ChangeOptions & { readonly isHarmless?: boolean },
@@ -214,7 +217,10 @@ function linkOf(
   };
 }
 
-/** Rejects host names, because DNS may be unavailable during a network fault. */
+/**
+ * Returns `address` if it is an IP address. Rejects host names, because DNS may be unavailable
+ * during a network fault.
+ */
 function numeric(address: string): string {
   if (isIP(address.split("%")[0] ?? "") !== 0) return address;
   throw new CommandFailure(EXIT.usage, `expected a numeric address, got "${address}"`);

@@ -1,4 +1,7 @@
-/** The last step of `quorate node stop`: a node is safe to stop once its watchdog is disarmed. */
+/**
+ * Waits for a node's watchdog to be disarmed, as the last step of `quorate node stop`. Only then is
+ * it safe to stop the node's services.
+ */
 import { WATCHDOG_ATTRIBUTE, isWatchdogArmed } from "@quorate/cib";
 import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
@@ -10,7 +13,8 @@ import type { ClusterStatus, NodeStatus } from "@quorate/wire";
 const DISARM_SECONDS_MAX = 30;
 
 /**
- * Returns at once if `seconds` is 0, or if the node is not waiting to disarm its watchdog.
+ * Waits until the node's watchdog is disarmed. Returns at once if `seconds` is 0, or if the node is
+ * not about to disarm its watchdog.
  * @throws CommandFailure if the watchdog is still armed after the timeout.
  */
 export async function awaitDisarmed(
@@ -41,8 +45,9 @@ export function armedWarning(node: NodeStatus): string {
 }
 
 /**
- * True if the node has left the cluster, its watchdog is still armed, and it is reachable. An
- * unreachable node may be off already, and would never report that it has disarmed.
+ * True if the node has left the cluster, is still reachable, and has not disarmed its watchdog yet.
+ * Unreachable nodes are excluded, because such a node may already be powered off and would never
+ * report a disarmed watchdog.
  */
 function isDisarming({ nodes, node: self }: ClusterStatus, name: string): boolean {
   const node = nodes.find((one) => one.name === name);

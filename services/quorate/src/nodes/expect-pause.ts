@@ -1,4 +1,7 @@
-/** `quorate node expect-pause`: announces a snapshot or a live migration of a node. */
+/**
+ * `quorate node expect-pause`: tells the cluster that a node is about to pause, for example for a
+ * VM snapshot or a live migration.
+ */
 import { type Cli, CommandFailure, EXIT, addChangeAction, parseDuration } from "@quorate/cli";
 import type { Command } from "commander";
 

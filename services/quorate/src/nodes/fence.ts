@@ -64,9 +64,10 @@ interface ConfirmOptions {
 }
 
 /**
- * Passes the options of `fence` on to its subcommand, or rejects those that the subcommand lacks.
- * The parser assigns options such as `--dry-run` to `fence` itself, so without this step `fence
- * confirm NODE --dry-run` would ignore the option and really confirm.
+ * Passes the options of `quorate fence` on to its subcommand, and rejects options that the
+ * subcommand does not have. The parser assigns options such as `--dry-run` to `fence` itself.
+ * Without this step, `fence confirm NODE --dry-run` would ignore the option and really confirm the
+ * fencing.
  */
 function passOptions(fence: Command, command: Command): void {
   const given = fence.opts<Readonly<Record<string, unknown>>>();
@@ -124,7 +125,10 @@ async function fenceNode(
   }
 }
 
-/** The error for `--off` when the node was fenced but may have been powered on again. */
+/**
+ * Returns the error message for `quorate fence --off` if the node was fenced but may have been
+ * powered on again.
+ */
 function notLeftOff(node: string, done: FenceAction | undefined): string {
   const cause =
     done === undefined

@@ -1,4 +1,7 @@
-/** `quorate node stop` and `start`: make a node leave the cluster cleanly, and rejoin it. */
+/**
+ * `quorate node stop` makes a node leave the cluster cleanly, and `quorate node start` makes the
+ * node rejoin.
+ */
 import {
   type Cli,
   CommandFailure,
@@ -11,12 +14,15 @@ import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
 import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
 
-/** The node attribute that requests a shutdown, as in Pacemaker. Its value is the request time. */
+/**
+ * The name of the node attribute that requests a shutdown, as in Pacemaker. The attribute's value
+ * is the time of the request.
+ */
 const REQUEST = "shutdown";
 const WAIT_SECONDS = 600;
 /**
- * For how many polls in a row a node must be offline before it counts as stopped. That takes about
- * as long as the DC needs to admit a joining node.
+ * The number of consecutive polls in which a node must be offline before it counts as stopped.
+ * These polls take about as long as the DC needs to admit a joining node.
  */
 const OFFLINE_POLLS = 4;
 
@@ -57,8 +63,9 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   let wasOut = !online && !pending;
   if (wasOut) {
     if (unclean) throw new CommandFailure(EXIT.error, lostText(name));
-    // Return early, unless the target is the node that we are connected to and it has quorum. That
-    // node may be about to join, so it still needs a shutdown request
+    // The node is already offline, so there is normally nothing to do. The exception is the node to
+    // which this command is connected, if that node has quorum: it may be about to join, so it
+    // still needs a shutdown request
     if (name !== before.node || !before.haveQuorum) {
       if (before.haveQuorum) await awaitDisarmed(cli, before, { name, seconds: wait });
       cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
@@ -83,8 +90,8 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       offlinePolls += 1;
       return offlinePolls < OFFLINE_POLLS ? null : outText(name);
     }
-    // An offline node without its `shutdown` attribute was fenced, because fencing clears all
-    // transient attributes
+    // If the node is offline and its `shutdown` attribute is gone, the node was fenced: fencing
+    // clears all transient attributes
     if (node.unclean || (isOut && !node.shutdown)) {
       throw new CommandFailure(EXIT.error, lostText(name));
     }
@@ -118,8 +125,8 @@ async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): P
   const target = nodeOf(before, wanted);
   if (isWitness(target)) return reportWitness(cli, target);
   const { name, shutdown, online } = target;
-  // Always clear the request on the connected node: just after it starts, its status may not show
-  // the request yet
+  // If the target is the node to which this command is connected, clear the shutdown request even
+  // if the status shows none. Just after a node starts, its status may not show the request yet
   if (shutdown || name === before.node) {
     await client.setAttribute({ node: name, name: REQUEST, value: null });
   }
@@ -149,7 +156,8 @@ function reportWitness(cli: Cli, { name }: NodeStatus): number {
 }
 
 /**
- * Waits for the cluster to bootstrap and returns its status. On timeout, returns the first status.
+ * Waits for the cluster to bootstrap and returns its status. On timeout, returns the status that
+ * was read before the wait.
  */
 async function waitForBootstrap(
   cli: Cli,
@@ -166,7 +174,10 @@ async function waitForBootstrap(
   return later ?? first;
 }
 
-/** True if the target is the connected node, and it is still waiting to bootstrap the cluster. */
+/**
+ * True if the target is the node to which this command is connected, and that node is still waiting
+ * to bootstrap the cluster.
+ */
 function isAwaitingBootstrap(
   { nodes, node: own, view }: ClusterStatus,
   wanted: string = own,
@@ -184,7 +195,10 @@ async function until<T>(
   return pollUntil(async () => poll(await client.status()), { seconds });
 }
 
-/** True if no other node remains online to commit this node's departure. */
+/**
+ * True if every other node is offline or shutting down, so that no node remains to record that the
+ * node `name` has left.
+ */
 function isLast({ nodes }: ClusterStatus, name: string): boolean {
   return !nodes.some((node) => node.name !== name && node.online && !node.shutdown);
 }

@@ -4,7 +4,7 @@ import { hasColours } from "@quorate/status-view";
 import type { Command } from "commander";
 import { paintPreflight, renderPreflight } from "./render-preflight.ts";
 
-/** Print a progress message if the checks take longer than this. */
+/** If the checks take longer than this, a progress message is printed. */
 const QUIET_MS = 1_000;
 const WAITING = "Checking all nodes and fence devices. This can take up to a minute\n";
 

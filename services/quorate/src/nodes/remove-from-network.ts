@@ -1,10 +1,16 @@
-/** Removes a departed node's addresses from the cluster's network document. */
+/**
+ * Removes the addresses of a node that has left from the network configuration that the cluster
+ * stores.
+ */
 import type { QuorateClient } from "@quorate/client";
 import { networkText, parseNetwork, retryStale, withoutNode } from "@quorate/core";
 
 const DOCUMENT = "network";
 
-/** Returns false if there is no valid network document, as in a cluster configured in files. */
+/**
+ * Removes the node's addresses. Returns false if the cluster stores no valid network configuration,
+ * as is the case if addresses are configured in each node's quorate.yaml.
+ */
 export function removeFromNetwork(
   client: Pick<QuorateClient, "getDocument" | "putDocument">,
   node: string,

@@ -84,8 +84,9 @@ async function test(cli: Cli, names: readonly string[], outputAs: OutputAs): Pro
 }
 
 /**
- * Expands the names of recipients and notification sinks into recipient names. With no names,
- * returns all recipients except the one that copies events to JetStream.
+ * Returns the recipients that `names` select. Each name is either a recipient or a notification
+ * sink, which selects all recipients of that sink. If `names` is empty, returns all recipients
+ * except the recipient that copies events to NATS JetStream.
  */
 function namesOf(all: readonly RecipientStatus[], names: readonly string[]): readonly string[] {
   const unknown = names.filter((name) => !all.some((one) => [one.name, one.sink].includes(name)));
@@ -225,8 +226,8 @@ async function silence(
     const message = `--for ${span}: expected a duration such as 30min, 2h, 1d or PT8H`;
     throw new CommandFailure(EXIT.usage, message);
   }
-  // --all leaves out the recipient that copies events to JetStream, because programs read that
-  // stream, not people
+  // The `--all` option omits the recipient that copies events to NATS JetStream, because that
+  // stream is read by programs and not by people
   const people = async (): Promise<readonly string[]> => {
     const all = await client.listRecipients();
     return [...new Set(all.filter(({ kind }) => kind !== "jetstream").map(({ sink }) => sink))];

@@ -1,4 +1,4 @@
-/** Formats notification recipients and dead letters as text. Pure. */
+/** Formats notification recipients and dead letters (undeliverable notifications) as text. Pure. */
 import type {
   DeadLetterStatus,
   EventFilter,

@@ -1,10 +1,14 @@
-/** Resolves names from /etc/hosts only, because nodes must know these addresses without DNS. */
+/**
+ * Resolves host names from /etc/hosts only, because the nodes must be able to resolve these names
+ * without DNS.
+ */
 import type { CliEnvironment } from "@quorate/cli";
 
 const HOSTS_FILE = "/etc/hosts";
 
 /**
- * Returns a lookup function, which finds no addresses if the name is absent or the file unreadable.
+ * Reads /etc/hosts and returns a function that looks up a host name. The function returns no
+ * addresses if the name is not listed or the file is unreadable.
  */
 export async function readHosts(
   environment: Pick<CliEnvironment, "readFile">,

@@ -33,9 +33,13 @@ interface GenerateOptions {
 
 const CIB_NAME = "cib.xml";
 const CONF_NAME = "pvfs2-fs.conf";
-/** The input size limit. A description of 64 servers needs a tenth of this. */
+/**
+ * The maximum length of the YAML input. A description of 64 servers needs a tenth of this length.
+ */
 const LENGTH_MAX = 262_144;
-/** Later syntax errors are usually caused by the first, so print only a few. */
+/**
+ * The maximum number of syntax errors to print. Later errors are usually caused by the first error.
+ */
 const SYNTAX_PROBLEMS_MAX = 3;
 
 export function addPvfs2GenerateCommand(pvfs2: Command, cli: Cli): void {
@@ -115,7 +119,8 @@ async function readClusterFile(cli: Cli, file: string): Promise<ClusterDescripti
     const message = `${name} has ${text.length} characters; the limit is ${LENGTH_MAX}`;
     throw new CommandFailure(EXIT.badData, message);
   }
-  const { dottedPath, parseConfigText } = await import("@quorate/runtime"); // slow to load
+  // imported lazily: slow to load
+  const { dottedPath, parseConfigText } = await import("@quorate/runtime");
   const source = parseConfigText(text, "failsafe");
   const refuse = (problems: readonly string[]): CommandFailure => {
     for (const problem of problems) cli.environment.writeError(`${visibleLine(problem)}\n`);

@@ -14,7 +14,10 @@ export function countFindings({ findings }: Pick<Pvfs2Check, "findings">): Findi
   return { errors: countOf("error"), warnings: countOf("warning"), advice: countOf("advice") };
 }
 
-/** Ends with a summary line. `name` is the file system's configuration file. */
+/**
+ * Renders the findings, followed by a summary line. `name` is the name of the PVFS2 configuration
+ * file.
+ */
 export function renderPvfs2Check(
   check: Pvfs2Check,
   { name, cibName }: { readonly name: string; readonly cibName: string },
@@ -40,7 +43,10 @@ function sumUp(name: string, check: Pvfs2Check): string {
   return `${name}: ${verdict(errors, check.unchecked.length)} (${counts})`;
 }
 
-/** Reports "ready" only if no check was skipped. */
+/**
+ * Returns the verdict for the summary line. The verdict is "ready" only if there are no errors and
+ * no check was skipped.
+ */
 function verdict(errors: number, unchecked: number): string {
   if (errors > 0) return "NOT ready for failover";
   return unchecked > 0 ? "no errors in the checks that ran" : "ready for failover";

@@ -9,7 +9,8 @@ export interface NewFile {
 }
 
 /**
- * The files are owner-only, because they may contain fence device passwords.
+ * Writes the files so that only their owner can read them, because they may contain fence device
+ * passwords.
  * @throws CommandFailure
  */
 export async function writeNewFiles(

@@ -1,4 +1,4 @@
-/** Packs text files into an owner-only .tar.gz archive. */
+/** Packs text files into a .tar.gz archive that only its owner can read. */
 import { mkdir, mkdtemp, open, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,7 +16,10 @@ export interface ArchiveOptions {
   readonly files: readonly ReportFile[];
 }
 
-/** @throws CommandFailure, in which case no partial archive remains. */
+/**
+ * Writes the archive.
+ * @throws CommandFailure, in which case no partial archive remains.
+ */
 export async function writeArchive({ path, directory, files }: ArchiveOptions): Promise<void> {
   const place = await open(path, "wx", 0o600).catch((error: NodeJS.ErrnoException) => {
     const { code } = error;

@@ -1,4 +1,7 @@
-/** Masks CIBs for a report, including the parameters that the agents on this node mark private. */
+/**
+ * Masks secrets in the CIBs of a diagnostic report. This includes the resource parameters that the
+ * agents on this node mark as private.
+ */
 import {
   type PrivateParameters,
   type XmlElement,
@@ -11,13 +14,19 @@ import type { QuorateConfig } from "@quorate/runtime";
 
 export interface CibMasker {
   mask(root: XmlElement): Promise<XmlElement>;
-  /** The values to remove from all other texts of the report. */
+  /**
+   * Returns the secret values in a CIB, so that they can be removed from all other files of the
+   * report.
+   */
   secrets(root: XmlElement): Promise<readonly string[]>;
 }
 
 const NONE: ReadonlySet<string> = new Set();
 
-/** Without `config`, agents cannot be queried, so all resource parameters are masked. */
+/**
+ * Creates the masker. If `config` is null, the agents cannot be asked which parameters are private,
+ * so all resource parameters are masked.
+ */
 export async function createCibMasker(config: QuorateConfig | null): Promise<CibMasker> {
   const ask = config === null ? null : await agentReader(config);
   const privateOf = (root: XmlElement): Promise<PrivateParameters> =>
@@ -26,8 +35,8 @@ export async function createCibMasker(config: QuorateConfig | null): Promise<Cib
     mask: async (root) => maskSecrets(root, { privateParameters: await privateOf(root) }),
     async secrets(root) {
       const namesOf = await privateOf(root);
-      // Do not treat the parameters of an unknown agent as secrets here. Their values, such as
-      // addresses and paths, would then be removed from the logs too
+      // If an agent is unknown, do not add all of its parameter values to the list of secrets.
+      // Otherwise ordinary values, such as addresses and paths, would be removed from the logs too
       const privateParameters: PrivateParameters = (definition) => {
         const names = namesOf(definition);
         return names === "unknown" ? NONE : names;

@@ -1,4 +1,4 @@
-/** The cluster-wide parts of a report, which any node can supply. */
+/** Collects the cluster-wide parts of a diagnostic report, which any node can supply. */
 import { serializeXml } from "@quorate/cib";
 import type { QuorateClient } from "@quorate/client";
 import { LOCAL_TIMES } from "@quorate/terminal";
@@ -9,7 +9,7 @@ import { eventLine } from "../status/events.ts";
 import type { CibMasker } from "./cib-masker.ts";
 import type { ReportPart } from "./collect.ts";
 
-/** The maximum number of scheduler decisions in a report. Each one includes the whole CIB. */
+/** The maximum number of scheduler decisions in a report. Each decision includes the whole CIB. */
 const DECISIONS_MAX = 20;
 
 export function clusterParts(
@@ -55,7 +55,8 @@ export function clusterParts(
 }
 
 /**
- * Returns a placeholder if the decision cannot be fetched, so that the others are still included.
+ * Fetches one scheduler decision. Returns a placeholder on failure, so that the report still
+ * includes the other decisions.
  */
 async function decisionOf(client: QuorateClient, id: number, masker: CibMasker): Promise<object> {
   try {

@@ -1,4 +1,7 @@
-/** The machine-specific parts of a report. Includes quorate.yaml even if it is invalid. */
+/**
+ * Collects the machine-specific parts of a diagnostic report. Includes quorate.yaml even if that
+ * file is invalid.
+ */
 import { readFile } from "node:fs/promises";
 import { arch, release, version as kernel } from "node:os";
 import type { ReportPart } from "./collect.ts";
@@ -11,7 +14,7 @@ export interface MachineOptions {
   readonly configFile: string;
   readonly version: string;
   readonly sinceMs: number;
-  /** The maximum characters of output to capture per tool. */
+  /** The maximum number of characters of output to capture from each tool. */
   readonly lengthMax: number;
 }
 
@@ -53,7 +56,7 @@ export function machineParts(options: MachineOptions): readonly ReportPart[] {
   ];
 }
 
-/** Masks URL paths, because a webhook URL often has its token there. */
+/** Masks the path of each URL, because the path of a webhook URL often contains a secret token. */
 function withoutPaths(text: string): string {
   return text.replaceAll(/(\bhttps?:\/\/[^/\s"',}]+\/)[^\s"',}]+/gi, "$1********");
 }

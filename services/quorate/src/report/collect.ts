@@ -17,7 +17,7 @@ export interface CollectOptions {
   readonly parts: readonly ReportPart[];
   readonly hide: (text: string) => string;
   readonly onPart: (name: string) => void;
-  /** The maximum characters per part. Longer parts keep only their end. */
+  /** The maximum number of characters per part. A longer part is truncated from the start. */
   readonly lengthMax: number;
   /** The timeout per part. */
   readonly timeoutMs: number;
@@ -41,7 +41,8 @@ export async function collect(options: CollectOptions): Promise<Collected> {
       late.catch(() => {});
       const text = await Promise.race([make(), late]);
       if (text === null) throw new Error(`timed out after ${timeoutMs / 1_000} s`);
-      // Mask before truncating, or part of a secret could survive
+      // Mask secrets before truncating, because a secret that is cut in half would no longer be
+      // recognized
       const clean = hide(text);
       if (clean.length > lengthMax)
         remarks.push(`${name} was too long, so only its end is included`);

@@ -2,13 +2,22 @@
 import { SECRET_MASK, isSecretName } from "@quorate/core";
 
 const LENGTH_MIN = 4;
-/** Values too common to mask everywhere, even if a secret parameter has them. */
+/**
+ * Matches values that are too common to mask throughout a report, even if a secret parameter has
+ * such a value.
+ */
 const PLAIN = /^(?:true|false|yes|no|on|off|none|null|public|private|default|\d{1,5}|\*+)$/i;
 
-/** Matches `name=value`, `name: value` and `"name": "value"`. File paths are not masked. */
+/**
+ * NAME and VALUE together match `name=value`, `name: value` and `"name": "value"`. VALUE does not
+ * match absolute file paths, so such paths are not masked.
+ */
 const NAME = /(?<![\w-])([\w-]{1,80})\\?["']?\s{0,3}[=:]\s{0,3}\\?["']?/g;
 const VALUE = /(?![/*[{]|null\b)[^\s"'\\,;&}]+/y;
-/** The repetitions are bounded, so that long lines cannot cause slow backtracking. */
+/**
+ * Patterns of text that looks like a secret, each with its replacement. The quantifiers are
+ * bounded, so that long lines cannot cause slow backtracking.
+ */
 const PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/(:\/\/)[^/\s"'@]{1,300}@/g, `$1${SECRET_MASK}@`],
   [/\b(Bearer|Basic)\s{1,3}[\w+/=.~-]{8,}/gi, `$1 ${SECRET_MASK}`],

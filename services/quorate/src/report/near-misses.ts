@@ -1,7 +1,8 @@
 /**
- * The part of a report that lists this node's near misses: times when a peer was silent, or this
- * node's membership service did not run, for several heartbeat intervals. They are read from the
- * membership service, so they are available even if the policy-engine does not answer.
+ * Builds the part of a diagnostic report that lists this node's near misses. A near miss is a
+ * period of several heartbeat intervals in which a peer was silent or this node's membership
+ * service did not run. The list comes from the membership service, so it is available even if the
+ * policy-engine does not answer.
  */
 import { once } from "node:events";
 import {
@@ -15,7 +16,10 @@ type Report = Pick<ReturnType<typeof membershipReportFromProto>, "node" | "nearM
 
 const TIMEOUT_MS = 10_000;
 
-/** `address` is the policy-engine's Unix socket. The membership socket is in the same directory. */
+/**
+ * Returns the report part that lists near misses. `address` is the policy-engine's Unix socket; the
+ * membership service's socket is in the same directory.
+ */
 export function nearMissPart(address: string, wallMs: () => number): ReportPart {
   const membership = address.replace(/[^/:]*$/, "membership.sock");
   return { name: "near-misses.txt", make: () => readNearMisses(membership, wallMs) };
@@ -25,7 +29,8 @@ async function readNearMisses(address: string, wallMs: () => number): Promise<st
   const { createRpcClient } = await import("@quorate/runtime");
   const client = createRpcClient(MembershipServiceClient, address);
   const stream = client.watch({ signIntervalMs: 0, part: 0 });
-  // Ignore the error that cancel() emits. Earlier errors are still reported through `once`
+  // Ignore the error that `stream.cancel()` emits. Earlier errors still reject the `once()` call
+  // below
   stream.on("error", () => {});
   try {
     const signal = AbortSignal.timeout(TIMEOUT_MS);

@@ -16,8 +16,8 @@ import { nearMissPart } from "./near-misses.ts";
 
 const DAY_MS = 86_400_000;
 /**
- * The size limit for each part of the report. In the archive, the text is compressed to about a
- * tenth of that.
+ * The size limit for each part of the report, before compression. Compression shrinks the text to
+ * about a tenth.
  */
 const LENGTH_MAX = 16 * 1_048_576;
 const PART_MS = 60_000;
@@ -90,8 +90,8 @@ async function report(cli: Cli, { file, since, version }: Wanted): Promise<numbe
 }
 
 /**
- * Returns the secrets in the cluster's CIB, so that they can be masked. Ignores errors, because a
- * report is needed most when the cluster does not answer.
+ * Returns the secrets in the cluster's CIB, so that they can be masked. Ignores errors, because the
+ * report must also work when the cluster does not answer.
  */
 async function clusterSecrets(
   client: () => Promise<QuorateClient>,
@@ -115,8 +115,8 @@ async function nodeFacts(env: Readonly<Record<string, string | undefined>>): Pro
     const config = loadConfig({ file: configFile, env });
     return { configFile, config, secrets: secretsOfNode(config) };
   } catch {
-    // Continue without the configuration. The archive includes the text of quorate.yaml, which
-    // shows why it cannot be loaded
+    // Continue without the configuration. The archive includes the text of quorate.yaml, so a
+    // reader of the report can see why the file cannot be loaded
     return { configFile, config: null, secrets: [] };
   }
 }

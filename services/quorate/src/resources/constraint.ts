@@ -38,7 +38,7 @@ export function addConstraintCommands(program: Command, cli: Cli): void {
       .command(`${kind} [words...]`)
       .description(description)
       .usage(`${usage} [options]`.replace(/ (?=\[(?:kind|options))/, "\n         "))
-      .allowUnknownOption() // -INFINITY looks like an option
+      .allowUnknownOption() // needed because the score `-INFINITY` looks like an option
       .addHelpText("after", `\n  quorate ${example}`);
     addTypedChange(cli, command, async (_, given: readonly string[]): Promise<TypedWords> => {
       const isBare = kind === "colocation" && given[0] !== "add";

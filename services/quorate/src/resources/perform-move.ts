@@ -34,7 +34,7 @@ export interface Move {
   readonly request: MoveSpec;
 }
 
-/** Sets the constraint and returns without waiting (`--keep`). */
+/** Implements `--keep`: sets the move constraint and returns without waiting for the move. */
 export async function moveAndKeep(move: Move, cib: Cib): Promise<number> {
   const { cli, request } = move;
   const { resource, node, kind, endMs } = request;
@@ -48,8 +48,9 @@ export async function moveAndKeep(move: Move, cib: Cib): Promise<number> {
 
 /**
  * Sets the move constraint and waits for the resource to move. The constraint has an expiry time,
- * so an interrupted command leaves nothing permanent. It is removed early in two cases: the
- * resource has moved and would stay there without it, or the resource cannot move.
+ * so an interrupted command leaves nothing permanent. The constraint is removed early if the
+ * resource cannot move, or if the resource has moved and would stay on the new node without the
+ * constraint.
  */
 export async function moveAndWait(move: Move, cib: Cib, seconds: number): Promise<number> {
   const { cli, client, request } = move;
@@ -109,7 +110,10 @@ function changed(cib: Cib, operation: CibOperation): Cib {
   throw new QuorateError(code, issues.map(({ message }) => message).join("; "));
 }
 
-/** Reports that the move will happen after this command exits. */
+/**
+ * Prints that the move will happen only after this command has exited, because the resource is
+ * disabled or the command does not wait.
+ */
 function leave(move: Move, kind: MoveOutlook["kind"]): number {
   const { cli, request } = move;
   const { resource } = request;
@@ -125,7 +129,10 @@ interface Found {
   readonly outlook: MoveOutlook;
 }
 
-/** Returns a poll function that yields null during the move, and prints progress on a terminal. */
+/**
+ * Returns a poll function that returns null while the move is in progress. On a terminal, the
+ * function also prints the progress.
+ */
 function movePoller({ cli, client, request }: Move): () => Promise<Found | null> {
   let printed = "";
   return async () => {
@@ -167,7 +174,8 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
   }
   const back = later.places.join(", ");
   if (back === "") {
-    // Make the constraint permanent, or the resource would be stopped when it expires
+    // Make the constraint permanent. Otherwise the resource would be stopped when the constraint
+    // expires
     const lasting = { ...move, request: { ...request, endMs: null } };
     await send(lasting, [putConstraint(cib.root, moveConstraint(lasting.request))]);
     const why = "No node may run it without the move constraint";
@@ -183,7 +191,8 @@ async function finish(move: Move, { cib, outlook }: Found): Promise<number> {
 }
 
 /**
- * Ignores "not found", because another user may have cleared the constraint since the last poll.
+ * Removes the move constraint. Ignores a "not found" error, because another user may have cleared
+ * the constraint since the last poll.
  */
 async function remove(move: Move, removal: CibOperation): Promise<void> {
   await send(move, [removal]).catch((error: unknown) => {
@@ -192,14 +201,17 @@ async function remove(move: Move, removal: CibOperation): Promise<void> {
 }
 
 /**
- * True if `constraint` is still the one that this command set. Another move of the same resource
- * may have replaced it, using the same id.
+ * True if `constraint` is still the constraint that this command set. A later move of the same
+ * resource may have replaced it with a different constraint that has the same id.
  */
 function isOurs(constraint: XmlElement | null, { node, endMs }: MoveSpec): boolean {
   return constraint !== null && nodeOfMove(constraint) === node && endOfMove(constraint) === endMs;
 }
 
-/** Returns the first line of `quorate why`, and the command that prints the rest. */
+/**
+ * Explains why the resource cannot move. Returns the first line of the `quorate why` output, and
+ * the command that prints the full explanation.
+ */
 function whyNot(cib: Cib, { cli, request }: Move): string {
   const { resource, kind, node } = request;
   const question = { resource, node: kind === "ban" ? null : node, trialsMax: 0 };
@@ -218,7 +230,10 @@ function endText({ cli, request: { endMs } }: Move): string {
   return localMomentText(endMs, cli.environment.wallMs());
 }
 
-/** Describes the remaining constraint, its expiry and how to clear it. */
+/**
+ * Describes the move constraint that remains in the CIB: when the constraint expires, and how to
+ * clear it.
+ */
 function remainingConstraintText(move: Move): string {
   const { resource, role, endMs } = move.request;
   const place = placeOfMove({ ...move.request, isPromotedOnly: role === "Promoted" });

@@ -36,7 +36,7 @@ esac\n`;
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** `words` is an argument list, or a string to split at spaces. */
+/** Runs a `quorate` command. `words` is an argument list, or a string to split at spaces. */
 function quorate(words: string | readonly string[], client?: QuorateClient): Promise<number> {
   [out, errors] = ["", ""];
   const environment = fakeCliEnvironment({

@@ -83,7 +83,10 @@ export function addFenceCreateCommand(fence: Command, cli: Cli): void {
 }
 
 interface Search {
-  /** True to accept an agent that is not installed here, since the nodes may have it. */
+  /**
+   * If true, an agent that is not installed on this machine is accepted, because the cluster nodes
+   * may have the agent.
+   */
   readonly isForced: boolean;
   readonly classes: readonly AgentClass[];
 }

@@ -73,7 +73,8 @@ async function moveResource(
   }
   const endMs = keep && lifetime === undefined ? null : endOf(cli, lifetime ?? LIFETIME);
   const kind = node === undefined ? "ban" : "prefer";
-  // For compatibility with scripts, `--keep` with a node always uses the Started role
+  // If both `--keep` and a node are given, the constraint always uses the Started role, as existing
+  // scripts expect
   const isPlain = keep && node !== undefined;
   const subject = isPlain
     ? ({ role: "Started", nodes: [node] } as const)
@@ -91,7 +92,10 @@ function endOf({ environment }: Cli, lifetime: string): number {
   throw new CommandFailure(EXIT.usage, message);
 }
 
-/** Returns the node that the resource must leave. Throws unless it runs on exactly one node. */
+/**
+ * Returns the node on which the resource runs, which is the node to move it away from. Throws
+ * unless the resource runs on exactly one node.
+ */
 function onlyNode(id: string, nodes: readonly string[]): string {
   const [node] = nodes;
   if (node !== undefined && nodes.length === 1) return node;

@@ -1,4 +1,7 @@
-/** Nagios must always get one line and an exit code from 0 to 3. */
+/**
+ * Tests that `quorate check` always prints one line and exits with a code from 0 to 3, as Nagios
+ * requires.
+ */
 import type { QuorateClient } from "@quorate/client";
 import { QuorateError } from "@quorate/core";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";

@@ -6,12 +6,15 @@ import { NAGIOS, nagiosText } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
 import { checkStatus } from "./nagios-result.ts";
 
-/** The default timeout. It is below those of Nagios (60 s) and NRPE (10 s). */
+/**
+ * The default timeout. It is shorter than the default timeouts of Nagios (60 s) and NRPE (10 s).
+ */
 const TIMEOUT_SECONDS = 9;
 const SECONDS_MAX = 3_600;
 
 /**
- * Permission, configuration and usage errors say nothing about cluster health, so they are UNKNOWN.
+ * The error codes that give the Nagios state UNKNOWN. Permission, configuration and usage errors
+ * say nothing about the cluster's health.
  */
 const UNKNOWN: ReadonlySet<string> = new Set([
   "QUORATE_FORBIDDEN",

@@ -7,11 +7,11 @@ export interface EventFilter {
   /** The earliest event time to print, or null for no limit. */
   readonly sinceMs: number | null;
   /**
-   * Type patterns, where `*` matches any text, as in a recipient's `match`. Empty matches all
-   * types.
+   * The event type patterns to print, where `*` matches any text (as in the `match` setting of a
+   * notification recipient). An empty list matches all types.
    */
   readonly types: readonly string[];
-  /** Print only events about this node. Null disables the filter. */
+  /** If not null, only events about this node are printed. */
   readonly node: string | null;
 }
 
@@ -25,8 +25,9 @@ export function isWanted(event: ClusterEvent, { sinceMs, types, node }: EventFil
 }
 
 /**
- * Parses a duration before `nowMs` (`30m`, `2h`, `1d`) or a local time (`14:05`, `2026-12-21`,
- * `2026-12-21 14:05`). Returns null for anything else.
+ * Parses the value of `--since` and returns a timestamp. The value is either a duration before
+ * `nowMs` (`30m`, `2h`, `1d`) or a local time (`14:05`, `2026-12-21`, `2026-12-21 14:05`). Returns
+ * null for anything else.
  */
 export function readSince(text: string, nowMs: number): number | null {
   const agoMs = parseDuration(text);

@@ -87,8 +87,8 @@ interface AlarmOptions {
 }
 
 /**
- * Returns after the last stored event, unless following. While following, reports each lost
- * connection and reconnects.
+ * Prints the stored events. With `--follow`, keeps printing new events, and reports each lost
+ * connection before it reconnects.
  */
 async function printEvents(
   cli: Cli,
@@ -135,8 +135,8 @@ export function eventLine(event: ClusterEvent): string {
 }
 
 /**
- * Parses an event position: `INDEX.ORDINAL`, a full event id, or a bare INDEX, which means the last
- * event of the log entry with that index.
+ * Parses a position in the event log. Accepts `INDEX.ORDINAL`, a full event id, or a bare INDEX.
+ * INDEX is the index of a Raft log entry, and a bare INDEX means that entry's last event.
  */
 function parsePosition(text: string): EventPosition {
   const found = /^(\d{1,15})(?:\.(\d{1,9})(?:-[0-9a-z]{1,16})?)?$/.exec(text);

@@ -131,7 +131,7 @@ function printOutline(cli: Cli, outline: DecisionOutline): void {
 
 /**
  * Reruns the scheduler with the stored input and time, and returns the differences from the stored
- * result. Only a different Quorate version can cause any.
+ * result. Differences can occur only if a different Quorate version made the stored decision.
  */
 function replayDecision({ cib, decision, outline }: FetchedDecision): OutlineDifference[] {
   return compareOutlines(outline, outlineOf(schedule(cib, decision.atMs)));
@@ -161,7 +161,10 @@ function countText({ part, gone, come }: OutlineDifference): string {
 
 interface Compared {
   readonly id: number;
-  /** The second decision's id, or undefined to compare with a replay of the first. */
+  /**
+   * The id of the second scheduler decision to compare. If undefined, the first decision is
+   * compared with a replay of itself.
+   */
   readonly other: number | undefined;
 }
 

@@ -22,8 +22,8 @@ export function checkStatus(status: ClusterStatus): SimpleStatus {
 }
 
 /**
- * Formats the Nagios performance data as `name=value;warning;critical;min;max`. The thresholds are
- * left empty, because the check's result does not depend on any.
+ * Formats the Nagios performance data as `name=value;warning;critical;min;max`. The warning and
+ * critical thresholds are left empty, because the check's result does not depend on thresholds.
  */
 function measuredValues(status: ClusterStatus): readonly string[] {
   const { nodes, votes, problems = [], pendingFencing, failedOperations } = status;

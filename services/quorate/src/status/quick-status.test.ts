@@ -1,4 +1,7 @@
-/** Tests when bin/quorate lets the executor answer `quorate status` instead of starting Node.js. */
+/**
+ * Tests in which cases the bin/quorate script asks the running executor to answer `quorate status`,
+ * instead of starting Node.js.
+ */
 import { execFile } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +10,7 @@ import { type LineServer, serveLines, silentLogger } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 const PROJECT = join(import.meta.dirname, "../../../..");
-/** A fake Node.js that prints its script's arguments. */
+/** A fake `node` executable that prints the arguments after the script name. */
 const COMMAND = `#!/bin/sh
 while [ "$1" != "\${1%.js}.js" ]; do shift; done
 shift

@@ -7,7 +7,8 @@ export type WaitGoal =
   | { readonly kind: "resource"; readonly name: string };
 
 /**
- * Returns why the goal is not met, or null if it is. `unknown` means that the name does not exist.
+ * Returns why the goal is not met, or null if the goal is met. In the result, `unknown` is true if
+ * the goal names a node or resource that does not exist.
  */
 export function unmetCondition(
   goal: WaitGoal,
@@ -45,14 +46,15 @@ function unmetResourceCondition(resource: ResourceStatus): string | null {
   if (resource.blocked) return `${id} is blocked`;
   if (pendingTask !== null && pendingTask !== "Monitoring") return `${id}: ${pendingTask}`;
   if (isDisabled(resource)) return `${id} is disabled`;
-  // A clone may have more instances than there are nodes for it
+  // Ignore a clone's inactive instances, because a clone may have more instances than there are
+  // eligible nodes
   const parts = kind === "clone" ? children.filter((one) => one.nodes.length > 0) : children;
   const lack = parts.map(unmetResourceCondition).find((text) => text !== null);
   if (lack !== undefined) return lack;
   return nodes.length === 0 ? `${id} is not running` : null;
 }
 
-/** True if the resource, or all of its children, is disabled. */
+/** True if the resource is disabled, or if all of its children are disabled. */
 function isDisabled({ disabled, children }: ResourceStatus): boolean {
   return disabled || (children.length > 0 && children.every(isDisabled));
 }

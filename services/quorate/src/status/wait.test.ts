@@ -21,7 +21,9 @@ const status = (more: object = {}): ClusterStatus => {
   return { ...whole, ...rest, ...more } as object as ClusterStatus;
 };
 
-/** Successive responses to status calls. The last one repeats. */
+/**
+ * The responses to successive status calls. The last response is repeated for all further calls.
+ */
 let answers: (ClusterStatus | Error)[];
 let errors: string;
 

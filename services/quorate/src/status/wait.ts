@@ -17,7 +17,8 @@ export function addWaitCommands(program: Command, cli: Cli): void {
         .argParser(parseTimeout)
         .default(TIMEOUT_MS, "60s"),
     );
-    // `wait healthy` has no name argument, so `name` is then the options object
+    // `wait healthy` takes no name argument, so for that command commander passes the options
+    // object as `name`
     command.action(
       cli.action((name: unknown) =>
         waitFor(cli, goalOf(String(name)), command.opts<{ readonly timeout: number }>().timeout),

@@ -1,7 +1,8 @@
 /**
- * `quorate why RESOURCE`: explains a resource's placement. The scheduler runs in this process, once
- * for each trial change, so the search never blocks a cluster service. Past events come from the
- * cluster's decision history.
+ * `quorate why RESOURCE`: explains a resource's placement. To find out what would change the
+ * placement, the command runs the scheduler once for each hypothetical change. These runs happen in
+ * this process, so they never block a cluster service. Past events come from the cluster's history
+ * of scheduler decisions.
  */
 import type { Cib } from "@quorate/cib";
 import {
@@ -85,7 +86,7 @@ async function why(
 interface Answer {
   readonly cib: Cib;
   readonly nowMs: number;
-  /** The resource's decision history, or null if there is none. */
+  /** The past scheduler decisions about the resource, or null if there are none. */
   readonly history: { readonly lines: readonly string[]; readonly json: unknown } | null;
 }
 
@@ -116,7 +117,10 @@ async function queryCluster(
   return { cib, nowMs: cli.environment.wallMs(), history: await readHistory(client, subject) };
 }
 
-/** Returns null for a resource that is not in the history, such as an orphan. */
+/**
+ * Fetches the past scheduler decisions about a resource. Returns null if the history does not
+ * include the resource, as with an orphan.
+ */
 async function readHistory(
   client: Awaited<ReturnType<Cli["client"]>>,
   subject: { readonly resource: string; readonly node?: string },
@@ -134,8 +138,8 @@ async function readHistory(
 }
 
 /**
- * Removes the "Candidates" block (node scores) from the lines about a past decision. The command
- * already prints the current scores, and `--transition` shows past ones.
+ * Removes the "Candidates" block (node scores) from the description of a past scheduler decision.
+ * The command already prints the current scores, and the `--transition` option shows past scores.
  */
 function withoutCandidates(lines: readonly string[]): string[] {
   const from = lines.findIndex((line) => line.startsWith("  Candidates"));

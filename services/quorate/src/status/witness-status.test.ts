@@ -1,5 +1,6 @@
 /**
- * A witness (vote-only node) is never online, so the commands check whether it is voting instead.
+ * Tests commands on a witness (vote-only node). A witness is never online, so the commands check
+ * whether the witness is voting instead.
  */
 import type { ClusterStatus } from "@quorate/wire";
 import { expect, test } from "vitest";
