@@ -152,7 +152,7 @@ const FOUND = [
   { mutation: "lease-ignores-tolerance", seed: 1, want: /^invariant 7: .* within pause-tolerance/ },
   {
     mutation: "lease-outlasts-notice",
-    seed: 134,
+    seed: 443,
     want: /^invariant 3: .* succeeded, but it still runs/,
   },
   { mutation: "lease-needs-leader", seed: 393006156, want: /^invariant 8: the watchdog of n3/ },

@@ -114,7 +114,7 @@ test("a user logs in, controls the cluster, and loses access as soon as removed"
       "this cluster does not recognize your credentials; they may have been revoked",
     ),
   });
-  expect((await atHome(...login)).errors).toContain("alice was removed since the token was made");
+  expect((await atHome(...login)).errors).toContain("alice was removed since the token was issued");
   expect((await atNode("user", "list")).out).toContain("no users");
   expect((await atHome("context", "use", "local")).out).toContain("this machine");
 });

@@ -639,7 +639,7 @@ describe("--dry-run", () => {
       name: "a change to the status section",
       line: "cib modify --section status --xml-text <status/> --dry-run",
       exit: 107,
-      said: "cluster's own",
+      said: "only the cluster may change the status section",
     },
     {
       name: "a command without --dry-run",
