@@ -14,7 +14,7 @@ import { PVFS2_PORT } from "./testbed/agents.ts";
 import { BRIDGE } from "./testbed/bridge.ts";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
 import { type EventLog, followCluster } from "./testbed/event-log.ts";
-import { DOCUMENT, findFirstClusterPrograms } from "./testbed/first-cluster-programs.ts";
+import { DOCUMENT, findFirstClusterPrograms } from "./testbed/legacy-cib-test-prerequisites.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, makeLayout } from "./testbed/layout.ts";
 import { makeOwnDisks } from "./testbed/private-root-disks.ts";

@@ -28,7 +28,7 @@ import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
 import { findDrbdFiles } from "./testbed/drbd-programs.ts";
-import { findFirstClusterPrograms } from "./testbed/first-cluster-programs.ts";
+import { findFirstClusterPrograms } from "./testbed/legacy-cib-test-prerequisites.ts";
 import { bundlePrograms, installation } from "./testbed/installation.ts";
 import { findPostgres } from "./testbed/postgres-programs.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";

@@ -9,7 +9,7 @@ import { type Bus, connectBus, programVersion, silentLogger } from "@quorate/run
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
 import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
-import { type Arrival, checkArrivals } from "./chaos-notify/arrivals.ts";
+import { type Arrival, checkArrivals } from "./chaos-notify/check-delivered-events.ts";
 import { readEventCopy } from "./chaos-notify/jetstream-events.ts";
 import { installation } from "./testbed/installation.ts";
 import { type Layout, NATS_PORT } from "./testbed/layout.ts";

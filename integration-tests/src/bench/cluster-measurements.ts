@@ -2,7 +2,7 @@
 import type { ChangesSample } from "./changes.ts";
 import type { RowName, Value } from "./cluster-figures.ts";
 import { POWER_LOSS, type Plan, type Sample, TOLERANCE_MS } from "./failover/samples.ts";
-import { type Side, measureSide } from "./failover/sides.ts";
+import { type Side, measureSide } from "./failover/run-plan-on-cluster.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
 import { numberOf, withPeerCluster } from "./pacemaker-peer.ts";

@@ -9,7 +9,7 @@ import { findNatsServer } from "../../peers/nats-server.ts";
 import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { median } from "./median.ts";
-import { type Start, type Stored, makeLogNode } from "./log-node.ts";
+import { type Start, type Stored, makeLogNode } from "./log-benchmark-node.ts";
 
 type Measured = Stored & Start;
 

@@ -1,7 +1,7 @@
 /** Reads the JetStream copy of the events, as a subscriber would see it. */
 import { eventStreamName } from "@quorate/core";
 import type { Bus } from "@quorate/runtime";
-import type { Arrival } from "./arrivals.ts";
+import type { Arrival } from "./check-delivered-events.ts";
 
 interface StreamInfo {
   readonly state: { readonly first_seq: number; readonly last_seq: number };

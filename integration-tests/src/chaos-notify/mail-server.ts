@@ -19,7 +19,7 @@ import { createConnection } from "node:net";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findDebianProgram } from "../../peers/debian-programs.ts";
-import type { Arrival } from "./arrivals.ts";
+import type { Arrival } from "./check-delivered-events.ts";
 
 export interface MailServer {
   /** Returns the mails in a mailbox, in the order in which the server accepted them. */

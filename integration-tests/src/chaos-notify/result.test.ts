@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Finding } from "./arrivals.ts";
+import type { Finding } from "./check-delivered-events.ts";
 import { type NotifyResult, violationsOf, renderResult } from "./result.ts";
 
 const FINE: Finding = {

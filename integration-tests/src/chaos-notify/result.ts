@@ -1,5 +1,5 @@
 /** Formats the result of `npm run chaos:notify` as a table of at most 80 columns. Pure. */
-import type { Finding } from "./arrivals.ts";
+import type { Finding } from "./check-delivered-events.ts";
 
 export interface RecipientResult {
   readonly name: string;

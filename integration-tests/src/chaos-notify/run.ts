@@ -15,7 +15,7 @@ import { installation } from "../testbed/installation.ts";
 import { type Layout, NATS_PORT } from "../testbed/layout.ts";
 import type { Release } from "../testbed/machine.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
-import { type Arrival, type SentEvent, checkArrivals } from "./arrivals.ts";
+import { type Arrival, type SentEvent, checkArrivals } from "./check-delivered-events.ts";
 import { readEventCopy } from "./jetstream-events.ts";
 import { describeFault } from "./fault.ts";
 import { type MailServer, SMTP_PORT, startMailServer } from "./mail-server.ts";

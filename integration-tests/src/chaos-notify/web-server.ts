@@ -6,7 +6,7 @@ import { type Server, createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Arrival } from "./arrivals.ts";
+import type { Arrival } from "./check-delivered-events.ts";
 import type { WebFault } from "./fault.ts";
 
 export interface Certificate {

@@ -3,7 +3,7 @@
  */
 import { type SystemdCluster, startSystemdCluster } from "../systemd/machines/cluster.ts";
 import { TEST_ADDRESS } from "../systemd/machines/network.ts";
-import { type Workstation, makeWorkstation } from "./workstation.ts";
+import { type Workstation, makeWorkstation } from "./client-machine.ts";
 
 /**
  * The initial configuration. Fencing powers a node off instead of rebooting it, because these test

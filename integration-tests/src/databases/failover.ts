@@ -7,7 +7,7 @@ import { HAS_MACHINES } from "../systemd/machines/systemd-machines.ts";
 import { measured } from "../testbed/test-cluster.ts";
 import { followSection } from "./guide.ts";
 import { type Site, startSite } from "./database-cluster.ts";
-import type { Writer } from "./workstation.ts";
+import type { Writer } from "./client-machine.ts";
 
 export interface ReplicatedServer {
   /** The title of the server's section in docs/databases.md. */

@@ -12,7 +12,7 @@ import { measured } from "../testbed/test-cluster.ts";
 import { LIMIT_MS, ROWS, WAIT } from "./failover.ts";
 import { followSection } from "./guide.ts";
 import { type Site, startSite } from "./database-cluster.ts";
-import type { Writer } from "./workstation.ts";
+import type { Writer } from "./client-machine.ts";
 
 const SERVER = "/usr/local/sbin/user-space-nfs";
 const SERVER_SCRIPT = `#!/bin/sh

@@ -168,6 +168,6 @@ export {
   parseNotice,
   tooShortText,
   watchdogWait,
-} from "./watchdog-notice.ts";
-export type { WatchdogNotice, WatchdogWait } from "./watchdog-notice.ts";
+} from "./watchdog-attribute.ts";
+export type { WatchdogNotice, WatchdogWait } from "./watchdog-attribute.ts";
 export { failCountAfter } from "./fail-count.ts";

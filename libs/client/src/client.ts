@@ -47,7 +47,7 @@ import { type CallLimits, DEFAULT_LIMITS_MS } from "./call-limits.ts";
 import { type DocumentCalls, documentCalls } from "./document-calls.ts";
 import { type LoginCalls, loginCalls } from "./login-calls.ts";
 import { type NotifyCalls, notifyCalls } from "./notify-calls.ts";
-import { type OperateCalls, operateCalls } from "./operate-calls.ts";
+import { type OperateCalls, operateCalls } from "./resource-and-node-calls.ts";
 import { followEvents, type EventStream, type FollowOptions } from "./follow-events.ts";
 
 export interface ClientOptions {

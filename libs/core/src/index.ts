@@ -1,4 +1,4 @@
-export { alarmTypeError, isReservedEventType } from "./alarm-type.ts";
+export { alarmTypeError, isReservedEventType } from "./validate-user-event-type.ts";
 export { AssertionError, assert } from "./assert.ts";
 export { parseEnvironment } from "./environment-file.ts";
 export type { Variables } from "./environment-file.ts";
@@ -84,9 +84,9 @@ export { PROBLEM_SEVERITIES, compareProblems, problemKey } from "./problem.ts";
 export type { Finding, Problem, ProblemSeverity } from "./problem.ts";
 export { Prng } from "./prng.ts";
 export { err, ok } from "./result.ts";
-export { retryStale } from "./retry-stale.ts";
+export { retryStale } from "./retry-cib-conflict.ts";
 export type { Issue, Place, Result } from "./result.ts";
 export type { SinkAnswer, SinkCall, SinkModule } from "./sink-module.ts";
-export { DISK_STALL_MS, DiskWait } from "./disk-wait.ts";
+export { DISK_STALL_MS, DiskWait } from "./disk-stall-tracker.ts";
 export { SECRET_MASK, isSecretName, maskValue, parameterSecrets } from "./secrets.ts";
 export type { MaskedValue, ValueContext } from "./secrets.ts";

@@ -3,12 +3,12 @@
  * repeats monitors and reports results to the DC. Pure: `step` takes one input and returns effects
  * to perform in order (effect.ts).
  *
- * See also command-gate.ts (command admission), resource-queues.ts (scheduling) and
+ * See also command-admission.ts (command admission), resource-queues.ts (scheduling) and
  * store-records.ts (persistent state). Source: decision D4.
  */
 import type { BootId, MonotonicMs, NodeName, SessionId, Time } from "@quorate/core";
 import type { ExecutorEffect, ExecutorInput, RunOutcome, StoredRecord } from "./effect.ts";
-import { Gate, type Refusal } from "./command-gate.ts";
+import { Gate, type Refusal } from "./command-admission.ts";
 import { History, changesState, isTask } from "./history.ts";
 import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";

@@ -1,4 +1,4 @@
-export type { AgentActions } from "./devices/agent-capabilities.ts";
+export type { AgentActions } from "./devices/agent-capability-warnings.ts";
 export { allFenceDevices, fenceDevices } from "./devices/configured-devices.ts";
 export type { ConfiguredDevice } from "./devices/configured-devices.ts";
 export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";
@@ -26,8 +26,8 @@ export type { HostArgument } from "./devices/host-argument.ts";
 export type { Plug } from "./devices/host-map.ts";
 export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";
 export type { PowerFile } from "./devices/power-switch-config.ts";
-export { devicesFor, hasDynamicHosts, plugFor, sameName } from "./devices/targets.ts";
-export type { DeviceTarget } from "./devices/targets.ts";
+export { devicesFor, hasDynamicHosts, plugFor, sameName } from "./devices/devices-for-node.ts";
+export type { DeviceTarget } from "./devices/devices-for-node.ts";
 export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
 export { createFencingCore } from "./gateway/core.ts";
 export type {

@@ -7,8 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AgentNeed, PreflightNeeds } from "@quorate/preflight";
 import { type QuorateConfig, runProcess } from "@quorate/runtime";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { readNeighbour } from "./address-facts.ts";
-import { contentOf, drbdFacts } from "./device-facts.ts";
+import { readNeighbour } from "./inspect-ip-addresses.ts";
+import { contentOf, drbdFacts } from "./inspect-block-devices.ts";
 import { gatherFacts } from "./gather-facts.ts";
 import { createInspector } from "./inspector.ts";
 

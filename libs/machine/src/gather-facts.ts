@@ -7,12 +7,17 @@ import { join } from "node:path";
 import { FEATURE_LEVEL } from "@quorate/core";
 import type { NodeFacts, PeerFacts, PreflightNeeds } from "@quorate/preflight";
 import { type QuorateConfig, freeDiskBytes } from "@quorate/runtime";
-import { addressFacts, interfaceFacts } from "./address-facts.ts";
-import { agentFacts, alertAgentFacts, enabledUnitFacts, fenceAgentFacts } from "./agent-facts.ts";
+import { addressFacts, interfaceFacts } from "./inspect-ip-addresses.ts";
+import {
+  agentFacts,
+  alertAgentFacts,
+  enabledUnitFacts,
+  fenceAgentFacts,
+} from "./check-installed-agents.ts";
 import { detectPlatform } from "./detect-platform.ts";
-import { deviceFacts, drbdFacts, volumeGroupFacts } from "./device-facts.ts";
+import { deviceFacts, drbdFacts, volumeGroupFacts } from "./inspect-block-devices.ts";
 import { type Run, createInspector } from "./inspector.ts";
-import { nameFacts } from "./name-facts.ts";
+import { nameFacts } from "./resolve-host-names.ts";
 
 /**
  * The time limit for starting new checks. Checks that are already running continue until their own

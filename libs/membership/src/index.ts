@@ -14,8 +14,8 @@ export type {
   PeerReport,
   Progress,
 } from "./types.ts";
-export { Isolation } from "./isolation.ts";
-export { LocalProgress } from "./local-progress.ts";
+export { Isolation } from "./isolation-detector.ts";
+export { LocalProgress } from "./local-service-liveness.ts";
 export { KeyRollout } from "./key-rollout.ts";
 export type { KeyRolloutReport } from "./key-rollout.ts";
 export { MembershipLoop } from "./membership-loop.ts";

@@ -22,8 +22,8 @@ import {
   type SessionId,
   assert,
 } from "@quorate/core";
-import { Isolation } from "./isolation.ts";
-import { LocalProgress } from "./local-progress.ts";
+import { Isolation } from "./isolation-detector.ts";
+import { LocalProgress } from "./local-service-liveness.ts";
 import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
 import { LinkSchedule } from "./link-schedule.ts";

@@ -13,7 +13,7 @@ import {
   eventId,
   reasonOf,
 } from "@quorate/core";
-import type { Alarm } from "./alarm.ts";
+import type { Alarm } from "./delivery-problem-events.ts";
 import type { DeliveryCore, DeliveryEffect, DeliveryInput } from "./delivery-core.ts";
 import type { Position } from "./position.ts";
 import type { Delivery, DeliveryOutcome } from "./sink.ts";

@@ -14,7 +14,7 @@ import {
   type EventSeverity,
   type WallMs,
 } from "@quorate/core";
-import type { Alarm } from "./alarm.ts";
+import type { Alarm } from "./delivery-problem-events.ts";
 import { positionFrom } from "./position.ts";
 import type { Limit } from "./hold-rules.ts";
 import { quietUntil } from "./quiet-hours.ts";

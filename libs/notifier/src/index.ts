@@ -2,7 +2,7 @@ export { alertRecipients, alertRoute } from "./alerts/alert-recipients.ts";
 export type { AlertRecipient } from "./alerts/alert-recipients.ts";
 export { alertVariables } from "./alerts/alert-variables.ts";
 export type { AlertContext } from "./alerts/alert-variables.ts";
-export type { Alarm } from "./alarm.ts";
+export type { Alarm } from "./delivery-problem-events.ts";
 export { findArchiveGap } from "./archive-gap.ts";
 export type { ArchiveEnd } from "./archive-gap.ts";
 export { DELIVERY_DEFAULTS, createDeliveryCore } from "./delivery-core.ts";

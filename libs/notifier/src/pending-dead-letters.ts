@@ -4,7 +4,7 @@
  * events, so that a notifier that takes over would retry those events.
  */
 import type { MonotonicMs } from "@quorate/core";
-import type { Alarm } from "./alarm.ts";
+import type { Alarm } from "./delivery-problem-events.ts";
 import { type Position, comparePositions } from "./position.ts";
 
 /**

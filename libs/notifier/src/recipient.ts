@@ -19,7 +19,7 @@ import {
   failingAlarm,
   recoveredAlarm,
   repeatedAlarm,
-} from "./alarm.ts";
+} from "./delivery-problem-events.ts";
 import { type CommitEffect, Cursor } from "./cursor.ts";
 import { PendingDeadLetters, type LetterEffect } from "./pending-dead-letters.ts";
 import { HeldEvents } from "./held-events.ts";

@@ -8,7 +8,7 @@ import {
   type WallMs,
   eventPosition,
 } from "@quorate/core";
-import type { Alarm } from "./alarm.ts";
+import type { Alarm } from "./delivery-problem-events.ts";
 import { type Position, comparePositions, positionOf } from "./position.ts";
 import type { Route } from "./routing.ts";
 

@@ -65,7 +65,7 @@ export type { Hello, StoredIdentity, StoredPromises } from "./io/store-identity.
 export { secondsText } from "./liveness/format-seconds.ts";
 export { PauseAllowances, DISK_ALLOWANCE_MS } from "./liveness/pause-allowances.ts";
 export type { Suspect } from "./liveness/pause-allowances.ts";
-export { maskedEvent } from "./masked-event.ts";
+export { maskedEvent } from "./mask-event-secrets.ts";
 export { PolicyLoop, unanswered } from "./policy-loop.ts";
 export type { GatewayAnswer, PolicyLoopOptions, PolicyPorts } from "./policy-loop.ts";
 export { clusterFindings } from "./problems/cluster-findings.ts";
@@ -119,8 +119,8 @@ export { fenceRequest, orderedAction, whyNotFenced } from "./state-queries/manua
 export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
 export { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
 export type { RestartPause } from "./state-queries/restart-pause.ts";
-export { watchdogNotice, watchdogView } from "./state-queries/watchdog-notice.ts";
-export type { NodeBoot, WatchdogView } from "./state-queries/watchdog-notice.ts";
+export { watchdogNotice, watchdogView } from "./state-queries/watchdog-reset-promise.ts";
+export type { NodeBoot, WatchdogView } from "./state-queries/watchdog-reset-promise.ts";
 export { LeaseQuorum } from "./consensus/lease-quorum.ts";
 export { WatchdogQueries } from "./watchdog-query.ts";
 export type { WatchdogQueryLoop, WatchdogQuery } from "./watchdog-query.ts";

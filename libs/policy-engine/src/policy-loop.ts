@@ -25,7 +25,7 @@ import type { Engine } from "./engine.ts";
 import type { EngineEffect, EngineInput, PersistEffect } from "./io/engine-io.ts";
 import type { OutgoingRequest } from "./io/effects.ts";
 import { Outbox } from "./event-subscriptions.ts";
-import { maskedEvent } from "./masked-event.ts";
+import { maskedEvent } from "./mask-event-secrets.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";
 import type { RosterPublisher } from "./member-list-publisher.ts";
 import type { RequestCommand } from "./io/request-command.ts";

@@ -3,7 +3,11 @@ import type { SessionId, WallMs } from "@quorate/core";
 import type { CommandOutcome } from "@quorate/replica";
 import type { WatchdogVerdict, WatchdogNoticeRequest } from "@quorate/watchdog";
 import type { PolicyLoop } from "./policy-loop.ts";
-import { type NodeBoot, watchdogNotice, watchdogView } from "./state-queries/watchdog-notice.ts";
+import {
+  type NodeBoot,
+  watchdogNotice,
+  watchdogView,
+} from "./state-queries/watchdog-reset-promise.ts";
 
 export interface WatchdogQuery {
   readonly requestId: string;

@@ -29,5 +29,5 @@ export type { ResourceExplanation, WhyQuestion } from "./why/explain-resource.ts
 export type { FoundChange, WhatIf } from "./why/what-if.ts";
 export { didYouMean } from "./why/did-you-mean.ts";
 export { explanationLines } from "./why/format-explanation.ts";
-export { compareOutlines, outlineOf } from "./decision-outline.ts";
-export type { DecisionOutline, OutlineDifference } from "./decision-outline.ts";
+export { compareOutlines, outlineOf } from "./decision-as-text.ts";
+export type { DecisionOutline, OutlineDifference } from "./decision-as-text.ts";

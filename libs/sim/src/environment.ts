@@ -15,12 +15,12 @@ import type { Recipients } from "./checks/event-delivery.ts";
 import type { Checker } from "./checks/checker.ts";
 import type { ReachableNodes } from "./checks/reachable-nodes.ts";
 import type { FencingSurvivors } from "./checks/fencing-survivors.ts";
-import type { Tolerance } from "./checks/tolerance.ts";
+import type { Tolerance } from "./checks/pause-tolerance.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import type { EventQueue } from "./world/event-queue.ts";
 import type { NaiveGateway } from "./world/gateway-mutations.ts";
 import type { Network } from "./world/network.ts";
-import type { FenceDevices } from "./world/power.ts";
+import type { FenceDevices } from "./world/fence-devices.ts";
 
 export interface Environment {
   readonly queue: EventQueue;

@@ -6,7 +6,7 @@ import { type NodeName, Prng } from "@quorate/core";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
 import { devicePlan } from "./world/device-plan.ts";
-import type { SwitchCommand } from "./world/power.ts";
+import type { SwitchCommand } from "./world/fence-devices.ts";
 
 const NODES = 7;
 const STEP_MS = 5;

@@ -15,7 +15,7 @@ import { injectFaults } from "./faults/inject-faults.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 import { drawPlan } from "./world/device-plan.ts";
-import type { FencingOptions } from "./world/power.ts";
+import type { FencingOptions } from "./world/fence-devices.ts";
 import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-faults.ts";
 
 export interface ScenarioResult {

@@ -18,7 +18,7 @@ import type { Machine } from "./machine.ts";
 import type { Environment } from "./environment.ts";
 import { NodeDisk } from "./world/disk.ts";
 import { type ClockPause, MachineClock } from "./world/machine-clock.ts";
-import { RecordDisk } from "./world/record-disk.ts";
+import { RecordDisk } from "./world/simulated-log-store.ts";
 import { NodeServices } from "./node-services.ts";
 
 const REBOOT_MS = 2_000;

@@ -21,7 +21,7 @@ import { Checker, WALL_START_MS } from "./checks/checker.ts";
 import { Health } from "./checks/health.ts";
 import { ReachableNodes } from "./checks/reachable-nodes.ts";
 import { FencingSurvivors } from "./checks/fencing-survivors.ts";
-import { Tolerance } from "./checks/tolerance.ts";
+import { Tolerance } from "./checks/pause-tolerance.ts";
 import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
 import type { Environment } from "./environment.ts";
@@ -31,7 +31,7 @@ import { type DevicePlan, devicePlan } from "./world/device-plan.ts";
 import { EventQueue } from "./world/event-queue.ts";
 import { NaiveGateway } from "./world/gateway-mutations.ts";
 import { Network } from "./world/network.ts";
-import { FenceDevices } from "./world/power.ts";
+import { FenceDevices } from "./world/fence-devices.ts";
 
 const NOTES_MAX = 400;
 const BOOT_MS = { least: 500, more: 6_000 };

@@ -8,7 +8,7 @@ import { driveBaytech } from "./apc/baytech-menu.ts";
 import type { DeviceAdapter } from "./device-adapter.ts";
 import { createExternalPlugins } from "./agents/external-plugin.ts";
 import { createFenceAgents } from "./agents/fence-agent.ts";
-import { createHybrid } from "./agents/hybrid-device.ts";
+import { createHybrid } from "./agents/snmp-with-ssh-fallback.ts";
 import { withHostListCache } from "./agents/host-list-cache.ts";
 import { withSecretFiles } from "./secrets.ts";
 import { createSshDevice } from "./ssh/ssh-device.ts";

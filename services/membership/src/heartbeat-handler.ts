@@ -23,7 +23,7 @@ import {
   watchRoster,
 } from "@quorate/runtime";
 import { HeartbeatReader } from "@quorate/wire";
-import { DropLog } from "./drop-log.ts";
+import { DropLog } from "./dropped-packet-log.ts";
 import type { HeartbeatKeys } from "./heartbeat-keys.ts";
 import type { BeatLink } from "./links.ts";
 import { type MembershipRpc, createMembershipRpc } from "./membership-rpc.ts";

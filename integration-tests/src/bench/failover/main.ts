@@ -17,7 +17,7 @@ import { PEER_DIR, isPeerReady } from "../pacemaker-peer.ts";
 import { SCENARIOS, makeReport, systemName } from "./report.ts";
 import { DEVICES, FAULTS, type Sample, TOLERANCE_MS, VICTIMS, scenarioTitle } from "./samples.ts";
 import { type System, schedule } from "./schedule.ts";
-import { type Side, measureSide } from "./sides.ts";
+import { type Side, measureSide } from "./run-plan-on-cluster.ts";
 import { renderReport, seconds } from "./table.ts";
 
 const HELP = `npm run bench:failover -- [OPTIONS]

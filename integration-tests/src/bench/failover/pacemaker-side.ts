@@ -1,5 +1,5 @@
 /**
- * Measures a Pacemaker cluster of five nodes. sides.ts starts this program in private namespaces.
+ * Measures a Pacemaker cluster of five nodes. run-plan-on-cluster.ts starts this program in private namespaces.
  * `--peer DIR` is the directory with the scripts that create the cluster.
  */
 import { execFileSync } from "node:child_process";

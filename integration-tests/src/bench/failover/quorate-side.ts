@@ -1,5 +1,5 @@
 /**
- * Measures a Quorate cluster of five nodes, as in the demo. sides.ts starts this program in private
+ * Measures a Quorate cluster of five nodes, as in the demo. run-plan-on-cluster.ts starts this program in private
  * namespaces. `--witnesses N` adds nodes that only vote; `--programs DIR` runs the bundled programs
  * of another version.
  */

@@ -8,7 +8,7 @@ import type { XmlElement } from "../types.ts";
 import { parseBoolean } from "../values.ts";
 import { attribute, child, children, descendants, makeElement } from "../xml/element.ts";
 import { XpathError, elementPath, findByXpath } from "../xml/xpath.ts";
-import { liveIssue } from "./live-issue.ts";
+import { liveIssue } from "./issue-for-element.ts";
 
 /** Returns the warnings for loading the CIB into a live cluster, in document order. */
 export function liveWarnings(root: XmlElement): Issue[] {

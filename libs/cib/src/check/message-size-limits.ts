@@ -7,7 +7,7 @@ import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { attribute, child, children, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
-import { liveIssue } from "./live-issue.ts";
+import { liveIssue } from "./issue-for-element.ts";
 
 /** Linux's limit for one environment string, including the final NUL (MAX_ARG_STRLEN). */
 const VARIABLE_BYTES_MAX = 131_072;

@@ -4,7 +4,7 @@ import { readNvpairs } from "../nvpair.ts";
 import type { XmlElement } from "../types.ts";
 import { DEFAULT_TIMEOUT_MS, parseIntervalMs, readIntervalMs, parseWord } from "../values.ts";
 import { attribute, child, children, descendants, findById } from "../xml/element.ts";
-import { liveIssue } from "./live-issue.ts";
+import { liveIssue } from "./issue-for-element.ts";
 
 /** One `<action>` of the agent's metadata. Missing attributes are null. */
 export interface AdvisedOperation {

@@ -6,7 +6,7 @@ import type { Issue } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { parseBoolean, parseWord } from "../values.ts";
 import { attribute, child, descendants } from "../xml/element.ts";
-import { liveIssue } from "./live-issue.ts";
+import { liveIssue } from "./issue-for-element.ts";
 
 /** Meta attributes that apply only to promotable clones. */
 const PROMOTABLE_ONLY: ReadonlySet<string> = new Set([

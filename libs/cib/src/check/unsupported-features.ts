@@ -10,7 +10,7 @@ import type { XmlElement } from "../types.ts";
 import { parseBoolean, parseWord } from "../values.ts";
 import { attribute, child, descendants } from "../xml/element.ts";
 import { memoized } from "../xml/memoize.ts";
-import { liveIssue } from "./live-issue.ts";
+import { liveIssue } from "./issue-for-element.ts";
 import { sizeErrors } from "./message-size-limits.ts";
 import { promotionWarnings } from "./promotion-warnings.ts";
 

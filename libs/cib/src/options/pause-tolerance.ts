@@ -3,7 +3,7 @@
  * is changed and by `cib verify`. A stored CIB is loaded even if its value is invalid.
  */
 import type { Issue } from "@quorate/core";
-import { liveIssue } from "../check/live-issue.ts";
+import { liveIssue } from "../check/issue-for-element.ts";
 import { freeId } from "../nvpair-edit.ts";
 import type { CibOperation, XmlElement } from "../types.ts";
 import { readIntervalMs } from "../values.ts";

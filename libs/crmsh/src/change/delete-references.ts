@@ -1,6 +1,6 @@
 /** Deletes elements from a configuration, together with the references to them. */
 import { type XmlElement, attribute, children, withChildren } from "@quorate/cib";
-import { MEMBER } from "../read/positioned-element.ts";
+import { MEMBER } from "../read/element-with-source-position.ts";
 import { membersOf } from "./flatten-resources.ts";
 
 type Sections = ReadonlyMap<string, readonly XmlElement[]>;

@@ -5,7 +5,7 @@
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
-import { MEMBER, elementAt } from "../read/positioned-element.ts";
+import { MEMBER, elementAt } from "../read/element-with-source-position.ts";
 import { nearestWord } from "../read/keywords.ts";
 
 const CONTAINERS: ReadonlySet<string> = new Set(["group", "clone", "master", "bundle"]);

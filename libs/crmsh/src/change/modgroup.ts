@@ -3,7 +3,7 @@
  * group.
  */
 import { type XmlElement, attribute, withChildren } from "@quorate/cib";
-import { MEMBER, elementAt } from "../read/positioned-element.ts";
+import { MEMBER, elementAt } from "../read/element-with-source-position.ts";
 import { membersOf } from "./flatten-resources.ts";
 import type { GroupChange } from "../read/read-statements.ts";
 import { type Word, nearestWord } from "../read/keywords.ts";

@@ -3,7 +3,7 @@
  * Source: crmsh, "alert - Event-driven alerts".
  */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./positioned-element.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { readPairSet } from "./read-pairs.ts";
 import { readId } from "./read-resource.ts";
 import type { WordReader } from "./word-reader.ts";

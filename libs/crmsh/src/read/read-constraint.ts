@@ -1,6 +1,6 @@
 /** Parses `location`, `colocation`, `order` and `rsc_ticket` statements. */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./positioned-element.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { readId } from "./read-resource.ts";
 import {
   ACTION,

@@ -1,6 +1,6 @@
 /** Parses a resource's `op NAME [interval=TIME] [timeout=TIME] ...` clause. */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./positioned-element.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { readPairSet, readPairs } from "./read-pairs.ts";
 import type { WordReader } from "./word-reader.ts";
 import { nearestWord } from "./keywords.ts";

@@ -3,7 +3,7 @@
  * statements.
  */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./positioned-element.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { readPairSet, readPairs } from "./read-pairs.ts";
 import { readId } from "./read-resource.ts";
 import { readRules } from "./read-rule.ts";

@@ -3,7 +3,7 @@
  * another set.
  */
 import { HEARTBEAT_META_NAMES, type XmlElement, attribute, withAttribute } from "@quorate/cib";
-import { elementAt } from "./positioned-element.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { readRules } from "./read-rule.ts";
 import { readScore } from "./score.ts";
 import { StatementError, type WordReader } from "./word-reader.ts";

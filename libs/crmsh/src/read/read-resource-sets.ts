@@ -4,7 +4,7 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import type { Place } from "@quorate/core";
-import { elementAt } from "./positioned-element.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { StatementError } from "./word-reader.ts";
 import { type Word, nearestWord } from "./keywords.ts";
 

@@ -1,6 +1,6 @@
 /** Parses `rule [$id=ID] [role=ROLE] [SCORE:] EXPRESSION [and|or EXPRESSION ...]`. */
 import type { XmlElement } from "@quorate/cib";
-import { elementAt } from "./positioned-element.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { readScore } from "./score.ts";
 import type { WordReader } from "./word-reader.ts";
 

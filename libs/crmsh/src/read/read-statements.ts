@@ -5,7 +5,7 @@
  */
 import { type XmlElement, parseXml } from "@quorate/cib";
 import type { Issue, Place } from "@quorate/core";
-import { elementAt } from "./positioned-element.ts";
+import { elementAt } from "./element-with-source-position.ts";
 import { readAlert } from "./read-alert.ts";
 import { readColocation, readLocation, readOrder, readTicket } from "./read-constraint.ts";
 import { readMonitor } from "./read-operation.ts";

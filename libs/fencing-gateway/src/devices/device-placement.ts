@@ -19,7 +19,7 @@ import {
 } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { ConfiguredDevice } from "./configured-devices.ts";
-import { plugFor } from "./targets.ts";
+import { plugFor } from "./devices-for-node.ts";
 
 /** Warns if the device may run on no node, or only on a node that it is supposed to fence. */
 export function placementProblems(

@@ -5,7 +5,11 @@
  */
 import { type XmlElement, attribute, clusterValue, isSelfFencing, makeCib } from "@quorate/cib";
 import type { Issue, NodeName } from "@quorate/core";
-import { type AgentActions, NO_DECLARED_ACTIONS, agentProblems } from "./agent-capabilities.ts";
+import {
+  type AgentActions,
+  NO_DECLARED_ACTIONS,
+  agentProblems,
+} from "./agent-capability-warnings.ts";
 import { clusterNodes, nameOfNode } from "./cluster-nodes.ts";
 import { type ConfiguredDevice, configuredDevices } from "./configured-devices.ts";
 import { type DeviceOptions, readDeviceOptions } from "./device-options.ts";
@@ -13,7 +17,7 @@ import { placementProblems } from "./device-placement.ts";
 import { disabledDevicesGap } from "./disabled-device-warning.ts";
 import { switchesOneMachine } from "./bmc-agents.ts";
 import { sharedOutlets } from "./shared-outlets.ts";
-import { devicesFor, hasDynamicHosts, sameName } from "./targets.ts";
+import { devicesFor, hasDynamicHosts, sameName } from "./devices-for-node.ts";
 import type { FenceDevice } from "../types.ts";
 
 /**

@@ -14,7 +14,7 @@ import {
 } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import type { FenceDevice } from "../types.ts";
-import { devicesFor, hasDynamicHosts } from "./targets.ts";
+import { devicesFor, hasDynamicHosts } from "./devices-for-node.ts";
 
 /**
  * One level of the fencing topology: a list of fence requests that must all succeed. Each request

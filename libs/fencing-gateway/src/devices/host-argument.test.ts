@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { agentArguments } from "./host-argument.ts";
-import { devicesFor, plugByAnswer } from "./targets.ts";
+import { devicesFor, plugByAnswer } from "./devices-for-node.ts";
 import type { FenceDevice } from "../types.ts";
 
 const device = (parameters: Record<string, string>): FenceDevice => ({

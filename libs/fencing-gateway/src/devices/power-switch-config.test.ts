@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parsePowerFile } from "./power-switch-config.ts";
-import { plugFor } from "./targets.ts";
+import { plugFor } from "./devices-for-node.ts";
 
 const FILE = `# the rack\r
 device pdu1 apc-pdu-hybrid ip=10.0.0.5 snmp_pass="a #b" ssh_pass='x"y'   # in the cellar\r

@@ -7,7 +7,7 @@ import type { NodeName } from "@quorate/core";
 import type { ConfiguredDevice } from "./configured-devices.ts";
 import { readDeviceOptions } from "./device-options.ts";
 import { switchesOneMachine } from "./bmc-agents.ts";
-import { plugFor } from "./targets.ts";
+import { plugFor } from "./devices-for-node.ts";
 import type { FenceDevice } from "../types.ts";
 
 export interface DeviceProblem {

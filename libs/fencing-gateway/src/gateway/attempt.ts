@@ -35,7 +35,7 @@ import {
   nameAt,
   plugByAnswer,
   plugFor,
-} from "../devices/targets.ts";
+} from "../devices/devices-for-node.ts";
 import {
   type DeviceProgress,
   beginDevice,

@@ -9,7 +9,7 @@ import { QUERY_TIMEOUT_MS, VERIFY_WINDOW_MS } from "./attempt-times.ts";
 import { fencingDelayMs, readActionOptions, readDeviceOptions } from "../devices/device-options.ts";
 import { parseDurationMs } from "../devices/duration.ts";
 import { deviceCommand, wantedPower } from "./power-command.ts";
-import { hasDynamicHosts } from "../devices/targets.ts";
+import { hasDynamicHosts } from "../devices/devices-for-node.ts";
 import type { FenceAction, FenceDevice, FenceRequest } from "../types.ts";
 
 export interface DeviceTimes {

@@ -11,7 +11,7 @@ import type { Command, Replica } from "@quorate/replica";
 import type { CommandCodec } from "../io/engine-io.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import type { LeasePacket, LeaseRequest } from "../io/packet.ts";
-import { watchdogView } from "../state-queries/watchdog-notice.ts";
+import { watchdogView } from "../state-queries/watchdog-reset-promise.ts";
 import type { LocalStore } from "./local-store.ts";
 import type { RaftDriver } from "./raft-driver.ts";
 

@@ -34,7 +34,7 @@ import { FencedNodeMonitor } from "./fencing/fenced-node-monitor.ts";
 import { LeadershipTransfer } from "./view/leadership-transfer.ts";
 import { PeerContactTimes } from "./view/peer-contact-times.ts";
 import { StaleReports } from "./view/stale-reports.ts";
-import { Planner } from "./transition/planner.ts";
+import { Planner } from "./transition/scheduler-trigger.ts";
 import { isProblemNote } from "../problems/problem-attributes.ts";
 import { isPrivateNote, withoutPrivateAttributes } from "../state-queries/private-attributes.ts";
 import { isDeviceCheckRecord } from "../device-checks/check-schedule.ts";

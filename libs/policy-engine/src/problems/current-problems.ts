@@ -6,7 +6,7 @@
 import type { Problem } from "@quorate/core";
 import type { ClusterState } from "@quorate/scheduler";
 import { FLAPPING_SUFFIX } from "./problem-debounce.ts";
-import { type ResourceFamily, familyOf, isDown, isNamed } from "./resource-family.ts";
+import { type ResourceFamily, familyOf, isDown, isNamed } from "./affected-primitives.ts";
 
 /** Drops the problems that `state` contradicts. A flapping problem stays, with an adjusted text. */
 export function currentProblems(

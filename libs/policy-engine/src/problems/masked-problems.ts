@@ -6,7 +6,7 @@
 import type { Finding, Problem } from "@quorate/core";
 import { type ClusterState, readState } from "@quorate/scheduler";
 import type { NodeCondition, Replica } from "@quorate/replica";
-import { familyOf, isDown } from "./resource-family.ts";
+import { familyOf, isDown } from "./affected-primitives.ts";
 
 const LOST: ReadonlySet<NodeCondition | undefined> = new Set(["lost", "fencing", "fenced"]);
 /**

@@ -15,7 +15,7 @@ import {
 } from "../../../../integration-tests/peers/nats-server.ts";
 import { natsLogin } from "../keys/derived-keys.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
-import { busConfigOf, writeBusFiles } from "./bus-files.ts";
+import { busConfigOf, writeBusFiles } from "./write-nats-server-config.ts";
 
 const KEY = "the key of this cluster";
 const FOREIGN = "the key of another cluster";

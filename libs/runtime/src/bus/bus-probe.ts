@@ -12,7 +12,7 @@ import type { QuorateConfig } from "../config/config-schema.ts";
 import { readText } from "../files.ts";
 import type { DerivedLogin } from "../keys/derived-keys.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
-import { readBusLogins } from "./bus-files.ts";
+import { readBusLogins } from "./write-nats-server-config.ts";
 
 export type BusProbe =
   | { readonly kind: "current" }

@@ -15,7 +15,7 @@ import { writeDurable } from "../files.ts";
 import { natsLogin } from "../keys/derived-keys.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
 import { silentLogger } from "../logger.ts";
-import { busConfigOf, writeBusFiles } from "./bus-files.ts";
+import { busConfigOf, writeBusFiles } from "./write-nats-server-config.ts";
 import { type Bus, connectBus, connectionOf } from "./bus.ts";
 import { type ForgottenServers, forgetServers } from "./jet-stream-server-removal.ts";
 import { type EventStream, ensureEventStream } from "./jet-stream.ts";

@@ -14,7 +14,7 @@ import {
 import { parseConfig } from "../config/config.ts";
 import { type KeyRing, keepCommonKey, readKeyRing, replaceKey } from "../keys/key-ring.ts";
 import { silentLogger } from "../logger.ts";
-import { busConfigOf, writeBusFiles } from "./bus-files.ts";
+import { busConfigOf, writeBusFiles } from "./write-nats-server-config.ts";
 import { connectServiceBus } from "./service-bus.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-new-key-"));

@@ -14,7 +14,7 @@ import {
 import { natsLogin } from "../keys/derived-keys.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
 import { silentLogger } from "../logger.ts";
-import { busConfigOf, writeBusFiles } from "./bus-files.ts";
+import { busConfigOf, writeBusFiles } from "./write-nats-server-config.ts";
 import { connectBus } from "./bus.ts";
 import { type EventStream, ensureEventStream } from "./jet-stream.ts";
 

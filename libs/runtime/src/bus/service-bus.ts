@@ -7,7 +7,7 @@ import type { KeyRing } from "../keys/key-ring.ts";
 import { openKeyRing } from "../keys/key-ring-signer.ts";
 import { tlsFilesOf } from "../keys/tls-files.ts";
 import type { Logger } from "../logger.ts";
-import { connectDuringAdoption } from "./adoption-bus.ts";
+import { connectDuringAdoption } from "./connect-during-adoption.ts";
 import { type BusLogin, openFirst } from "./bus-link.ts";
 import { type Bus, type BusOptions, connectBus } from "./bus.ts";
 import { readPreviousBus } from "./previous-bus-settings.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { keepCommonKey, readKeyRing, replaceKey } from "./key-ring.ts";
 import { createRingSeal } from "./key-ring-signer.ts";
-import { closeBox, openBox } from "./secret-box.ts";
+import { closeBox, openBox } from "./encrypt-secret.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-ring-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));

@@ -9,7 +9,7 @@ import { groupedBy } from "../model/group-by.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
-import { agentChanged } from "../read/definition.ts";
+import { agentChanged } from "../read/resource-definition.ts";
 import { compareDigests, isCompared } from "../read/history/digests.ts";
 import { effectiveFailCount } from "../read/history/fail-counts.ts";
 import { clearFailCount } from "../read/history/failure-expiry.ts";

@@ -3,7 +3,7 @@
  */
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { OperationConfig } from "../model/definition.ts";
+import type { OperationConfig } from "../model/resource-definition-types.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { turnIntoCancel } from "./definition-changes.ts";

@@ -4,7 +4,7 @@
  */
 import type { Cluster } from "../model/cluster.ts";
 import { canFence, markForFencing } from "../model/cluster.ts";
-import type { OperationOptions } from "../model/definition.ts";
+import type { OperationOptions } from "../model/resource-definition-types.ts";
 import type { Node, Notification, PlannedAction, Resource } from "../model/working-types.ts";
 import { isActive } from "../model/resource.ts";
 import { rank } from "../model/role.ts";

@@ -12,7 +12,7 @@ import { cloneOf, guestOf, leavesOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { addScores, INFINITY } from "../model/score.ts";
 import { countsFailures, effectiveFailCount } from "../read/history/fail-counts.ts";
-import { bannedWhole } from "../read/history/history-resource.ts";
+import { bannedWhole } from "../read/history/match-history-to-resource.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
 import { applyShutdownLocks } from "../read/shutdown-locks.ts";
 import { addContainerCriteria } from "./remote-assignment.ts";

@@ -3,7 +3,7 @@
  * (see docs/scheduler-rules/2-assignment.md E12, E13, E17, E18).
  */
 import type { Cluster, LocationConstraint } from "../model/cluster.ts";
-import type { CloneSettings } from "../model/definition.ts";
+import type { CloneSettings } from "../model/resource-definition-types.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Node, PromotionState, Resource } from "../model/working-types.ts";

@@ -8,7 +8,7 @@ import type { Cluster, LocationConstraint } from "../model/cluster.ts";
 import { nodeContext } from "../model/cluster.ts";
 import { plainContext, noteRecheck } from "../model/cluster.ts";
 import { findNode } from "../model/find-node.ts";
-import { inNameOrder } from "../model/name-order.ts";
+import { inNameOrder } from "../model/sort-by-name.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { parseRole } from "../model/role.ts";
 import { DISCOVERY } from "../model/score-table.ts";

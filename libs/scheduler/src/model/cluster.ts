@@ -9,7 +9,7 @@ import type { RuleContext } from "../read/rules.ts";
 import type { FailedOperation, Role, ScoreTerm } from "../types.ts";
 import type { ActionTable } from "./action-table.ts";
 import type { StoredOrdering } from "./action.ts";
-import type { Definitions } from "./definition.ts";
+import type { Definitions } from "./resource-definition-types.ts";
 import type { KnownStates } from "./per-node-resource-states.ts";
 import { compareNodeNames } from "./node.ts";
 import type { Node, Resource } from "./working-types.ts";

@@ -1,6 +1,6 @@
 /** Helpers that query a resource's parents, members and current node. */
 import type { Role } from "../types.ts";
-import type { Agent } from "./definition.ts";
+import type { Agent } from "./resource-definition-types.ts";
 import type { Node, PromotionState, Resource } from "./working-types.ts";
 import { rank } from "./role.ts";
 

@@ -15,7 +15,7 @@ import type {
   OperationOptions,
   Requires,
   Settings,
-} from "./definition.ts";
+} from "./resource-definition-types.ts";
 import type { ScoreTable } from "./score-table.ts";
 
 /**

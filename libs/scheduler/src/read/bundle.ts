@@ -10,7 +10,7 @@ import { INFINITY } from "../model/score.ts";
 import { CONTROL_PORT, HOST_ADDRESS, readBundleConfig, replicaAddresses } from "./bundle-config.ts";
 import type { BundleConfig } from "./bundle-config.ts";
 import { containerParameters } from "./container-parameters.ts";
-import { define, readDefinition } from "./definition.ts";
+import { define, readDefinition } from "./resource-definition.ts";
 import { instanceCount } from "./instance-count.ts";
 import { ensureRemoteNode } from "./remote-nodes.ts";
 import { baseTable, createResource, fullTable, readResource } from "./resources.ts";

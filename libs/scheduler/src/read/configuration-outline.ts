@@ -4,7 +4,7 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import { child } from "@quorate/cib";
-import type { ConfigurationOutline, Definitions } from "../model/definition.ts";
+import type { ConfigurationOutline, Definitions } from "../model/resource-definition-types.ts";
 import { connectionElement } from "./remote-nodes.ts";
 
 export function outlineOf(

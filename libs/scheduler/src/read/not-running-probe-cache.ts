@@ -4,9 +4,9 @@
  * therefore cached for as long as the list of resources stays the same.
  */
 import type { Cluster } from "../model/cluster.ts";
-import type { ResourceList } from "../model/definition.ts";
+import type { ResourceList } from "../model/resource-definition-types.ts";
 import type { Resource } from "../model/working-types.ts";
-import { agentChanged } from "./definition.ts";
+import { agentChanged } from "./resource-definition.ts";
 import type { NodeRecord, RecordedHistory } from "./history/recorded-history.ts";
 
 /** Returns the current resource list. Reuses the previous decision's object if nothing changed. */

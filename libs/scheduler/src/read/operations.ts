@@ -6,7 +6,7 @@ import { type XmlElement, child, readOperationOption } from "@quorate/cib";
 import { isAddressedByHost } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { noteRecheck, plainContext } from "../model/cluster.ts";
-import type { OperationConfig, OperationOptions } from "../model/definition.ts";
+import type { OperationConfig, OperationOptions } from "../model/resource-definition-types.ts";
 import { compareBytes } from "../model/node.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { isFenceDevice } from "../model/resource.ts";

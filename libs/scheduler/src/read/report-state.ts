@@ -1,7 +1,7 @@
 /** Converts the working state to the public `ClusterState`: plain values in a fixed order. */
 import { readMeta } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
-import { inNameOrder } from "../model/name-order.ts";
+import { inNameOrder } from "../model/sort-by-name.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { cloneOf, displayId, isActive, leavesOf } from "../model/resource.ts";
 import type {

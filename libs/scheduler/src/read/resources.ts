@@ -16,13 +16,13 @@ import type {
   Definition,
   GroupSettings,
   Requires,
-} from "../model/definition.ts";
+} from "../model/resource-definition-types.ts";
 import type { Resource } from "../model/working-types.ts";
 import { isConnectionAgent } from "../model/resource.ts";
 import { ScoreTable } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
 import type { ScoreTerm } from "../types.ts";
-import { define } from "./definition.ts";
+import { define } from "./resource-definition.ts";
 import { instanceCount } from "./instance-count.ts";
 import { expandTemplate } from "./templates.ts";
 

@@ -5,7 +5,7 @@
 import type { XmlElement } from "@quorate/cib";
 import type { Capacity } from "../model/capacity.ts";
 import { parseAmount } from "../model/capacity.ts";
-import { inNameOrder } from "../model/name-order.ts";
+import { inNameOrder } from "../model/sort-by-name.ts";
 import { readSets } from "./attribute-sets.ts";
 import type { IdIndex } from "./attribute-sets.ts";
 import type { RuleContext } from "./rules.ts";

@@ -13,7 +13,7 @@ import { viewOf } from "../order/collective-action-flags.ts";
 import { resourceParameters } from "../read/operations.ts";
 import { explainAction } from "./causes.ts";
 import { NotifyMeta } from "./notify-meta.ts";
-import { downedBy, routerOf } from "./routing.ts";
+import { downedBy, routerOf } from "./remote-action-routing.ts";
 
 /** Actions the DC performs itself. */
 const DC_TASKS: ReadonlySet<string> = new Set(["do_shutdown", "clear_failcount", "lrm_delete"]);

@@ -1,7 +1,7 @@
 /** Reports each node's total and remaining capacity, and the utilization of each resource. */
 import type { Capacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
-import { inNameOrder } from "../model/name-order.ts";
+import { inNameOrder } from "../model/sort-by-name.ts";
 import { leavesOf } from "../model/resource.ts";
 import type { Amounts, UtilizationReport } from "../types.ts";
 

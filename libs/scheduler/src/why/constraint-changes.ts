@@ -11,7 +11,7 @@ import {
 import { isDrbdFenceConstraint, protectsData } from "./data-safety-constraints.ts";
 import { withConstraint, withMeta, withScore, withoutConstraint } from "./cib-edits.ts";
 import { needsOf } from "./dependencies.ts";
-import { type ConstraintLink, isPartOf } from "./relations.ts";
+import { type ConstraintLink, isPartOf } from "./related-resources.ts";
 
 const INFINITY = 1_000_000;
 

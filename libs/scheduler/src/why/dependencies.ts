@@ -3,7 +3,7 @@
  * constraints require to run before or with it. Pure.
  */
 import { type Cib, type XmlElement, attribute, child, parseScore, parseWord } from "@quorate/cib";
-import { type Relations, relationsOf } from "./relations.ts";
+import { type Relations, relationsOf } from "./related-resources.ts";
 
 export interface Need {
   readonly relations: Relations;

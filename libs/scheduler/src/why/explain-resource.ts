@@ -20,7 +20,7 @@ import type {
 import type { ChangeContext } from "./suggested-change-types.ts";
 import { didYouMean } from "./did-you-mean.ts";
 import { notesOf, obstaclesOf } from "./obstacles.ts";
-import { type Relations, isPartOf, plainId, relationsOf } from "./relations.ts";
+import { type Relations, isPartOf, plainId, relationsOf } from "./related-resources.ts";
 import { ruleAnnotator, annotateRules } from "./rule-text.ts";
 import { type WhatIf, comesToRun, findChanges, runs } from "./what-if.ts";
 

@@ -2,7 +2,7 @@
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { ResourceExplanation } from "./explain-resource.ts";
 import { asClause, failureText } from "./obstacles.ts";
-import { plainId } from "./relations.ts";
+import { plainId } from "./related-resources.ts";
 import { CANDIDATES_MAX, candidateLines, promotionLines } from "./score-lines.ts";
 import { utcText } from "./time-text.ts";
 import type { FoundChange } from "./what-if.ts";

@@ -10,7 +10,7 @@ import type { Assignment, Candidate, Decision, FailedOperation, ScoreTerm } from
 import { writtenMeta } from "./suggested-changes.ts";
 import { needsOf } from "./dependencies.ts";
 import { plainClone } from "./promotable-clones.ts";
-import { type Relations, isPartOf, plainId } from "./relations.ts";
+import { type Relations, isPartOf, plainId } from "./related-resources.ts";
 
 export interface ObstacleContext {
   readonly cib: Cib;

@@ -6,7 +6,7 @@ import type { Decision } from "../types.ts";
 import type { Change, ChangeContext } from "./suggested-change-types.ts";
 import { type Edit, withMeta, withPromotionScore } from "./cib-edits.ts";
 import { needsOf } from "./dependencies.ts";
-import type { Relations } from "./relations.ts";
+import type { Relations } from "./related-resources.ts";
 
 /** Returns the id of the enclosing clone if it is not promotable; otherwise null. */
 export function plainClone({ state }: Decision, { chain }: Relations): string | null {

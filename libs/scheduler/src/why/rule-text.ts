@@ -4,7 +4,7 @@
  */
 import { type XmlElement, attribute } from "@quorate/cib";
 import type { Assignment } from "../types.ts";
-import type { ConstraintLink } from "./relations.ts";
+import type { ConstraintLink } from "./related-resources.ts";
 
 const OPERATORS: Readonly<Record<string, string>> = {
   lt: "<",

@@ -4,7 +4,7 @@
 import { exclusionText } from "../assign/reason-text.ts";
 import { INFINITY, scoreText } from "../model/score.ts";
 import type { Assignment, Candidate, ScoreTerm } from "../types.ts";
-import { plainId } from "./relations.ts";
+import { plainId } from "./related-resources.ts";
 
 /** Maximum number of candidates or instances to print. */
 export const CANDIDATES_MAX = 16;

@@ -5,7 +5,7 @@
 import type { Cib } from "@quorate/cib";
 import type { Decision } from "../types.ts";
 import type { Edit } from "./cib-edits.ts";
-import type { Relations } from "./relations.ts";
+import type { Relations } from "./related-resources.ts";
 
 export interface Change {
   /** An instruction for the administrator. */

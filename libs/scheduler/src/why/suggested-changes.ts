@@ -43,7 +43,7 @@ import {
   withoutNodeAttribute,
 } from "./cib-edits.ts";
 import { promotables } from "./promotable-clones.ts";
-import { type Relations, isPartOf, plainId } from "./relations.ts";
+import { type Relations, isPartOf, plainId } from "./related-resources.ts";
 import { shortagesOn } from "./capacity-shortages.ts";
 
 const INFINITY = 1_000_000;

@@ -3,7 +3,7 @@ import { type Cib, parseCib, serializeCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { withoutFailures } from "./cib-edits.ts";
 import { type ResourceExplanation, explainResource } from "./explain-resource.ts";
-import { relationsOf } from "./relations.ts";
+import { relationsOf } from "./related-resources.ts";
 
 const NOW_MS = Date.UTC(2026, 0, 1);
 const primitive = (id: string, meta = ""): string =>

@@ -10,7 +10,7 @@ import type { ClusterState, Decision, ResourceTree } from "../types.ts";
 import type { Change, ChangeContext } from "./suggested-change-types.ts";
 import { absences, capacities, possibleChanges, repairs } from "./suggested-changes.ts";
 import { droppedConstraints, preferences, stickiness } from "./constraint-changes.ts";
-import { isPartOf, plainId } from "./relations.ts";
+import { isPartOf, plainId } from "./related-resources.ts";
 import { utcText } from "./time-text.ts";
 
 export interface FoundChange {

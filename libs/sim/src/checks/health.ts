@@ -6,7 +6,7 @@ import type { NodeName } from "@quorate/core";
 import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
-import type { FenceDevices } from "../world/power.ts";
+import type { FenceDevices } from "../world/fence-devices.ts";
 import type { MemberLists } from "./member-lists.ts";
 import { Violation } from "./violation.ts";
 

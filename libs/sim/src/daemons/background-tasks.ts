@@ -14,7 +14,7 @@ import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
 import { BEAT_MS, DEAD_MS } from "./membership.ts";
 import type { Process } from "./process.ts";
-import { afterSync } from "./writer.ts";
+import { afterSync } from "./disk-write-queue.ts";
 
 export interface EngineProcess {
   readonly node: Machine;

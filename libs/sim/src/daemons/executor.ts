@@ -10,7 +10,7 @@ import {
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
-import { Writer } from "./writer.ts";
+import { Writer } from "./disk-write-queue.ts";
 
 export interface ExecutorParts extends Pick<ExecutorPorts, "result" | "progress"> {
   readonly node: Machine;

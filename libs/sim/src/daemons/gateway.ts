@@ -11,7 +11,7 @@ import { Violation } from "../checks/violation.ts";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";
 import type { Process } from "./process.ts";
-import { Writer } from "./writer.ts";
+import { Writer } from "./disk-write-queue.ts";
 
 export interface SimGateway {
   readonly ask: GatewayLoop["ask"];

@@ -35,8 +35,8 @@ import type { Environment } from "../environment.ts";
 import { EMPTY_CIB, EMPTY_CIB_WITH_FAIL_COUNTS } from "../world/cluster-cib.ts";
 import { codec, decode } from "../world/codec.ts";
 import { Process } from "./process.ts";
-import { restoreNodes, withRosterOf } from "./voters-from-list.ts";
-import { Writer, afterSync } from "./writer.ts";
+import { restoreNodes, withRosterOf } from "./voters-from-config-mutation.ts";
+import { Writer, afterSync } from "./disk-write-queue.ts";
 import { startBackgroundTasks, startProxyHeartbeats } from "./background-tasks.ts";
 
 const TICK_MS = 50;

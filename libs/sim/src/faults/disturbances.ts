@@ -6,7 +6,7 @@
 import { Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
-import { STATUS_FAULTS } from "../world/power.ts";
+import { STATUS_FAULTS } from "../world/fence-devices.ts";
 import { Operator } from "./operator.ts";
 import type { Profile } from "./profile.ts";
 

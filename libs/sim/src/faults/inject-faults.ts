@@ -3,7 +3,7 @@ import type { BootId, NodeName, Prng } from "@quorate/core";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 import { CALM } from "../world/network.ts";
-import { DEVICE_FAULTS } from "../world/power.ts";
+import { DEVICE_FAULTS } from "../world/fence-devices.ts";
 import type { Profile } from "./profile.ts";
 
 interface FaultContext {

@@ -2,7 +2,7 @@
  * Mutations are deliberate bugs that test the checkers, which must detect each bug. `profile` is
  * the fault profile that exposes the bug soonest.
  */
-import type { FencingOptions } from "../world/power.ts";
+import type { FencingOptions } from "../world/fence-devices.ts";
 import type { Profile } from "./profile.ts";
 
 interface Fault {

@@ -5,7 +5,7 @@
 import type { NodeName, Prng } from "@quorate/core";
 import type { StoredRecord } from "@quorate/executor";
 import type { LedgerEntry, StoredFencing } from "@quorate/fencing-gateway";
-import type { RecordDisk } from "./record-disk.ts";
+import type { RecordDisk } from "./simulated-log-store.ts";
 
 export class NodeDisk {
   /** The policy-engine's store. Replaced when the administrator discards it. */

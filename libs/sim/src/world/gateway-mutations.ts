@@ -1,11 +1,11 @@
 /**
  * Mutations (deliberate bugs) between a fencing-gateway and its devices. Each mutation trusts a
- * device too much, in a way that one of the device faults in power.ts exposes.
+ * device too much, in a way that one of the device faults in fence-devices.ts exposes.
  */
 import type { NodeName } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import type { Mutation } from "../faults/mutation.ts";
-import type { FenceDevices } from "./power.ts";
+import type { FenceDevices } from "./fence-devices.ts";
 
 export interface NaiveGatewayOptions {
   readonly devices: FenceDevices;

@@ -5,7 +5,7 @@ import {
   ExecutorReportProto,
   RefusalReasonProto,
 } from "../gen/quorate/executor/v1/executor.ts";
-import { authorityFromProto, authorityToProto } from "./authority.ts";
+import { authorityFromProto, authorityToProto } from "./dc-term-and-view.ts";
 import {
   operationFromProto,
   operationResultFromProto,

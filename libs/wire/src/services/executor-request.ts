@@ -8,7 +8,7 @@ import {
   ExecutorRequestProto,
   type CommandHeadProto,
 } from "../gen/quorate/executor/v1/executor.ts";
-import { authorityToProto, commandAuthorityFromProto } from "./authority.ts";
+import { authorityToProto, commandAuthorityFromProto } from "./dc-term-and-view.ts";
 import { operationFromProto, operationToProto } from "./operation.ts";
 import {
   count,

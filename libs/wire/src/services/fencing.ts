@@ -10,7 +10,7 @@ import {
   FenceResponseProto,
   type FenceDeviceProto,
 } from "../gen/quorate/fencing/v1/fencing.ts";
-import { authorityToProto, commandAuthorityFromProto } from "./authority.ts";
+import { authorityToProto, commandAuthorityFromProto } from "./dc-term-and-view.ts";
 import {
   decodeWire,
   encodeWire,

@@ -16,7 +16,7 @@ import { readWords } from "@quorate/crmsh";
 import { changeCib } from "../configure/change-cib.ts";
 import { targetOf } from "../configure/cib-target.ts";
 import { runCrmsh } from "../run-crmsh.ts";
-import type { ToolCall } from "../tool-call.ts";
+import type { ToolCall } from "../detect-crm-or-pcs-call.ts";
 import { translatePcs } from "./translate.ts";
 
 /**

@@ -5,7 +5,7 @@
 import { type DeviceResult, type DeviceRun, agentArguments } from "@quorate/fencing-gateway";
 import type { RunResult } from "@quorate/runtime";
 import { OUTPUT_MAX, lastOutputLine } from "./agent-output.ts";
-import { takesPlug } from "./agent-plugs.ts";
+import { takesPlug } from "./detect-plug-parameter.ts";
 import { AgentRunner } from "./agent-runner.ts";
 import { ABORTED, type DeviceAdapter, isAborted } from "../device-adapter.ts";
 import { verifyPlugExists, needsList } from "./verify-plug-exists.ts";

@@ -1,7 +1,7 @@
 /** Composes the alert mail for an event, with its message and all its data fields. */
 import { type ClusterEvent, eventId, incidentId } from "@quorate/core";
 import { composeHtml } from "./email-html.ts";
-import { nextStep } from "./next-step.ts";
+import { nextStep } from "./troubleshooting-advice.ts";
 import type { Fact } from "../cluster/format-event-data.ts";
 
 export interface EmailMessage {

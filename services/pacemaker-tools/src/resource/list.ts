@@ -15,7 +15,7 @@ import { type MonView, nodeIds } from "../mon/view.ts";
 import { wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult, pacemakerTexts } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
-import { noResource, resourceId } from "./target.ts";
+import { noResource, resourceId } from "./resolve-resource-and-node.ts";
 
 export async function listResources(given: ResourceGiven, context: ToolContext): Promise<number> {
   const { resources, nodes, cib } = await readMonView(context);

@@ -22,7 +22,7 @@ import type { CibOperation } from "@quorate/wire";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
 import type { ToolContext } from "../tool.ts";
-import { knownNode, resourceId, resourcePath } from "./target.ts";
+import { knownNode, resourceId, resourcePath } from "./resolve-resource-and-node.ts";
 
 interface Subject {
   readonly root: XmlElement;

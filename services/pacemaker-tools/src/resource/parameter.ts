@@ -20,7 +20,7 @@ import type { ResourceGiven } from "./parsed-flags.ts";
 import { wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult, pacemakerTexts } from "../pacemaker-result.ts";
 import type { ToolContext } from "../tool.ts";
-import { resourceId, resourcePath } from "./target.ts";
+import { resourceId, resourcePath } from "./resolve-resource-and-node.ts";
 
 type Kind = Exclude<PairSetting["kind"], "cluster_property_set">;
 

@@ -16,7 +16,7 @@ import type { ResourceGiven } from "./parsed-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
 import { wantsXml } from "../output.ts";
 import type { ToolContext } from "../tool.ts";
-import { resourceId, resourcePath } from "./target.ts";
+import { resourceId, resourcePath } from "./resolve-resource-and-node.ts";
 
 export async function printXml(given: ResourceGiven, context: ToolContext): Promise<number> {
   const id = resourceId(given);

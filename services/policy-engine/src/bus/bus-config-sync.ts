@@ -19,7 +19,7 @@ import {
   networkOfConfig,
   writeBusFiles,
 } from "@quorate/runtime";
-import type { BusServer } from "./bus-server.ts";
+import type { BusServer } from "./reload-nats-server.ts";
 import { createBusTakeover } from "./adopt-nats-server.ts";
 import { createExtraSettings } from "./extra-nats-settings.ts";
 import { ReloadCheck, type ReloadCheckOptions } from "./reload-check.ts";

@@ -1,6 +1,6 @@
 /**
  * Rotates the cluster key. The new key travels between policy-engines encrypted with the current
- * key (secret-box.ts of @quorate/runtime), and each node writes it to its key file. The previous
+ * key (encrypt-secret.ts of @quorate/runtime), and each node writes it to its key file. The previous
  * key stays valid meanwhile (key-ring.ts), so the order of nodes does not matter and an interrupted
  * rotation can be resumed.
  */

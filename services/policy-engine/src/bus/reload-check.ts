@@ -5,7 +5,7 @@
  */
 import type { BusChange, BusProbe, Clock, DerivedLogin, Logger } from "@quorate/runtime";
 import { isNatsDown, reloadRemedy } from "@quorate/setup";
-import type { BusServer } from "./bus-server.ts";
+import type { BusServer } from "./reload-nats-server.ts";
 
 export interface ReloadCheckOptions {
   readonly server: BusServer;

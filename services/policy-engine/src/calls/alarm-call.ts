@@ -11,7 +11,7 @@ import {
   eventSeverityFromProto,
   eventToCloudEvent,
 } from "@quorate/wire";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface AlarmCallParts {
   readonly cluster: string;

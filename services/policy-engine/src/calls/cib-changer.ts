@@ -6,7 +6,7 @@ import { QuorateError, isQuorateError } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
 import { type AgentSecrets, UNKNOWN_AGENTS } from "../node/agent-secrets.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 /**
  * The maximum number of attempts at a CIB replace. A replace is retried if the status section

@@ -12,7 +12,7 @@ import {
   type PutDocumentRequestProto,
   type PutDocumentResponseProto,
 } from "@quorate/wire";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface DocumentServiceParts {
   readonly engine: Pick<Engine, "replica">;

@@ -15,7 +15,7 @@ import {
   clusterEventToProto,
 } from "@quorate/wire";
 import { publishedEvent } from "./published-event.ts";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface EventServiceOptions {
   readonly engine: Engine;

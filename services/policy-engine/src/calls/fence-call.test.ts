@@ -6,7 +6,7 @@ import { silentLogger, systemClock } from "@quorate/runtime";
 import { fenceActionFromProto, fenceActionToProto, fenceOutcomeFromProto } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { fenceCall } from "./fence-call.ts";
-import { type Requests, createRequests } from "./requests.ts";
+import { type Requests, createRequests } from "./submit-to-log.ts";
 
 const PDU = `<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">
   <nvpair id="i1" name="pcmk_host_list" value="a b"/></instance_attributes></primitive>`;

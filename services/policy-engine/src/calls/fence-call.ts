@@ -19,7 +19,7 @@ import {
   fenceActionToProto,
   fenceOutcomeToProto,
 } from "@quorate/wire";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface FenceCallParts {
   readonly engine: Pick<Engine, "replica">;

@@ -17,7 +17,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Clock, Logger } from "@quorate/runtime";
 import type { RehearseFencingRequestProto, RehearseFencingResponseProto } from "@quorate/wire";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface FenceTestParts {
   readonly engine: Pick<Engine, "replica" | "report">;

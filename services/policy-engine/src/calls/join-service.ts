@@ -32,7 +32,7 @@ import {
 } from "@quorate/wire";
 import type { Preflight } from "../node/preflight.ts";
 import { createJoinTokenGuard } from "./join-token-guard.ts";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface JoinParts {
   readonly config: Pick<QuorateConfig, "cluster" | "node">;

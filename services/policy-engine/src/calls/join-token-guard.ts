@@ -13,7 +13,7 @@ import {
   withTokenUse,
 } from "@quorate/policy-engine";
 import { type Clock, type LiveRing, checkToken } from "@quorate/runtime";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface JoinTokenGuard {
   /**

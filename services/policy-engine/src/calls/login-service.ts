@@ -27,7 +27,7 @@ import {
   type ProveOwnerResponseProto,
 } from "@quorate/wire";
 import type { OwnerProof } from "../listeners/local-user-auth.ts";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface LoginParts {
   readonly cluster: string;

@@ -44,7 +44,7 @@ import {
 } from "@quorate/wire";
 import { publishedEvent } from "./published-event.ts";
 import { notifyTest } from "./test-notification-call.ts";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface NotifyServiceParts {
   readonly config: { readonly node: NodeName };

@@ -9,7 +9,7 @@ import {
 import type { Engine } from "@quorate/policy-engine";
 import { type NodeName, reasonOf } from "@quorate/core";
 import type { Clock } from "@quorate/runtime";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 import type { AttributeSetting } from "@quorate/policy-engine";
 
 export interface PermanentAttributes {

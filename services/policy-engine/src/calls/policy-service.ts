@@ -24,7 +24,7 @@ import { decisionCalls } from "./decision-calls.ts";
 import type { DecisionStore } from "../store/decision-store.ts";
 import { fenceCall } from "./fence-call.ts";
 import { type FenceTestParts, fenceTestCall } from "./fence-test-call.ts";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 import { maskedStatus } from "../status/masked-status.ts";
 import type { StatusReader } from "../status/status-reader.ts";
 import { fenceRecord } from "../status/status-view.ts";

@@ -13,7 +13,7 @@ import {
   type RecoveryServiceServer,
   RecoveryServiceService,
 } from "@quorate/wire";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface RecoveryParts {
   readonly engine: Pick<Engine, "recoveryPlan">;

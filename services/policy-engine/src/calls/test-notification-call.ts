@@ -4,7 +4,7 @@ import { ownAlarm } from "@quorate/replica";
 import type { ClusterEvent, NodeName } from "@quorate/core";
 import { type Clock, deferred } from "@quorate/runtime";
 import type { TestRecipientRequestProto, TestRecipientResponseProto } from "@quorate/wire";
-import type { Requests } from "./requests.ts";
+import type { Requests } from "./submit-to-log.ts";
 
 export interface NotifyTestParts {
   readonly config: { readonly node: NodeName };

@@ -12,7 +12,7 @@ import {
   WatchdogServiceService,
   standingToProto,
 } from "@quorate/wire";
-import { refusalError } from "./requests.ts";
+import { refusalError } from "./submit-to-log.ts";
 
 export interface WatchdogParts {
   readonly node: string;

@@ -7,7 +7,7 @@ import {
   probeBusServer,
 } from "@quorate/runtime";
 import { type BusConfigSync, createBusConfigSync } from "../bus/bus-config-sync.ts";
-import { createBusServer } from "../bus/bus-server.ts";
+import { createBusServer } from "../bus/reload-nats-server.ts";
 import type { BusState } from "../status/status-warnings.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { Readiness } from "@quorate/runtime";

@@ -19,7 +19,7 @@ import { openDecisionStore } from "../store/decision-store.ts";
 import { createDocumentService } from "../calls/document-service.ts";
 import { createEventService } from "../calls/event-service.ts";
 import { createNotifyService } from "../calls/notify-service.ts";
-import { createOperateService } from "../calls/operate-service.ts";
+import { createOperateService } from "../calls/resource-and-node-commands.ts";
 import type { KeyExchange } from "../bus/key-exchange.ts";
 import { createJoinService } from "../calls/join-service.ts";
 import { createKeyService } from "../calls/key-service.ts";
@@ -36,7 +36,7 @@ import { createWatchdogService } from "../calls/watchdog-service.ts";
 import type { StartOptions } from "./start-options.ts";
 import type { BusConnection } from "./connect-bus.ts";
 import type { StartedTasks } from "./start-tasks.ts";
-import type { Requests } from "../calls/requests.ts";
+import type { Requests } from "../calls/submit-to-log.ts";
 
 const CLOSE_DEADLINE_MS = 2_000;
 

@@ -36,7 +36,7 @@ import type { ServiceConfigProblems } from "@quorate/runtime";
 import { configWarnings } from "../node/config-warning.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import { type BusState, problemLines, statusWarnings } from "./status-warnings.ts";
-import { waitingNotes, waitingWarnings, withWaiting } from "./suspect-status.ts";
+import { waitingNotes, waitingWarnings, withWaiting } from "./suspected-node-status.ts";
 
 const FENCING_SHOWN_MAX = 10;
 /**

@@ -20,7 +20,7 @@ import {
   PLANTED,
   ROLE_CIB,
   startRoleCluster,
-} from "../../../../integration-tests/peers/role-cluster.ts";
+} from "../../../../integration-tests/peers/access-control-cluster.ts";
 
 const SEED = Number(process.env["QUORATE_ROLES_SEED"] ?? 41);
 const CHANGES = Number(process.env["QUORATE_ROLES_CHANGES"] ?? 200);

@@ -7,7 +7,7 @@ import {
   PLANTED,
   ROLE_CIB,
   startRoleCluster,
-} from "../../../../integration-tests/peers/role-cluster.ts";
+} from "../../../../integration-tests/peers/access-control-cluster.ts";
 
 const [FORBIDDEN, INVALID, UNSAFE] = [4, 65, 107];
 

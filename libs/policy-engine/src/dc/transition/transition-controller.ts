@@ -1,6 +1,6 @@
 /**
  * Owns the current transition, the operations still running from earlier transitions, and the
- * fencings. A new transition does not wait for those earlier operations: see reconcile.ts.
+ * fencings. A new transition does not wait for those earlier operations: see adopt-running-operations.ts.
  */
 import type { Cib } from "@quorate/cib";
 import type { Authority, NodeName, SessionId, Time } from "@quorate/core";
@@ -23,7 +23,7 @@ import { withoutFailedLeaving } from "../../state-queries/leave-request.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
 import { type OpenOperation, withPending } from "./open-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
-import { type Reconciled, reconcile } from "./reconcile.ts";
+import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
 import { RestartPauses } from "../../state-queries/restart-pause.ts";
 import { StartDelays } from "./start-delays.ts";
 import { topOf } from "./related-resources.ts";

@@ -5,7 +5,7 @@
 import { operationDigest } from "@quorate/ocf";
 import type { Cluster } from "../../model/cluster.ts";
 import { nodeContext } from "../../model/cluster.ts";
-import type { OperationOptions } from "../../model/definition.ts";
+import type { OperationOptions } from "../../model/resource-definition-types.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { isFenceDevice } from "../../model/resource.ts";
 import { isProbe } from "./history-entry.ts";

@@ -13,7 +13,7 @@ import type { Role } from "../../types.ts";
 import { checkExpiry } from "./failure-expiry.ts";
 import { isProbe, RC, STATUS, STATUS_NAMES } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
-import { banFrom, bannedWhole } from "./history-resource.ts";
+import { banFrom, bannedWhole } from "./match-history-to-resource.ts";
 import { applyDeparture, applyFailedArrival, applyFailedDeparture } from "./migration-history.ts";
 import { onFailOf, operationOptions } from "../operations.ts";
 import type { OnFail } from "../operations.ts";

@@ -9,7 +9,7 @@ import { PreferenceBudget } from "../../model/colocation-traversal-limit.ts";
 import { IdIndex } from "../attribute-sets.ts";
 import { outlineOf } from "../configuration-outline.ts";
 import { readResources } from "../configured-resources.ts";
-import { definitionsOf } from "../definition.ts";
+import { definitionsOf } from "../resource-definition.ts";
 import { hasPlainFailCounts } from "./fail-counts.ts";
 import { readHealth } from "../health.ts";
 import { HistoryIndex } from "./history-index.ts";

@@ -6,7 +6,7 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import { child, children } from "@quorate/cib";
-import type { ResourceList } from "../../model/definition.ts";
+import type { ResourceList } from "../../model/resource-definition-types.ts";
 import { historyEntries, isProbe, RC, STATUS, targetRcOf } from "./history-entry.ts";
 import type { HistoryEntry } from "./history-entry.ts";
 

@@ -7,7 +7,7 @@ import { bundleOf, replicaOn } from "../../model/bundle.ts";
 import type { Cluster } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/working-types.ts";
 import { cloneOf, isFenceDevice, leavesOf, requiresFencing, topOf } from "../../model/resource.ts";
-import { readDefinition } from "../definition.ts";
+import { readDefinition } from "../resource-definition.ts";
 import { INSTANCES_ALWAYS_CREATED } from "../instance-count.ts";
 import {
   addNodeScore,

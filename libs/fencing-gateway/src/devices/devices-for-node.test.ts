@@ -3,7 +3,7 @@ import { fencingDelayMs, readActionOptions, readDeviceOptions } from "./device-o
 import { parseDurationMs } from "./duration.ts";
 import { agentArguments } from "./host-argument.ts";
 import { parseHostList, parseHostMap } from "./host-map.ts";
-import { devicesFor } from "./targets.ts";
+import { devicesFor } from "./devices-for-node.ts";
 import type { FenceDevice } from "../types.ts";
 
 const device = (id: string, parameters: Record<string, string>): FenceDevice => ({

@@ -1,6 +1,6 @@
 import type { DeviceResult } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
-import { createHybrid } from "./hybrid-device.ts";
+import { createHybrid } from "./snmp-with-ssh-fallback.ts";
 
 type Kind = Exclude<DeviceResult["kind"], "done">;
 

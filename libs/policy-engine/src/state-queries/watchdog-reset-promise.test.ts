@@ -8,7 +8,7 @@ import {
   nodeState,
   transientAttributes,
 } from "@quorate/replica";
-import { watchdogNotice, watchdogView } from "./watchdog-notice.ts";
+import { watchdogNotice, watchdogView } from "./watchdog-reset-promise.ts";
 
 const BOOT = { node: "a", bootId: "a1" };
 

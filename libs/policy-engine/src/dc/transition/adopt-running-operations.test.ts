@@ -2,7 +2,7 @@ import { parseCib } from "@quorate/cib";
 import type { Action } from "@quorate/transition";
 import { describe, expect, test } from "vitest";
 import type { OpenOperation } from "./open-operations.ts";
-import { reconcile } from "./reconcile.ts";
+import { reconcile } from "./adopt-running-operations.ts";
 import { type Replica, createReplica } from "@quorate/replica";
 
 const AGENT = { class: "ocf", provider: "test", type: "Dummy" };

@@ -30,7 +30,9 @@ test.each([...SERIOUS, ...ESCALATING])("the mail about %s names a command to typ
   const [, command] = /`(quorate [^`]+)`/.exec(step) ?? [];
   expect(command).toBeDefined();
   expect(mailOf(type).html).toContain(`<code>${command}</code>`);
-  expect(step, "add advice for this type to next-step.ts").not.toBe(stepOf("custom.alarm"));
+  expect(step, "add advice for this type to troubleshooting-advice.ts").not.toBe(
+    stepOf("custom.alarm"),
+  );
 });
 
 test.each(["custom.alarm", "constructor"])("the custom type %s gets general advice", (type) => {

@@ -1,7 +1,7 @@
 import { emptyCib } from "@quorate/cib";
 import { expect, test } from "vitest";
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
-import { Planner } from "./planner.ts";
+import { Planner } from "./scheduler-trigger.ts";
 
 const NOTHING_TO_DO: DecisionInBrief = {
   graph: { actions: [], batchLimit: 0, recheckAtMs: null },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkArrivals } from "./arrivals.ts";
+import { checkArrivals } from "./check-delivered-events.ts";
 
 /**
  * Parses a list of events: in `a1 b2`, event 1 belongs to resource a and event 2 to resource b. An

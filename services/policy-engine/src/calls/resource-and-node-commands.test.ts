@@ -5,7 +5,7 @@ import type { Engine, RequestCommand } from "@quorate/policy-engine";
 import { silentLogger } from "@quorate/runtime";
 import { injectOperation } from "@quorate/scheduler";
 import { beforeEach, expect, test } from "vitest";
-import { createOperateService } from "./operate-service.ts";
+import { createOperateService } from "./resource-and-node-commands.ts";
 
 const NOW = Date.UTC(2026, 5, 1);
 const HOUR = 3_600_000;

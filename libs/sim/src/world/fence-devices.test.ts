@@ -3,7 +3,7 @@ import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
 import { drawPlan } from "./device-plan.ts";
 import { EventQueue } from "./event-queue.ts";
-import { FenceDevices } from "./power.ts";
+import { FenceDevices } from "./fence-devices.ts";
 
 function bench({ isFencing = false } = {}) {
   const queue = new EventQueue();

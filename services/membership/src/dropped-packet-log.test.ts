@@ -1,6 +1,6 @@
 import { type Logger, silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
-import { DropLog } from "./drop-log.ts";
+import { DropLog } from "./dropped-packet-log.ts";
 
 test("logs a packet flood once a second, with cumulative counts", () => {
   const lines: unknown[] = [];

@@ -1,5 +1,5 @@
 /**
- * Samples the real state of each node for invariant 10 (tolerance.ts): whether the node's
+ * Samples the real state of each node for invariant 10 (pause-tolerance.ts): whether the node's
  * heartbeats are interrupted (a silence), for how long, and whether any other fault justifies
  * declaring the node lost.
  */
@@ -9,7 +9,7 @@ import type { Replica } from "@quorate/replica";
 import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
 import type { Network } from "../world/network.ts";
-import type { FenceDevices } from "../world/power.ts";
+import type { FenceDevices } from "../world/fence-devices.ts";
 import type { MemberLists } from "./member-lists.ts";
 
 /**

@@ -12,7 +12,12 @@ import {
 } from "@quorate/cib";
 import type { Cluster } from "../model/cluster.ts";
 import { noteRecheck, plainContext } from "../model/cluster.ts";
-import type { Agent, Definition, Definitions, Settings } from "../model/definition.ts";
+import type {
+  Agent,
+  Definition,
+  Definitions,
+  Settings,
+} from "../model/resource-definition-types.ts";
 import type { Resource } from "../model/working-types.ts";
 import { isConnectionAgent } from "../model/resource.ts";
 import { readSets } from "./attribute-sets.ts";

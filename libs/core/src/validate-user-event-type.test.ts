@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { alarmTypeError } from "./alarm-type.ts";
+import { alarmTypeError } from "./validate-user-event-type.ts";
 
 test.each([
   "resource.alarm",
