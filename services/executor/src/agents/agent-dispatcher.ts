@@ -40,8 +40,8 @@ export function createAgentPort({ run: runAgent, log, end }: AgentPortOptions): 
    * leftover processes, and one scan serves all these checks.
    */
   let marked: MarkedProcesses | null = null;
-  const whenGone = (gone: Promise<void>, callback: () => void): void => {
-    void gone.then(() => void (end.aborted || callback()));
+  const whenGone = (gone: Promise<void>, onGone: () => void): void => {
+    void gone.then(() => void (end.aborted || onGone()));
   };
 
   return {
