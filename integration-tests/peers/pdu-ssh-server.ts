@@ -6,7 +6,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { type AddressInfo, type Socket, createServer } from "node:net";
 import type { Duplex } from "node:stream";
 import ssh2 from "ssh2";
-import { type PowerMenu, openPowerMenu } from "./power-menu.ts";
+import { type PowerMenu, openPowerMenu } from "./fake-pdu-text-menu.ts";
 
 /**
  * A fault to inject:

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { serversOf } from "./testbed/ownership.ts";
+import { serversOf } from "./testbed/double-active-resource-detector.ts";
 import {
   KIND,
   STEP_TIMEOUT_MS,

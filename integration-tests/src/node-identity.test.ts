@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { QuorateConfig } from "@quorate/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ProgramName } from "./testbed/machine.ts";
-import { type Server, serversOf } from "./testbed/ownership.ts";
+import { type Server, serversOf } from "./testbed/double-active-resource-detector.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const SERVICES: readonly ProgramName[] = [

@@ -10,7 +10,7 @@ import { type ClusterEvent, compareEvents, eventId } from "@quorate/core";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { type MailSink, startMailSink } from "../peers/mail-sink.ts";
 import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
-import { isHeldByNobody, ownersOf } from "./testbed/ownership.ts";
+import { isHeldByNobody, ownersOf } from "./testbed/double-active-resource-detector.ts";
 import {
   KIND,
   STEP_TIMEOUT_MS,

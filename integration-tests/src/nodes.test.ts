@@ -1,7 +1,7 @@
 /** Adds and removes nodes in a running cluster that starts with two nodes and a witness. */
 import { setTimeout } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Server, serversOf } from "./testbed/ownership.ts";
+import { type Server, serversOf } from "./testbed/double-active-resource-detector.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;

@@ -11,7 +11,7 @@ import { findNatsServer } from "../peers/nats-server.ts";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
 import { type EventLog, followCluster } from "./testbed/event-log.ts";
 import { installation } from "./testbed/installation.ts";
-import { type Layout, makeLayout } from "./testbed/layout.ts";
+import { type Layout, makeLayout } from "./testbed/cluster-addresses-and-paths.ts";
 import { makeOwnDisks } from "./testbed/private-root-disks.ts";
 import { findPostgres } from "./testbed/postgres-programs.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";

@@ -6,7 +6,7 @@ import { connect } from "@nats-io/transport-node";
 import { compareEvents, eventId, eventStreamName } from "@quorate/core";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
-import { NATS_PORT } from "./testbed/layout.ts";
+import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const SECRET = "webhook-secret-of-the-tests";

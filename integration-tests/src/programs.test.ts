@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { findDebianProgram } from "../peers/debian-programs.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";
 import { installation } from "./testbed/installation.ts";
-import { NATS_PORT } from "./testbed/layout.ts";
+import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 const PAGE = readFileSync(join(installation.root, "docs", "programs.md"), "utf8");

@@ -23,7 +23,7 @@ import { findNatsServer } from "../peers/nats-server.ts";
 import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./testbed/cluster.ts";
 import { type GuideStep, guideSteps, isAsShown } from "./testbed/guide-steps.ts";
 import { installation } from "./testbed/installation.ts";
-import { type Layout, makeLayout } from "./testbed/layout.ts";
+import { type Layout, makeLayout } from "./testbed/cluster-addresses-and-paths.ts";
 import { makeOwnDisks } from "./testbed/private-root-disks.ts";
 import { KIND, STEP_TIMEOUT_MS } from "./testbed/test-cluster.ts";
 

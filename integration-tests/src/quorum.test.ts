@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { isHeldByNobody, ownersOf } from "./testbed/ownership.ts";
+import { isHeldByNobody, ownersOf } from "./testbed/double-active-resource-detector.ts";
 import {
   STEP_TIMEOUT_MS,
   type TestCluster,

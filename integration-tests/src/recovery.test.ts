@@ -6,7 +6,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { isHeldByNobody, ownersOf } from "./testbed/ownership.ts";
+import { isHeldByNobody, ownersOf } from "./testbed/double-active-resource-detector.ts";
 import {
   STEP_TIMEOUT_MS,
   type TestCluster,

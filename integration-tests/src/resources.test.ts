@@ -7,7 +7,7 @@ import { parseCib } from "@quorate/cib";
 import { QuorateError } from "@quorate/core";
 import { outlineOf, schedule } from "@quorate/scheduler";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { type Server, serversOf } from "./testbed/ownership.ts";
+import { type Server, serversOf } from "./testbed/double-active-resource-detector.ts";
 import { KIND, type TestCluster, measured, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;

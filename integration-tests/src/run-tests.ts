@@ -23,12 +23,12 @@ import {
   needsServers,
   makeLanes,
   testFiles,
-} from "./vitest-lanes.ts";
+} from "./parallel-vitest-runner.ts";
 import { makeGroupOfRun } from "./systemd/machines/control-group.ts";
 import { makeImages } from "./systemd/machines/images.ts";
 import { findAlertSamples } from "./testbed/alert-samples.ts";
 import { findDrbdFiles } from "./testbed/drbd-programs.ts";
-import { findFirstClusterPrograms } from "./testbed/legacy-cib-test-prerequisites.ts";
+import { findFirstClusterPrograms } from "./testbed/find-legacy-cib-test-files.ts";
 import { bundlePrograms, installation } from "./testbed/installation.ts";
 import { findPostgres } from "./testbed/postgres-programs.ts";
 import { findPythonGrpc } from "./testbed/python-grpc.ts";

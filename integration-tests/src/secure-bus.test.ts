@@ -8,7 +8,7 @@ import { natsLogin, tlsFilesOf } from "@quorate/runtime";
 import { type NatsConnection, connect } from "@nats-io/transport-node";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { PVFS2_PORT } from "./testbed/agents.ts";
-import { NATS_PORT } from "./testbed/layout.ts";
+import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 
 let cluster: TestCluster;

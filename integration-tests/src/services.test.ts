@@ -11,9 +11,9 @@ import type { EventPosition } from "@quorate/client";
 import { type Bus, connectBus, createLogger } from "@quorate/runtime";
 import { decodeExecutorReply, decodeExecutorRequest, encodeExecutorRequest } from "@quorate/wire";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { NATS_PORT } from "./testbed/layout.ts";
+import { NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import type { ProgramName } from "./testbed/machine.ts";
-import { type Server, serversOf } from "./testbed/ownership.ts";
+import { type Server, serversOf } from "./testbed/double-active-resource-detector.ts";
 import {
   STEP_TIMEOUT_MS,
   type TestCluster,

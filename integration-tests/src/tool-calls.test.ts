@@ -7,8 +7,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type RunResult, runProcess } from "@quorate/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { readCallList } from "../../scripts/tool-calls/call-list.ts";
-import { insteadOf } from "../../scripts/tool-calls/call-support.ts";
+import { readCallList } from "../../scripts/tool-calls/pacemaker-tool-call-list.ts";
+import { insteadOf } from "../../scripts/tool-calls/is-pacemaker-call-supported.ts";
 import { installation } from "./testbed/installation.ts";
 import {
   STEP_TIMEOUT_MS,
@@ -16,9 +16,9 @@ import {
   startTestCluster,
   testAgents,
 } from "./testbed/test-cluster.ts";
-import { attributeSteps, isAttributeCall } from "./tool-calls/attribute-steps.ts";
-import { answerTo } from "./tool-calls/expected-results.ts";
-import { expandCall } from "./tool-calls/expand-call.ts";
+import { attributeSteps, isAttributeCall } from "./tool-calls/crm-attribute-test-steps.ts";
+import { answerTo } from "./tool-calls/expected-pacemaker-tool-output.ts";
+import { expandCall } from "./tool-calls/fill-command-placeholders.ts";
 
 const AGENT = `#!/bin/sh
 state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE

@@ -12,7 +12,7 @@ import { type WebhookSink, startWebhookSink } from "../peers/webhook-sink.ts";
 import { type Arrival, checkArrivals } from "./chaos-notify/check-delivered-events.ts";
 import { readEventCopy } from "./chaos-notify/jetstream-events.ts";
 import { installation } from "./testbed/installation.ts";
-import { type Layout, NATS_PORT } from "./testbed/layout.ts";
+import { type Layout, NATS_PORT } from "./testbed/cluster-addresses-and-paths.ts";
 import type { ProgramName, Release } from "./testbed/machine.ts";
 import { STEP_TIMEOUT_MS, type TestCluster, startTestCluster } from "./testbed/test-cluster.ts";
 

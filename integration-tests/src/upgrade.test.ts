@@ -11,7 +11,7 @@ import { createLogStore } from "@quorate/service-policy-engine";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { installation } from "./testbed/installation.ts";
 import type { ProgramName, Release } from "./testbed/machine.ts";
-import { type Server, serversOf } from "./testbed/ownership.ts";
+import { type Server, serversOf } from "./testbed/double-active-resource-detector.ts";
 import { findResourceAgents } from "./testbed/resource-agents.ts";
 import {
   STEP_TIMEOUT_MS,

@@ -23,8 +23,8 @@ import {
   findMutation,
   runScenario,
 } from "@quorate/sim";
-import { oneOf, readToolOptions, whole } from "../../scripts/tool-options.ts";
-import { HEADING, mutationRow } from "./mutation-table.ts";
+import { oneOf, readToolOptions, whole } from "../../scripts/parse-dev-script-options.ts";
+import { HEADING, mutationRow } from "./format-mutation-test-results.ts";
 import { share } from "./worker-pool.ts";
 
 /** The minimum number of seeds per worker thread. */

@@ -3,9 +3,9 @@
  * minutes.
  */
 import { expect, test } from "vitest";
-import type { Setting } from "../fencing-matrix/conditions.ts";
+import type { Setting } from "../fencing-matrix/device-fault-cases.ts";
 import { type Agent, measure } from "../fencing-matrix/measure.ts";
-import { PAGE, readOutcome } from "../fencing-matrix/page.ts";
+import { PAGE, readOutcome } from "../fencing-matrix/update-docs-table.ts";
 import { readText } from "./project-files.ts";
 
 test.concurrent.each<Setting & { readonly agent: Agent }>([

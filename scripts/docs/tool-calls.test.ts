@@ -1,8 +1,8 @@
 /** Checks that docs/tool-calls.md lists every call. `vitest -u` regenerates the page. */
 import { expect, test } from "vitest";
-import { readCallList } from "../tool-calls/call-list.ts";
-import { findCalls } from "../tool-calls/find-calls.ts";
-import { toolCallsPage } from "../tool-calls/page.ts";
+import { readCallList } from "../tool-calls/pacemaker-tool-call-list.ts";
+import { findCalls } from "../tool-calls/find-pacemaker-tool-calls.ts";
+import { toolCallsPage } from "../tool-calls/generate-compatibility-doc.ts";
 
 test("the page has every call, and whether it works", async () => {
   const page = toolCallsPage(readCallList());

@@ -1,5 +1,5 @@
 /** Starts an emulated PDU outlet, to test one of our built-in fence agents against it. */
-import { type MeasuredDevice, type Setting, secretFor } from "./conditions.ts";
+import { type MeasuredDevice, type Setting, secretFor } from "./device-fault-cases.ts";
 import {
   LOGIN,
   type MeasuredPdu,

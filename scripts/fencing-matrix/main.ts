@@ -5,11 +5,17 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CONDITIONS } from "./conditions.ts";
+import { CONDITIONS } from "./device-fault-cases.ts";
 import { OWN_AGENTS } from "./builtin-devices.ts";
 import { findThirdPartyPrograms } from "./third-party-devices.ts";
 import { AGENTS, type Agent, measure } from "./measure.ts";
-import { ACTIONS, type Measurement, PAGE, readOutcome, withMeasurements } from "./page.ts";
+import {
+  ACTIONS,
+  type Measurement,
+  PAGE,
+  readOutcome,
+  withMeasurements,
+} from "./update-docs-table.ts";
 
 /**
  * The number of parallel measurements, for built-in (`own`) and third-party (`field`) agents.

@@ -7,7 +7,7 @@ import { type FenceReply, createFencingCore } from "@quorate/fencing-gateway";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { createAdapters } from "../../services/fencing-gateway/src/adapters.ts";
 import { createGateway } from "../../services/fencing-gateway/src/gateway.ts";
-import type { Condition, MeasuredDevice, Setting } from "./conditions.ts";
+import type { Condition, MeasuredDevice, Setting } from "./device-fault-cases.ts";
 import { OWN_AGENTS, type OwnAgent, startOwnDevice } from "./builtin-devices.ts";
 import {
   THIRD_PARTY_AGENTS,

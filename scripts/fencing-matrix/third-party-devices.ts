@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { findDebianProgram } from "../../integration-tests/peers/debian-programs.ts";
 import { freePorts } from "../../integration-tests/peers/free-ports.ts";
 import { startIpmiSim } from "../../integration-tests/peers/ipmi-sim.ts";
-import { type MeasuredDevice, type Setting, secretFor } from "./conditions.ts";
+import { type MeasuredDevice, type Setting, secretFor } from "./device-fault-cases.ts";
 import { LOGIN, PLUG, bySsh, byUdp, startPdu } from "./transports.ts";
 
 export const THIRD_PARTY_AGENTS = [

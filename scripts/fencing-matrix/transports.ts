@@ -1,9 +1,9 @@
 /** The transports between the fencing-gateway and a device, with fault injection. */
 import { type MenuFault, startMenuServer } from "../../integration-tests/peers/pdu-ssh-server.ts";
 import { type PduEmulator, startPduEmulator } from "../../integration-tests/peers/pdu-emulator.ts";
-import type { PowerMenu } from "../../integration-tests/peers/power-menu.ts";
+import type { PowerMenu } from "../../integration-tests/peers/fake-pdu-text-menu.ts";
 import { startUdpRelay } from "../../integration-tests/peers/udp-relay.ts";
-import { type Condition, type Setting, changesNothing } from "./conditions.ts";
+import { type Condition, type Setting, changesNothing } from "./device-fault-cases.ts";
 
 export const PLUG = 2;
 export const LOGIN = { user: "apc", password: "topsecret" };

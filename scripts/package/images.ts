@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readToolOptions } from "../tool-options.ts";
+import { readToolOptions } from "../parse-dev-script-options.ts";
 import { makeBase } from "./container-base.ts";
 
 /** The targets of the Containerfile that are published as images. */

@@ -6,10 +6,17 @@
 import { existsSync, lstatSync, readFileSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { unpackDebianPackage } from "../../integration-tests/peers/debian-package.ts";
-import { readToolOptions } from "../tool-options.ts";
-import { ALIASES, COMPOSED, NOT_CALLS, NO_PROGRAMS, PACKAGES, TOOLS } from "./known-callers.ts";
-import { type CallList, readCallList, writeCallList } from "./call-list.ts";
-import { findCalls } from "./find-calls.ts";
+import { readToolOptions } from "../parse-dev-script-options.ts";
+import {
+  ALIASES,
+  COMPOSED,
+  NOT_CALLS,
+  NO_PROGRAMS,
+  PACKAGES,
+  TOOLS,
+} from "./pacemaker-tool-callers.ts";
+import { type CallList, readCallList, writeCallList } from "./pacemaker-tool-call-list.ts";
+import { findCalls } from "./find-pacemaker-tool-calls.ts";
 
 const CACHE = join(import.meta.dirname, "..", "..", ".cache", "debian");
 

@@ -1,5 +1,5 @@
 # Tracks the TCP clients of a clustered address. The executors exchange client lists and write them
-# to the state directory (services/executor/src/clients/address-clients.ts). Licence: Apache-2.0.
+# to the state directory (services/executor/src/clients/share-floating-ip-tcp-clients.ts). Licence: Apache-2.0.
 #
 # Needs lib/agent.pl. All addresses are packed.
 use strict;

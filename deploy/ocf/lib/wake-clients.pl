@@ -3,7 +3,7 @@
 # A client waiting for a reply from a dead machine would wait until its own timeout. An invalid ACK
 # (a "tickle ACK") makes it send an ACK back. This kernel does not know the connection and answers
 # with RST, so the client reconnects. The executors exchange the client lists
-# (services/executor/src/clients/address-clients.ts).
+# (services/executor/src/clients/share-floating-ip-tcp-clients.ts).
 use strict;
 
 # Linux: raw(7), proc(5); RFC 791, RFC 9293, RFC 8200.

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { selectedDebian } from "../../peers/debian-release.ts";
 import { debianCache, cachedMinimalDebian } from "../../peers/minimal-debian.ts";
-import { mustRun } from "../testbed/must-run.ts";
+import { mustRun } from "../testbed/run-setup-command.ts";
 import { shareNetwork } from "./network.ts";
 
 /**

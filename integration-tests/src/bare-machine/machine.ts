@@ -5,7 +5,7 @@
 import { spawn } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { mustRun } from "../testbed/must-run.ts";
+import { mustRun } from "../testbed/run-setup-command.ts";
 import { shareNetwork } from "./network.ts";
 
 export type User = "root" | "user";

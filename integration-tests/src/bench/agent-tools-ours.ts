@@ -10,7 +10,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { processorSeconds } from "./process-cpu.ts";

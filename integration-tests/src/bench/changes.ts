@@ -7,7 +7,7 @@
 import { readdirSync, readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type QuorateClient, connectClient } from "@quorate/client";
-import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { nodeMemories } from "./node-memory.ts";

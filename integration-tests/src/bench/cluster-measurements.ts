@@ -1,11 +1,11 @@
 /** The measurements that produce the rows of `npm run bench:cluster`. */
 import type { ChangesSample } from "./changes.ts";
-import type { RowName, Value } from "./cluster-figures.ts";
+import type { RowName, Value } from "./cluster-metric-definitions.ts";
 import { POWER_LOSS, type Plan, type Sample, TOLERANCE_MS } from "./failover/samples.ts";
 import { type Side, measureSide } from "./failover/run-plan-on-cluster.ts";
 import type { ManyPeersSample } from "./many-peers/main.ts";
 import type { ManyStarted } from "./many-resources.ts";
-import { numberOf, withPeerCluster } from "./pacemaker-peer.ts";
+import { numberOf, withPeerCluster } from "./pacemaker-baseline-cluster.ts";
 import { runBenchmarkProgram } from "./run-in-namespaces.ts";
 import { simulateOurs, simulatePeer } from "./simulate.ts";
 

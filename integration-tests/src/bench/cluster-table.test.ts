@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { FIGURE_NAMES, type FigureName, type Value } from "./cluster-figures.ts";
+import { FIGURE_NAMES, type FigureName, type Value } from "./cluster-metric-definitions.ts";
 import { linesOf, renderLines } from "./cluster-table.ts";
 
 const values = (figure: FigureName, ...found: readonly number[]): Value[] =>

@@ -5,7 +5,7 @@ import {
   type Figure,
   type FigureName,
   type Value,
-} from "./cluster-figures.ts";
+} from "./cluster-metric-definitions.ts";
 import { median } from "./median.ts";
 
 export interface Side {

@@ -6,13 +6,13 @@
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
-import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
+import { oneOf, readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
-import { ROW_NAMES, type RowName, type Value } from "./cluster-figures.ts";
+import { ROW_NAMES, type RowName, type Value } from "./cluster-metric-definitions.ts";
 import { SOURCES, type Turn } from "./cluster-measurements.ts";
 import { linesOf, renderLines } from "./cluster-table.ts";
-import { PEER_DIR, isPeerReady } from "./pacemaker-peer.ts";
+import { PEER_DIR, isPeerReady } from "./pacemaker-baseline-cluster.ts";
 
 const TURNS = 2;
 

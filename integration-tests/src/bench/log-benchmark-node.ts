@@ -12,9 +12,9 @@ import { loadConfig, openStore } from "@quorate/runtime";
 import { createLogStore } from "@quorate/service-policy-engine";
 import { makeTestbed } from "../testbed/cluster.ts";
 import { installation } from "../testbed/installation.ts";
-import { makeLayout } from "../testbed/layout.ts";
+import { makeLayout } from "../testbed/cluster-addresses-and-paths.ts";
 import { killAllOf, processesOf } from "../testbed/processes.ts";
-import { writeLog } from "./log-writer.ts";
+import { writeLog } from "./fill-raft-log.ts";
 
 export interface LogNode {
   start(): Promise<Start>;

@@ -1,12 +1,12 @@
 /**
  * `npm run bench:log [-- --entries N] [--runs N] [--json]`: measures a node's startup time and data
- * directory size after N entries of the replicated log (see log-writer.ts for the mix of entries).
+ * directory size after N entries of the replicated log (see fill-raft-log.ts for the mix of entries).
  * Startup time depends on the number of entries since the last snapshot. So each log size is
  * measured with several starts, spread over one snapshot interval.
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
-import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { median } from "./median.ts";
 import { type Start, type Stored, makeLogNode } from "./log-benchmark-node.ts";

@@ -3,7 +3,7 @@
  * own namespaces: `node many-resources.ts --resources N`. Three nodes probe and then start all the
  * resources. Prints one JSON line.
  */
-import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { processorSeconds } from "./process-cpu.ts";

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts";
-import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { type OwnProgram, installation } from "../testbed/installation.ts";
 import { processesOf } from "../testbed/processes.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";

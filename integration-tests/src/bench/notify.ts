@@ -5,7 +5,7 @@
  */
 import { availableParallelism, cpus } from "node:os";
 import { findNatsServer } from "../../peers/nats-server.ts";
-import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
+import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";
 import { findResourceAgents } from "../testbed/resource-agents.ts";
 import { type NotifySample, notifyTable } from "./notify-table.ts";

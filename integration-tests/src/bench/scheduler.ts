@@ -9,7 +9,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
+import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { LARGE_CIB_NOW_MS, SCENARIOS, type Scenario, largeCib } from "./large-cib.ts";
 import { measure } from "./measure-process.ts";
 

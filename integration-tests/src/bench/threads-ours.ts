@@ -5,7 +5,7 @@
  */
 import { readFileSync, readdirSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import { readToolOptions, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../testbed/installation.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { isProgram } from "./process-cpu.ts";

@@ -6,7 +6,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { findNatsServer } from "../../peers/nats-server.ts";
-import { oneOf, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
+import { oneOf, readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
 import { runChaosProgram } from "../chaos/run-in-namespaces.ts";
 import { seconds } from "../chaos/result.ts";
 import { bundlePrograms, installation } from "../testbed/installation.ts";

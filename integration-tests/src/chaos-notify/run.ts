@@ -12,7 +12,7 @@ import { PROGRAMS } from "../chaos/options.ts";
 import { fit, seconds } from "../chaos/result.ts";
 import { startSupervisor } from "../chaos/supervisor.ts";
 import { installation } from "../testbed/installation.ts";
-import { type Layout, NATS_PORT } from "../testbed/layout.ts";
+import { type Layout, NATS_PORT } from "../testbed/cluster-addresses-and-paths.ts";
 import type { Release } from "../testbed/machine.ts";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { type Arrival, type SentEvent, checkArrivals } from "./check-delivered-events.ts";

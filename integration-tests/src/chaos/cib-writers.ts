@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Prng, QuorateError } from "@quorate/core";
 import type { TestCluster } from "../testbed/test-cluster.ts";
-import { type Gap, LongestGap } from "./longest-gap.ts";
+import { type Gap, LongestGap } from "./longest-downtime-tracker.ts";
 
 export interface WriteCounts {
   readonly acknowledged: number;

@@ -5,7 +5,7 @@ import type { Machine, ProgramName } from "../testbed/machine.ts";
 import { emptyDisk, fillDisk } from "../testbed/data-disks.ts";
 import type { TestCluster } from "../testbed/test-cluster.ts";
 import type { Fault } from "./fault.ts";
-import type { LockResources } from "./lock-resources.ts";
+import type { LockResources } from "./double-start-detector.ts";
 import { lossesOf } from "./network.ts";
 import type { Supervisor } from "./supervisor.ts";
 

@@ -1,5 +1,5 @@
 /** Translates the active faults into packet loss rules for each node. */
-import type { TestNode } from "../testbed/layout.ts";
+import type { TestNode } from "../testbed/cluster-addresses-and-paths.ts";
 import type { PacketLoss } from "../testbed/machine.ts";
 import { type Fault, isCut } from "./fault.ts";
 

@@ -7,8 +7,8 @@ import type { ClusterEvent } from "@quorate/core";
 import type { TestCluster } from "../testbed/test-cluster.ts";
 import type { Fault } from "./fault.ts";
 import { Health } from "./health.ts";
-import type { LockResources } from "./lock-resources.ts";
-import { type Gap, LongestGap } from "./longest-gap.ts";
+import type { LockResources } from "./double-start-detector.ts";
+import { type Gap, LongestGap } from "./longest-downtime-tracker.ts";
 import type { Fencing, Violation, ViolationKind } from "./result.ts";
 
 export interface Observer {

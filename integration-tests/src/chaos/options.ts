@@ -1,5 +1,5 @@
 /** The options that main.ts passes to the process inside the namespaces. */
-import type { NodeLayout } from "../testbed/layout.ts";
+import type { NodeLayout } from "../testbed/cluster-addresses-and-paths.ts";
 import type { ProgramName } from "../testbed/machine.ts";
 
 export interface ChaosOptions {

@@ -1,6 +1,6 @@
 /** The result of a chaos run, as data (`--json`) and as a table of at most 80 columns. */
 import type { FaultKind } from "./fault.ts";
-import type { Gap } from "./longest-gap.ts";
+import type { Gap } from "./longest-downtime-tracker.ts";
 import type { WriteCounts } from "./cib-writers.ts";
 
 /** The kinds of invariant violation. None may occur under any fault. */

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@quorate/core";
 import { startTestCluster } from "../testbed/test-cluster.ts";
 import { type FaultKind, describeFault } from "./fault.ts";
-import { addLockResources } from "./lock-resources.ts";
+import { addLockResources } from "./double-start-detector.ts";
 import { startObserver } from "./observer.ts";
 import { type ChaosOptions, NODES, PROGRAMS } from "./options.ts";
 import { type FaultInjector, createFaultInjector } from "./fault-injector.ts";

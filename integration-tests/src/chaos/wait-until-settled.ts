@@ -4,9 +4,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
 import type { ResourceStatus } from "@quorate/wire";
-import { ownersOf } from "../testbed/ownership.ts";
+import { ownersOf } from "../testbed/double-active-resource-detector.ts";
 import type { TestCluster } from "../testbed/test-cluster.ts";
-import type { LockResources } from "./lock-resources.ts";
+import type { LockResources } from "./double-start-detector.ts";
 import type { Violation } from "./result.ts";
 import type { Writers } from "./cib-writers.ts";
 

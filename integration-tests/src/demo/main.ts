@@ -10,13 +10,13 @@ import { promisify } from "node:util";
 import { findNatsServer } from "../../peers/nats-server.ts";
 import { type MailSink, startMailSink } from "../../peers/mail-sink.ts";
 import { type WebhookSink, startWebhookSink } from "../../peers/webhook-sink.ts";
-import { readToolOptions } from "../../../scripts/tool-options.ts";
+import { readToolOptions } from "../../../scripts/parse-dev-script-options.ts";
 import { PVFS2_PORT, groupAgents, makeDirectoryDisks, makeLoopDisks } from "../testbed/agents.ts";
 import { type Cleanups, runCleanups } from "../testbed/cleanups.ts";
 import { clusterCib } from "../testbed/cluster-cib.ts";
 import { type Cluster, makeNetwork, makeTestbed } from "../testbed/cluster.ts";
 import { installation } from "../testbed/installation.ts";
-import { type Layout, makeLayout } from "../testbed/layout.ts";
+import { type Layout, makeLayout } from "../testbed/cluster-addresses-and-paths.ts";
 import { type SeenEvent, failoverMs, failoverSteps, renderSteps } from "./failover-report.ts";
 import { startStorageClient } from "./storage-client.ts";
 

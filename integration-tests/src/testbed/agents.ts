@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { GroupAgents } from "./cluster-cib.ts";
 import { installation } from "./installation.ts";
-import type { Layout } from "./layout.ts";
+import type { Layout } from "./cluster-addresses-and-paths.ts";
 
 const run = promisify(execFile);
 export const PVFS2_PORT = 3334;

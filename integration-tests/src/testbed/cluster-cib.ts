@@ -3,7 +3,7 @@
  * docs/glossary.md). Each group has an address, a disk and a daemon. There is also a spare node and
  * a switched PDU.
  */
-import type { Layout } from "./layout.ts";
+import type { Layout } from "./cluster-addresses-and-paths.ts";
 
 export interface GroupAgents {
   readonly address: (group: number) => Primitive;

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { type QuorateClient, connectClient } from "@quorate/client";
 import { type PduEmulator, startPduEmulator } from "../../peers/pdu-emulator.ts";
 import { makeBridge, removeBridge } from "./bridge.ts";
-import type { Layout } from "./layout.ts";
+import type { Layout } from "./cluster-addresses-and-paths.ts";
 import { loopbackMachine } from "./loopback-machine.ts";
 import type { Machine, ProgramSettings } from "./machine.ts";
 import { namespaceMachine } from "./namespace-machine.ts";

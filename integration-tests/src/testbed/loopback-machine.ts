@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addressBook, directoryDisk, mountPoint } from "./agents.ts";
-import type { TestNode } from "./layout.ts";
+import type { TestNode } from "./cluster-addresses-and-paths.ts";
 import { type Machine, type ProgramName, type MachineEnvironment, programsOf } from "./machine.ts";
 import { writeBootId } from "./node-files.ts";
 import { cutPower } from "./machine-processes.ts";

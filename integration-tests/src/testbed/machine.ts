@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import type { RunResult } from "@quorate/runtime";
 import { installation } from "./installation.ts";
-import type { Layout, TestNode } from "./layout.ts";
+import type { Layout, TestNode } from "./cluster-addresses-and-paths.ts";
 
 /**
  * The name of a process on a node: one of our services, "node" (all services in one process), or

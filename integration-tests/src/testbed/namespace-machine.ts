@@ -7,7 +7,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, openSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { runProcess } from "@quorate/runtime";
 import { plugIn, setPortForwarding, setPortLosses, unplug } from "./bridge.ts";
-import type { TestNode } from "./layout.ts";
+import type { TestNode } from "./cluster-addresses-and-paths.ts";
 import {
   type Machine,
   NO_HOLDINGS,

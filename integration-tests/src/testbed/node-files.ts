@@ -12,7 +12,7 @@ import {
   NATS_PORT,
   type TestNode,
   ROUTE_PORT,
-} from "./layout.ts";
+} from "./cluster-addresses-and-paths.ts";
 
 export interface NodeSettings {
   readonly layout: Layout;

@@ -6,7 +6,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Layout, TestNode } from "./layout.ts";
+import type { Layout, TestNode } from "./cluster-addresses-and-paths.ts";
 
 const run = promisify(execFile);
 

@@ -21,10 +21,15 @@ import { type Cluster, makeNetwork, removeNetwork, makeTestbed } from "./cluster
 import { mountDataDisks, removeDataDisks } from "./data-disks.ts";
 import { type EventLog, followCluster } from "./event-log.ts";
 import { installation } from "./installation.ts";
-import { type Layout, makeLayout } from "./layout.ts";
-import type { NodeLayout } from "./layout.ts";
+import { type Layout, makeLayout } from "./cluster-addresses-and-paths.ts";
+import type { NodeLayout } from "./cluster-addresses-and-paths.ts";
 import type { Release } from "./machine.ts";
-import { type Owners, type OwnershipWatch, ownersNow, watchOwnership } from "./ownership.ts";
+import {
+  type Owners,
+  type OwnershipWatch,
+  ownersNow,
+  watchOwnership,
+} from "./double-active-resource-detector.ts";
 import { findResourceAgents } from "./resource-agents.ts";
 
 export interface TestClusterOptions {

@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { type Cib, BUILT_IN_ROLES, applyOperation, parseCib, serializeXml } from "@quorate/cib";
 import { expect, test } from "vitest";
 import { type Caller, readableCib, refusalOf, refusalOfChange } from "./authorize.ts";
-import { listedCalls, rightOf } from "./call-rights.ts";
+import { listedCalls, rightOf } from "./grpc-method-permissions.ts";
 
 const ON = `<nvpair id="acl" name="enable-acl" value="true"/>`;
 

@@ -21,8 +21,8 @@ import {
   accessBelow,
   accessMap,
   mayRead,
-} from "./access-map.ts";
-import { rightOf } from "./call-rights.ts";
+} from "./cib-element-access-levels.ts";
+import { rightOf } from "./grpc-method-permissions.ts";
 import { refusedEffect } from "./indirect-cib-changes.ts";
 import { type User, isAclEnabled, permissionsOf } from "./permissions.ts";
 import { type ReadableCib, readablePart, unreadableElements } from "./readable-cib.ts";

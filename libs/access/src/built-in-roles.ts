@@ -10,7 +10,7 @@ import {
   attribute,
   parseBoolean,
 } from "@quorate/cib";
-import type { Permission } from "./access-map.ts";
+import type { Permission } from "./cib-element-access-levels.ts";
 import { isMoveConstraint } from "./move-constraint.ts";
 
 export type BuiltInRole = (typeof BUILT_IN_ROLES)[number];

@@ -1,8 +1,8 @@
 export { admitChange, mayHaveMask } from "./admit-change.ts";
 export { hiddenFrom, isRestricted, readableCib, refusalOf } from "./authorize.ts";
 export type { CallSubject, Caller } from "./authorize.ts";
-export { listedCalls, rightOf } from "./call-rights.ts";
-export type { CallRight } from "./call-rights.ts";
+export { listedCalls, rightOf } from "./grpc-method-permissions.ts";
+export type { CallRight } from "./grpc-method-permissions.ts";
 export { isAclEnabled } from "./permissions.ts";
 export type { User } from "./permissions.ts";
 export type { BuiltInRole } from "./built-in-roles.ts";

@@ -19,7 +19,7 @@ import {
   maskSecrets,
   referenceResolver,
 } from "@quorate/cib";
-import { type Permission, accessMap } from "./access-map.ts";
+import { type Permission, accessMap } from "./cib-element-access-levels.ts";
 import { unreadableElements } from "./readable-cib.ts";
 import { refusedChange } from "./write-access.ts";
 

@@ -8,7 +8,7 @@ import {
   clusterValue,
   elementPath,
 } from "@quorate/cib";
-import type { Permission, PermissionKind } from "./access-map.ts";
+import type { Permission, PermissionKind } from "./cib-element-access-levels.ts";
 import { builtInPermissions } from "./built-in-roles.ts";
 
 export interface User {

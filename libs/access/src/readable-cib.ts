@@ -6,7 +6,7 @@ import {
   maskSecrets,
   withChildren,
 } from "@quorate/cib";
-import { type Access, type AccessMap, accessBelow, mayRead } from "./access-map.ts";
+import { type Access, type AccessMap, accessBelow, mayRead } from "./cib-element-access-levels.ts";
 
 export interface ReadableCib {
   /** The filtered CIB, or null if the user may read nothing. */

@@ -10,7 +10,7 @@ import {
   type Permission,
   accessBelow,
   accessMap,
-} from "./access-map.ts";
+} from "./cib-element-access-levels.ts";
 
 interface Side {
   readonly element: XmlElement;

@@ -72,7 +72,7 @@ export {
   liveErrors,
   runtimeWarnings,
 } from "./check/unsupported-features.ts";
-export { liveWarnings } from "./check/live-warnings.ts";
+export { liveWarnings } from "./check/unimplemented-feature-warnings.ts";
 export { clusterOption, readNvpairs, setsByPrecedence } from "./nvpair.ts";
 export {
   defaultTimeoutMs,
@@ -102,8 +102,8 @@ export {
   pauseToleranceProblem,
   pauseToleranceText,
 } from "./options/pause-tolerance.ts";
-export { PREFER_TAG, parsePreferredTag } from "./options/preferred-tag.ts";
-export type { PreferredTag } from "./options/preferred-tag.ts";
+export { PREFER_TAG, parsePreferredTag } from "./options/preferred-node-tag.ts";
+export type { PreferredTag } from "./options/preferred-node-tag.ts";
 export { SECRET_MASK, isSecretName } from "@quorate/core";
 export type { PrivateParameters } from "./secrets/find-secrets.ts";
 export { VALUE_ATTRIBUTES, maskSecrets, secretValues } from "./secrets/mask-secrets.ts";
@@ -119,7 +119,7 @@ export { expandReferences, hasReferences, referenceResolver } from "./references
 export type { ResolveReference } from "./references.ts";
 export { freeId, nodeAttributePairs, nodeAttributeXml, pairIn } from "./nvpair-edit.ts";
 export type { PairSetting } from "./nvpair-edit.ts";
-export { plainParameters } from "./options/plain-parameters.ts";
+export { plainParameters } from "./options/read-parameters-ignoring-rules.ts";
 export { serializeXml } from "./xml/serialize-xml.ts";
 export type { SerializeOptions } from "./xml/serialize-xml.ts";
 export { similarName } from "./similar-name.ts";

@@ -16,8 +16,8 @@ import {
   withStandardSections,
   withVersion,
 } from "./cib.ts";
-import { createIn, deleteIn, modifyIn, replaceIn } from "./operation-tree.ts";
-import type { TreeChange } from "./operation-tree.ts";
+import { createIn, deleteIn, modifyIn, replaceIn } from "./edit-cib-section.ts";
+import type { TreeChange } from "./edit-cib-section.ts";
 import type { Cib, CibError, CibOperation, CibSection, XmlElement } from "./types.ts";
 import {
   attribute,

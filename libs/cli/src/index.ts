@@ -11,8 +11,8 @@ export { documentTimeMs, readCibFile, printEvaluationTime } from "./cib/cib-file
 export { endOfLifetime, endOfSpan } from "./cib/move-lifetime.ts";
 export { fetchCib } from "./cib/live-cib.ts";
 export { setNodeAttribute } from "./cib/node-attribute.ts";
-export { fetchDecision, fetchTransition } from "./cib/stored-decision.ts";
-export type { FetchedDecision } from "./cib/stored-decision.ts";
+export { fetchDecision, fetchTransition } from "./cib/fetch-scheduler-decision.ts";
+export type { FetchedDecision } from "./cib/fetch-scheduler-decision.ts";
 export { createCli, withOutputAs } from "./cli.ts";
 export type { Cli, CliRun, OutputAs } from "./cli.ts";
 export { connectTo } from "./connection/connect.ts";

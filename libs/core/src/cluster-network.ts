@@ -16,7 +16,7 @@ import {
   linkFlaws,
   nodeFlaws,
   unknownNodeFlaws,
-} from "./network-rules.ts";
+} from "./validate-nodes-and-links.ts";
 import { NODE_NAME_TEXT } from "./node-name.ts";
 import { type Result, err, ok } from "./result.ts";
 

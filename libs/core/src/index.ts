@@ -34,8 +34,8 @@ export {
   linkFlaws,
   nodeFlaws,
   unknownNodeFlaws,
-} from "./network-rules.ts";
-export type { NetworkFlaw } from "./network-rules.ts";
+} from "./validate-nodes-and-links.ts";
+export type { NetworkFlaw } from "./validate-nodes-and-links.ts";
 export { CoreLoop } from "./core-loop.ts";
 export type { CoreLoopParts } from "./core-loop.ts";
 export { WakeTimer } from "./wake-timer.ts";

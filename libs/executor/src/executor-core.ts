@@ -12,7 +12,7 @@ import { Gate, type Refusal } from "./command-admission.ts";
 import { History, changesState, isTask } from "./history.ts";
 import { type Job, ResourceQueues, type Run } from "./resource-queues.ts";
 import { RecurringMonitors } from "./recurring-monitors.ts";
-import { ReportWindow } from "./report-window.ts";
+import { ReportWindow } from "./unacknowledged-results.ts";
 import { hasDelayedFirstRun, remainingDelayMs } from "./start-delay.ts";
 import {
   type FlightRecord,

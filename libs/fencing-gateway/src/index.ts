@@ -37,11 +37,11 @@ export type {
   PersistEffect,
   ReplyToken,
 } from "./gateway/core.ts";
-export type { DeviceResult, DeviceRun } from "./gateway/device-run.ts";
-export { requestTimes, timeProblems } from "./gateway/device-times.ts";
-export type { ActionAsked, DeviceTimes } from "./gateway/device-times.ts";
+export type { DeviceResult, DeviceRun } from "./gateway/device-adapter-interface.ts";
+export { requestTimes, timeProblems } from "./gateway/device-action-timeouts.ts";
+export type { ActionAsked, DeviceTimes } from "./gateway/device-action-timeouts.ts";
 export { GatewayLoop } from "./gateway/gateway-loop.ts";
 export type { GatewayPorts } from "./gateway/gateway-loop.ts";
-export type { LedgerEntry, StoredFencing } from "./gateway/ledger.ts";
+export type { LedgerEntry, StoredFencing } from "./gateway/power-command-ledger.ts";
 export { canConfirm, unusableReason } from "./gateway/power-command.ts";
 export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";

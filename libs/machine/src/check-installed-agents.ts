@@ -28,7 +28,7 @@ import {
   ocfEnvironment,
 } from "./agents.ts";
 import { enabledUnits } from "./enabled-units.ts";
-import { type Inspector, failureOf } from "./inspector.ts";
+import { type Inspector, failureOf } from "./read-only-command-runner.ts";
 
 const FENCE_AGENT = /^(?:fence_[A-Za-z0-9_-]{1,64}|external\/[A-Za-z0-9_-][A-Za-z0-9_.-]{0,63})$/;
 /**

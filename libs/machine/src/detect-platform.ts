@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { DMI_FIELDS, type DmiData, type Platform, classifyPlatform } from "@quorate/preflight";
 import { readText } from "@quorate/runtime";
-import { type Run, createInspector } from "./inspector.ts";
+import { type Run, createInspector } from "./read-only-command-runner.ts";
 
 const TIMEOUT_MS = 3_000;
 const IDENTIFIER = /^[a-z][a-z0-9_-]{0,31}$/;

@@ -10,7 +10,7 @@ import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { readNeighbour } from "./inspect-ip-addresses.ts";
 import { contentOf, drbdFacts } from "./inspect-block-devices.ts";
 import { gatherFacts } from "./gather-facts.ts";
-import { createInspector } from "./inspector.ts";
+import { createInspector } from "./read-only-command-runner.ts";
 
 const dir = mkdtempSync(join(tmpdir(), "quorate-machine-"));
 afterAll(() => rmSync(dir, { recursive: true, force: true }));

@@ -16,7 +16,7 @@ import {
 } from "./check-installed-agents.ts";
 import { detectPlatform } from "./detect-platform.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./inspect-block-devices.ts";
-import { type Run, createInspector } from "./inspector.ts";
+import { type Run, createInspector } from "./read-only-command-runner.ts";
 import { nameFacts } from "./resolve-host-names.ts";
 
 /**

@@ -7,7 +7,7 @@ import { readFile, realpath, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { ContentFacts, DefinitionFacts, DeviceFacts } from "@quorate/preflight";
 import type { RunResult } from "@quorate/runtime";
-import { type Inspector, failureOf } from "./inspector.ts";
+import { type Inspector, failureOf } from "./read-only-command-runner.ts";
 
 const SECTOR_BYTES = 512;
 /** Matches DRBD devices, which cannot be read on a node in DRBD's secondary role. */

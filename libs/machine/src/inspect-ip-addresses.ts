@@ -13,7 +13,7 @@ import {
   isInNetwork,
   isSameAddress,
 } from "@quorate/preflight";
-import type { Inspector } from "./inspector.ts";
+import type { Inspector } from "./read-only-command-runner.ts";
 
 /**
  * Lists the network interfaces, including those without an IP address (for which `mac` is empty).

@@ -11,7 +11,7 @@ import {
   findOcfAgent,
   ocfEnvironment,
 } from "./agents.ts";
-import { type Inspector, type Run, createInspector } from "./inspector.ts";
+import { type Inspector, type Run, createInspector } from "./read-only-command-runner.ts";
 
 /** A primitive or template of the CIB. Its `class`, `provider` and `type` name the agent. */
 export interface AgentDefinition {

@@ -1,6 +1,6 @@
 /** Resolves host names as other programs do, through nsswitch.conf (/etc/hosts, DNS and so on). */
 import type { NameFacts } from "@quorate/preflight";
-import type { Inspector } from "./inspector.ts";
+import type { Inspector } from "./read-only-command-runner.ts";
 
 /** getent(1) exit code: name not found. */
 const NOT_FOUND = 2;

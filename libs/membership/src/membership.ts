@@ -3,7 +3,7 @@
  * reachable. Pure. The caller passes in each authenticated heartbeat and a tick at `nextTickMs`,
  * and performs the effects in order. Source: decision D3.
  *
- * - A heartbeat goes to every peer on every link each `beatIntervalMs` (see link-schedule.ts for
+ * - A heartbeat goes to every peer on every link each `beatIntervalMs` (see choose-heartbeat-links.ts for
  *   the exception), and at once when its content changes. At most `BURST_MAX` extra heartbeats are
  *   sent between two periodic ones, which prevents feedback loops; later changes go out with the
  *   next periodic heartbeat.
@@ -26,7 +26,7 @@ import { Isolation } from "./isolation-detector.ts";
 import { LocalProgress } from "./local-service-liveness.ts";
 import { DAEMON_DOWN_MS_MAX, MISSING_INTERVALS, Peer, RESTART_MS_MAX } from "./peer.ts";
 import { hasConnectedQuorum, isMutual, reportPeers } from "./report.ts";
-import { LinkSchedule } from "./link-schedule.ts";
+import { LinkSchedule } from "./choose-heartbeat-links.ts";
 import { SelfHealth } from "./local-pause-detector.ts";
 import { UnknownPeers } from "./unknown-peers.ts";
 import type {

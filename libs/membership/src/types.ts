@@ -23,7 +23,7 @@ export interface Progress {
 }
 
 /**
- * A heartbeat. It is sent to every peer on every link each `beatIntervalMs` (see link-schedule.ts
+ * A heartbeat. It is sent to every peer on every link each `beatIntervalMs` (see choose-heartbeat-links.ts
  * for the exception), and at once when `hears` changes.
  */
 export interface Beat {

@@ -3,7 +3,7 @@
  * per interval.
  */
 import type { MonotonicMs } from "@quorate/core";
-import { type Position, comparePositions } from "./position.ts";
+import { type Position, comparePositions } from "./outbox-position.ts";
 
 /**
  * Commits a recipient's cursor to the Raft log. The caller then passes in a `committed` input with

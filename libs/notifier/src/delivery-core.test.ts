@@ -7,7 +7,7 @@ import {
   type DeliveryInput,
   createDeliveryCore,
 } from "./delivery-core.ts";
-import { BEGINNING, type Position, comparePositions, positionOf } from "./position.ts";
+import { BEGINNING, type Position, comparePositions, positionOf } from "./outbox-position.ts";
 import type { DeliveryLimits } from "./recipient.ts";
 import { type Route, wants } from "./routing.ts";
 import type { DeliveryOutcome } from "./sink.ts";

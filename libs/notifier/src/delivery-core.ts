@@ -6,8 +6,8 @@
  */
 import type { ClusterEvent, MonotonicMs, WallMs } from "@quorate/core";
 import type { KeptCursor } from "./start-position.ts";
-import { DerivedCursors } from "./derived-cursors.ts";
-import { BEGINNING, type Position } from "./position.ts";
+import { DerivedCursors } from "./sink-and-orphan-outbox-cursors.ts";
+import { BEGINNING, type Position } from "./outbox-position.ts";
 import {
   type DeliveryLimits,
   Recipient,

@@ -15,7 +15,7 @@ import {
 } from "@quorate/core";
 import type { Alarm } from "./delivery-problem-events.ts";
 import type { DeliveryCore, DeliveryEffect, DeliveryInput } from "./delivery-core.ts";
-import type { Position } from "./position.ts";
+import type { Position } from "./outbox-position.ts";
 import type { Delivery, DeliveryOutcome } from "./sink.ts";
 
 /** Calls to the local policy-engine. Each `onDone` is called once, within a time limit. */

@@ -11,7 +11,7 @@ import {
   createDeliveryCore,
 } from "./delivery-core.ts";
 import type { HoldRules } from "./hold-rules.ts";
-import { type Position, positionOf } from "./position.ts";
+import { type Position, positionOf } from "./outbox-position.ts";
 import type { Silence } from "./silence.ts";
 
 const MINUTE = 60_000;

@@ -15,12 +15,12 @@ import {
   type WallMs,
 } from "@quorate/core";
 import type { Alarm } from "./delivery-problem-events.ts";
-import { positionFrom } from "./position.ts";
+import { positionFrom } from "./outbox-position.ts";
 import type { Limit } from "./hold-rules.ts";
 import { quietUntil } from "./quiet-hours.ts";
 import type { Route } from "./routing.ts";
 import { type Silence, silenceOf } from "./silence.ts";
-import { SummaryBuilder, type HoldReason } from "./summary.ts";
+import { SummaryBuilder, type HoldReason } from "./summarize-held-events.ts";
 
 interface Held {
   readonly why: HoldReason;

@@ -5,7 +5,7 @@
  */
 import type { MonotonicMs } from "@quorate/core";
 import type { Alarm } from "./delivery-problem-events.ts";
-import { type Position, comparePositions } from "./position.ts";
+import { type Position, comparePositions } from "./outbox-position.ts";
 
 /**
  * Writes a dead letter to the Raft log. The caller then passes in a `recorded` input with the same

@@ -2,7 +2,7 @@
 import type { ClusterEvent, WallMs } from "@quorate/core";
 import type { KeptCursor } from "./start-position.ts";
 import type { ListedRecipient } from "./recipients-document.ts";
-import { type Position, comparePositions, positionOf } from "./position.ts";
+import { type Position, comparePositions, positionOf } from "./outbox-position.ts";
 import { type Route, isNamed, wants } from "./routing.ts";
 import { inForce } from "./silence-list.ts";
 import { type Silence, isSilencing } from "./silence.ts";

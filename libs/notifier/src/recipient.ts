@@ -23,7 +23,7 @@ import {
 import { type CommitEffect, Cursor } from "./cursor.ts";
 import { PendingDeadLetters, type LetterEffect } from "./pending-dead-letters.ts";
 import { HeldEvents } from "./held-events.ts";
-import { BEGINNING, type Position, comparePositions, positionOf } from "./position.ts";
+import { BEGINNING, type Position, comparePositions, positionOf } from "./outbox-position.ts";
 import {
   type Failure,
   REFUSED_MAX,

@@ -3,7 +3,7 @@
  * See retry-policy.ts for retries.
  */
 import type { ClusterEvent } from "@quorate/core";
-import type { Position } from "./position.ts";
+import type { Position } from "./outbox-position.ts";
 
 export interface EventSink {
   /**

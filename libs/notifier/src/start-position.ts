@@ -1,5 +1,5 @@
 /** Chooses a recipient's starting position in the outbox from the stored cursors. */
-import { BEGINNING, type Position, comparePositions } from "./position.ts";
+import { BEGINNING, type Position, comparePositions } from "./outbox-position.ts";
 import type { Route } from "./routing.ts";
 
 export interface KeptCursor {

@@ -37,7 +37,7 @@ import { membersOf } from "./consensus/member-identity.ts";
 import { LocalStore, senderOf } from "./consensus/local-store.ts";
 import { LEAP, recoverState, removalNoticeFor } from "./consensus/recovered-state.ts";
 import { type RecoveryPlan, planRecovery } from "./consensus/recovery.ts";
-import { PeerStores, mayStillRun } from "./consensus/peer-stores.ts";
+import { PeerStores, mayStillRun } from "./consensus/peer-store-id-tracker.ts";
 import type { Electorate } from "./consensus/voters.ts";
 import { Witness } from "./consensus/witness.ts";
 import { type Packet, isLeasePacket } from "./io/packet.ts";

@@ -2,13 +2,13 @@ export { Bootstrap } from "./consensus/bootstrap.ts";
 export type { BootstrapStep, DiscoveredPeers } from "./consensus/bootstrap.ts";
 export { LogStore } from "./consensus/log-store.ts";
 export type { LogStoreOptions, RecordChange, RecordStore } from "./consensus/log-store.ts";
-export { anotherMachineText } from "./consensus/peer-stores.ts";
+export { anotherMachineText } from "./consensus/peer-store-id-tracker.ts";
 export type { RecoveryPlan } from "./consensus/recovery.ts";
 export { staleStoreText } from "./consensus/stale-store.ts";
 export { listWarning } from "./consensus/voters.ts";
 export { DeviceRetries } from "./dc/fencing/device-retries.ts";
 export { GatewayProbes } from "./dc/fencing/gateway-probes.ts";
-export { PowerChecks } from "./dc/fencing/power-checks.ts";
+export { PowerChecks } from "./dc/fencing/query-suspect-power-state.ts";
 export { UnresponsiveNodes } from "./dc/transition/unresponsive-nodes.ts";
 export type { DeviceCheckCommand } from "./device-checks/check-results.ts";
 export { DeviceCheckSchedule, lastDeviceCheck } from "./device-checks/check-schedule.ts";
@@ -77,7 +77,7 @@ export {
   isDiskStall,
 } from "./problems/disk-stalls.ts";
 export type { DiskStall } from "./problems/disk-stalls.ts";
-export { maskedProblems } from "./problems/masked-problems.ts";
+export { maskedProblems } from "./problems/superseded-problems.ts";
 export { NearMissWarnings } from "./problems/near-miss-warnings.ts";
 export {
   OWN_PROBLEMS,
@@ -87,7 +87,7 @@ export {
   ownProblems,
   problemsNote,
   announcedProblems,
-} from "./problems/problem-attributes.ts";
+} from "./problems/store-problems-in-attributes.ts";
 export { ProblemDebounce, isMomentary } from "./problems/problem-debounce.ts";
 export type { DebounceTimes } from "./problems/problem-debounce.ts";
 export { problemEvents } from "./problems/problem-events.ts";
@@ -128,8 +128,8 @@ export { AttributeWriter } from "./background/attribute-writer.ts";
 export type { AttributeSetting } from "./background/attribute-writer.ts";
 export { BackgroundTasks } from "./background/background-tasks.ts";
 export { DeviceChecker } from "./background/device-checker.ts";
-export { NETWORK_DOCUMENT, NetworkSync } from "./background/network-sync.ts";
-export type { NetworkFilePorts } from "./background/network-sync.ts";
+export { NETWORK_DOCUMENT, NetworkSync } from "./background/sync-cluster-address-file.ts";
+export type { NetworkFilePorts } from "./background/sync-cluster-address-file.ts";
 export { ProblemReporter } from "./background/problem-reporter.ts";
 export { judgeStatusReply, statusRequest } from "./device-checks/status-request.ts";
 export { ProxyHeartbeats } from "./local/proxy-heartbeats.ts";

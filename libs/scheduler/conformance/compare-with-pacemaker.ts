@@ -1,7 +1,7 @@
 /** Runs the scheduler and Pacemaker on one CIB and compares their decisions. */
 import { compareCase, differences, LEVELS } from "./compare.ts";
 import type { Level } from "./compare.ts";
-import { decideCase } from "./decide-case.ts";
+import { decideCase } from "./run-one-case.ts";
 import { NOW } from "./generator-state.ts";
 import { askOracle } from "./crm-simulate-oracle.ts";
 import type { OracleAnswer } from "./crm-simulate-oracle.ts";

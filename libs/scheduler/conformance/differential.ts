@@ -15,7 +15,12 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { filesIn, orUsage, readToolOptions, whole } from "../../../scripts/tool-options.ts";
+import {
+  filesIn,
+  orUsage,
+  readToolOptions,
+  whole,
+} from "../../../scripts/parse-dev-script-options.ts";
 import type { Level } from "./compare.ts";
 import { injectFaults } from "./inject-faults.ts";
 import { generateCib, parseFeatures } from "./generate.ts";

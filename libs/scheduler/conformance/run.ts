@@ -9,10 +9,15 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { filesIn, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
+import {
+  filesIn,
+  readToolOptions,
+  usage,
+  whole,
+} from "../../../scripts/parse-dev-script-options.ts";
 import { compareCase, differences, LEVELS } from "./compare.ts";
 import type { ExpectedCase, Level } from "./compare.ts";
-import { decideCase } from "./decide-case.ts";
+import { decideCase } from "./run-one-case.ts";
 import { KNOWN_DIFFERENCES } from "./known-differences.ts";
 
 const values = readToolOptions({

@@ -9,7 +9,12 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { Prng } from "@quorate/core";
-import { filesIn, readToolOptions, usage, whole } from "../../../scripts/tool-options.ts";
+import {
+  filesIn,
+  readToolOptions,
+  usage,
+  whole,
+} from "../../../scripts/parse-dev-script-options.ts";
 import type { FuzzAnswer } from "./schedule-mutated.ts";
 import type { FuzzReply } from "./fuzz-worker.ts";
 import { mutate } from "./mutate.ts";

@@ -7,7 +7,7 @@ import { Prng } from "@quorate/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { compareCase, LEVELS } from "../conformance/compare.ts";
 import type { ExpectedCase } from "../conformance/compare.ts";
-import { decideCase } from "../conformance/decide-case.ts";
+import { decideCase } from "../conformance/run-one-case.ts";
 import { KNOWN_DIFFERENCES } from "../conformance/known-differences.ts";
 import { rearrange, writeLoosely } from "../conformance/shuffle-cib.ts";
 import { schedule } from "./schedule.ts";

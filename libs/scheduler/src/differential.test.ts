@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { decideCase } from "../conformance/decide-case.ts";
+import { decideCase } from "../conformance/run-one-case.ts";
 import { injectFaults } from "../conformance/inject-faults.ts";
 import { NOW } from "../conformance/generator-state.ts";
 import { FEATURES, generateCib, parseFeatures } from "../conformance/generate.ts";

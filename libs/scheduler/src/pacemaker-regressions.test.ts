@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { linesOf } from "../conformance/compare.ts";
-import { decideCase } from "../conformance/decide-case.ts";
+import { decideCase } from "../conformance/run-one-case.ts";
 import { NOW } from "../conformance/generator-state.ts";
 import { compareWithPacemaker } from "../conformance/compare-with-pacemaker.ts";
 import { oracleIsInstalled } from "../conformance/crm-simulate-oracle.ts";

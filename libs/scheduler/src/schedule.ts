@@ -21,12 +21,12 @@ import { applyStoredOrderings, orderProbes } from "./order/apply-stored-ordering
 import { addInternalOrderings } from "./order/internal-orderings.ts";
 import { breakLoadLoops } from "./order/migration-deadlocks.ts";
 import { blockFromStart, propagate } from "./order/propagate.ts";
-import { reportState } from "./read/report-state.ts";
+import { reportState } from "./read/to-public-cluster-state.ts";
 import { recordDevices } from "./read/history/device-digests.ts";
 import { recordLocks } from "./read/shutdown-locks.ts";
 import { readCluster } from "./read/history/read-cluster.ts";
 import { reportAssignments } from "./report/assignments.ts";
-import { reportFindings } from "./report/remaining-problems.ts";
+import { reportFindings } from "./report/problems-after-transition.ts";
 import { buildGraph } from "./report/graph.ts";
 import { summarizeActions, summarizeFencing } from "./report/summary.ts";
 import { watchUtilization } from "./report/utilization.ts";

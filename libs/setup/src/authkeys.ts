@@ -1,7 +1,7 @@
 /** Parses Heartbeat 2's authkeys file, where `auth NUMBER` selects a `NUMBER METHOD KEY` line. */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { configLines } from "./config-lines.ts";
-import { lineIssue } from "./old-cluster.ts";
+import { lineIssue } from "./imported-cluster-model.ts";
 
 export interface AuthKey {
   readonly method: string;

@@ -10,7 +10,7 @@ import {
   type OldNetwork,
   type OldNode,
   lineIssue,
-} from "./old-cluster.ts";
+} from "./imported-cluster-model.ts";
 
 export interface CorosyncCluster extends OldCluster {
   /** True if Corosync signs or encrypts packets, so the import also needs its authkey file. */

@@ -1,5 +1,5 @@
 /** Import notes for the corosync.conf settings that Quorate does not carry over. */
-import type { ImportNote } from "./old-cluster.ts";
+import type { ImportNote } from "./imported-cluster-model.ts";
 
 export interface SettingNoteRule extends Pick<ImportNote, "kind" | "text"> {
   readonly of: RegExp;

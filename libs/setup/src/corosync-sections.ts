@@ -3,7 +3,7 @@
  */
 import { type Issue, type Result, err, ok } from "@quorate/core";
 import { configLines } from "./config-lines.ts";
-import { lineIssue } from "./old-cluster.ts";
+import { lineIssue } from "./imported-cluster-model.ts";
 
 export interface Section {
   /** Dotted section path, such as `totem.interface`. Empty for the top level. */

@@ -2,7 +2,7 @@
  * Import notes for the ha.cf directives whose values are not parsed. Source: the directives that
  * Heartbeat 1.0 to 3.0.6 accept.
  */
-import type { ImportNote } from "./old-cluster.ts";
+import type { ImportNote } from "./imported-cluster-model.ts";
 
 export type DirectiveNote = Pick<ImportNote, "kind" | "text">;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { readHaCf } from "./ha-cf.ts";
-import type { OldCluster } from "./old-cluster.ts";
+import type { OldCluster } from "./imported-cluster-model.ts";
 
 /** Heartbeat 2's sample ha.cf, with typical edits. */
 const SAMPLE = `

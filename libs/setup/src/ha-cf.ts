@@ -12,7 +12,7 @@ import {
   type OldCluster,
   type OldNode,
   lineIssue,
-} from "./old-cluster.ts";
+} from "./imported-cluster-model.ts";
 
 /** The default `deadtime` of Heartbeat 2. */
 const DEAD_TIME_MS = 30_000;

@@ -4,8 +4,8 @@
  */
 import type { NodeName } from "@quorate/core";
 import { isIpv4, isLoopbackAddress, isNumericAddress } from "./ip-address.ts";
-import type { KnownNode } from "./old-cluster-nodes.ts";
-import type { OldNetwork } from "./old-cluster.ts";
+import type { KnownNode } from "./imported-node-names.ts";
+import type { OldNetwork } from "./imported-cluster-model.ts";
 
 export interface AddressSources {
   /** Addresses given with `--address`, in network order. */

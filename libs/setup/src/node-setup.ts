@@ -3,7 +3,7 @@ import { type NetworkTimes, type NodeName, TIME_RANGES } from "@quorate/core";
 import { isIpv4 } from "./ip-address.ts";
 import { timeText } from "./ha-cf-duration.ts";
 import type { NodeAddresses } from "./node-addresses.ts";
-import type { ImportNote, OldCluster, OldTimes } from "./old-cluster.ts";
+import type { ImportNote, OldCluster, OldTimes } from "./imported-cluster-model.ts";
 
 export interface SetupNode {
   readonly name: NodeName;

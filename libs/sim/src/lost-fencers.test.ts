@@ -5,7 +5,7 @@
 import { type NodeName, Prng } from "@quorate/core";
 import { expect, test } from "vitest";
 import { World } from "./world.ts";
-import { devicePlan } from "./world/device-plan.ts";
+import { devicePlan } from "./world/fence-device-wiring.ts";
 import type { SwitchCommand } from "./world/fence-devices.ts";
 
 const NODES = 7;

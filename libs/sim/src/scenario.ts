@@ -5,7 +5,7 @@ import { Violation } from "./checks/violation.ts";
 import { Administrator } from "./faults/administrator.ts";
 import { breakOneConfig } from "./faults/bad-config.ts";
 import { Clients } from "./faults/clients.ts";
-import { disturb } from "./faults/disturbances.ts";
+import { disturb } from "./faults/pauses-stalls-and-outages.ts";
 import { editOneList } from "./faults/edited-node-list.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import { drawTolerance } from "./faults/operator.ts";
@@ -14,7 +14,7 @@ import { PROFILES, type Profile } from "./faults/profile.ts";
 import { injectFaults } from "./faults/inject-faults.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
-import { drawPlan } from "./world/device-plan.ts";
+import { drawPlan } from "./world/fence-device-wiring.ts";
 import type { FencingOptions } from "./world/fence-devices.ts";
 import { injectDaemonFaults, injectToleratedFaults } from "./faults/daemon-faults.ts";
 

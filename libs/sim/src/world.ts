@@ -27,7 +27,7 @@ import { SimNode } from "./sim-node.ts";
 import type { Environment } from "./environment.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import { simulatedCib } from "./world/cluster-cib.ts";
-import { type DevicePlan, devicePlan } from "./world/device-plan.ts";
+import { type DevicePlan, devicePlan } from "./world/fence-device-wiring.ts";
 import { EventQueue } from "./world/event-queue.ts";
 import { NaiveGateway } from "./world/gateway-mutations.ts";
 import { Network } from "./world/network.ts";

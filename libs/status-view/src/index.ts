@@ -1,5 +1,5 @@
 export { fetchView } from "./fetch-status.ts";
-export { placeOfMove } from "./move-line.ts";
+export { placeOfMove } from "./move-constraint-reminder.ts";
 export { printStatus } from "./print-status.ts";
 export type { StatusOptions } from "./print-status.ts";
 export { renderDeviceChecks, withDeviceChecks } from "./render-device-checks.ts";

@@ -2,7 +2,7 @@
  * Renders the move constraints in the CIB, each with the command that clears the constraint. Pure.
  */
 import type { MoveInForce } from "@quorate/cib";
-import { moveLine } from "./move-line.ts";
+import { moveLine } from "./move-constraint-reminder.ts";
 import { type MomentText, bullet, section } from "@quorate/terminal";
 
 export function renderMoves(

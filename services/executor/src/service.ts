@@ -1,6 +1,6 @@
 /**
  * The executor service. Connects the pure core in `@quorate/executor` to the disk, the bus, gRPC
- * and agent processes. See also executor-host.ts and agents/agent-run.ts.
+ * and agent processes. See also run-executor-loop.ts and agents/agent-run.ts.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
@@ -28,12 +28,12 @@ import {
   encodeExecutorReply,
   encodeExecutorReport,
 } from "@quorate/wire";
-import { shareClients } from "./clients/address-clients.ts";
+import { shareClients } from "./clients/share-floating-ip-tcp-clients.ts";
 import { type AgentHelpers, NO_HELPERS, createAgentHelpers } from "./tools/send-arp-fallback.ts";
 import { type AgentRunner, notInstalled } from "./agents/agent-run.ts";
 import { createAgentTools } from "./tools/agent-tools.ts";
 import { awaitAgents, knownAgents } from "./agents/wait-for-missing-agent.ts";
-import { type ExecutorHost, hostExecutor, storedRecords } from "./executor-host.ts";
+import { type ExecutorHost, hostExecutor, storedRecords } from "./run-executor-loop.ts";
 import { createExecutorService } from "./executor-service.ts";
 import { createFenceDeviceRunner } from "./agents/fence-device-agent.ts";
 import { BOOTED_MARK, createInitRunners } from "./agents/init-agent.ts";

@@ -16,7 +16,7 @@ import {
 } from "@quorate/executor";
 import { type Store, openStore } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { storedRecords } from "./executor-host.ts";
+import { storedRecords } from "./run-executor-loop.ts";
 
 const BOOT_ID = "458b8a0c-8f63-4947-a25b-2723ce758883";
 const TIME = { nowMs: 0, wallMs: 1_800_000_000_000 };

@@ -2,9 +2,9 @@
 import { QuorateError } from "@quorate/core";
 import { unusableReason } from "@quorate/fencing-gateway";
 import { runProcess } from "@quorate/runtime";
-import { driveApcMenu } from "./apc/apc-menu.ts";
+import { driveApcMenu } from "./apc/apc-pdu-ssh-driver.ts";
 import { createApcPduSnmp } from "./apc/apc-pdu-snmp.ts";
-import { driveBaytech } from "./apc/baytech-menu.ts";
+import { driveBaytech } from "./apc/baytech-pdu-ssh-driver.ts";
 import type { DeviceAdapter } from "./device-adapter.ts";
 import { createExternalPlugins } from "./agents/external-plugin.ts";
 import { createFenceAgents } from "./agents/fence-agent.ts";

@@ -14,7 +14,7 @@ import {
 import { MembershipServiceClient, partToProto } from "@quorate/wire";
 import { expect, test } from "vitest";
 import { HeartbeatHandler } from "./heartbeat-handler.ts";
-import { readSchedulingCounters } from "./scheduling-counters.ts";
+import { readSchedulingCounters } from "./kernel-cpu-delay-counters.ts";
 
 const TICK_MS = 250;
 

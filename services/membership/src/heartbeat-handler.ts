@@ -28,7 +28,7 @@ import type { HeartbeatKeys } from "./heartbeat-keys.ts";
 import type { BeatLink } from "./links.ts";
 import { type MembershipRpc, createMembershipRpc } from "./membership-rpc.ts";
 import { openPacket, sealBeat } from "./packet.ts";
-import { ReportLog } from "./report-log.ts";
+import { ReportLog } from "./log-membership-changes.ts";
 
 export interface HeartbeatHandlerOptions {
   readonly core: Membership;

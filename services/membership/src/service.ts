@@ -23,7 +23,7 @@ import {
 import { HeartbeatHandler } from "./heartbeat-handler.ts";
 import { openHeartbeatKeys } from "./heartbeat-keys.ts";
 import { NATS_LINK, linkNames } from "./links.ts";
-import { readSchedulingCounters } from "./scheduling-counters.ts";
+import { readSchedulingCounters } from "./kernel-cpu-delay-counters.ts";
 import { LinkManager } from "./link-manager.ts";
 
 export interface MembershipService {

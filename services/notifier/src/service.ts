@@ -22,11 +22,11 @@ import {
   NotifierServiceService,
   type NotifierStatusResponseProto,
 } from "@quorate/wire";
-import { ActiveRole } from "./cluster/active-role.ts";
+import { ActiveRole } from "./cluster/run-only-on-dc.ts";
 import { watchActive } from "./cluster/active-notifier-watch.ts";
 import { agentEnvironment } from "./programs/agent-environment.ts";
 import { createClusterClient } from "./cluster/cluster-client.ts";
-import { DeliveryHost } from "./delivery-host.ts";
+import { DeliveryHost } from "./run-delivery-loop.ts";
 import { watchDepartedServers } from "./bus/remove-departed-servers.ts";
 import { JETSTREAM_SINK, createJetStreamSink } from "./bus/jetstream-sink.ts";
 import { createOutboxClient } from "./cluster/outbox-client.ts";

@@ -9,7 +9,7 @@ type AddCommands = (program: Command, cli: Cli) => void;
 
 /** The loaders for the commands that scripts call frequently, keyed by command name. */
 export const STANDALONE_COMMANDS: Readonly<Record<string, () => Promise<AddCommands>>> = {
-  check: async () => (await import("./status/check.ts")).addCheckCommand,
+  check: async () => (await import("./status/nagios-check.ts")).addCheckCommand,
   cib: async () => (await import("./configuration/cib.ts")).addCibCommands,
   events: async () => (await import("./status/events.ts")).addEventCommands,
   node: async () => (await import("./nodes/node.ts")).addNodeCommands,

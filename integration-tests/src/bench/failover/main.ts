@@ -9,11 +9,17 @@ import { writeFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 import { join, resolve } from "node:path";
 import { findNatsServer } from "../../../peers/nats-server.ts";
-import { oneOf, orUsage, readToolOptions, usage, whole } from "../../../../scripts/tool-options.ts";
+import {
+  oneOf,
+  orUsage,
+  readToolOptions,
+  usage,
+  whole,
+} from "../../../../scripts/parse-dev-script-options.ts";
 import { AGENT_PROVIDERS } from "../../testbed/agents.ts";
 import { bundlePrograms, installation } from "../../testbed/installation.ts";
 import { findResourceAgents } from "../../testbed/resource-agents.ts";
-import { PEER_DIR, isPeerReady } from "../pacemaker-peer.ts";
+import { PEER_DIR, isPeerReady } from "../pacemaker-baseline-cluster.ts";
 import { SCENARIOS, makeReport, systemName } from "./report.ts";
 import { DEVICES, FAULTS, type Sample, TOLERANCE_MS, VICTIMS, scenarioTitle } from "./samples.ts";
 import { type System, schedule } from "./schedule.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { until } from "../../testbed/until.ts";
-import { namespaceOf } from "./freeze.ts";
+import { namespaceOf } from "./freeze-machine.ts";
 import { GROUPS, NODES } from "./samples.ts";
 import { type ClusterUnderTest, type Placement, type Steps, WAIT, lastStart } from "./trials.ts";
 

@@ -4,8 +4,8 @@
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
-import { readToolOptions } from "../../../../scripts/tool-options.ts";
-import { numberOf, withPeerCluster } from "../pacemaker-peer.ts";
+import { readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
+import { numberOf, withPeerCluster } from "../pacemaker-baseline-cluster.ts";
 import { pacemakerCluster } from "./pacemaker-cluster.ts";
 import { NODES, type Plan, print } from "./samples.ts";
 import { runTrials } from "./trials.ts";

@@ -7,7 +7,7 @@ import { execFile } from "node:child_process";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { whole, oneOf, readToolOptions } from "../../../../scripts/tool-options.ts";
+import { whole, oneOf, readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
 import { AGENT_PROVIDERS } from "../../testbed/agents.ts";
 import { installation } from "../../testbed/installation.ts";
 import type { Release } from "../../testbed/machine.ts";

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOf } from "@quorate/core";
 import { until } from "../../testbed/until.ts";
-import { type Namespaces, freeze, thaw } from "./freeze.ts";
+import { type Namespaces, freeze, thaw } from "./freeze-machine.ts";
 import { searchPauseLimit } from "./pause-search.ts";
 import {
   DEVICE_DELAY_MS,

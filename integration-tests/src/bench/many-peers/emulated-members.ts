@@ -7,7 +7,7 @@ import type { NodeName, SessionId } from "@quorate/core";
 import type { Beat, LinkName } from "@quorate/membership";
 import { type Bus, type PacketSeal, type UdpSocket, openUdp } from "@quorate/runtime";
 import { decodeHeartbeat, encodeHeartbeat } from "@quorate/wire";
-import { HEARTBEAT_PORT, type TestNode } from "../../testbed/layout.ts";
+import { HEARTBEAT_PORT, type TestNode } from "../../testbed/cluster-addresses-and-paths.ts";
 
 export interface MembersOptions {
   readonly cluster: string;

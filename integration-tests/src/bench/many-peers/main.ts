@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { busSubjects } from "@quorate/core";
 import { connectBus, createLogger, createPacketSeal } from "@quorate/runtime";
-import { readToolOptions, whole } from "../../../../scripts/tool-options.ts";
+import { readToolOptions, whole } from "../../../../scripts/parse-dev-script-options.ts";
 import { installation } from "../../testbed/installation.ts";
 import { processorShares } from "../process-cpu.ts";
 import { EmulatedEngines } from "./emulated-engines.ts";

@@ -19,7 +19,7 @@ import {
   type TestNode,
   ROUTE_PORT,
   makeLayout,
-} from "../../testbed/layout.ts";
+} from "../../testbed/cluster-addresses-and-paths.ts";
 import { runProcess } from "@quorate/runtime";
 
 export const CLUSTER = "many";

@@ -3,10 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { hogCpuDuring, losePacketsDuring } from "./disturb.ts";
-import { separateRoles } from "./roles.ts";
+import { separateRoles } from "./find-dc-and-active-node.ts";
 import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
 import { EVENTUALLY, beginTrial, harmlessChange } from "./trial.ts";
-import { installAdjustableClock, setClockOffset } from "./wall-clock.ts";
+import { installAdjustableClock, setClockOffset } from "./wall-clock-jump.ts";
 
 /**
  * The duration of each disturbance. A node that sent no heartbeats for this long would be fenced.

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { blockPortsFor, stallDisksDuring } from "./disturb.ts";
-import { separateRoles } from "./roles.ts";
+import { separateRoles } from "./find-dc-and-active-node.ts";
 import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
 import { statusText } from "./status-text.ts";
 import { beginTrial, harmlessChange } from "./trial.ts";

@@ -7,7 +7,7 @@ import type { SystemdMachine } from "../machines/machine.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { startDefaultCluster } from "./default-cluster.ts";
 import { HAS_CONTROLLERS, type SmallMachine, makeSmallMachine } from "./memory-pressure.ts";
-import { moveGroup } from "./roles.ts";
+import { moveGroup } from "./find-dc-and-active-node.ts";
 import { LIMIT_MS } from "./shared-cluster.ts";
 import { beginTrial } from "./trial.ts";
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import { blockPortsDuring } from "./disturb.ts";
-import { separateRoles } from "./roles.ts";
+import { separateRoles } from "./find-dc-and-active-node.ts";
 import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
 import { beginTrial } from "./trial.ts";
 

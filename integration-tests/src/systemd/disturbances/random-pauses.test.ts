@@ -8,7 +8,7 @@ import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
 import { blockPortsDuring } from "./disturb.ts";
 import { type Interruption, planInterruptions } from "./pause-plan.ts";
-import { activeNode, dcNode } from "./roles.ts";
+import { activeNode, dcNode } from "./find-dc-and-active-node.ts";
 import { LIMIT_MS, shareCluster } from "./shared-cluster.ts";
 import { beginTrial } from "./trial.ts";
 

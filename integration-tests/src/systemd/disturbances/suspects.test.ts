@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
 import type { ObservedCluster } from "../machines/observed-cluster.ts";
-import { activeNode, dcNode, separateRoles } from "./roles.ts";
+import { activeNode, dcNode, separateRoles } from "./find-dc-and-active-node.ts";
 import { LIMIT_MS, TOLERANCE_MS, shareCluster } from "./shared-cluster.ts";
 import { statusText } from "./status-text.ts";
 import { EVENTUALLY, beginTrial } from "./trial.ts";

@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { shareNetwork } from "../../bare-machine/network.ts";
-import { mustRun } from "../../testbed/must-run.ts";
+import { mustRun } from "../../testbed/run-setup-command.ts";
 
 /** Runs a shell script in a chroot at `root`, and prevents packages from starting services. */
 export function typeInto(root: string, script: string): void {

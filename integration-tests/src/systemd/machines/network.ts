@@ -12,7 +12,7 @@ import {
   setPortLosses,
   unplug,
 } from "../../testbed/bridge.ts";
-import { mustRun } from "../../testbed/must-run.ts";
+import { mustRun } from "../../testbed/run-setup-command.ts";
 
 const SECOND_BRIDGE = "san0";
 

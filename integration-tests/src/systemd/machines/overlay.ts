@@ -1,7 +1,7 @@
 /** Overlay mounts of the Debian images. The images themselves are never modified. Needs root. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { mustRun } from "../../testbed/must-run.ts";
+import { mustRun } from "../../testbed/run-setup-command.ts";
 
 /** The subdirectory in which a writable overlay keeps its changes. */
 export const LAYER = "upper";

@@ -10,7 +10,7 @@ import {
   installAdjustableClock,
   removeAdjustableClock,
   setClockOffset,
-} from "../disturbances/wall-clock.ts";
+} from "../disturbances/wall-clock-jump.ts";
 import type { SystemdCluster } from "../machines/cluster.ts";
 import { type ActionContext, RESTART, waitForPower } from "./actions.ts";
 import type { Disturbance } from "./plan.ts";

@@ -9,7 +9,7 @@ import { STATUS_SCHEMA } from "../schema/schema-status.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute } from "../xml/element.ts";
 import { checkOptionSet } from "./check-options.ts";
-import { checkPreferredTag } from "./check-preferred-tag.ts";
+import { checkPreferredTag } from "./check-preferred-node-tag.ts";
 import { checkReferences, collect } from "./check-references.ts";
 import { checkSizes } from "./check-sizes.ts";
 import { checkStructure } from "./check-structure.ts";

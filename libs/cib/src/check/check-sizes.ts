@@ -2,7 +2,7 @@
  * Rejects configurations far larger than any real cluster's. Scheduling such a configuration would
  * take minutes and stall the cluster.
  */
-import { checkChains } from "./check-chains.ts";
+import { checkChains } from "./check-constraint-chain-length.ts";
 import type { IssueList, Position } from "./issue-list.ts";
 
 interface SizeLimit {

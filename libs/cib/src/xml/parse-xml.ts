@@ -3,7 +3,7 @@
  * declarations are ignored, so only the five predefined entities exist and nothing external is
  * fetched. Comments and processing instructions are dropped. Text content is an error, because a
  * CIB has none. Length, depth and node count are bounded before parsing. Simple documents take a
- * fast path (plain-xml.ts) that is several times faster.
+ * fast path (fast-path-xml-parser.ts) that is several times faster.
  */
 import {
   XmlElement as ParsedElement,
@@ -15,7 +15,7 @@ import type { Issue, Place, Result } from "@quorate/core";
 import { err, ok } from "@quorate/core";
 import type { XmlElement } from "../types.ts";
 import { setAttribute } from "./element.ts";
-import { readPlainXml } from "./plain-xml.ts";
+import { readPlainXml } from "./fast-path-xml-parser.ts";
 import { describeProblem } from "./parse-error-context.ts";
 import { placeAt, scanTags, tagIssues } from "./tag-scan.ts";
 import type { TagScan } from "./tag-scan.ts";

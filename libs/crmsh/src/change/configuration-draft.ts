@@ -16,7 +16,7 @@ import type { Issue, Place } from "@quorate/core";
 import { completeIds, freeId, targetOf, withOldIds } from "./complete-ids.ts";
 import { withoutReferences } from "./delete-references.ts";
 import { membersOf, nestResources, flattenResources } from "./flatten-resources.ts";
-import { changedPairs, isPlainSet, withPair, withPairs } from "./merge-pairs.ts";
+import { changedPairs, isPlainSet, withPair, withPairs } from "./merge-nvpairs.ts";
 import { referencedIds, areEquivalent } from "../print/element-equivalence.ts";
 import type { GroupChange, PairChange } from "../read/read-statements.ts";
 import { redirectConstraint } from "./redirect-constraints.ts";

@@ -4,7 +4,7 @@
  */
 import type { NodeName } from "@quorate/core";
 import { readDeviceOptions } from "./device-options.ts";
-import type { DeviceResult } from "../gateway/device-run.ts";
+import type { DeviceResult } from "../gateway/device-adapter-interface.ts";
 import type { Plug } from "./host-map.ts";
 import type { FenceDevice } from "../types.ts";
 

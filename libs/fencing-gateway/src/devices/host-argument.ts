@@ -4,7 +4,7 @@
  * pcmk_host_list=node2`). As in Pacemaker, a fixed value also overrides `pcmk_host_map`. Source:
  * ClusterLabs FenceAgentAPI; Pacemaker Explained, "Special Meta-Attributes for Fencing".
  */
-import type { DeviceRun } from "../gateway/device-run.ts";
+import type { DeviceRun } from "../gateway/device-adapter-interface.ts";
 import type { Plug } from "./host-map.ts";
 import type { FenceDevice } from "../types.ts";
 

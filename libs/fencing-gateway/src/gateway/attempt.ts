@@ -19,15 +19,15 @@ import {
   RETRY_PAUSE_MS,
   RETRY_UNTIL_SHARE,
   VERIFY_WINDOW_MS,
-} from "./attempt-times.ts";
+} from "./fence-timing-constants.ts";
 import {
   type ActionOptions,
   fencingDelayMs,
   readActionOptions,
   readDeviceOptions,
 } from "../devices/device-options.ts";
-import type { DeviceResult, DeviceRun } from "./device-run.ts";
-import { deviceTimes, totalMs } from "./device-times.ts";
+import type { DeviceResult, DeviceRun } from "./device-adapter-interface.ts";
+import { deviceTimes, totalMs } from "./device-action-timeouts.ts";
 import { deviceCommand, wantedPower } from "./power-command.ts";
 import {
   canFallBackToStatus,

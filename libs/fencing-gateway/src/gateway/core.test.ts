@@ -7,9 +7,9 @@ import {
   type FencingInput,
   createFencingCore,
 } from "./core.ts";
-import type { DeviceResult, DeviceRun } from "./device-run.ts";
-import { requestTimes } from "./device-times.ts";
-import { LEDGER_LIMIT, type LedgerEntry } from "./ledger.ts";
+import type { DeviceResult, DeviceRun } from "./device-adapter-interface.ts";
+import { requestTimes } from "./device-action-timeouts.ts";
+import { LEDGER_LIMIT, type LedgerEntry } from "./power-command-ledger.ts";
 import type { FenceAction, FenceDevice, FenceRequest } from "../types.ts";
 
 const MAP = "node1:1;node2:2;node3:3";

@@ -18,7 +18,7 @@ import {
   blocksPowerCommand,
   isProbe,
   probeReply,
-} from "./advisory-checks.ts";
+} from "./preempt-power-status-queries.ts";
 import {
   type Attempt,
   attemptWakeMs,
@@ -27,10 +27,15 @@ import {
   resumeAttempt,
   startRun,
 } from "./attempt.ts";
-import { DeviceSlots } from "./device-slots.ts";
-import type { DeviceResult, DeviceRun } from "./device-run.ts";
-import { requestTimes } from "./device-times.ts";
-import { type LedgerEntry, type StoredFencing, expiredEntries, interrupted } from "./ledger.ts";
+import { DeviceSlots } from "./device-concurrency-limit.ts";
+import type { DeviceResult, DeviceRun } from "./device-adapter-interface.ts";
+import { requestTimes } from "./device-action-timeouts.ts";
+import {
+  type LedgerEntry,
+  type StoredFencing,
+  expiredEntries,
+  interrupted,
+} from "./power-command-ledger.ts";
 import { needsPowerOn, wantedPower } from "./power-command.ts";
 import type { FenceReply, FenceRequest } from "../types.ts";
 

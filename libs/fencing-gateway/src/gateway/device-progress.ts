@@ -1,6 +1,6 @@
 /** The progress of one device within one attempt. */
 import type { MonotonicMs } from "@quorate/core";
-import type { DeviceTimes } from "./device-times.ts";
+import type { DeviceTimes } from "./device-action-timeouts.ts";
 import type { Plug } from "../devices/host-map.ts";
 import type { DeviceCommand } from "./power-command.ts";
 import type { FenceDevice } from "../types.ts";

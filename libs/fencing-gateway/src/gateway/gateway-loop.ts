@@ -4,7 +4,7 @@
  */
 import { CoreLoop, type Log, type Timers, WakeTimer, type Written } from "@quorate/core";
 import type { FencingCore, FencingEffect, FencingInput, PersistEffect } from "./core.ts";
-import type { DeviceResult, DeviceRun } from "./device-run.ts";
+import type { DeviceResult, DeviceRun } from "./device-adapter-interface.ts";
 import type { FenceReply, FenceRequest } from "../types.ts";
 
 export interface GatewayPorts {

@@ -3,7 +3,7 @@ import type { Finding } from "@quorate/core";
 import { AttributeWriter } from "./attribute-writer.ts";
 import { type DeviceCheckPorts, DeviceChecker } from "./device-checker.ts";
 import { NearMissReporter } from "./near-miss-reporter.ts";
-import { type NetworkFilePorts, NetworkSync } from "./network-sync.ts";
+import { type NetworkFilePorts, NetworkSync } from "./sync-cluster-address-file.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
 import type { TaskContext } from "./task-context.ts";
 

@@ -1,11 +1,11 @@
 /**
- * Maintains the list of problems (problem-attributes.ts). Each node records its own problems, and
+ * Maintains the list of problems (store-problems-in-attributes.ts). Each node records its own problems, and
  * the DC raises an event when any problem of the cluster begins or ends.
  */
 import { type Finding, type MonotonicMs, type Problem, problemKey } from "@quorate/core";
 import { transientAttribute } from "@quorate/replica";
 import { clusterFindings } from "../problems/cluster-findings.ts";
-import { maskedProblems } from "../problems/masked-problems.ts";
+import { maskedProblems } from "../problems/superseded-problems.ts";
 import {
   OWN_PROBLEMS,
   ANNOUNCED_PROBLEMS,
@@ -14,7 +14,7 @@ import {
   ownProblems,
   problemsNote,
   announcedProblems,
-} from "../problems/problem-attributes.ts";
+} from "../problems/store-problems-in-attributes.ts";
 import { ProblemDebounce, isMomentary } from "../problems/problem-debounce.ts";
 import { problemEvents } from "../problems/problem-events.ts";
 import type { AttributeWriter } from "./attribute-writer.ts";

@@ -14,7 +14,7 @@ import type { Roster } from "@quorate/replica";
 import { hasNewStore, isFromMember, membersOf, withRoster } from "./member-identity.ts";
 import { staleStoreText } from "./stale-store.ts";
 import { WriteCounter } from "./write-counter.ts";
-import type { SenderStore } from "./peer-stores.ts";
+import type { SenderStore } from "./peer-store-id-tracker.ts";
 import { Electorate, type KnownMembers, checkOwnName } from "./voters.ts";
 import { joinAdvice } from "./join-advice.ts";
 

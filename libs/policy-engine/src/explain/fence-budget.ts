@@ -1,6 +1,6 @@
 /**
  * Computes the longest time that fencing a node may take, and finds inconsistent timeouts. It uses
- * the same timeouts as the DC (fence-operation.ts) and the gateway (device-times.ts).
+ * the same timeouts as the DC (fence-operation.ts) and the gateway (device-action-timeouts.ts).
  */
 import { type Cib, clusterValue, noticeOf, watchdogWait } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";

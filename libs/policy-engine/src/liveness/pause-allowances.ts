@@ -10,7 +10,7 @@ import { isFencingEnabled } from "@quorate/fencing-gateway";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import { ExpectedPauses } from "../state-queries/expected-pause.ts";
-import { RunningClock } from "./running-clock.ts";
+import { RunningClock } from "./clock-excluding-pauses.ts";
 import type { AllowanceRules } from "../io/engine-config.ts";
 
 /** A node that a majority suspects, but whose time to respond has not run out yet. */

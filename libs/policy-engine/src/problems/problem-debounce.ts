@@ -20,7 +20,7 @@ export interface DebounceTimes {
 }
 
 export interface HeldProblem extends Problem {
-  /** Set if the problem is no longer found but may not be over (masked-problems.ts). */
+  /** Set if the problem is no longer found but may not be over (superseded-problems.ts). */
   readonly isMasked?: true;
 }
 
@@ -120,7 +120,7 @@ export class ProblemDebounce {
     if (entry.foundSinceMs === null) {
       entry.foundSinceMs = nowMs;
       // Count a recurrence, unless the problem may have been present all along: it was inherited
-      // from a previous DC, or masked (see masked-problems.ts)
+      // from a previous DC, or masked (see superseded-problems.ts)
       if (nowMs > entry.foundAtMs && !(isMasked && entry.counts)) entry.returns += 1;
       if (!entry.counts) entry.problem = { sinceMs: wallMs, ...finding };
     }

@@ -18,7 +18,7 @@ import type { EngineConfig } from "../io/engine-config.ts";
 import type { MemberChanges } from "./member-changes.ts";
 import { membersOf } from "../consensus/member-identity.ts";
 import type { LocalStore } from "../consensus/local-store.ts";
-import { mayStillRun } from "../consensus/peer-stores.ts";
+import { mayStillRun } from "../consensus/peer-store-id-tracker.ts";
 import type { Packet } from "../io/packet.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import {

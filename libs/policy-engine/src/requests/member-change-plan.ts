@@ -11,7 +11,7 @@ import {
   type Replica,
   votersOf,
 } from "@quorate/replica";
-import { anotherMachineText } from "../consensus/peer-stores.ts";
+import { anotherMachineText } from "../consensus/peer-store-id-tracker.ts";
 import { joinAdvice } from "../consensus/join-advice.ts";
 
 export interface MemberChangeRequest {

@@ -5,7 +5,7 @@ import { type ConfigProblem, isError, problemText } from "./config-problem.ts";
 import { type ConfigReading, type Environment, readConfig } from "./config-reading.ts";
 import type { QuorateConfig } from "./config-schema.ts";
 import { readConfigFile } from "./config.ts";
-import { type FileCopies, withCopies } from "./fallback-copies.ts";
+import { type FileCopies, withCopies } from "./last-good-credential-files.ts";
 import type { ServiceName } from "./referenced-files.ts";
 
 export interface VerifiedConfig {

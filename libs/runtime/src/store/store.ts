@@ -13,7 +13,7 @@ import { QuorateError, assert, isQuorateError } from "@quorate/core";
 import { type RootDatabase, open } from "lmdb";
 import { FULL_DISK, diskErrorOf, isNearlyFull } from "./disk-error.ts";
 import { checkDataFile, linkDataFile, reserveLockFile } from "./store-file.ts";
-import { type StoreReserve, keepReserve } from "./store-reserve.ts";
+import { type StoreReserve, keepReserve } from "./disk-space-reserve.ts";
 
 export type StoreChange =
   | { readonly put: string; readonly value: Uint8Array }

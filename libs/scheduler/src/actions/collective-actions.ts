@@ -11,7 +11,7 @@ import { INFINITY } from "../model/score.ts";
 import { attach } from "../order/add-ordering.ts";
 import { isPromotableGroup } from "../order/role-orderings.ts";
 import { orderNotificationRounds, planNotificationPoints } from "./notification-pseudo-actions.ts";
-import { findAction, requestPseudo } from "./request-action.ts";
+import { findAction, requestPseudo } from "./find-or-create-action.ts";
 import { planPrimitive } from "./role-changes.ts";
 
 export function planActions(cluster: Cluster, resource: Resource): void {

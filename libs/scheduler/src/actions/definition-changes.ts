@@ -16,7 +16,7 @@ import { clearFailCount } from "../read/history/failure-expiry.ts";
 import type { HistoryEntry } from "../read/history/history-entry.ts";
 import type { NodeHistory } from "../read/history/history.ts";
 import type { RecordedHistory } from "../read/history/recorded-history.ts";
-import { requestAction } from "./request-action.ts";
+import { requestAction } from "./find-or-create-action.ts";
 import { noteDeviceChange } from "./unfencing.ts";
 
 /** Action reason used if the history does not record the parameters of an operation. */

@@ -5,7 +5,7 @@
 import { setExtraMeta } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, PlannedAction } from "../model/working-types.ts";
-import { blankAction } from "./request-action.ts";
+import { blankAction } from "./find-or-create-action.ts";
 
 export type FenceOperation = "off" | "reboot" | "on";
 

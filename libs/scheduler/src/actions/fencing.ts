@@ -13,7 +13,7 @@ import { storeOrdering } from "../order/stored-orderings.ts";
 import { delayByPriority } from "../read/node-priorities.ts";
 import { fenceAction } from "./fence-action.ts";
 import { planFencingNotification } from "./notifications.ts";
-import { blankAction, findAction } from "./request-action.ts";
+import { blankAction, findAction } from "./find-or-create-action.ts";
 
 export function planFencingAndShutdown(cluster: Cluster): void {
   const fences: PlannedAction[] = [],

@@ -7,7 +7,7 @@ import type { Cluster } from "../model/cluster.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { planCleanup } from "./definition-changes.ts";
-import { requestAction } from "./request-action.ts";
+import { requestAction } from "./find-or-create-action.ts";
 
 /**
  * True if the resource may leave the node `current` by live migration. Ordering constraints can

@@ -12,7 +12,7 @@ import type {
 } from "../model/working-types.ts";
 import { INFINITY } from "../model/score.ts";
 import { attach } from "../order/add-ordering.ts";
-import { actionKey, blankAction } from "./request-action.ts";
+import { actionKey, blankAction } from "./find-or-create-action.ts";
 
 /**
  * Pairs of clone operations. The notifications for the `first` operation complete before the

@@ -16,7 +16,7 @@ import { cloneOf, leavesOf } from "../model/resource.ts";
 import { attach } from "../order/add-ordering.ts";
 import { viewOf } from "../order/collective-action-flags.ts";
 import { addNotificationPseudo } from "./notification-pseudo-actions.ts";
-import { actionKey, findAction, requestAction } from "./request-action.ts";
+import { actionKey, findAction, requestAction } from "./find-or-create-action.ts";
 
 /**
  * Plans the notify actions of all clones. Call this after all other planning: only actions that

@@ -13,7 +13,7 @@ import { guestOf, isFenceDevice, leavesOf, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { connectionState } from "../order/remote-orderings.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
-import { blankAction, requestAction } from "./request-action.ts";
+import { blankAction, requestAction } from "./find-or-create-action.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
 
 export function planProbes(cluster: Cluster): void {

@@ -7,7 +7,7 @@ import type { OperationConfig } from "../model/resource-definition-types.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
 import { turnIntoCancel } from "./definition-changes.ts";
-import { isPlannedAs, requestAction } from "./request-action.ts";
+import { isPlannedAs, requestAction } from "./find-or-create-action.ts";
 
 const NOT_RECURRING: ReadonlySet<string> = new Set([
   "start",

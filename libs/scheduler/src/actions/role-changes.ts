@@ -16,7 +16,7 @@ import {
   planMigration,
 } from "./migration.ts";
 import { planRecurring } from "./recurring-monitors.ts";
-import { requestAction } from "./request-action.ts";
+import { requestAction } from "./find-or-create-action.ts";
 import { orderAfterUnfencing, orderBeforeUnfencing } from "./unfencing.ts";
 
 interface Need {

@@ -2,7 +2,7 @@
  * Computes each resource's node scores before assignment begins (see
  * docs/scheduler-rules/2-assignment.md C3 to C13, D7).
  */
-import { findAction } from "../actions/request-action.ts";
+import { findAction } from "../actions/find-or-create-action.ts";
 import { addColocation } from "../constraints/colocation.ts";
 import { applyLocations } from "../constraints/location.ts";
 import { placedParts } from "../model/bundle.ts";

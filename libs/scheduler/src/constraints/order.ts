@@ -4,7 +4,7 @@
  */
 import type { XmlElement } from "@quorate/cib";
 import { parseBoolean, parseScore, parseWord } from "@quorate/cib";
-import { blankAction } from "../actions/request-action.ts";
+import { blankAction } from "../actions/find-or-create-action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { PlannedAction, Resource } from "../model/working-types.ts";

@@ -7,7 +7,7 @@ import type { Cluster } from "../model/cluster.ts";
 import { readColocation } from "./colocation.ts";
 import { addHealthLocations, readLocation } from "./location.ts";
 import { readOrder } from "./order.ts";
-import { addTagPreferences } from "./preferred-tags.ts";
+import { addTagPreferences } from "./node-tag-locations.ts";
 import { readTicket } from "./ticket.ts";
 
 export function readConstraints(cluster: Cluster, section: XmlElement | null): void {

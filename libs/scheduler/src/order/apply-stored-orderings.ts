@@ -2,7 +2,7 @@
  * Converts the orderings that were stored during planning into edges between the planned actions
  * (see docs/scheduler-rules/3-actions.md O1, B12).
  */
-import { actionsOf, requestAction } from "../actions/request-action.ts";
+import { actionsOf, requestAction } from "../actions/find-or-create-action.ts";
 import type { StoredOrdering } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -3,7 +3,7 @@
  * ordered with it. For a group or clone, this is derived from its members' actions (see
  * docs/scheduler-rules/3-actions.md U5, U15, U16).
  */
-import { findAction } from "../actions/request-action.ts";
+import { findAction } from "../actions/find-or-create-action.ts";
 import { instancesFor } from "../model/bundle.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 

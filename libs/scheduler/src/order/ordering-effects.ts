@@ -3,7 +3,7 @@
  * to U18). The effects almost always clear flags (such as `optional` and `runnable`) instead of
  * setting them, so propagation terminates.
  */
-import { findAction } from "../actions/request-action.ts";
+import { findAction } from "../actions/find-or-create-action.ts";
 import { loseNode } from "../assign/finalize-assignment.ts";
 import { ORDER } from "../model/action.ts";
 import { actorOf, hasParts, partsOf } from "../model/bundle.ts";

@@ -4,7 +4,7 @@
  * each step only clears flags. Actions are visited in the same order as in Pacemaker.
  */
 import { readMeta } from "@quorate/cib";
-import { findAction } from "../actions/request-action.ts";
+import { findAction } from "../actions/find-or-create-action.ts";
 import { singleAssignedNode } from "../assign/colocation-scores.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";

@@ -4,7 +4,7 @@
  * docs/scheduler-rules/2-assignment.md G2).
  */
 import type { XmlElement } from "@quorate/cib";
-import { requestAction } from "../actions/request-action.ts";
+import { requestAction } from "../actions/find-or-create-action.ts";
 import { setExtraMeta } from "../model/action.ts";
 import type { Cluster, ShutdownLock } from "../model/cluster.ts";
 import { noteRecheck } from "../model/cluster.ts";

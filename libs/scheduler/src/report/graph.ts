@@ -3,7 +3,7 @@
  * docs/scheduler-rules/3-actions.md G).
  */
 import type { Action, ActionKind, Graph } from "@quorate/transition";
-import { actionKey } from "../actions/request-action.ts";
+import { actionKey } from "../actions/find-or-create-action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { nodeContext } from "../model/cluster.ts";
@@ -11,7 +11,7 @@ import type { Ordering, PlannedAction, Resource } from "../model/working-types.t
 import { cloneOf, displayId } from "../model/resource.ts";
 import { viewOf } from "../order/collective-action-flags.ts";
 import { resourceParameters } from "../read/operations.ts";
-import { explainAction } from "./causes.ts";
+import { explainAction } from "./action-reasons.ts";
 import { NotifyMeta } from "./notify-meta.ts";
 import { downedBy, routerOf } from "./remote-action-routing.ts";
 

@@ -8,7 +8,7 @@ import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
 import { currentNode, leavesOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import type { FencingDecision, Role, SummaryAction } from "../types.ts";
-import { causesOf } from "./causes.ts";
+import { causesOf } from "./action-reasons.ts";
 
 /** Lists the fence actions, newest first, as Pacemaker does. */
 export function summarizeFencing(cluster: Cluster): FencingDecision[] {

@@ -9,7 +9,7 @@ import type { Operation } from "@quorate/executor";
 import type { Command } from "@quorate/replica";
 import type { Machine } from "../machine.ts";
 import { type Observed, Silences } from "./heartbeat-gap-history.ts";
-import { StaleStarts } from "./stale-starts.ts";
+import { StaleStarts } from "./no-stale-start-after-pause.ts";
 import { StaleSuspicions } from "./stale-suspicions.ts";
 import { QUERY_WINDOW_MS, StatusQueries } from "./status-queries.ts";
 import { Violation } from "./violation.ts";

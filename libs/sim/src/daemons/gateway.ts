@@ -6,7 +6,7 @@ import {
   type StoredFencing,
   createFencingCore,
 } from "@quorate/fencing-gateway";
-import { CheckRuns } from "../checks/power-check-overlap.ts";
+import { CheckRuns } from "../checks/no-fencing-during-device-check.ts";
 import { Violation } from "../checks/violation.ts";
 import type { Machine } from "../machine.ts";
 import type { Environment } from "../environment.ts";

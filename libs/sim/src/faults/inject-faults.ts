@@ -94,7 +94,7 @@ function begin(
     case "stalls":
     case "outage":
     case "suspects":
-      // disturbances.ts injects the faults specific to these profiles, so only an occasional random
+      // pauses-stalls-and-outages.ts injects the faults specific to these profiles, so only an occasional random
       // fault is added here
       return times(prng.below(4) === 0 ? 1 : 0, () => injectRandomFault(context));
     case "daemons":

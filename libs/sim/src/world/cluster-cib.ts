@@ -1,7 +1,7 @@
 /** The initial CIB of a simulated cluster: groups with a preferred node each, and fence devices. */
 import { type Cib, parseCib } from "@quorate/cib";
 import { type NodeName, assert } from "@quorate/core";
-import type { DevicePlan, PlannedDevice } from "./device-plan.ts";
+import type { DevicePlan, PlannedDevice } from "./fence-device-wiring.ts";
 
 export interface SimulatedCibOptions {
   readonly nodes: readonly NodeName[];

@@ -1,7 +1,7 @@
 import { Prng } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
 import { expect, test } from "vitest";
-import { drawPlan } from "./device-plan.ts";
+import { drawPlan } from "./fence-device-wiring.ts";
 import { EventQueue } from "./event-queue.ts";
 import { FenceDevices } from "./fence-devices.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { BootId, NodeName, Prng } from "@quorate/core";
 import type { DeviceResult, DeviceRun } from "@quorate/fencing-gateway";
-import type { DevicePlan, Layout } from "./device-plan.ts";
+import type { DevicePlan, Layout } from "./fence-device-wiring.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { Logins } from "./fence-device-logins.ts";
 import { Outlets, type PowerSwitch } from "./outlets.ts";

@@ -1,6 +1,6 @@
 /** The true state of all power outlets, and its effect on the machines. */
 import type { BootId, NodeName } from "@quorate/core";
-import type { DevicePlan } from "./device-plan.ts";
+import type { DevicePlan } from "./fence-device-wiring.ts";
 
 /** Controls the simulated machines. */
 export interface PowerSwitch {

@@ -14,7 +14,7 @@ import {
   fenceStartedFromProto,
   fenceStartedToProto,
 } from "./command-fencing.ts";
-import { documentFromProto, documentToProto } from "./command-document.ts";
+import { documentFromProto, documentToProto } from "./command-replicated-document.ts";
 import { lettersFromProto, lettersToProto } from "./command-dead-letters.ts";
 import { membersFromProto, membersToProto } from "./command-members.ts";
 import {

@@ -124,7 +124,7 @@ async function menu(kind: string, { dir, port }: Place): Promise<Device> {
   writeFileSync(table, "1 node1 ON\n2 node2 ON\n");
   const cache = `NODE_COMPILE_CACHE=${process.env["NODE_COMPILE_CACHE"] ?? ""}`;
   const program = `${cache} ${process.execPath} --disable-warning=ExperimentalWarning`;
-  const command = `${program} ${join(PEERS, "power-menu.ts")} ${kind} ${table}`;
+  const command = `${program} ${join(PEERS, "fake-pdu-text-menu.ts")} ${kind} ${table}`;
   const server = await startSshd({ program: sshd!, dir, port, command, ownUsers: true });
   const login = { username: server.user, identity_file: server.keyFile };
   // The simulated PDU starts Node.js for each SSH session, so on a busy machine it is slower than a

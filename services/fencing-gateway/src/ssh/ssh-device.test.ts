@@ -20,7 +20,7 @@ import { type Sshd, startSshd } from "../../../../integration-tests/peers/sshd.t
 import { createAdapters } from "../adapters.ts";
 
 const OUTLETS = "1 node1 ON\n2 node2 ON\n3 node2b ON\n";
-const MENU = join(import.meta.dirname, "../../../../integration-tests/peers/power-menu.ts");
+const MENU = join(import.meta.dirname, "../../../../integration-tests/peers/fake-pdu-text-menu.ts");
 
 const program = await findDebianProgram({ package: "openssh-server", name: "sshd" });
 

@@ -3,7 +3,7 @@ import type { EmailSinkConfig } from "@quorate/runtime";
 import { composeEmail } from "./email-message.ts";
 import type { Recipient, SinkContext } from "../recipients/recipient.ts";
 import { CombinedMail } from "./combined-mail.ts";
-import { routeOf } from "../recipients/sink-route.ts";
+import { routeOf } from "../recipients/event-routing-rules.ts";
 import { mailboxesOf, sendBySmtp } from "./smtp-client.ts";
 import type { SmtpLimits } from "./smtp-timeouts.ts";
 

@@ -16,7 +16,7 @@ import {
 } from "@quorate/notifier";
 import { silentLogger, systemClock } from "@quorate/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { DeliveryHost } from "../delivery-host.ts";
+import { DeliveryHost } from "../run-delivery-loop.ts";
 import type { OutboxClient } from "../cluster/outbox-client.ts";
 import { ProgramRunner } from "../programs/program-runner.ts";
 import { RecipientRegistry } from "./recipient-registry.ts";

@@ -7,8 +7,8 @@ import { type AlertRecipient, BEGINNING, type Position, comparePositions } from 
 import type { Logger } from "@quorate/runtime";
 import { alertAgent } from "../programs/alert-agent.ts";
 import { type AlertChange, AlertWatch } from "../cluster/alert-watch.ts";
-import type { DeliveryHost } from "../delivery-host.ts";
-import { startPositions } from "../bus/start-positions.ts";
+import type { DeliveryHost } from "../run-delivery-loop.ts";
+import { startPositions } from "../bus/initial-outbox-cursors.ts";
 import type { OutboxClient } from "../cluster/outbox-client.ts";
 import type { ProgramHost } from "../programs/program-sink.ts";
 import type { Recipient } from "./recipient.ts";

@@ -2,11 +2,11 @@
 import type { EventSink, Route } from "@quorate/notifier";
 import type { SinkConfig } from "@quorate/runtime";
 import { emailRecipients } from "../mail/email-sink.ts";
-import { createModuleSink } from "../programs/module-sink.ts";
+import { createModuleSink } from "../programs/javascript-module-sink.ts";
 import { createNatsSink } from "../bus/nats-sink.ts";
 import { createProgramSink } from "../programs/program-sink.ts";
 import type { Recipient, SinkContext } from "./recipient.ts";
-import { routeOf } from "./sink-route.ts";
+import { routeOf } from "./event-routing-rules.ts";
 import { createSnmpSink } from "../network/snmp-sink.ts";
 import { createSyslogSink } from "../network/syslog-sink.ts";
 import { createWebhookSink, wantsEnds } from "../web/webhook-sink.ts";

@@ -5,7 +5,7 @@
 import { type Cib, child, children } from "@quorate/cib";
 import type { Issue } from "@quorate/core";
 import { FENCING_DISABLED_WARNING, schedule } from "@quorate/scheduler";
-import { asFreshCluster } from "./fresh-cluster.ts";
+import { asFreshCluster } from "./cib-with-all-nodes-online.ts";
 
 /** Runs the scheduler with rules evaluated at `nowMs`. The warnings carry no document position. */
 export function schedulerWarnings(cib: Cib, nowMs: number): Issue[] {

@@ -3,7 +3,7 @@
  * Pure.
  */
 import type { Graph } from "@quorate/transition";
-import { actionName } from "./graph-names.ts";
+import { actionName } from "./graph-action-labels.ts";
 
 /**
  * Returns the DOT text with a trailing newline. Duplicate action names, which are rare, get the

@@ -29,7 +29,7 @@ import { sendChange } from "../check/send-change.ts";
 import { upgradeCibFile } from "../cib-file/cib-file-client.ts";
 import { generalFlags } from "../common-flags.ts";
 import { applyPatch } from "../diff/apply-patch.ts";
-import { expandCounters } from "../cib-file/expand-counters.ts";
+import { expandCounters } from "../cib-file/evaluate-attribute-increments.ts";
 import {
   type CrmTool,
   type GivenFlags,

@@ -6,7 +6,7 @@ import type { ResourceGiven } from "../resource/parsed-flags.ts";
 import { listIds, listOperations, listResources, locate } from "../resource/list.ts";
 import { ban, clear, move } from "../resource/move.ts";
 import { deleteParameter, getParameter, setParameter } from "../resource/parameter.ts";
-import { explain, printXml, removeResource } from "../resource/query-delete-why.ts";
+import { explain, printXml, removeResource } from "../resource/query-delete-explain-resource.ts";
 import { waitUntilSettled } from "../resource/wait.ts";
 import {
   type CrmTool,

@@ -1,7 +1,7 @@
 /**
  * Maintains the configuration files of the local nats-server in a cluster with `secure: true`.
  * Users and certificates derive from the cluster key, and routes from the cluster's network.
- * nats-server reloads the files while it runs, and reload-check.ts verifies each reload.
+ * nats-server reloads the files while it runs, and verify-nats-config-reloaded.ts verifies each reload.
  */
 import { dirname, join } from "node:path";
 import { DEFAULT_PORTS, reasonOf } from "@quorate/core";
@@ -22,7 +22,7 @@ import {
 import type { BusServer } from "./reload-nats-server.ts";
 import { createBusTakeover } from "./adopt-nats-server.ts";
 import { createExtraSettings } from "./extra-nats-settings.ts";
-import { ReloadCheck, type ReloadCheckOptions } from "./reload-check.ts";
+import { ReloadCheck, type ReloadCheckOptions } from "./verify-nats-config-reloaded.ts";
 
 /** Which cluster keys the local nats-server accepts. */
 export interface BusKeyStatus {

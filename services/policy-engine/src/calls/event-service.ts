@@ -14,7 +14,7 @@ import {
   type FollowResponseProto,
   clusterEventToProto,
 } from "@quorate/wire";
-import { publishedEvent } from "./published-event.ts";
+import { publishedEvent } from "./prepare-event-for-clients.ts";
 import type { Requests } from "./submit-to-log.ts";
 
 export interface EventServiceOptions {

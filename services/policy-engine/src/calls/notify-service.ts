@@ -42,7 +42,7 @@ import {
   eventFilterFromProto,
   recipientStatusToProto,
 } from "@quorate/wire";
-import { publishedEvent } from "./published-event.ts";
+import { publishedEvent } from "./prepare-event-for-clients.ts";
 import { notifyTest } from "./test-notification-call.ts";
 import type { Requests } from "./submit-to-log.ts";
 

@@ -19,13 +19,13 @@ import {
   fenceRecordToProto,
   memberChangeFromProto,
 } from "@quorate/wire";
-import { alarmCall } from "./alarm-call.ts";
+import { alarmCall } from "./raise-custom-event.ts";
 import { decisionCalls } from "./decision-calls.ts";
 import type { DecisionStore } from "../store/decision-store.ts";
 import { fenceCall } from "./fence-call.ts";
 import { type FenceTestParts, fenceTestCall } from "./fence-test-call.ts";
 import type { Requests } from "./submit-to-log.ts";
-import { maskedStatus } from "../status/masked-status.ts";
+import { maskedStatus } from "../status/redact-status-secrets.ts";
 import type { StatusReader } from "../status/status-reader.ts";
 import { fenceRecord } from "../status/status-view.ts";
 

@@ -12,7 +12,7 @@ import { nearMissMetrics } from "./near-miss-metrics.ts";
 import { pacemakerMetrics } from "./pacemaker-metrics.ts";
 import { quorateMetrics } from "./quorate-metrics.ts";
 import { type ResourceCounts, createResourceCounter } from "./resource-counts.ts";
-import { serviceMetrics } from "./service-usage.ts";
+import { serviceMetrics } from "./service-cpu-and-memory.ts";
 import { writeMetrics } from "./write-metrics.ts";
 
 export interface NodeMetrics {

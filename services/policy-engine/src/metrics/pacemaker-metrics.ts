@@ -14,7 +14,7 @@ import {
   readMeta,
 } from "@quorate/cib";
 import type { ClusterStatus, NodeStatus, ResourceStatus } from "@quorate/wire";
-import { maskedStatus } from "../status/masked-status.ts";
+import { maskedStatus } from "../status/redact-status-secrets.ts";
 import { type MetricFamily, gauge, untyped } from "./metric-family.ts";
 
 export function pacemakerMetrics(status: ClusterStatus, cib: Cib): readonly MetricFamily[] {

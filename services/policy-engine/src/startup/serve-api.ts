@@ -16,7 +16,7 @@ import { answerAttributeCall } from "../calls/attribute-calls.ts";
 import { createCibService } from "../calls/cib-service.ts";
 import { controlAddresses, openControlListeners } from "../listeners/control-listeners.ts";
 import { openDecisionStore } from "../store/decision-store.ts";
-import { createDocumentService } from "../calls/document-service.ts";
+import { createDocumentService } from "../calls/replicated-document-service.ts";
 import { createEventService } from "../calls/event-service.ts";
 import { createNotifyService } from "../calls/notify-service.ts";
 import { createOperateService } from "../calls/resource-and-node-commands.ts";

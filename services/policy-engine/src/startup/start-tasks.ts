@@ -4,7 +4,7 @@ import { type DiskStall, BackgroundTasks, PolicyLoop, diskStalls } from "@quorat
 import { readConfigProblems, systemTimers, witnessesOf, runProcess } from "@quorate/runtime";
 import { detectPlatform } from "@quorate/machine";
 import { createDiskWatch } from "../store/disk-watch.ts";
-import { configNotes } from "../node/config-notes.ts";
+import { configNotes } from "../node/config-notices-for-status.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
 import { ownFindings } from "../node/local-problems.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";

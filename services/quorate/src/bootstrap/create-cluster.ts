@@ -8,7 +8,7 @@ import {
   applyInitialTolerance,
   checkToleranceOption,
   markTolerancePending,
-} from "./initial-tolerance.ts";
+} from "./set-initial-pause-tolerance.ts";
 import type { BootstrapMachine } from "./bootstrap-machine.ts";
 import { type ExistingNode, findNode, pathsOf, writeNodeFiles } from "./node-files.ts";
 import { chooseAddress, chooseName, readLinks } from "./node-identity.ts";

@@ -4,7 +4,7 @@ import type { QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT } from "@quorate/cli";
 import { JOIN_TOKENS_LEVEL } from "@quorate/core";
 import { type JoinToken, withToken } from "@quorate/policy-engine";
-import { changeTokens } from "./token-document.ts";
+import { changeTokens } from "./join-token-list.ts";
 
 const HOUR_MS = 3_600_000;
 const HOURS = 24;

@@ -12,7 +12,7 @@ import { type QuorateError, isQuorateError } from "@quorate/core";
 import type { Command } from "commander";
 import { adoptCluster } from "./adopt-cluster.ts";
 import { type InitOptions, createCluster } from "./create-cluster.ts";
-import { toleranceText } from "./initial-tolerance.ts";
+import { toleranceText } from "./set-initial-pause-tolerance.ts";
 import { type JoinOptions, type Joining, joinCluster } from "./join-cluster.ts";
 import { type BootstrapMachine, bootstrapMachine } from "./bootstrap-machine.ts";
 import { joinCommand } from "./create-join-token.ts";

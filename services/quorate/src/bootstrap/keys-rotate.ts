@@ -4,7 +4,7 @@ import { USERS_DOCUMENT, parseUsers } from "@quorate/access";
 import type { KeyProgress, QuorateClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
 import type { Command } from "commander";
-import { clearTokenList } from "./token-document.ts";
+import { clearTokenList } from "./join-token-list.ts";
 
 const POLL_MS = 1_000;
 /**

@@ -12,7 +12,7 @@ import { JOIN_TOKENS_LEVEL } from "@quorate/core";
 import { type JoinToken, unexpiredTokens, withoutToken } from "@quorate/policy-engine";
 import type { Command } from "commander";
 import { TOKEN_ID, expiryText, joinCommand } from "./create-join-token.ts";
-import { changeTokens, readTokens, revokeAllTokens } from "./token-document.ts";
+import { changeTokens, readTokens, revokeAllTokens } from "./join-token-list.ts";
 
 const HOURS_MAX = 8_760;
 const HELP =

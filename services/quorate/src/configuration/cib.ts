@@ -6,7 +6,7 @@ import { countText, issueLine } from "@quorate/terminal";
 import { checkCib, checkRunningCib, sendChange } from "@quorate/service-pacemaker-tools";
 import type { CibOperation, CibSection } from "@quorate/wire";
 import { type Command, Option } from "commander";
-import { agentHint } from "./agent-hints.ts";
+import { agentHint } from "./suggest-faster-agents.ts";
 
 const SECTIONS: readonly CibSection[] = [
   "all",

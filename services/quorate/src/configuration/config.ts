@@ -5,8 +5,8 @@ import { countText, visibleLine } from "@quorate/terminal";
 import type { ConfigProblem } from "@quorate/runtime";
 import type { Command } from "commander";
 import { environmentBeside } from "./environment-file.ts";
-import { machineProblems } from "./machine-problems.ts";
-import { addConfigPrepareCommand } from "./config-prepare.ts";
+import { machineProblems } from "./check-config-against-host.ts";
+import { addConfigPrepareCommand } from "./write-initial-nats-config.ts";
 
 interface VerifyOptions {
   readonly outputAs: OutputAs;

@@ -34,7 +34,7 @@ import {
   usage,
 } from "./import-options.ts";
 import type { ImportReport } from "./import-report.ts";
-import { importTolerance } from "./imported-tolerance.ts";
+import { importTolerance } from "./deadtime-to-pause-tolerance.ts";
 import { writeNewFiles } from "./write-new-files.ts";
 import { readOldBytes, readOldFile } from "./read-old-config.ts";
 import type { Machine } from "./local-machine.ts";

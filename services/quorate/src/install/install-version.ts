@@ -20,7 +20,7 @@ import { installCompletions } from "./install-completions.ts";
 import { type InstalledUnits, installUnits } from "./install-units.ts";
 import { removeOldCache, removeOldVersions } from "./old-versions.ts";
 import type { InstallPaths } from "./install-paths.ts";
-import { inspectPath, replaceDirectory, switchLink } from "./switch-link.ts";
+import { inspectPath, replaceDirectory, switchLink } from "./replace-symlink-atomically.ts";
 
 /**
  * The path of the current version, as written in the systemd units and in quorate.yaml. The

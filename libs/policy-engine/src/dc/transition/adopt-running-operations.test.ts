@@ -1,7 +1,7 @@
 import { parseCib } from "@quorate/cib";
 import type { Action } from "@quorate/transition";
 import { describe, expect, test } from "vitest";
-import type { OpenOperation } from "./open-operations.ts";
+import type { OpenOperation } from "./in-flight-operations.ts";
 import { reconcile } from "./adopt-running-operations.ts";
 import { type Replica, createReplica } from "@quorate/replica";
 

@@ -10,7 +10,7 @@
 import type { ResourceId } from "@quorate/core";
 import { type Operation, changesState } from "@quorate/executor";
 import { type Action, type ActionId, type Graph, withoutActions } from "@quorate/transition";
-import type { OpenOperation } from "./open-operations.ts";
+import type { OpenOperation } from "./in-flight-operations.ts";
 import type { Replica } from "@quorate/replica";
 import { tiedTo, topOf } from "./related-resources.ts";
 

@@ -6,7 +6,7 @@
 import type { NodeName, ResourceId } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { Action, ActionId, Graph } from "@quorate/transition";
-import type { OpenOperation } from "./open-operations.ts";
+import type { OpenOperation } from "./in-flight-operations.ts";
 import type { Reconciled } from "./adopt-running-operations.ts";
 import type { Replica } from "@quorate/replica";
 import { tiedTo, topOf } from "./related-resources.ts";

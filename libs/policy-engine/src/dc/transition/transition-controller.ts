@@ -21,7 +21,7 @@ import type { DcFencingContext } from "../fencing/fence-operation.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { withoutFailedLeaving } from "../../state-queries/leave-request.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
-import { type OpenOperation, withPending } from "./open-operations.ts";
+import { type OpenOperation, withPending } from "./in-flight-operations.ts";
 import { reasonsOf } from "../../explain/reasons.ts";
 import { type Reconciled, reconcile } from "./adopt-running-operations.ts";
 import { RestartPauses } from "../../state-queries/restart-pause.ts";

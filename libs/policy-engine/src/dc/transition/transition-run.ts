@@ -10,7 +10,7 @@ import { type Command, type Replica, nodeState, transientAttributes } from "@quo
 import type { DcEffect } from "../../io/effects.ts";
 import type { CommandBody } from "./executor-link.ts";
 import { actionIdOf, operationOf } from "../../io/action-to-operation.ts";
-import type { OpenOperation } from "./open-operations.ts";
+import type { OpenOperation } from "./in-flight-operations.ts";
 
 /** The effects that a transition needs, implemented by the DC. */
 export interface RunPorts {

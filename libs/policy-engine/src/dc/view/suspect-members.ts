@@ -7,7 +7,7 @@ import type { Authority, NodeName, Time } from "@quorate/core";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { DcEffect } from "../../io/effects.ts";
-import { PowerChecks, type RecentChecks } from "../fencing/power-checks.ts";
+import { PowerChecks, type RecentChecks } from "../fencing/query-suspect-power-state.ts";
 import type { Command, LostNode, Replica } from "@quorate/replica";
 import type { Executors } from "../transition/executors.ts";
 import { UnresponsiveNodes } from "../transition/unresponsive-nodes.ts";

@@ -16,7 +16,7 @@ import {
 import type { PauseAllowances } from "../../liveness/pause-allowances.ts";
 import { isAskedToLeave } from "../../state-queries/leave-request.ts";
 import { mayBeAnother } from "../../consensus/recovered-state.ts";
-import { mayStillRun } from "../../consensus/peer-stores.ts";
+import { mayStillRun } from "../../consensus/peer-store-id-tracker.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import { type NodeFacts, ruleFor } from "./view-table.ts";
 

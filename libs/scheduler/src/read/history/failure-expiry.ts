@@ -3,7 +3,7 @@
  * docs/scheduler-rules/1-state.md F7).
  */
 import { fenceAction } from "../../actions/fence-action.ts";
-import { requestAction } from "../../actions/request-action.ts";
+import { requestAction } from "../../actions/find-or-create-action.ts";
 import { ORDER, setExtraMeta } from "../../model/action.ts";
 import { isAddressedByHost } from "../../model/bundle.ts";
 import type { Cluster } from "../../model/cluster.ts";

@@ -3,7 +3,7 @@
  * docs/scheduler-rules/1-state.md F1 to F5, F10).
  */
 import type { XmlElement } from "@quorate/cib";
-import { requestAction } from "../../actions/request-action.ts";
+import { requestAction } from "../../actions/find-or-create-action.ts";
 import type { Cluster } from "../../model/cluster.ts";
 import { markForFencing } from "../../model/cluster.ts";
 import type { ResourceList } from "../../model/resource-definition-types.ts";

@@ -3,7 +3,7 @@
  * docs/scheduler-rules/1-state.md F5).
  */
 import { ocfExitName } from "@quorate/ocf";
-import { requestAction } from "../../actions/request-action.ts";
+import { requestAction } from "../../actions/find-or-create-action.ts";
 import { bundleOf } from "../../model/bundle.ts";
 import { canFence } from "../../model/cluster.ts";
 import type { Node, Resource } from "../../model/working-types.ts";

@@ -7,7 +7,7 @@ import { plainContext } from "../../model/cluster.ts";
 import { KnownStates } from "../../model/per-node-resource-states.ts";
 import { PreferenceBudget } from "../../model/colocation-traversal-limit.ts";
 import { IdIndex } from "../attribute-sets.ts";
-import { outlineOf } from "../configuration-outline.ts";
+import { outlineOf } from "../fencing-and-remote-summary.ts";
 import { readResources } from "../configured-resources.ts";
 import { definitionsOf } from "../resource-definition.ts";
 import { hasPlainFailCounts } from "./fail-counts.ts";

@@ -1,0 +1,65 @@
+/**
+ * Reads and writes the table in docs/fence-devices.md. Actions with the same outcomes share a row.
+ */
+import type { FenceAction } from "@quorate/fencing-gateway";
+import { CONDITIONS, type Setting } from "./device-fault-cases.ts";
+import { AGENTS, type Agent, OUTCOMES, type Outcome } from "./measure.ts";
+
+export const PAGE = "docs/fence-devices.md";
+export const ACTIONS: readonly FenceAction[] = ["off", "reboot", "on", "status", "list", "monitor"];
+const BEGIN = "<!-- measured by npm run fencing-matrix -->\n";
+
+export interface Measurement extends Setting {
+  readonly agent: Agent;
+  readonly outcome: Outcome;
+}
+
+export function withMeasurements(page: string, all: readonly Measurement[]): string {
+  return `${page.slice(0, page.indexOf(BEGIN))}${BEGIN}${tableOf(all)}`;
+}
+
+function tableOf(all: readonly Measurement[]): string {
+  const head = ["`type`", "action", ...CONDITIONS];
+  const rows = AGENTS.flatMap((agent) => {
+    const alike = new Map<string, FenceAction[]>();
+    for (const action of ACTIONS) {
+      const cells = CONDITIONS.map((condition) => outcomeOf(all, { agent, action, condition }));
+      const outcomes = cells.join(" | ");
+      alike.set(outcomes, [...(alike.get(outcomes) ?? []), action]);
+    }
+    return [...alike].map(
+      ([outcomes, actions]) => `\`${agent}\` | ${actions.join(", ")} | ${outcomes}`,
+    );
+  });
+  const lines = [head.join(" | "), head.map(() => "---").join(" | "), ...rows];
+  return `\n${lines.map((line) => `| ${line} |\n`).join("")}`;
+}
+
+function outcomeOf(
+  all: readonly Measurement[],
+  { agent, action, condition }: Setting & { readonly agent: Agent },
+): Outcome {
+  const found = all.find(
+    (one) => one.agent === agent && one.action === action && one.condition === condition,
+  );
+  if (found === undefined) throw new Error(`${agent}, ${action}, ${condition} was not measured`);
+  return found.outcome;
+}
+
+/**
+ * Returns the outcome that docs/fence-devices.md lists for a table cell, or null if it lists none.
+ */
+export function readOutcome(
+  page: string,
+  { agent, action, condition }: Setting & { readonly agent: Agent },
+): Outcome | null {
+  const rows = page
+    .slice(page.indexOf(BEGIN))
+    .split("\n")
+    .map((line) => line.split("|").map((cell) => cell.trim()));
+  const row = rows.find(([, type, actions]) => {
+    return type === `\`${agent}\`` && actions?.split(", ").includes(action) === true;
+  });
+  const listed = row?.[3 + CONDITIONS.indexOf(condition)];
+  return OUTCOMES.find((outcome) => outcome === listed) ?? null;
+}

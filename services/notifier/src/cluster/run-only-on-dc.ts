@@ -1,0 +1,113 @@
+/**
+ * Starts and stops the work that a notifier does only while it is active, that is, while its node
+ * is the DC.
+ */
+import { setTimeout as pause } from "node:timers/promises";
+import { SILENCES_DOCUMENT, parseSilences } from "@quorate/notifier";
+import type { Clock, Logger } from "@quorate/runtime";
+import type { ClusterClient } from "./cluster-client.ts";
+import type { DeliveryHost } from "../run-delivery-loop.ts";
+import { ControlEventWatch } from "./watch-test-and-silence-events.ts";
+import type { OutboxClient } from "./outbox-client.ts";
+import type { RecipientRegistry } from "../recipients/recipient-registry.ts";
+import { publishRecipients } from "../recipients/recipient-list.ts";
+import { NotificationTester } from "../notification-tester.ts";
+
+export interface ActiveRoleOptions {
+  readonly registry: RecipientRegistry;
+  readonly deliveries: DeliveryHost;
+  readonly outbox: OutboxClient;
+  readonly cluster: ClusterClient;
+  readonly node: string;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+const RETRY_MS = 1_000;
+
+export class ActiveRole {
+  readonly #options: ActiveRoleOptions;
+  readonly #controlEvents: ControlEventWatch;
+  /** Aborted when this notifier stops being active. */
+  #over = new AbortController();
+  /** Aborted when the set of recipients changes. */
+  #changed = new AbortController();
+
+  constructor(options: ActiveRoleOptions) {
+    this.#options = options;
+    const { registry, deliveries, outbox, clock } = options;
+    const onDelivered = (recipient: string): void => deliveries.post({ kind: "worked", recipient });
+    const tests = new NotificationTester({
+      ...options,
+      recipients: () => registry.all(),
+      onDelivered,
+    });
+    deliveries.onTried((recipient, event, outcome) => tests.tried(recipient, event, outcome));
+    registry.onChange(() => this.#publishRecipients());
+    this.#controlEvents = new ControlEventWatch({
+      outbox,
+      clock,
+      onTest: (test) => void tests.take(test),
+      onSilences: () => void this.#reloadSilences(),
+    });
+  }
+
+  /** Starts delivery. Rejects if the cursors cannot be read. */
+  async begin(): Promise<void> {
+    const { registry, deliveries, outbox, cluster } = this.#options;
+    const [cursors, troubled] = await Promise.all([outbox.cursors(), cluster.troubled()]);
+    const areKnown = await this.#readSilences();
+    this.#over = new AbortController();
+    await registry.activate();
+    deliveries.post({ kind: "troubled", recipients: troubled });
+    this.#controlEvents.start(cursors);
+    if (!areKnown) void this.#reloadSilences();
+  }
+
+  /**
+   * Stops watching the outbox for test notifications and for changes to silences and CIB alerts.
+   * Deliveries are not interrupted.
+   */
+  pause(): void {
+    this.#over.abort();
+    this.#changed.abort();
+    this.#controlEvents.stop();
+    this.#options.registry.stop();
+  }
+
+  end(): void {
+    this.pause();
+    this.#options.registry.deactivate();
+  }
+
+  /** Publishes the recipient list, so that every node can show it. */
+  #publishRecipients(): void {
+    const { registry, cluster, node } = this.#options;
+    this.#changed.abort();
+    this.#changed = new AbortController();
+    const { signal: end } = this.#changed;
+    void publishRecipients({ recipients: registry.all(), cluster, node, end });
+  }
+
+  /**
+   * Reads the list of silences (periods in which notifications are suppressed). Retries until the
+   * read succeeds or this notifier stops being active.
+   */
+  async #reloadSilences(): Promise<void> {
+    const { signal } = this.#over;
+    while (!signal.aborted && !(await this.#readSilences())) {
+      await pause(RETRY_MS, undefined, { signal, ref: false }).catch(() => {});
+    }
+  }
+
+  async #readSilences(): Promise<boolean> {
+    const { deliveries, cluster } = this.#options;
+    try {
+      const { text } = await cluster.document(SILENCES_DOCUMENT);
+      deliveries.post({ kind: "silences", silences: parseSilences(text) });
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,64 @@
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Cib, applyOperation, clusterOption, parseCib, serializeCib } from "@quorate/cib";
+import type { QuorateClient } from "@quorate/client";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import {
+  applyInitialTolerance,
+  markTolerancePending,
+  toleranceText,
+} from "./set-initial-pause-tolerance.ts";
+
+const EMPTY = `<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config/><nodes/>
+  <resources/><constraints/></configuration><status/></cib>`;
+
+let dataDir = "";
+let cib: Cib;
+beforeEach(() => {
+  dataDir = mkdtempSync(join(tmpdir(), "quorate-init-"));
+  const parsed = parseCib(EMPTY);
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
+  cib = parsed.value.cib;
+});
+afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
+
+const client = {
+  cibQuery: async () => ({
+    xml: serializeCib(cib),
+    version: cib.version,
+    dc: "n1",
+    haveQuorum: true,
+  }),
+  async cibApply(operation) {
+    const changed = applyOperation(cib, operation);
+    if (!changed.ok) throw new Error(JSON.stringify(changed.error));
+    cib = changed.value;
+    return { version: cib.version };
+  },
+} as Partial<QuorateClient> as QuorateClient;
+
+async function init(given?: string): Promise<string> {
+  const platform = { kind: "cloud", name: "AWS" } as const;
+  return toleranceText(await applyInitialTolerance(client, { dataDir, given, platform, by: "t" }));
+}
+
+test("a new cluster gets the default of its platform, and repeating init keeps it", async () => {
+  await markTolerancePending(dataDir);
+  expect(await init()).toContain("is 30s, because this node runs in a public cloud (AWS)");
+  expect(clusterOption(cib, "pause-tolerance")).toBe("30s");
+  expect(readdirSync(dataDir)).toEqual([]);
+  expect(await init("30000ms")).toContain("stays 30s");
+});
+
+test("--pause-tolerance survives an interrupted init", async () => {
+  await markTolerancePending(dataDir, "0");
+  expect(await init()).toContain("is 0, as requested");
+  expect(clusterOption(cib, "pause-tolerance")).toBe("0");
+});
+
+test("init does not change the timing of an existing cluster", async () => {
+  expect(await init()).toContain("stays unset");
+  await expect(init("5s")).rejects.toThrow("quorate property set pause-tolerance=5s");
+  expect(clusterOption(cib, "pause-tolerance")).toBeNull();
+});
