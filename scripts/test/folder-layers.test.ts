@@ -24,6 +24,7 @@ const LAYERS = [
   "dc/transition",
   "dc/view",
   "dc",
+  "two-node",
   ".",
   "testbed",
 ];

@@ -140,12 +140,23 @@ export const EVENT_CATALOGUE = {
   },
   "node.votes": {
     severity: "info",
-    meaning: "An added or replaced node has caught up, and now counts towards quorum.",
+    meaning: "An added, replaced or returning node has caught up, and now counts towards quorum.",
     facts: { by: "who requested it" },
     example: {
       node: "node4",
       message: "node4 has caught up and is now a voter",
       data: { by: "node1" },
+    },
+  },
+  "node.vote-suspended": {
+    severity: "info",
+    meaning:
+      "One of two nodes has left or failed. The other one is the only voter until it rejoins.",
+    facts: { by: "who requested it" },
+    example: {
+      node: "node2",
+      message: "node2 has no vote until it rejoins; there is no failover meanwhile",
+      data: { by: "the cluster" },
     },
   },
   "node.removed": {

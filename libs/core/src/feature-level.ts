@@ -13,7 +13,8 @@
  * 4. Documents beside the CIB, such as the node addresses (apply-documents.ts in @quorate/replica).
  * 5. The event for a stop without quorum carries its reason and the time of the stop. A lost node
  *    that returns with its resources running ends their failover. A node's record lists the history
- *    that cleanups removed. The event for a view counts only voters.
+ *    that cleanups removed. The event for a view counts only voters. One of two nodes can give up
+ *    its vote, or lose it by being fenced.
  */
 
 /**
@@ -38,3 +39,4 @@ export const CLEANED_HISTORY_LEVEL = 5;
 export const VIEW_VOTES_LEVEL = 5;
 /** From this feature level on, every node answers the lease requests of watchdogs. */
 export const LEASE_QUORUM_LEVEL = 5;
+export const TWO_NODE_LEVEL = 5;

@@ -53,6 +53,7 @@ export {
   OUTAGE_EVENTS_LEVEL,
   SNAPSHOTS_LEVEL,
   UNFENCING_LEVEL,
+  TWO_NODE_LEVEL,
   VIEW_VOTES_LEVEL,
 } from "./feature-level.ts";
 export { QUORATE_ERRORS, QuorateError, isQuorateError, reasonOf } from "./errors.ts";

@@ -28,6 +28,7 @@ export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";
 export type { PowerFile } from "./devices/power-switch-config.ts";
 export { devicesFor, hasDynamicHosts, plugFor, sameName } from "./devices/devices-for-node.ts";
 export type { DeviceTarget } from "./devices/devices-for-node.ts";
+export { hasRaceDelays, takeoverPlan } from "./devices/takeover-plan.ts";
 export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
 export { createFencingCore } from "./gateway/core.ts";
 export type {

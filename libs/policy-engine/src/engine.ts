@@ -11,6 +11,7 @@
  * - requests/client-requests.ts: client writes and reads
  * - dc/dc.ts: the DC, on the leader only
  * - local/no-quorum-controller.ts: behaviour without quorum
+ * - two-node/two-node.ts: continuing alone in a cluster of two
  */
 import { type Cib, clusterValue, serializeCib } from "@quorate/cib";
 import {
@@ -62,6 +63,8 @@ import { QuorumOutages } from "./local/quorum-outages.ts";
 import { PauseAllowances } from "./liveness/pause-allowances.ts";
 import { EXPECTED_PAUSE_ATTRIBUTE } from "./state-queries/expected-pause.ts";
 import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
+import type { TwoNodeStatus } from "./two-node/two-node-status.ts";
+import { TwoNodeMode } from "./two-node/two-node.ts";
 
 export interface ListedNodes extends Required<Pick<EngineConfig, "voters" | "witnesses">> {
   /** True if the list comes from the cluster rather than from a local file. */
@@ -106,6 +109,7 @@ export class Engine {
   readonly #dc: Dc;
   readonly #noQuorum: NoQuorumController;
   readonly #outages: QuorumOutages;
+  readonly #twoNode: TwoNodeMode;
   readonly #members: MemberChanges = new MemberChanges();
   readonly #levels: KnownLevels = new KnownLevels();
   readonly #contacts: RecentContacts = new RecentContacts();
@@ -162,9 +166,12 @@ export class Engine {
     });
     const shared = { config, codec, replica, store, consensus, observations, out };
     this.#maintenance = new ReplicaMaintenance(shared);
-    this.leases = new LeaseQuorum(shared);
+    const twoNode = new TwoNodeMode({ ...shared, allowances });
+    this.#twoNode = twoNode;
+    this.leases = new LeaseQuorum({ ...shared, twoNode });
     this.#intake = new Intake({
       ...shared,
+      twoNode,
       levels: this.#levels,
       contacts: this.#contacts,
       allowances,
@@ -225,6 +232,11 @@ export class Engine {
     const own = this.#ownResults.values();
     const suspects = this.allowances.suspects.map(({ node }) => node);
     return outlookOf({ replica, node: this.#config.node, report, own, suspects });
+  }
+
+  /** The state of two-node mode, or null if the mode is not active. */
+  get twoNodes(): TwoNodeStatus | null {
+    return this.#twoNode.status();
   }
 
   /** The nodes that a cold start is waiting for, according to the DC on this node. */
@@ -313,10 +325,12 @@ export class Engine {
     this.allowances.advance(time.nowMs);
     for (const input of inputs) if (!this.#isOver) this.#take(input, time);
     if (!this.#isOver) {
+      this.#twoNode.advance(time);
       const raftInputs = this.#out.takeRaftInputs();
       if (this.clusterUuid !== null && raftInputs.length > 0)
         this.#onReady(this.#consensus.step(raftInputs), time);
       this.#collect();
+      if (this.#isMemberListSettled) this.#intake.forward(this.#twoNode.dcCommands(time), time);
     }
     return this.#out.takeEffects(); // the first step also returns the constructor's effects
   }
@@ -336,6 +350,7 @@ export class Engine {
         this.#contacts.note(input.report.node, time.nowMs);
         return this.#dc.onExecutorReport(input.report, time);
       case "fenceReply":
+        this.#twoNode.takeover.onFenceReply(input.reply, time);
         return this.#dc.onFenceReply(input.reply, time);
       case "localResult":
         this.#noQuorum.onResult(input.result, time);
@@ -372,7 +387,8 @@ export class Engine {
 
   /** Collects the controllers' effects. Proposals become Raft inputs for the next step. */
   #collect(): void {
-    for (const effect of [...this.#dc.drain(), ...this.#noQuorum.drain()]) {
+    const ofDc = this.#twoNode.admit(this.#dc.drain());
+    for (const effect of [...ofDc, ...this.#noQuorum.drain()]) {
       if (effect.kind === "transferLeadership") this.#out.raft({ kind: "transfer", to: effect.to });
       else if (effect.kind === "propose")
         this.#consensus.propose(this.#codec.encode(effect.command));
@@ -402,9 +418,10 @@ export class Engine {
       return;
     }
     this.#warnOfList();
-    const mayCampaign = this.#staleStore.whyNotCampaign(nowMs) === null;
+    this.#twoNode.tick(nowMs);
+    const mayCampaign = this.#mayCampaign(nowMs);
     this.#consensus.tick(mayCampaign);
-    for (const alarm of this.#staleStore.announce(time))
+    for (const alarm of this.#staleStore.announce(time, this.#twoNode.peer))
       this.#intake.add(alarm.requestId, alarm, nowMs);
     this.#reportOutages(nowMs);
     this.#consensus.proposeAgain(this.#observations.leads);
@@ -422,6 +439,10 @@ export class Engine {
     }
     if (this.report !== null && !this.report.connectedQuorum)
       this.#applyNoQuorumPolicy(this.report, time);
+  }
+
+  #mayCampaign(nowMs: number): boolean {
+    return this.#staleStore.whyNotCampaign(nowMs) === null && this.#twoNode.mayCampaign(nowMs);
   }
 
   #reportOutages(nowMs: number): void {
@@ -457,12 +478,20 @@ export class Engine {
     this.#promoteLearners(time);
   }
 
+  /**
+   * True on the DC once Raft has processed the last membership change. Until then, its replication
+   * progress for a node may refer to the node's previous store.
+   */
+  get #isMemberListSettled(): boolean {
+    return this.#dc.leading && !this.#out.isChangingMembers && !this.#members.isChanging;
+  }
+
   /** Promotes a learner once it has caught up, so that a new voter never delays commits. */
   #promoteLearners(time: Time): void {
-    // Until Raft has processed the last membership change, its replication progress for a node may
-    // refer to the node's previous store
-    if (!this.#dc.leading || this.#out.isChangingMembers || this.#members.isChanging) return;
-    const node = this.electorate.learners.find((name) => this.#consensus.isUpToDate(name));
+    if (!this.#isMemberListSettled) return;
+    const node = this.electorate.learners.find(
+      (name) => this.#consensus.isUpToDate(name) && this.#twoNode.mayPromote(name),
+    );
     if (node === undefined) return;
     const requestId = `promote-${node}-${this.replica.applied}`;
     const what = { kind: "members", change: "promote", node, by: "the cluster" } as const;
@@ -470,7 +499,7 @@ export class Engine {
   }
 
   #applyNoQuorumPolicy({ node, bootId }: MembershipReport, time: Time): void {
-    if (this.allowances.quorumWaitLeftMs > 0) return;
+    if (this.allowances.quorumWaitLeftMs > 0 || this.#twoNode.keepsResources) return;
     const { cib, nodes } = this.replica;
     this.#outages.onPolicyApplied(clusterValue(cib, "no-quorum-policy"));
     const isThisBoot = nodes.get(node)?.bootId === bootId;
@@ -484,11 +513,12 @@ export class Engine {
     this.#observations.onReport(report, nowMs);
     this.#stores.onReport(report, nowMs);
     this.allowances.onReport(report);
+    this.#twoNode.takeover.onReport(report, nowMs);
     this.#noQuorum.onQuorum(report.connectedQuorum);
     this.#outages.onQuorum(report.connectedQuorum, time);
     const { replica } = this;
     if (this.#consensus.leaderMayBeDead(report, this.#observations, { replica, nowMs }))
-      this.#consensus.campaignIfDue(nowMs, () => this.#staleStore.whyNotCampaign(nowMs) === null);
+      this.#consensus.campaignIfDue(nowMs, () => this.#mayCampaign(nowMs));
     this.#dc.onMembership(report, time);
   }
 
@@ -507,11 +537,13 @@ export class Engine {
         return this.#answerNonMember(packet);
     }
     if (senderStore === "known") this.#stores.note(sender, senderStore, nowMs);
+    if (this.#twoNode.takeover.ignoresPeer) return;
     switch (packet.kind) {
       case "hello":
         return this.#onHello(packet.hello, nowMs);
       case "raft":
         this.#members.forget(sender);
+        this.#twoNode.onPacket();
         return this.#out.raft({ kind: "message", message: packet.message });
       case "propose":
         if (this.#observations.leads) this.#intake.acceptForwarded(packet, time);
@@ -528,6 +560,7 @@ export class Engine {
     // This node was removed from the cluster. Restart the engine, so that it stops following a
     // leader that was removed too
     if (this.#store.isRemovedBy(hello)) this.#end();
+    else this.#twoNode.onHello(hello);
     if (!hello.initialised) this.#members.note(hello, nowMs);
     if (hello.isOld === true) this.#staleStore.note(hello.node, nowMs);
     // Answer only nodes that are looking for a cluster, or two members would exchange hellos
@@ -557,6 +590,8 @@ export class Engine {
     if (status !== null) this.#onStatus(status);
     if (install !== null) this.#install(install, time);
     for (const entry of committed) this.#apply(entry, time);
+    this.#twoNode.onApplied();
+    if (ready.rival !== undefined) this.#twoNode.onRival(ready.rival, time.nowMs);
     this.#intake.answerReads(ready);
     if (snapshotWanted) this.#out.raft({ kind: "snapshot", ...this.#maintenance.createSnapshot() });
     else this.#maintenance.snapshotIfDue();
@@ -575,13 +610,20 @@ export class Engine {
 
   #onStatus(status: RaftStatus): void {
     const isNewLeader = status.leader !== this.raftStatus.leader;
+    // A leader that takes over from its peer enters a new term without stepping down
+    const isTenureOver = status.role !== "leader" || status.term !== this.raftStatus.term;
     this.#observations.raft = status;
     if (isNewLeader) this.#maintenance.onLeader();
     if (status.leader !== null) this.#consensus.onLeader();
-    if (status.role !== "leader" && this.#dc.leading) this.#dc.stepDown();
-    if (status.role !== "leader") this.#members.settled();
+    if (isTenureOver) this.#stepDown();
     this.#out.effect({ kind: "raftStatus", status });
     this.#seed();
+  }
+
+  #stepDown(): void {
+    if (this.#dc.leading) this.#dc.stepDown();
+    this.#members.settled();
+    this.#twoNode.onStepDown();
   }
 
   /**
@@ -606,7 +648,7 @@ export class Engine {
     else this.#applyCommand(entry, time);
     this.#maintenance.compare();
     const isOwnTerm = this.#observations.leads && term === this.raftStatus.term;
-    if (isOwnTerm && !this.#dc.leading && !this.#witness.isWitness) this.#takeOver(term, time);
+    if (isOwnTerm && !this.#dc.leading && !this.#witness.isWitness) this.#becomeDc(term, time);
   }
 
   #applyCommand({ index, data }: Entry, time: Time): void {
@@ -640,7 +682,7 @@ export class Engine {
 
   // Leadership and recovery.
 
-  #takeOver(term: number, time: Time): void {
+  #becomeDc(term: number, time: Time): void {
     this.#dc.lead(term, time);
     this.#beginWithLevel(time);
     if (this.replica.lastChange.atMs > 0) return;

@@ -135,3 +135,12 @@ export { judgeStatusReply, statusRequest } from "./device-checks/status-request.
 export { ProxyHeartbeats } from "./local/proxy-heartbeats.ts";
 export { admitCibOperation } from "./requests/cib-admission.ts";
 export { asReadNow, configurationText } from "./requests/full-cib-replacement.ts";
+export { twoNodePeer } from "./state-queries/two-node-mode.ts";
+export { RACE_DELAY_MS, raceDelayMs } from "./two-node/fence-race.ts";
+export { LogEnd } from "./two-node/log-end.ts";
+export { PeerVote } from "./two-node/peer-vote.ts";
+export { PeerWait } from "./two-node/peer-wait.ts";
+export { SoleVoterStart } from "./two-node/sole-voter-start.ts";
+export { Takeover } from "./two-node/takeover.ts";
+export type { TwoNodePhase, TwoNodeStatus } from "./two-node/two-node-status.ts";
+export { TwoNodeMode } from "./two-node/two-node.ts";

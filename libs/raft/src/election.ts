@@ -7,7 +7,7 @@
 import type { NodeName } from "@quorate/core";
 import { staleField, settleStaleVoters } from "./stale-store.ts";
 import { becomeLeader } from "./leader.ts";
-import { isVoter, quorumOf } from "./members.ts";
+import { electorsOf, isVoter } from "./members.ts";
 import {
   type RaftState,
   type Vote,
@@ -30,7 +30,7 @@ export function campaign(state: RaftState, kind: "preVote" | "vote", force: bool
   state.roleState = { role: kind === "vote" ? "candidate" : "preCandidate", votes: new Map() };
   restartElectionTimer(state);
   const term = kind === "vote" ? state.term : state.term + 1;
-  for (const to of state.members.voters.filter((voter) => voter !== config.node)) {
+  for (const to of electorsOf(state).filter((voter) => voter !== config.node)) {
     const { lastIndex, lastTerm } = log;
     state.messages.push({
       kind,
@@ -46,10 +46,10 @@ export function campaign(state: RaftState, kind: "preVote" | "vote", force: bool
   countVote(state, config.node, { granted: true, doubt: state.doubt });
 }
 
-/** Handles the `campaign` input. Leaders, candidates and learners ignore it. */
+/** Handles the `campaign` input. Leaders and candidates ignore it, as do learners outside a pair. */
 export function campaignOnRequest(state: RaftState): void {
   const { role } = state.roleState;
-  if (!isVoter(state, state.config.node)) return;
+  if (!electorsOf(state).includes(state.config.node)) return;
   if (role === "follower" || role === "preCandidate") campaign(state, "preVote", false);
 }
 
@@ -58,7 +58,7 @@ export function tickElection(state: RaftState, isPassive: boolean): void {
   state.elapsedTicks += 1;
   if (isPassive || !isVoter(state, state.config.node)) return;
   // A sole voter has no leader to wait for.
-  const isDue = state.elapsedTicks >= state.timeoutTicks || quorumOf(state) === 1;
+  const isDue = state.elapsedTicks >= state.timeoutTicks || electorsOf(state).length === 1;
   if (isDue) campaign(state, "preVote", false);
 }
 
@@ -140,15 +140,16 @@ export function receiveVoteReply(
  * with a stale store, or with the votes of all voters, stale or not (stale-store.ts).
  */
 function countVote(state: RaftState, from: NodeName, vote: Vote): void {
-  const { roleState, members } = state;
-  const quorum = quorumOf(state);
+  const { roleState } = state;
+  const electors = electorsOf(state);
+  const { length } = electors;
+  const quorum = Math.floor(length / 2) + 1;
   if (roleState.role !== "preCandidate" && roleState.role !== "candidate") return;
-  if (roleState.votes.has(from) || !isVoter(state, from)) return;
+  if (roleState.votes.has(from) || !electors.includes(from)) return;
   roleState.votes.set(from, vote);
   const votes = [...roleState.votes.values()];
   const grants = votes.filter(({ granted }) => granted).length;
   const counted = votes.filter(({ granted, doubt }) => granted && doubt === null).length;
-  const { length } = members.voters;
   if (counted >= quorum || grants === length) {
     if (roleState.role === "candidate") win(state, roleState.votes, counted >= quorum);
     else campaign(state, "vote", false);

@@ -36,6 +36,16 @@ export function quorumOf({ members }: RaftState): number {
   return Math.floor(members.voters.length / 2) + 1;
 }
 
+/**
+ * Returns the members whose votes this node needs in a campaign. A stale sole voter of a pair may
+ * have lost its vote since the backup, so its peer must agree, and may campaign too.
+ */
+export function electorsOf(state: RaftState): readonly NodeName[] {
+  const { voters, learners } = state.members;
+  const needsBoth = state.isPair && (state.doubt !== null || !isVoter(state, state.config.node));
+  return needsBoth ? [...voters, ...learners] : voters;
+}
+
 /** Returns all voters and learners except this node. */
 export function peersOf({ config, members }: RaftState): readonly NodeName[] {
   return [...members.voters, ...members.learners].filter((node) => node !== config.node);

@@ -37,6 +37,7 @@ import { requestReadIndex } from "./read-index.ts";
 import { receive } from "./receive.ts";
 import { compactionLimit, offerSnapshot, markDiverged } from "./send-snapshot.ts";
 import { type RaftState, currentLeader, becomeFollower } from "./state.ts";
+import { takeOver } from "./takeover.ts";
 import type {
   Entry,
   HardState,
@@ -95,7 +96,7 @@ export function createRaft(config: RaftConfig, stored: StoredState, seed: number
       status.term !== reported.term ||
       status.hasStaleStore !== reported.hasStaleStore;
     if (statusChanged) reported = status;
-    const { install, hasCompacted, snapshotWanted } = state;
+    const { install, hasCompacted, snapshotWanted, rival } = state;
     Object.assign(state, noEffects());
     return {
       hardState: changed ? hardState : null,
@@ -108,6 +109,7 @@ export function createRaft(config: RaftConfig, stored: StoredState, seed: number
       reads,
       status: statusChanged ? status : null,
       rejected,
+      ...(rival === null ? {} : { rival }),
     };
   }
 
@@ -151,6 +153,11 @@ function handleInput(state: RaftState, input: Input): void {
     case "differs":
       if (state.roleState.role === "leader") markDiverged(state.roleState, input.node);
       return;
+    case "pair":
+      state.isPair = input.isPair;
+      return;
+    case "takeOver":
+      return takeOver(state, input);
     case "doubt":
       return markStale(state);
     case "read":
@@ -176,7 +183,7 @@ function isSame(a: HardState, b: HardState): boolean {
 
 function noEffects(): Pick<
   RaftState,
-  "install" | "messages" | "rejected" | "reads" | "snapshotWanted" | "hasCompacted"
+  "install" | "messages" | "rejected" | "reads" | "snapshotWanted" | "hasCompacted" | "rival"
 > {
   return {
     install: null,
@@ -185,6 +192,7 @@ function noEffects(): Pick<
     reads: [],
     snapshotWanted: false,
     hasCompacted: false,
+    rival: null,
   };
 }
 
@@ -213,6 +221,7 @@ function startState(
   const state: RaftState = {
     config,
     members: { voters: config.voters, learners: config.learners ?? [] },
+    isPair: false,
     prng: new Prng(seed),
     log,
     term: hardState.term,

@@ -12,6 +12,7 @@ import { receiveRead } from "./read-index.ts";
 import { receiveSnapshot } from "./receive-snapshot.ts";
 import { receiveSnapshotReply } from "./send-snapshot.ts";
 import { type RaftState, becomeFollower } from "./state.ts";
+import { rivalOf } from "./takeover.ts";
 import type { Message } from "./types.ts";
 
 /**
@@ -21,7 +22,9 @@ import type { Message } from "./types.ts";
  */
 export function receive(state: RaftState, message: Message): void {
   if (message.to !== state.config.node) return;
-  if (message.term < state.term) answerOlder(state, message);
+  const rival = rivalOf(state, message);
+  if (rival !== null) state.rival = rival;
+  else if (message.term < state.term) answerOlder(state, message);
   else if (message.term === state.term || handleNewerTerm(state, message)) handle(state, message);
 }
 

@@ -80,6 +80,8 @@ export interface IncomingSnapshot {
 export interface RaftState {
   readonly config: RaftConfig;
   members: Members;
+  /** True if the group has two members, and either may become the sole voter (takeover.ts). */
+  isPair: boolean;
   readonly prng: Prng;
   readonly log: RaftLog;
   term: number;
@@ -105,6 +107,7 @@ export interface RaftState {
   messages: Message[];
   rejected: Uint8Array[];
   reads: ReadIndex[];
+  rival: NodeName | null;
 }
 
 export function currentLeader(state: RaftState): NodeName | null {

@@ -152,6 +152,13 @@ export type Input =
    * that node a snapshot.
    */
   | { readonly kind: "differs"; readonly node: NodeName }
+  /** Turns the rules for a group of two members on or off; see takeover.ts. */
+  | { readonly kind: "pair"; readonly isPair: boolean }
+  /**
+   * The other one of two voters is off: append `data` and continue as the sole voter. Ignored unless
+   * the log still ends at `after`.
+   */
+  | { readonly kind: "takeOver"; readonly after: LogPosition; readonly data: readonly Uint8Array[] }
   /** The local store may be stale; see stale-store.ts. */
   | { readonly kind: "doubt" }
   /**
@@ -207,6 +214,8 @@ export interface Ready {
    * caller must report the rejection to the clients that made them.
    */
   readonly rejected: readonly Uint8Array[];
+  /** Set if this sole voter ignored a leader that it did not elect; see takeover.ts. */
+  readonly rival?: NodeName;
 }
 
 export interface RaftStatus {

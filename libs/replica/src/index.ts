@@ -4,6 +4,7 @@ export { FIRST_LEVEL_REQUEST, KnownLevels } from "./apply/apply-feature-level.ts
 export { asLost, markDisplaced } from "./apply/apply-view.ts";
 export { applyCommand } from "./apply/apply.ts";
 export { hasGapAfter } from "./events/outbox-trim.ts";
+export { CAUGHT_UP_ATTRIBUTE, hasCaughtUpMark } from "./state/caught-up-mark.ts";
 export type {
   Command,
   CommandOutcome,

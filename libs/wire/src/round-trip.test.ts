@@ -543,7 +543,7 @@ const command: Arbitrary<Command> = fc.oneof(
   record({
     kind: fc.constant("members"),
     ...asked,
-    change: fc.constantFrom("add", "remove", "replace", "promote"),
+    change: fc.constantFrom("add", "remove", "replace", "promote", "demote"),
     node: name,
     by: line,
   }),

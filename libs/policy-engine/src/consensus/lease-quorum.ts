@@ -5,12 +5,13 @@
  * proves that no fence intent for this boot was committed before the request. Source:
  * docs/adr/0024-watchdog.md.
  */
-import { WATCHDOG_ATTRIBUTE } from "@quorate/cib";
+import { WATCHDOG_ATTRIBUTE, noticeOf } from "@quorate/cib";
 import { type BootId, LEASE_QUORUM_LEVEL, type NodeName } from "@quorate/core";
 import type { Command, Replica } from "@quorate/replica";
 import type { CommandCodec } from "../io/engine-io.ts";
 import type { LocalObservations } from "../io/local-observations.ts";
 import type { LeasePacket, LeaseRequest } from "../io/packet.ts";
+import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
 import { watchdogView } from "../state-queries/watchdog-reset-promise.ts";
 import type { LocalStore } from "./local-store.ts";
 import type { RaftDriver } from "./raft-driver.ts";
@@ -28,6 +29,11 @@ export interface LeaseQuorumOptions {
   readonly store: LocalStore;
   readonly consensus: Pick<RaftDriver, "entry">;
   readonly observations: Readonly<LocalObservations>;
+  /** Absent if the cluster cannot be in two-node mode. */
+  readonly twoNode?: {
+    readonly otherVoter: NodeName | null;
+    readonly takeover: { readonly ignoresPeer: boolean };
+  };
 }
 
 export type SendLeasePacket = (to: NodeName, packet: LeasePacket) => void;
@@ -76,7 +82,7 @@ export class LeaseQuorum {
    */
   receive(packet: LeasePacket, send: SendLeasePacket): void {
     const { config, store } = this.#options;
-    if (!store.agreesWith(packet)) return;
+    if (!store.agreesWith(packet) || this.#options.twoNode?.takeover.ignoresPeer === true) return;
     if (packet.kind === "leaseRequest") {
       if (!this.mayGrant(packet)) return;
       const head = store.head(packet.clusterId, packet.from);
@@ -108,6 +114,19 @@ export class LeaseQuorum {
     return false;
   }
 
+  /**
+   * True if this node's own grant suffices. One of two voters holds every committed entry, so it
+   * would know of a fence intent. SBD is the exception: the peer can use it without a log entry.
+   */
+  mayGrantAlone({ from: node, bootId }: LeaseRequest): boolean {
+    const { replica, twoNode } = this.#options;
+    if ((twoNode?.otherVoter ?? null) === null) return false;
+    return (
+      isCaughtUpMember(replica, { node, bootId }) &&
+      !("sbd" in (noticeOf(replica.cib.root, node) ?? {}))
+    );
+  }
+
   get #changedAt(): number {
     return this.#options.store.identity.changedAt ?? 0;
   }
@@ -116,7 +135,8 @@ export class LeaseQuorum {
     const round = this.#round;
     if (round === null || round.changedAt !== this.#changedAt) return;
     const { voters } = this.#options.store.electorate;
-    if (2 * voters.filter((voter) => round.granted.has(voter)).length <= voters.length) return;
+    const grants = voters.filter((voter) => round.granted.has(voter)).length;
+    if (2 * grants <= voters.length && !this.mayGrantAlone(round.request)) return;
     this.#round = null;
     if (this.mayGrant(round.request)) round.onGranted();
   }

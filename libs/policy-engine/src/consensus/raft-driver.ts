@@ -49,6 +49,10 @@ export class RaftDriver {
     return this.#raft.status();
   }
 
+  get lastIndex(): LogIndex {
+    return this.#raft.lastIndex();
+  }
+
   isUpToDate(node: NodeName): boolean {
     return this.#raft.isUpToDate(node);
   }

@@ -66,12 +66,15 @@ export class StaleStoreAlarms {
     });
   }
 
-  /** Sends the hellos that are due, and returns the alarms to submit. */
-  announce(time: Time): ReturnType<StaleStores["takeAlarms"]> {
+  /**
+   * Sends the hellos that are due, and returns the alarms to submit. `peer` is the other node in
+   * two-node mode, which gets the hellos even while it has no vote.
+   */
+  announce(time: Time, peer: NodeName | null): ReturnType<StaleStores["takeAlarms"]> {
     const { config, store, observations } = this.#options;
     const isOld = this.#stores.isAnnouncementDue(time.nowMs);
     if (isOld || (store.isMember && this.#stores.isReminderDue(time.nowMs))) {
-      for (const to of store.electorate.voters)
+      for (const to of peer === null ? store.electorate.voters : [peer])
         if (to !== config.node) store.sendHello(to, isOld ? { isOld } : {});
     }
     return observations.raft.leader === null ? [] : this.#stores.takeAlarms(time);

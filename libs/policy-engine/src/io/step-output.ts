@@ -15,6 +15,11 @@ export class StepOutput {
     return this.#raftInputs.length > 0;
   }
 
+  /** True while a peer's message is queued for Raft. */
+  get hasRaftMessages(): boolean {
+    return this.#raftInputs.some(({ kind }) => kind === "message");
+  }
+
   /** True while a change of the member list is queued for Raft. */
   get isChangingMembers(): boolean {
     return this.#raftInputs.some(({ kind }) => kind === "members");

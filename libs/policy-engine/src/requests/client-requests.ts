@@ -54,6 +54,15 @@ export interface IntakeOptions {
    * term.
    */
   readonly isDc: () => boolean;
+  readonly twoNode: {
+    /** The other node, or null if two-node mode is not active. */
+    readonly peer: NodeName | null;
+    /**
+     * Takes a confirmation that the peer is off, which no majority can commit. Returns the reason
+     * to reject the confirmation, or null.
+     */
+    confirm(command: Extract<Command, { kind: "fenceConfirmed" }>, time: Time): string | null;
+  };
 }
 
 /** A request must fit into one bus message, which holds 1 MiB. */
@@ -87,6 +96,10 @@ export class Intake {
     if (command.kind === "cursor") return this.#forwardCursor(requestId, command, time);
     if (outsideWhy !== "")
       return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: outsideWhy });
+    const { twoNode } = this.#options;
+    const refused = command.kind === "fenceConfirmed" ? twoNode.confirm(command, time) : null;
+    if (refused !== null)
+      return out.refuse(requestId, { code: "QUORATE_UNSAFE", message: refused });
     this.add(requestId, command, time.nowMs);
     this.forwardDue(time);
   }
@@ -251,6 +264,7 @@ export class Intake {
       members: membersOf(store.identity) ?? {},
       isAnswering: node === config.node || consensus.isUpToDate(node),
       mayStillRun: mayStillRun(replica, { node, bootId }),
+      isTwoNode: this.#options.twoNode.peer !== null,
     };
     return this.#options.members.decide(command, known, nowMs);
   }

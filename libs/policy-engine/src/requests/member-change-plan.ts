@@ -35,6 +35,8 @@ export interface MemberChangeContext {
   readonly mayStillRun: boolean;
   /** True if another membership change is awaiting commit. */
   readonly isChanging: boolean;
+  /** True if two-node mode is active. Default: false. */
+  readonly isTwoNode?: boolean;
 }
 
 export type MembersPlan =
@@ -65,6 +67,8 @@ export function planMembers(asked: MemberChangeRequest, known: MemberChangeConte
       return replace(asked.node, known);
     case "promote":
       return promote(asked.node, known);
+    case "demote":
+      return demote(asked.node, known);
   }
 }
 
@@ -132,6 +136,15 @@ function promote(node: NodeName, { members }: MemberChangeContext): MembersPlan 
   const member = members[node];
   if (member === undefined || member.votes) return no(`${node} is not waiting to become a voter`);
   return yes({ ...members, [node]: { ...member, votes: true } });
+}
+
+function demote(node: NodeName, { members, replica, isTwoNode }: MemberChangeContext): MembersPlan {
+  const member = members[node];
+  const condition = replica.nodes.get(node)?.condition ?? "pending";
+  const isOut = condition !== "member" && condition !== "pending";
+  if (isTwoNode !== true || member === undefined || votersOf(members).length !== 2 || !isOut)
+    return no("only one of two voters can lose its vote, and only while it is out of the cluster");
+  return yes({ ...members, [node]: { ...member, votes: false } });
 }
 
 function yes(members: MemberList): MembersPlan {

@@ -48,7 +48,7 @@ export class MemberChanges {
   /** Returns the command to commit. A rejection is committed too, as the client's answer. */
   decide(
     { members: _theirs, ...asked }: ChangeMembers,
-    known: Pick<MemberChangeContext, "members" | "isAnswering" | "mayStillRun" | "replica">,
+    known: Omit<MemberChangeContext, "applicants" | "isChanging">,
     nowMs: MonotonicMs,
   ): Command {
     const applicants = this.applicants(nowMs);

@@ -1,11 +1,17 @@
 /** Applies a change of the member list. */
 import type { LogIndex, NodeName } from "@quorate/core";
+import { clearCaughtUpMark } from "../state/caught-up-mark.ts";
 import type { Command, MemberChange } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import { type Applied, type Replica, newNodeRecord } from "../state/replica.ts";
 import { changeNodeState, setNodeStatus, withoutNode } from "../state/status-section.ts";
 
-type MemberEvent = "node.added" | "node.replaced" | "node.votes" | "node.removed";
+type MemberEvent =
+  | "node.added"
+  | "node.replaced"
+  | "node.votes"
+  | "node.vote-suspended"
+  | "node.removed";
 type ChangeMembers = Extract<Command, { kind: "members" }>;
 
 const MEMBER_EVENTS: Readonly<Record<MemberChange, (node: string) => [MemberEvent, string]>> = {
@@ -18,6 +24,10 @@ const MEMBER_EVENTS: Readonly<Record<MemberChange, (node: string) => [MemberEven
     `${node} has a new store; it will vote again once it has caught up`,
   ],
   promote: (node) => ["node.votes", `${node} has caught up and is now a voter`],
+  demote: (node) => [
+    "node.vote-suspended",
+    `${node} has no vote until it rejoins; there is no failover meanwhile`,
+  ],
   remove: (node) => ["node.removed", `${node} was removed from the cluster`],
 };
 
@@ -31,6 +41,9 @@ export function applyMembers(replica: Replica, index: LogIndex, command: ChangeM
   replica.roster = { changedAt: index, members };
   for (const name of Object.keys(members)) {
     if (!replica.nodes.has(name)) addNodeRecord(replica, name);
+    // Only a node that votes before and after is certain to hold every committed entry
+    const isVoteChange = change === "promote" || change === "demote";
+    if (!isVoteChange || name === node) clearCaughtUpMark(replica, name);
   }
   if (change === "remove") {
     replica.nodes.delete(node);

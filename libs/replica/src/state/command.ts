@@ -60,7 +60,7 @@ export interface FenceOrder {
   readonly by: string;
 }
 
-export type MemberChange = "add" | "remove" | "replace" | "promote";
+export type MemberChange = "add" | "remove" | "replace" | "promote" | "demote";
 
 export type Command =
   /** A new view (the agreed list of members). The view's id is the log index of this entry. */

@@ -17,6 +17,7 @@ const CHANGES: Readonly<Record<MemberChange, MemberChangeProto>> = {
   remove: MemberChangeProto.REMOVE,
   replace: MemberChangeProto.REPLACE,
   promote: MemberChangeProto.PROMOTE,
+  demote: MemberChangeProto.DEMOTE,
 };
 
 export function memberChangeToProto(change: MemberChange): MemberChangeProto {

@@ -263,7 +263,7 @@ function noDeviceText(replica: Replica, waiting: Waiting): string {
  * Returns the fence devices that reported the target as off while its current boot kept running.
  * Such a device must be controlling some other machine (decision D5).
  */
-function disprovedDevices(replica: Replica, target: NodeName): ReadonlySet<string> {
+export function disprovedDevices(replica: Replica, target: NodeName): ReadonlySet<string> {
   const bootId = replica.nodes.get(target)?.bootId ?? null;
   const wrong = replica.fences.filter(
     (fence) => fence.target === target && fence.bootId === bootId && fence.contradicted === true,

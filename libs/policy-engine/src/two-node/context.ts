@@ -1,0 +1,20 @@
+/** The parts of the engine that the two-node components share. */
+import type { Replica } from "@quorate/replica";
+import type { LocalStore } from "../consensus/local-store.ts";
+import type { RaftDriver } from "../consensus/raft-driver.ts";
+import type { EngineConfig } from "../io/engine-config.ts";
+import type { CommandCodec } from "../io/engine-io.ts";
+import type { LocalObservations } from "../io/local-observations.ts";
+import type { StepOutput } from "../io/step-output.ts";
+import type { PauseAllowances } from "../liveness/pause-allowances.ts";
+
+export interface TwoNodeContext {
+  readonly config: EngineConfig;
+  readonly codec: CommandCodec;
+  readonly replica: Replica;
+  readonly store: LocalStore;
+  readonly consensus: RaftDriver;
+  readonly observations: Readonly<LocalObservations>;
+  readonly allowances: PauseAllowances;
+  readonly out: StepOutput;
+}

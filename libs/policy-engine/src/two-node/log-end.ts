@@ -1,0 +1,62 @@
+/**
+ * The state after the last entry of this node's log, committed or not. The peer may have committed
+ * and acted on entries that this node holds but has not applied, and a takeover commits them all.
+ */
+import type { LogPosition } from "@quorate/raft";
+import {
+  type Replica,
+  applyCommand,
+  createReplica,
+  restoreReplica,
+  stateOf,
+} from "@quorate/replica";
+import type { TwoNodeContext } from "./context.ts";
+
+export class LogEnd {
+  readonly #context: TwoNodeContext;
+  /** A copy of the replica, with the term of the last entry that was applied to the copy. */
+  #ahead: { readonly replica: Replica; readonly term: number } | null = null;
+
+  constructor(context: TwoNodeContext) {
+    this.#context = context;
+  }
+
+  get position(): LogPosition {
+    const { consensus } = this.#context;
+    const index = consensus.lastIndex;
+    return { index, term: consensus.termAt(index)! };
+  }
+
+  /** The result must not be changed. It is the replica itself if every entry has been applied. */
+  get state(): Replica {
+    const { codec, consensus, replica } = this.#context;
+    const { index: lastIndex, term } = this.position;
+    if (lastIndex <= replica.applied) return replica;
+    const copy = this.#reusableCopy() ?? copyOf(replica);
+    for (let index = copy.applied + 1; index <= lastIndex; index += 1) {
+      const { data } = consensus.entry(index)!;
+      copy.applied = index;
+      if (data.length > 0) applyCommand(copy, index, codec.peek?.(data) ?? codec.decode(data));
+    }
+    this.#ahead = { replica: copy, term };
+    return copy;
+  }
+
+  /** Releases the copy. */
+  forget(): void {
+    this.#ahead = null;
+  }
+
+  #reusableCopy(): Replica | null {
+    if (this.#ahead === null) return null;
+    const { consensus, replica } = this.#context;
+    const { replica: copy, term } = this.#ahead;
+    return copy.applied >= replica.applied && consensus.termAt(copy.applied) === term ? copy : null;
+  }
+}
+
+function copyOf(replica: Replica): Replica {
+  const copy = createReplica([], replica.cib);
+  restoreReplica(copy, stateOf(replica));
+  return copy;
+}

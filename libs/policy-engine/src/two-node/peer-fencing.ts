@@ -1,0 +1,91 @@
+/**
+ * One fencing of the peer without quorum, through this node's own gateway. It runs the DC's state
+ * machine (fence-operation.ts), but keeps the log entries until the takeover can commit them.
+ */
+import { clusterValue } from "@quorate/cib";
+import type { Authority, BootId, NodeName, Time } from "@quorate/core";
+import {
+  type FenceLevel,
+  type FenceReply,
+  fenceDevices,
+  isFencingEnabled,
+  takeoverPlan,
+} from "@quorate/fencing-gateway";
+import type { Command, Replica } from "@quorate/replica";
+import { disprovedDevices } from "../dc/fencing/dc-fencing.ts";
+import { type DcFencingContext, FenceOperation } from "../dc/fencing/fence-operation.ts";
+import { GatewaySelection } from "../dc/fencing/gateway-selection.ts";
+import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
+import type { DcEffect } from "../io/effects.ts";
+import type { StepOutput } from "../io/step-output.ts";
+import { orderedAction } from "../state-queries/manual-fencing.ts";
+
+type Started = Extract<Command, { kind: "fenceStarted" }>;
+export type FenceEnded = Extract<Command, { kind: "fenceEnded" }>;
+
+export interface PeerFencingOptions {
+  readonly node: NodeName;
+  readonly target: NodeName;
+  readonly fenceId: string;
+  readonly reason: string;
+  readonly plan: readonly FenceLevel[];
+  /** The state at the end of this node's log. */
+  readonly replica: Replica;
+  readonly authority: Authority;
+  readonly heartbeats: LastHeartbeats;
+  readonly out: StepOutput;
+}
+
+/** Returns the levels with which the peer can be fenced without quorum. */
+export function peerFencePlan(replica: Replica, target: NodeName): readonly FenceLevel[] {
+  const { cib } = replica;
+  if (!isFencingEnabled(cib.root)) return [];
+  const disproved = disprovedDevices(replica, target);
+  const devices = fenceDevices(cib.root).filter(({ id }) => !disproved.has(id));
+  return takeoverPlan(cib, target, devices);
+}
+
+export class PeerFencing {
+  readonly started: Started;
+  /** The result, or null while the fencing is in progress. */
+  ended: FenceEnded | null = null;
+  readonly #operation: FenceOperation;
+  readonly #context: DcFencingContext;
+  readonly #out: StepOutput;
+
+  constructor(options: PeerFencingOptions, time: Time) {
+    const { node, target, fenceId, reason, plan, replica, authority, heartbeats, out } = options;
+    const bootId: BootId | null = replica.nodes.get(target)?.bootId ?? null;
+    const planned = clusterValue(replica.cib, "stonith-action") === "reboot" ? "reboot" : "off";
+    const action = orderedAction(replica, target, planned);
+    const deviceTimeoutMs = clusterValue(replica.cib, "stonith-timeout");
+    const about = { fenceId, target, bootId, action };
+    const devices = [...new Set(plan.flat(2).map(({ id }) => id))];
+    const atMs = time.wallMs;
+    this.started = { kind: "fenceStarted", atMs, ...about, gateway: node, devices, reason };
+    const gateways = plan.map((level) => level.map(() => node));
+    const intent = { ...about, plan, deviceTimeoutMs };
+    this.#operation = new FenceOperation(intent, gateways, new GatewaySelection());
+    this.#context = { replica, authority, node, members: [node], heartbeats };
+    this.#out = out;
+    this.#perform(this.#operation.onIntentCommitted(this.#context, time));
+  }
+
+  tick(time: Time): void {
+    this.#perform(this.#operation.tick(this.#context, "sameBoot", time));
+  }
+
+  onReply(reply: FenceReply, time: Time): void {
+    if (!this.#operation.awaits(reply.fenceId)) return;
+    const { authority } = this.#context;
+    this.#perform(this.#operation.onReply(reply, { authority, target: "sameBoot" }, time));
+  }
+
+  #perform(effects: readonly DcEffect[]): void {
+    for (const effect of effects) {
+      if (effect.kind === "fenceRequest" || effect.kind === "log") this.#out.effect(effect);
+      else if (effect.kind === "propose" && effect.command.kind === "fenceEnded")
+        this.ended = effect.command;
+    }
+  }
+}

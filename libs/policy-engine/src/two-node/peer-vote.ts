@@ -1,0 +1,95 @@
+/**
+ * The DC's duties in two-node mode: marks the voters as caught up, and lets the peer vote only while
+ * it is a member of the view. Source: docs/adr/0029-two-nodes.md, rules 1 and 6.
+ */
+import type { MonotonicMs, NodeName, Time } from "@quorate/core";
+import {
+  CAUGHT_UP_ATTRIBUTE,
+  type Command,
+  type NodeCondition,
+  hasCaughtUpMark,
+} from "@quorate/replica";
+import type { DcEffect } from "../io/effects.ts";
+import { isAskedToLeave } from "../state-queries/leave-request.ts";
+import type { TwoNodeContext } from "./context.ts";
+
+type FenceRequestEffect = Extract<DcEffect, { kind: "fenceRequest" }>;
+
+const OUT_OF_VIEW: ReadonlySet<NodeCondition | undefined> = new Set([
+  "left",
+  "lost",
+  "fencing",
+  "fenced",
+] as const);
+/** A mark that is not applied within this time is proposed again. */
+const MARK_RETRY_MS = 1_000;
+const HELD_MAX = 16;
+
+export class PeerVote {
+  readonly #context: TwoNodeContext;
+  /** When the mark of each node was last proposed, and for which boot and member list. */
+  readonly #proposed = new Map<NodeName, { readonly key: string; readonly atMs: MonotonicMs }>();
+  #marks = 0;
+  #held: readonly FenceRequestEffect[] = [];
+
+  constructor(context: TwoNodeContext) {
+    this.#context = context;
+  }
+
+  /** Returns the commands that are due. Call only on the DC, between changes of the member list. */
+  due(peer: NodeName, time: Time): readonly Command[] {
+    const { store, consensus, replica } = this.#context;
+    const { voters } = store.electorate;
+    const marks = voters.flatMap((node) => this.#markIfDue(node, time) ?? []);
+    const isOut = OUT_OF_VIEW.has(replica.nodes.get(peer)?.condition);
+    if (!isOut || voters.length !== 2 || !consensus.isUpToDate(peer)) return marks;
+    const requestId = `demote-${peer}-${replica.applied}`;
+    const demote = { kind: "members", change: "demote", node: peer, by: "the cluster" } as const;
+    return [...marks, { ...demote, atMs: time.wallMs, requestId }];
+  }
+
+  /**
+   * True if the learner may get its vote. The sole voter must be marked first, or it could not take
+   * over if the learner failed right after the promotion.
+   */
+  mayPromote(learner: NodeName): boolean {
+    const { replica, observations } = this.#context;
+    const { report } = observations;
+    const isMember = replica.nodes.get(learner)?.condition === "member";
+    const isMarked = report !== null && hasCaughtUpMark(replica, report);
+    return isMember && isMarked && !isAskedToLeave(replica.cib, learner);
+  }
+
+  /**
+   * Holds back an order to power off the other voter. The DC could not commit the result, and would
+   * have to fence the peer a second time. Returns false for any other effect.
+   */
+  hold(effect: DcEffect, voter: NodeName): boolean {
+    if (effect.kind !== "fenceRequest") return false;
+    const { target, action } = effect.request;
+    if (target !== voter || (action !== "off" && action !== "reboot")) return false;
+    this.#held = [...this.#held, effect].slice(-HELD_MAX);
+    return true;
+  }
+
+  /** Removes and returns the orders that were held back. */
+  release(): readonly FenceRequestEffect[] {
+    const held = this.#held;
+    this.#held = [];
+    return held;
+  }
+
+  #markIfDue(node: NodeName, { nowMs, wallMs: atMs }: Time): Command | null {
+    const { config, replica, store } = this.#context;
+    const { condition, bootId = null } = replica.nodes.get(node) ?? {};
+    if (condition !== "member" || bootId === null || hasCaughtUpMark(replica, { node, bootId }))
+      return null;
+    const key = `${bootId} ${store.identity.changedAt}`;
+    const last = this.#proposed.get(node);
+    if (last?.key === key && nowMs - last.atMs < MARK_RETRY_MS) return null;
+    this.#proposed.set(node, { key, atMs: nowMs });
+    this.#marks += 1;
+    const requestId = `caught-up/${config.session}/${this.#marks}`;
+    return { kind: "attribute", atMs, requestId, node, name: CAUGHT_UP_ATTRIBUTE, value: bootId };
+  }
+}

@@ -1,0 +1,110 @@
+/** Describes the state of two-node mode on this node, for `quorate status`. */
+import type { NodeName } from "@quorate/core";
+import { secondsText } from "../liveness/format-seconds.ts";
+import type { TakeoverProgress } from "./takeover.ts";
+
+/**
+ * - `ready`: both nodes vote, and either may continue alone.
+ * - `joining`: both nodes vote, but one of them may not continue alone yet.
+ * - `sole-voter`, `learner`: this node, or its peer, is the only voter.
+ * - `listening`: this sole voter has booted, and listens for its peer before it continues.
+ * - `waiting`: this node may not continue without its peer.
+ * - `suspecting`, `fencing`: this node will fence its peer after `leftMs`, or is fencing it.
+ * - `fence-failed`: the last fencing failed, and will be repeated.
+ * - `cannot-fence`: this node may continue alone, but has no device that can power off its peer.
+ * - `conflict`: each node has continued without the other.
+ */
+export type TwoNodePhase =
+  | "ready"
+  | "joining"
+  | "sole-voter"
+  | "learner"
+  | "listening"
+  | "waiting"
+  | "suspecting"
+  | "fencing"
+  | "fence-failed"
+  | "cannot-fence"
+  | "conflict";
+
+export interface TwoNodeStatus {
+  readonly peer: NodeName;
+  readonly phase: TwoNodePhase;
+  /** The state in words, with what to type if an administrator must act. */
+  readonly message: string;
+  /** The time until this node acts, or null if it is not counting down. */
+  readonly leftMs: number | null;
+}
+
+export interface TwoNodeFacts extends TakeoverProgress {
+  readonly node: NodeName;
+  readonly peer: NodeName;
+  readonly voters: readonly NodeName[];
+  /** True if a leader is known, and this node is connected to a quorum. */
+  readonly isWorking: boolean;
+  readonly areBothMarked: boolean;
+  readonly isEligible: boolean;
+  readonly canFence: boolean;
+  readonly hasRival: boolean;
+  readonly listenLeftMs: number;
+}
+
+export function describeTwoNodes(facts: TwoNodeFacts): TwoNodeStatus {
+  const phase = phaseOf(facts);
+  const counts = phase === "suspecting" || phase === "fence-failed";
+  const waitMs = counts ? (facts.suspect?.leftMs ?? null) : null;
+  const leftMs = phase === "listening" ? facts.listenLeftMs : waitMs;
+  return { peer: facts.peer, phase, leftMs, message: messageOf(phase, facts, leftMs ?? 0) };
+}
+
+function phaseOf(facts: TwoNodeFacts): TwoNodePhase {
+  const { node, voters, isWorking } = facts;
+  if (facts.hasRival) return "conflict";
+  if (voters.length === 1) {
+    if (facts.listenLeftMs > 0) return "listening";
+    if (!isWorking) return "waiting";
+    return voters.includes(node) ? "sole-voter" : "learner";
+  }
+  if (facts.failure !== null) return "fence-failed";
+  if (facts.isFencing) return "fencing";
+  if (isWorking) return facts.areBothMarked ? "ready" : "joining";
+  if (!facts.isEligible) return "waiting";
+  return facts.canFence ? "suspecting" : "cannot-fence";
+}
+
+function messageOf(phase: TwoNodePhase, facts: TwoNodeFacts, leftMs: number): string {
+  const { node, peer, failure, suspect } = facts;
+  const confirm = `Power ${peer} off, then run: quorate fence confirm ${peer}`;
+  switch (phase) {
+    case "ready":
+      return "either node can continue alone after fencing the other";
+    case "joining":
+      return "failover is not ready until both nodes have joined";
+    case "sole-voter":
+      return `${node} continues alone. There is no failover until ${peer} has rejoined`;
+    case "learner":
+      return `${peer} is the only voter. There is no failover until ${node} has rejoined`;
+    case "listening":
+      return `${node} listens for ${peer}, and continues alone in ${secondsText(leftMs)}`;
+    case "waiting":
+      return (
+        `${node} waits for ${peer}, which may have newer data. Start ${peer}, or repair the ` +
+        `network. If ${peer} is gone for good, run: quorate recover`
+      );
+    case "suspecting":
+      return suspect === null
+        ? `${node} has lost contact with ${peer}`
+        : `${peer} does not respond, and will be fenced in ${secondsText(leftMs)}`;
+    case "fencing":
+      return `${node} is fencing ${peer} in order to continue alone`;
+    case "fence-failed":
+      return `fencing of ${peer} failed, and is being retried: ${failure}. ${confirm}`;
+    case "cannot-fence":
+      return `${peer} does not respond, and no fence device can cut its power. ${confirm}`;
+    case "conflict":
+      return (
+        `${node} and ${peer} have each continued alone, so resources may run twice. Power one of ` +
+        "them off, delete its policy-engine's store, and rejoin it with: quorate node replace NODE"
+      );
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * Two-node mode as the engine sees it: routes inputs to takeover.ts (continuing alone), peer-vote.ts
+ * (the DC's duties) and sole-voter-start.ts. Every method is inert in other clusters. Source:
+ * docs/adr/0029-two-nodes.md.
+ */
+import type { MonotonicMs, NodeName, Time } from "@quorate/core";
+import type { Command } from "@quorate/replica";
+import { membersOf } from "../consensus/member-identity.ts";
+import { removalNoticeFor } from "../consensus/recovered-state.ts";
+import type { DcEffect } from "../io/effects.ts";
+import type { Hello } from "../io/store-identity.ts";
+import { RecentContacts } from "../liveness/fence-confirmation-guard.ts";
+import { isCaughtUpMember, twoNodePeer } from "../state-queries/two-node-mode.ts";
+import type { TwoNodeContext } from "./context.ts";
+import { PeerVote } from "./peer-vote.ts";
+import { SoleVoterStart } from "./sole-voter-start.ts";
+import { Takeover } from "./takeover.ts";
+import { type TwoNodeStatus, describeTwoNodes } from "./two-node-status.ts";
+
+export class TwoNodeMode {
+  readonly takeover: Takeover;
+  readonly #context: TwoNodeContext;
+  readonly #vote: PeerVote;
+  readonly #start: SoleVoterStart;
+  readonly #rivals = new RecentContacts();
+  #peer: NodeName | null = null;
+  /** False until Raft has run once, and the replica has the committed entries of the store. */
+  #isReplayed = false;
+
+  constructor(context: TwoNodeContext) {
+    this.#context = context;
+    this.takeover = new Takeover(context);
+    this.#vote = new PeerVote(context);
+    this.#start = new SoleVoterStart(context);
+  }
+
+  /** The other node, or null if two-node mode is not active. */
+  get peer(): NodeName | null {
+    return this.#peer;
+  }
+
+  /** The other node if both nodes vote, otherwise null. */
+  get otherVoter(): NodeName | null {
+    return this.#peer !== null && this.#voters.length === 2 ? this.#peer : null;
+  }
+
+  get #voters(): readonly NodeName[] {
+    return this.#context.store.electorate.voters;
+  }
+
+  get #isSoleVoter(): boolean {
+    return this.#voters.length === 1 && this.#voters[0] === this.#context.config.node;
+  }
+
+  /**
+   * True if `no-quorum-policy` does not apply. The peer starts nothing before it has fenced this
+   * node, and this node is about to do the same.
+   */
+  get keepsResources(): boolean {
+    const peer = this.otherVoter;
+    return peer !== null && this.takeover.canFence(peer);
+  }
+
+  status(): TwoNodeStatus | null {
+    const peer = this.#peer;
+    if (peer === null) return null;
+    const { config, replica, observations } = this.#context;
+    const { raft, report, tickedAtMs } = observations;
+    const isMarked = (node: NodeName): boolean =>
+      isCaughtUpMember(replica, { node, bootId: replica.nodes.get(node)?.bootId ?? "" });
+    const isWorking = raft.leader !== null && report?.connectedQuorum === true;
+    return describeTwoNodes({
+      ...this.takeover.progress,
+      node: config.node,
+      peer,
+      voters: this.#voters,
+      isWorking,
+      areBothMarked: isMarked(config.node) && isMarked(peer),
+      isEligible: !isWorking && this.takeover.isEligible(),
+      canFence: !isWorking && this.takeover.canFence(peer),
+      hasRival: this.#rivals.isRecent(peer, tickedAtMs),
+      listenLeftMs: this.#isSoleVoter ? this.#start.leftMs(peer, tickedAtMs) : 0,
+    });
+  }
+
+  /** Call after Raft's output has been applied. */
+  onApplied(): void {
+    const { config, replica, store, out } = this.#context;
+    const wasActive = this.#peer !== null;
+    this.#isReplayed = true;
+    this.#peer = twoNodePeer(replica, { ...config, members: membersOf(store.identity) ?? {} });
+    const isPair = this.#peer !== null;
+    if (isPair !== wasActive) out.raft({ kind: "pair", isPair });
+  }
+
+  /** Call in every step, after all inputs and before Raft runs. */
+  advance(time: Time): void {
+    this.takeover.advance(this.otherVoter, time);
+  }
+
+  tick(nowMs: MonotonicMs): void {
+    if (this.#peer !== null && this.#isSoleVoter) this.#start.tick(this.#peer, nowMs);
+  }
+
+  mayCampaign(nowMs: MonotonicMs): boolean {
+    if (!this.#isSoleVoter) return true;
+    // The mode is a property in the CIB, which is not known before the log has been replayed
+    if (!this.#isReplayed) return this.#context.store.electorate.learners.length !== 1;
+    return this.#peer === null || this.#start.leftMs(this.#peer, nowMs) === 0;
+  }
+
+  /** Call for a Raft packet from a member's store. */
+  onPacket(): void {
+    if (this.#isReplayed) this.#start.onPeerAnswer();
+  }
+
+  /** Call if Raft reports that the peer leads without this sole voter's vote. */
+  onRival(peer: NodeName, nowMs: MonotonicMs): void {
+    const isNew = !this.#rivals.isRecent(peer, nowMs);
+    this.#rivals.note(peer, nowMs);
+    if (isNew) this.#context.out.log("error", this.status()?.message ?? "", { node: peer });
+  }
+
+  onHello(hello: Hello): void {
+    const { store, observations, out } = this.#context;
+    if (hello.node !== this.#peer || hello.clusterUuid === null) return;
+    const notice = removalNoticeFor(hello.clusterUuid, store.identity);
+    if (notice === null) return;
+    const isSameCluster = hello.clusterUuid === store.clusterUuid;
+    if (isSameCluster) this.#start.onPeerAnswer();
+    // Answer a sole voter that is listening. Two sole voters would answer each other forever
+    const isFromSoleVoter = Object.keys(hello.roster ?? {}).join() === hello.node;
+    if (!isSameCluster || (isFromSoleVoter && !this.#isSoleVoter))
+      store.sendHello(hello.node, notice);
+    // A stale sole voter cannot win if this learner has the newer log
+    const isLearner = !this.#voters.includes(this.#context.config.node);
+    if (isSameCluster && hello.isOld === true && isLearner && observations.raft.leader === null)
+      out.raft({ kind: "campaign" });
+  }
+
+  /**
+   * Takes an administrator's confirmation that a node is off. The caller has checked that the node
+   * is unreachable. Returns the reason to reject the confirmation, or null.
+   */
+  confirm(command: Extract<Command, { kind: "fenceConfirmed" }>, time: Time): string | null {
+    if (command.target !== this.#peer || this.#isSoleVoter || command.refused !== undefined)
+      return null;
+    if (this.otherVoter !== null && this.takeover.confirm(command, time)) return null;
+    return (
+      `${this.#context.config.node} may not continue alone, because ${command.target} may have ` +
+      `newer data. Start ${command.target}. If it is gone for good, run: quorate recover`
+    );
+  }
+
+  /** Returns the commands that the DC must propose. Call between changes of the member list. */
+  dcCommands(time: Time): readonly Command[] {
+    return this.#peer === null ? [] : this.#vote.due(this.#peer, time);
+  }
+
+  mayPromote(learner: NodeName): boolean {
+    return this.#peer === null || this.#vote.mayPromote(learner);
+  }
+
+  /**
+   * Returns the DC's effects that may be performed now. An order to power off the peer waits until
+   * the peer has lost its vote.
+   */
+  admit(effects: readonly DcEffect[]): readonly DcEffect[] {
+    const voter = this.otherVoter;
+    if (voter === null) return [...this.#vote.release(), ...effects];
+    return effects.filter((effect) => !this.#vote.hold(effect, voter));
+  }
+
+  /** Call when this node stops being the DC. */
+  onStepDown(): void {
+    this.#vote.release();
+  }
+}
