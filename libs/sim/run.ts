@@ -2,8 +2,8 @@
  * The simulator's command line.
  *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
- * NAME] [--pause-tolerance MS] [--verbose]` runs one simulation per seed. Exits with 0 if all seeds
- * pass, or prints each failing seed and exits with 1. --mutation injects a deliberate bug that a
+ * NAME] [--pause-tolerance MS] [--two-nodes] [--verbose]` runs one simulation per seed. Exits with 0
+ * if all seeds pass, or prints each failing seed and exits with 1. --mutation injects a deliberate bug that a
  * seed is expected to detect, so the exit codes are reversed.
  *
  * `npm run sim -- --mutations` tries every mutation, and exits with 0 if all are detected.
@@ -15,6 +15,7 @@ import {
   MUTATIONS,
   type Mutation,
   type MutationSearch,
+  NAMED_PROFILES,
   PROFILES,
   type Profile,
   type ScenarioOptions,
@@ -41,6 +42,7 @@ const values = readToolOptions({
   "pause-tolerance": { type: "string" },
   mutation: { type: "string" },
   mutations: { type: "boolean", default: false },
+  "two-nodes": { type: "boolean", default: false },
   verbose: { type: "boolean", default: false },
 });
 const seeds = whole("--seeds", values.seeds ?? (values.mutations ? "2000" : "300"), 1);
@@ -48,13 +50,14 @@ const start = whole("--start", values.start, 0);
 const jobs = whole("--jobs", values.jobs, 1);
 const mutation = oneOf<Mutation>("--mutation", values.mutation, MUTATIONS);
 const profile =
-  oneOf<Profile>("--profile", values.profile, PROFILES) ??
+  oneOf<Profile>("--profile", values.profile, [...PROFILES, ...NAMED_PROFILES]) ??
   (mutation === null ? null : faultOf(mutation).profile);
 const device = oneOf<DeviceFault>("--device", values.device, DEVICE_FAULTS);
 const wished = mutation === null ? {} : (faultOf(mutation).fencing ?? {});
 const fencing = device === null ? wished : { ...wished, fault: device };
 const tolerance = values["pause-tolerance"];
 const pauseToleranceMs = tolerance === undefined ? null : whole("--pause-tolerance", tolerance, 0);
+const isPair = values["two-nodes"] || (mutation !== null && faultOf(mutation).twoNodes === true);
 const startedMs = performance.now();
 process.exit(values.mutations ? await findAll() : await replay());
 
@@ -64,7 +67,14 @@ async function replay(): Promise<number> {
   const isFound = (): boolean => mutation !== null && failed.length > 0;
   function* orders(): Generator<ScenarioOptions, undefined> {
     for (let seed = start; seed < start + seeds && !isFound(); seed++)
-      yield { seed, mutation, profile, fencing, pauseToleranceMs };
+      yield {
+        seed,
+        mutation,
+        profile,
+        fencing,
+        pauseToleranceMs,
+        ...(isPair ? { twoNodes: true } : {}),
+      };
     return undefined;
   }
   let done = 0;
@@ -101,7 +111,7 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
   process.stdout.write(`${seeds} seeds, ${failed.length} with a violation, ${seconds()} s\n`);
   if (failed.length > 0)
     process.stdout.write(
-      `to replay one: npm run sim -- --seeds 1 --start ${Math.min(...failed)} --verbose\n`,
+      `to replay one: npm run sim -- --seeds 1 --start ${Math.min(...failed)}${isPair ? " --two-nodes" : ""} --verbose\n`,
     );
   return failed.length === 0 ? 0 : 1;
 }

@@ -166,7 +166,7 @@ export class Engine {
     });
     const shared = { config, codec, replica, store, consensus, observations, out };
     this.#maintenance = new ReplicaMaintenance(shared);
-    const twoNode = new TwoNodeMode({ ...shared, allowances });
+    const twoNode = new TwoNodeMode({ ...shared, allowances, stores: this.#stores });
     this.#twoNode = twoNode;
     this.leases = new LeaseQuorum({ ...shared, twoNode });
     this.#intake = new Intake({
@@ -387,8 +387,7 @@ export class Engine {
 
   /** Collects the controllers' effects. Proposals become Raft inputs for the next step. */
   #collect(): void {
-    const ofDc = this.#twoNode.admit(this.#dc.drain());
-    for (const effect of [...ofDc, ...this.#noQuorum.drain()]) {
+    for (const effect of [...this.#dc.drain(), ...this.#noQuorum.drain()]) {
       if (effect.kind === "transferLeadership") this.#out.raft({ kind: "transfer", to: effect.to });
       else if (effect.kind === "propose")
         this.#consensus.propose(this.#codec.encode(effect.command));
@@ -615,15 +614,10 @@ export class Engine {
     this.#observations.raft = status;
     if (isNewLeader) this.#maintenance.onLeader();
     if (status.leader !== null) this.#consensus.onLeader();
-    if (isTenureOver) this.#stepDown();
+    if (isTenureOver && this.#dc.leading) this.#dc.stepDown();
+    if (isTenureOver) this.#members.settled();
     this.#out.effect({ kind: "raftStatus", status });
     this.#seed();
-  }
-
-  #stepDown(): void {
-    if (this.#dc.leading) this.#dc.stepDown();
-    this.#members.settled();
-    this.#twoNode.onStepDown();
   }
 
   /**

@@ -156,6 +156,8 @@ function handleInput(state: RaftState, input: Input): void {
     case "pair":
       state.isPair = input.isPair;
       return;
+    case "stepDown":
+      return becomeFollower(state, state.term, null);
     case "takeOver":
       return takeOver(state, input);
     case "doubt":

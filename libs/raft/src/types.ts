@@ -154,6 +154,8 @@ export type Input =
   | { readonly kind: "differs"; readonly node: NodeName }
   /** Turns the rules for a group of two members on or off; see takeover.ts. */
   | { readonly kind: "pair"; readonly isPair: boolean }
+  /** Ends this node's leadership or campaign, without a new term. */
+  | { readonly kind: "stepDown" }
   /**
    * The other one of two voters is off: append `data` and continue as the sole voter. Ignored unless
    * the log still ends at `after`.

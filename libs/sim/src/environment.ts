@@ -16,6 +16,7 @@ import type { Checker } from "./checks/checker.ts";
 import type { ReachableNodes } from "./checks/reachable-nodes.ts";
 import type { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import type { Tolerance } from "./checks/pause-tolerance.ts";
+import type { Takeovers } from "./checks/takeovers.ts";
 import type { Mutation } from "./faults/mutation.ts";
 import type { EventQueue } from "./world/event-queue.ts";
 import type { NaiveGateway } from "./world/gateway-mutations.ts";
@@ -53,6 +54,8 @@ export interface Environment {
   readonly survivors: FencingSurvivors;
   readonly heard: ReachableNodes;
   readonly tolerance: Tolerance;
+  /** Null unless the cluster starts with two nodes. */
+  readonly takeovers: Takeovers | null;
   /** Called when a node becomes leader, before its first messages are sent. */
   readonly onLeader: (node: NodeName) => void;
   note(text: string): void;

@@ -12,6 +12,7 @@ import { drawTolerance } from "./faults/operator.ts";
 import { applyPatch } from "./faults/method-mutations.ts";
 import { PROFILES, type Profile } from "./faults/profile.ts";
 import { injectFaults } from "./faults/inject-faults.ts";
+import { injectTwoNodeFailures } from "./faults/two-node-failures.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 import { drawPlan } from "./world/fence-device-wiring.ts";
@@ -51,6 +52,11 @@ export interface ScenarioOptions {
    * at random.
    */
   readonly backgroundTasks?: boolean;
+  /**
+   * Starts with two nodes in two-node mode. A quarter of the runs whose profile is chosen at random
+   * then use the profile `failover`. Default: no.
+   */
+  readonly twoNodes?: boolean;
 }
 
 const FAULTS_MS = 30_000;
@@ -78,11 +84,14 @@ function play({
   fencing = {},
   pauseToleranceMs = null,
   backgroundTasks: tasksWanted,
+  twoNodes = wanted === "failover",
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
-  const profile = wanted ?? drawn;
-  const nodes = 3 + 2 * shape.below(2);
+  const pairPrng = new Prng(seed ^ 0x2_0de5);
+  const profile = wanted ?? (twoNodes && pairPrng.below(4) === 0 ? "failover" : drawn);
+  const size = 3 + 2 * shape.below(2);
+  const nodes = twoNodes ? 2 : size;
   const devicePrng = new Prng(seed ^ 0xde_71ce);
   const isFrail = (): boolean => FRAIL_DEVICES.has(profile) && devicePrng.below(3) === 0;
   const toleranceMs = pauseToleranceMs ?? drawTolerance(new Prng(seed ^ 0x70_1e7));
@@ -93,11 +102,12 @@ function play({
   const world = new World({
     seed,
     backgroundTasks,
+    twoNodes,
     nodes,
     groups: 1 + shape.below(3),
     mutation,
     ...(unfencing ? { edit: withUnfencing } : {}),
-    watchdogs: profile === "watchdog",
+    watchdogs: profile === "watchdog" || (profile === "failover" && pairPrng.below(4) === 0),
     fenceDevice: profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0,
     plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
     pauseToleranceMs: toleranceMs,
@@ -132,6 +142,7 @@ function play({
     const clients = new Clients(world, new Prng(seed ^ 0xc11e));
     let administrator: Administrator | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);
+    else if (profile === "failover") injectTwoNodeFailures(world, pairPrng);
     else {
       editOneList(world, seed);
       breakOneConfig(world, seed);

@@ -22,6 +22,7 @@ import { Health } from "./checks/health.ts";
 import { ReachableNodes } from "./checks/reachable-nodes.ts";
 import { FencingSurvivors } from "./checks/fencing-survivors.ts";
 import { Tolerance } from "./checks/pause-tolerance.ts";
+import { Takeovers } from "./checks/takeovers.ts";
 import { Violation } from "./checks/violation.ts";
 import { SimNode } from "./sim-node.ts";
 import type { Environment } from "./environment.ts";
@@ -73,6 +74,8 @@ export interface WorldOptions {
    * If true, the policy-engines run their background tasks and send proxy heartbeats. Default: no.
    */
   readonly backgroundTasks?: boolean;
+  /** Sets the property `two-node`. Default: no. */
+  readonly twoNodes?: boolean;
 }
 
 export class World implements Environment {
@@ -92,6 +95,8 @@ export class World implements Environment {
   readonly checker: Checker;
   readonly heard: ReachableNodes;
   readonly tolerance: Tolerance;
+  readonly takeovers: Takeovers | null;
+  readonly hasSbd: boolean = false;
   readonly recipients: Recipients;
   readonly cibText: string;
   readonly witnesses: readonly NodeName[];
@@ -159,9 +164,9 @@ export class World implements Environment {
     const withoutTopology = this.mutated("one-supply-is-enough");
     const { fenceDevice = true, edit = (cib) => cib } = options;
     const shape = { nodes: initialNodes, groups, plan: devices, withoutTopology };
-    const { pauseToleranceMs = 0, monitoredDevices = false } = options;
+    const { pauseToleranceMs = 0, monitoredDevices = false, twoNodes = false } = options;
     this.monitoredDevices = monitoredDevices;
-    const features = { watchdogs, fenceDevice, pauseToleranceMs, monitoredDevices };
+    const features = { watchdogs, fenceDevice, pauseToleranceMs, monitoredDevices, twoNodes };
     this.cibText = edit(simulatedCib({ ...shape, ...features }));
     this.network = new Network(this.queue, this.prng);
     this.nodes = new Map(this.names.map((name) => [name, new SimNode(name, this, this.names)]));
@@ -171,6 +176,7 @@ export class World implements Environment {
       now: () => this.queue.nowMs,
       nodes: () => [...this.nodes.values()],
       health,
+      twoNodes,
       liedAbout: (bootId, by) => this.power.liedAbout(bootId, by),
       initialNodes: Object.fromEntries(
         [...this.nodes].map(([name, { disk }]) => [
@@ -204,6 +210,7 @@ export class World implements Environment {
     this.gateways = new NaiveGateway({ devices: this.power, mutated });
     this.survivors = new FencingSurvivors(this);
     this.tolerance = new Tolerance(this);
+    this.takeovers = twoNodes ? new Takeovers(this, this.tolerance.silences) : null;
     this.checker.needsUnfencing = this.cibText.includes(`value="unfencing"`);
   }
 
@@ -390,6 +397,7 @@ export class World implements Environment {
     const gateway = this.mutated("one-gateway") ? this.#firstGateway(asked, request) : asked;
     const { engine, engineSession, clock } = this.nodes.get(from)!;
     if (engine !== null) this.survivors.asked(request, engine.replica);
+    this.takeovers?.asked(from, request);
     this.tolerance.queries.asked(engineSession ?? from, request, this.queue.nowMs);
     let answered = false;
     const answer = (reply: FenceReply | null): void => {

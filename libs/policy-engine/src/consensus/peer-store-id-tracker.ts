@@ -44,6 +44,11 @@ export class PeerStores {
     this.#seenAtMs[senderStore].set(node, nowMs);
   }
 
+  /** True if a packet from the node's known store has arrived after the given time. */
+  hasSentSince(node: NodeName, sinceMs: MonotonicMs): boolean {
+    return (this.#seenAtMs.known.get(node) ?? Number.NEGATIVE_INFINITY) > sinceMs;
+  }
+
   /**
    * Returns which store the node uses, or null if no packet has arrived from the node's current
    * boot. A copied store is recognisable only at first and then looks like the original, so one

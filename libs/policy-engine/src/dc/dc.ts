@@ -391,6 +391,8 @@ export class Dc {
       reachableSinceMs: (node) => this.#contactTimes.of(node),
       addedAtMs: (node) => this.#contactTimes.addedAt(node),
       storeOf: (node) => this.#stores.of(node, time.nowMs),
+      hasSentSinceReport: (node) =>
+        this.#stores.hasSentSince(node, this.#staleReports.reportedAtMs),
       ownView: leading.executors.authority !== null,
       uncommandable,
       contradicted: this.#fencedNodes.contradicted,

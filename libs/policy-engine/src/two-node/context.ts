@@ -1,6 +1,7 @@
 /** The parts of the engine that the two-node components share. */
 import type { Replica } from "@quorate/replica";
 import type { LocalStore } from "../consensus/local-store.ts";
+import type { PeerStores } from "../consensus/peer-store-id-tracker.ts";
 import type { RaftDriver } from "../consensus/raft-driver.ts";
 import type { EngineConfig } from "../io/engine-config.ts";
 import type { CommandCodec } from "../io/engine-io.ts";
@@ -13,6 +14,7 @@ export interface TwoNodeContext {
   readonly codec: CommandCodec;
   readonly replica: Replica;
   readonly store: LocalStore;
+  readonly stores: PeerStores;
   readonly consensus: RaftDriver;
   readonly observations: Readonly<LocalObservations>;
   readonly allowances: PauseAllowances;

@@ -9,11 +9,8 @@ import {
   type NodeCondition,
   hasCaughtUpMark,
 } from "@quorate/replica";
-import type { DcEffect } from "../io/effects.ts";
 import { isAskedToLeave } from "../state-queries/leave-request.ts";
 import type { TwoNodeContext } from "./context.ts";
-
-type FenceRequestEffect = Extract<DcEffect, { kind: "fenceRequest" }>;
 
 const OUT_OF_VIEW: ReadonlySet<NodeCondition | undefined> = new Set([
   "left",
@@ -23,14 +20,12 @@ const OUT_OF_VIEW: ReadonlySet<NodeCondition | undefined> = new Set([
 ] as const);
 /** A mark that is not applied within this time is proposed again. */
 const MARK_RETRY_MS = 1_000;
-const HELD_MAX = 16;
 
 export class PeerVote {
   readonly #context: TwoNodeContext;
   /** When the mark of each node was last proposed, and for which boot and member list. */
   readonly #proposed = new Map<NodeName, { readonly key: string; readonly atMs: MonotonicMs }>();
   #marks = 0;
-  #held: readonly FenceRequestEffect[] = [];
 
   constructor(context: TwoNodeContext) {
     this.#context = context;
@@ -58,25 +53,6 @@ export class PeerVote {
     const isMember = replica.nodes.get(learner)?.condition === "member";
     const isMarked = report !== null && hasCaughtUpMark(replica, report);
     return isMember && isMarked && !isAskedToLeave(replica.cib, learner);
-  }
-
-  /**
-   * Holds back an order to power off the other voter. The DC could not commit the result, and would
-   * have to fence the peer a second time. Returns false for any other effect.
-   */
-  hold(effect: DcEffect, voter: NodeName): boolean {
-    if (effect.kind !== "fenceRequest") return false;
-    const { target, action } = effect.request;
-    if (target !== voter || (action !== "off" && action !== "reboot")) return false;
-    this.#held = [...this.#held, effect].slice(-HELD_MAX);
-    return true;
-  }
-
-  /** Removes and returns the orders that were held back. */
-  release(): readonly FenceRequestEffect[] {
-    const held = this.#held;
-    this.#held = [];
-    return held;
   }
 
   #markIfDue(node: NodeName, { nowMs, wallMs: atMs }: Time): Command | null {

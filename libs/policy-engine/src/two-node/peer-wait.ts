@@ -2,7 +2,7 @@
  * Decides how long one of two voters waits for its unresponsive peer before it fences the peer. The
  * waits only delay the fencing, and prove nothing. Source: docs/adr/0029-two-nodes.md, rule 3.
  */
-import type { MonotonicMs } from "@quorate/core";
+import type { MonotonicMs, NodeName } from "@quorate/core";
 import type { PeerReport } from "@quorate/membership";
 import { RunningClock } from "../liveness/clock-excluding-pauses.ts";
 import { secondsText } from "../liveness/format-seconds.ts";
@@ -60,7 +60,7 @@ export class PeerWait {
   }
 
   /** Returns the state of the wait. `delayMs` is this node's delay in a fence race. */
-  suspect(node: string, delayMs: number, nowMs: MonotonicMs): Suspect {
+  suspect(node: NodeName, delayMs: number, nowMs: MonotonicMs): Suspect {
     const episode = this.#episode!;
     const { runningMs } = this.#clock;
     const announcedMs = this.#context.allowances.expectedPauses.leftMs(node, nowMs);
@@ -73,6 +73,11 @@ export class PeerWait {
   /** Ends the wait, because the fence device reports that the peer is off. */
   end(episode: number, why: string): void {
     if (this.#episode?.id === episode) this.#episode.endedBy ??= why;
+  }
+
+  /** Ends the wait if the peer is silent. */
+  endSilence(why: string): void {
+    if (this.isSilent) this.end(this.#episode!.id, why);
   }
 
   /**

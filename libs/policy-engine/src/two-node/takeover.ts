@@ -5,7 +5,8 @@
 import type { Authority, MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { FenceLevel, FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
-import type { Command, Replica } from "@quorate/replica";
+import type { LogPosition } from "@quorate/raft";
+import { type Command, hasFenceIntent } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
 import { PowerChecks } from "../dc/fencing/query-suspect-power-state.ts";
 import { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
@@ -38,11 +39,13 @@ type Phase =
     }
   | { readonly kind: "fenced"; readonly loss: Loss; readonly proof: readonly Command[] };
 
-/** The plan and the delay, which are computed once for each CIB. */
+/** How the peer would be fenced, according to the log up to `position`. */
 interface Tactics {
-  readonly cib: Replica["cib"];
+  readonly position: LogPosition;
   readonly plan: readonly FenceLevel[];
   readonly delayMs: number;
+  /** True if a DC has already decided to fence the peer. */
+  readonly hasIntent: boolean;
 }
 
 export interface TakeoverProgress {
@@ -60,7 +63,6 @@ export class Takeover {
   readonly #checks: PowerChecks;
   readonly #heartbeats = new LastHeartbeats();
   readonly #staleReports = new StaleReports();
-  #reportedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #phase: Phase = { kind: "idle" };
   #tactics: Tactics | null = null;
   #suspect: Suspect | null = null;
@@ -77,8 +79,8 @@ export class Takeover {
   }
 
   /**
-   * True from the first fence command until the result. The log must not change under the peer's
-   * leadership meanwhile, and the peer must get no watchdog lease.
+   * True from the first fence command until the fencing fails or this node is the sole voter. The
+   * log must not change meanwhile, and the peer must get no watchdog lease.
    */
   get ignoresPeer(): boolean {
     return this.#phase.kind !== "idle";
@@ -105,7 +107,6 @@ export class Takeover {
   onReport(report: MembershipReport, nowMs: MonotonicMs): void {
     this.#staleReports.step(nowMs);
     this.#staleReports.onReport(nowMs);
-    this.#reportedAtMs = nowMs;
     this.#heartbeats.onReport(report, nowMs);
   }
 
@@ -145,16 +146,23 @@ export class Takeover {
     }
     const isWaiting = peer !== null && this.#wait.isOpen && this.canFence(peer);
     const tactics = isWaiting ? this.#tacticsFor(peer) : null;
+    if (tactics?.hasIntent === true && this.#failure === null)
+      this.#wait.endSilence("it was being fenced");
     const before = this.#suspect;
     const suspect =
       tactics === null ? null : this.#wait.suspect(peer!, tactics.delayMs, time.nowMs);
     this.#suspect = suspect;
     if (suspect === null && before === null) return;
-    const isReportFresh =
-      !this.#staleReports.isLatestStale && time.nowMs - this.#reportedAtMs <= REPORT_AGE_MS_MAX;
-    const isDue = suspect?.leftMs === 0 && isReportFresh;
+    const isDue = suspect?.leftMs === 0 && this.#isReportCurrent(suspect.node, time.nowMs);
     this.#checkPower(suspect !== null && this.#wait.isSilent && !isDue ? [suspect] : [], time);
     if (isDue) this.#fence(suspect, tactics!.plan, time);
+  }
+
+  /** False if the peer may have resumed since the last membership report. */
+  #isReportCurrent(peer: NodeName, nowMs: MonotonicMs): boolean {
+    const { isLatestStale, reportedAtMs } = this.#staleReports;
+    if (isLatestStale || nowMs - reportedAtMs > REPORT_AGE_MS_MAX) return false;
+    return !this.#context.stores.hasSentSince(peer, reportedAtMs);
   }
 
   #checkPower(suspects: readonly Suspect[], time: Time): void {
@@ -174,6 +182,8 @@ export class Takeover {
     this.#fencings += 1;
     const fenceId = `takeover.${session}.${this.#fencings}.${target}`;
     out.log("warn", "fencing the peer in order to continue alone", { node: target, reason });
+    // An entry appended from now on could reach the peer's next boot without the takeover
+    out.raft({ kind: "stepDown" });
     const known = { replica: this.#logEnd.state, heartbeats: this.#heartbeats };
     const options = { node, target, fenceId, reason, plan, authority: this.#authority, out };
     const fencing = new PeerFencing({ ...options, ...known }, time);
@@ -186,7 +196,7 @@ export class Takeover {
     const { started, ended } = fencing;
     if (ended === null) return;
     if (ended.outcome !== "succeeded") return this.#fail(loss.peer, ended.detail);
-    if (!this.isHeard(started)) {
+    if (!this.#isHeard(started)) {
       this.#phase = { kind: "fenced", loss, proof: [started, this.#withFailures(ended)] };
       return;
     }
@@ -200,7 +210,7 @@ export class Takeover {
   }
 
   /** True if heartbeats still arrive from the boot that was fenced. */
-  isHeard({ target, bootId }: Pick<PeerFencing["started"], "target" | "bootId">): boolean {
+  #isHeard({ target, bootId }: Pick<PeerFencing["started"], "target" | "bootId">): boolean {
     const seen = this.#context.observations.report?.peers.find(({ node }) => node === target);
     return seen?.bootId === bootId && (seen.state === "alive" || seen.state === "leaving");
   }
@@ -246,10 +256,16 @@ export class Takeover {
   }
 
   #tacticsFor(peer: NodeName): Tactics {
-    const { state } = this.#logEnd;
-    if (this.#tactics?.cib === state.cib) return this.#tactics;
-    const delayMs = raceDelayMs(state, { node: this.#context.config.node, peer });
-    this.#tactics = { cib: state.cib, plan: peerFencePlan(state, peer), delayMs };
+    const { state, position } = this.#logEnd;
+    const known = this.#tactics;
+    if (known?.position.index === position.index && known.position.term === position.term)
+      return known;
+    const boot = { node: peer, bootId: state.nodes.get(peer)?.bootId ?? "" };
+    const { node } = this.#context.config;
+    // There is no race with a peer that may not take over
+    const delayMs = isCaughtUpMember(state, boot) ? raceDelayMs(state, { node, peer }) : 0;
+    const plan = peerFencePlan(state, peer);
+    this.#tactics = { position, plan, delayMs, hasIntent: hasFenceIntent(state, boot) };
     return this.#tactics;
   }
 }

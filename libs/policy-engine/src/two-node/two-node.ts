@@ -7,7 +7,6 @@ import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { Command } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
 import { removalNoticeFor } from "../consensus/recovered-state.ts";
-import type { DcEffect } from "../io/effects.ts";
 import type { Hello } from "../io/store-identity.ts";
 import { RecentContacts } from "../liveness/fence-confirmation-guard.ts";
 import { isCaughtUpMember, twoNodePeer } from "../state-queries/two-node-mode.ts";
@@ -54,11 +53,14 @@ export class TwoNodeMode {
 
   /**
    * True if `no-quorum-policy` does not apply. The peer starts nothing before it has fenced this
-   * node, and this node is about to do the same.
+   * node, and this node is about to do the same. A sole voter lacks quorum only until its membership
+   * service has the new member list.
    */
   get keepsResources(): boolean {
-    const peer = this.otherVoter;
-    return peer !== null && this.takeover.canFence(peer);
+    return (
+      this.#peer !== null &&
+      (this.#isSoleVoter || (this.otherVoter !== null && this.takeover.canFence(this.#peer)))
+    );
   }
 
   status(): TwoNodeStatus | null {
@@ -159,20 +161,5 @@ export class TwoNodeMode {
 
   mayPromote(learner: NodeName): boolean {
     return this.#peer === null || this.#vote.mayPromote(learner);
-  }
-
-  /**
-   * Returns the DC's effects that may be performed now. An order to power off the peer waits until
-   * the peer has lost its vote.
-   */
-  admit(effects: readonly DcEffect[]): readonly DcEffect[] {
-    const voter = this.otherVoter;
-    if (voter === null) return [...this.#vote.release(), ...effects];
-    return effects.filter((effect) => !this.#vote.hold(effect, voter));
-  }
-
-  /** Call when this node stops being the DC. */
-  onStepDown(): void {
-    this.#vote.release();
   }
 }

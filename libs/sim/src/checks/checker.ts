@@ -20,6 +20,7 @@ import type { Machine } from "../machine.ts";
 import { decode } from "../world/codec.ts";
 import type { Health } from "./health.ts";
 import { MemberLists } from "./member-lists.ts";
+import { UnwrittenCommits } from "./unwritten-commits.ts";
 import { Violation } from "./violation.ts";
 
 /** Wall time at virtual time 0. */
@@ -59,6 +60,12 @@ export class Checker {
    * identified by the id of its Raft store.
    */
   readonly #votes = new Map<string, NodeName>();
+  /** The same for votes from stale stores, which count only if the election is unanimous. */
+  readonly #staleVotes = new Set<string>();
+  /** Null unless a node can be the sole voter. */
+  readonly #unwritten: UnwrittenCommits | null;
+  /** The node that has applied its own takeover in the current step. */
+  #takingOver: NodeName | null = null;
   /** The committed log entries by index, as seen by the first node that applied each entry. */
   readonly #log = new Map<number, string>();
   /** For each Raft term, the highest log index that was first applied during that term. */
@@ -68,6 +75,8 @@ export class Checker {
   needsUnfencing = false;
   /** Called when a CIB change is committed. */
   onChange: (requestId: string, index: number) => void = () => {};
+  /** Called when a sole voter's process ends before an entry has reached its disk. */
+  onUnwritten: (index: number) => void = () => {};
   /**
    * The virtual time at which each view was proposed, keyed by the command's JSON. The nodes' own
    * clocks may be wrong.
@@ -93,7 +102,9 @@ export class Checker {
     health: Health;
     initialNodes: MemberList;
     liedAbout?: LiedAbout;
+    twoNodes?: boolean;
   }) {
+    this.#unwritten = options.twoNodes === true ? new UnwrittenCommits() : null;
     this.#liedAbout = options.liedAbout ?? (() => false);
     this.lists = new MemberLists(options.initialNodes, options.now);
     this.#health = options.health;
@@ -108,13 +119,32 @@ export class Checker {
   /** Invariant 1: at most one leader per term. Returns true if the node was just elected. */
   afterEngineStep(node: NodeName, engine: Engine): boolean {
     const { role, term } = engine.raftStatus;
+    const hasTakenOver = this.#takingOver === node;
+    this.#takingOver = null;
+    this.#unwritten?.endStep(node);
     if (role !== "leader") return false;
     const known = this.#leaders.get(term);
     this.#leaders.set(term, known ?? node);
     if (known !== undefined && known !== node)
       throw new Violation(`invariant 1: ${known} and ${node} both lead term ${term}`);
-    if (known === undefined) this.#checkElection(node, term);
+    // A takeover is no election. `applying` has checked that it keeps every committed entry, and
+    // `#committed` that the peer is off
+    if (known === undefined && !hasTakenOver) this.#checkElection(node, term);
     return known === undefined;
+  }
+
+  /** Forgets the terms and entries that a sole voter had not written when its process ended. */
+  engineEnded({ name, disk: { log } }: Machine): void {
+    if (this.#unwritten === null) return;
+    this.#unwritten.processEnded(name, log.lastIndex);
+    const { term: storedTerm } = log;
+    for (const [term, leader] of this.#leaders)
+      if (leader === name && term > storedTerm && term === this.#newestTerm)
+        this.#leaders.delete(term);
+  }
+
+  get #newestTerm(): number {
+    return Math.max(...this.#leaders.keys());
   }
 
   /**
@@ -138,7 +168,10 @@ export class Checker {
         ? member.storeId === storeId
         : this.#votes.get(`${member.storeId}/${term}`) === node;
     const by = voters.filter(voted).map(([name]) => name);
-    if (by.length * 2 <= voters.length)
+    const hasAgreed = ([name, member]: (typeof voters)[number]): boolean =>
+      voted([name, member]) || this.#staleVotes.has(`${member.storeId}/${term}/${node}`);
+    const isUnanimousPair = this.#unwritten !== null && Object.entries(members).every(hasAgreed);
+    if (by.length * 2 <= voters.length && !isUnanimousPair)
       throw new Violation(
         `invariant 1: ${node} leads term ${term} by the votes of only ${by.join(", ")}`,
       );
@@ -160,10 +193,9 @@ export class Checker {
   sent(packet: Packet): void {
     if (packet.kind !== "raft" || packet.message.kind !== "voteReply" || !packet.message.granted)
       return;
-    // a vote from a node whose store is stale is not counted
-    if (packet.message.doubt !== undefined) return;
-    const { from, to, term } = packet.message;
+    const { from, to, term, doubt } = packet.message;
     const key = `${packet.storeId ?? from}/${term}`;
+    if (doubt !== undefined) return void this.#staleVotes.add(`${key}/${to}`);
     const known = this.#votes.get(key) ?? to;
     if (known !== to)
       throw new Violation(`invariant 1: ${from} voted for ${known} and for ${to} in term ${term}`);
@@ -191,6 +223,9 @@ export class Checker {
   ): void {
     const known = this.#log.get(index);
     if (known === undefined) {
+      this.#unwritten?.applied(node, index, this.#undoOf(index, term));
+      if (command.kind === "members" && command.requestId.startsWith(`takeover-${node}-`))
+        this.#takingOver = node;
       this.#log.set(index, text);
       this.#newestIn.set(term, Math.max(this.#newestIn.get(term) ?? 0, index));
       if (command.kind === "cib") this.onChange(command.requestId, index);
@@ -201,6 +236,17 @@ export class Checker {
     } else if (known !== text)
       throw new Violation(`invariant 1: entry ${index} on ${node} ${difference(text, known)}`);
     if (index % COMPARE_EVERY === 0) this.#compare(node, replica);
+  }
+
+  #undoOf(index: number, term: number): () => void {
+    const newest = this.#newestIn.get(term) ?? 0;
+    return () => {
+      this.#log.delete(index);
+      for (const applied of this.#states.keys()) if (applied >= index) this.#states.delete(applied);
+      this.#newestIn.set(term, newest);
+      this.lists.forget(index);
+      this.onUnwritten(index);
+    };
   }
 
   #compare(node: NodeName, replica: Replica): void {

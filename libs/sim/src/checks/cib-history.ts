@@ -68,6 +68,16 @@ export class CibHistory {
     this.#order.push({ id, index });
   }
 
+  /** Forgets a change that never reached a disk, and the reads that showed it. */
+  unwritten(index: LogIndex): void {
+    if (this.#order.at(-1)?.index === index) this.#order.pop();
+    for (const [process, looks] of this.#looks)
+      this.#looks.set(
+        process,
+        looks.filter(({ applied }) => applied < index),
+      );
+  }
+
   looked(process: string, look: Omit<Look, "confirmed">): void {
     const looks = this.#looks.get(process) ?? [];
     looks.push({ ...look, confirmed: this.#confirmed.get(process) ?? null });

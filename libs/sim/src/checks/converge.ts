@@ -182,6 +182,8 @@ function whyNotConverged({ world, history }: Healed): string {
   const members = replica.view.members.map(({ node }) => node);
   if (members.toSorted().join(" ") !== world.names.toSorted().join(" "))
     return `the view holds ${members.join(" ")}`;
+  const unready = engines.find((engine) => (engine?.twoNodes?.phase ?? "ready") !== "ready");
+  if (unready !== undefined) return `two nodes: ${unready?.twoNodes?.message}`;
   const unfinished = unfinishedTasks(world, replica);
   if (unfinished !== "") return unfinished;
   history.looked("at rest", { applied: replica.applied, values: valuesOf(replica.cib) });

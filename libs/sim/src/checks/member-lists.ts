@@ -41,6 +41,11 @@ export class MemberLists {
     this.#terms.push({ changedAt: index, sinceMs, members: command.members });
   }
 
+  /** Forgets the list of an entry that never reached a disk (unwritten-commits.ts). */
+  forget(index: LogIndex): void {
+    if (this.#terms.at(-1)!.changedAt === index) this.#terms.pop();
+  }
+
   get latest(): MemberList {
     return this.#terms.at(-1)!.members;
   }

@@ -149,7 +149,8 @@ export class Tolerance {
     for (const name of names) {
       const node = nodes.get(name)!;
       const isDead = !node.powered || node.clock.isPaused;
-      if (isDead && settled.length === names.length) this.#noteDeath(node);
+      // One of two nodes is lost only once it is fenced: two-node-failures.ts has those deadlines
+      if (isDead && settled.length === names.length && names.length > 2) this.#noteDeath(node);
     }
     for (const [name, death] of this.#deaths)
       if (this.#isAwaited(nodes.get(name)!, death)) this.#checkDeadline(name, death);

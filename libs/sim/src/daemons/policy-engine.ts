@@ -140,6 +140,7 @@ export class PolicyEngine {
     this.process.end();
     this.#loop?.abandon();
     this.#writer.end();
+    this.#host.world.checker.engineEnded(this.#host.node);
   }
 
   #begin(found: EngineStored): void {
@@ -210,6 +211,7 @@ export class PolicyEngine {
         for (const report of reports.slice(0, 1)) world.heard.read(node.name, report);
         const effects = engine.step(inputs, time);
         for (const report of reports.slice(-1)) world.heard.read(node.name, report);
+        world.takeovers?.afterEngineStep(node);
         if (world.checker.afterEngineStep(node.name, engine)) world.onLeader(node.name);
         return effects;
       },

@@ -88,6 +88,8 @@ export class Administrator {
     const { names } = this.#world;
     const isSmall = names.length < 4;
     if (this.#onlyBackups) return this.#restoreDisk();
+    if (names.length === 2) return this.#nextOfTwo();
+    if (this.#world.initialNodes.length === 2 && this.#prng.below(2) === 0) return this.#remove();
     switch (this.#prng.below(8)) {
       case 0:
         return names.length < MACHINES_MAX ? this.#add() : this.#remove();
@@ -106,6 +108,26 @@ export class Administrator {
       default:
         return this.#repairStore();
     }
+  }
+
+  #nextOfTwo(): Task {
+    const tasks = [this.#add, this.#add, this.#reboot, this.#restoreDisk, this.#replaceOneOfTwo];
+    return tasks[this.#prng.below(tasks.length)]!.call(this);
+  }
+
+  /** Replaces a disk, if the other node takes over while the machine is off. */
+  *#replaceOneOfTwo(): Task {
+    const [node, other] = this.#shuffled() as [SimNode, SimNode];
+    this.#begin(`replaces the disk of ${node.name}`);
+    node.unplugged = true;
+    node.powerOff();
+    const until = this.#world.queue.nowMs + VOUCHED_AFTER_MS;
+    const isSpare = (): boolean =>
+      isSoleVoter(other.disk) && other.name === this.#world.checker.lists.voters.join();
+    while (!isSpare() && this.#world.queue.nowMs < until) yield POLL_MS;
+    node.listed = this.#world.names;
+    if (isSpare()) node.swapDisk();
+    yield* this.#takeIn(node);
   }
 
   #begin(task: string): void {
@@ -166,6 +188,8 @@ export class Administrator {
     const until = this.#world.queue.nowMs + LEAVE_MS_MAX;
     while (!this.#hasLeft(node) && this.#world.queue.nowMs < until) yield POLL_MS;
     if (!this.#hasLeft(node)) this.#stopped.add(name);
+    const hasVote = (): boolean => (node.engine?.twoNodes?.phase ?? "learner") !== "learner";
+    while (hasVote() && this.#world.queue.nowMs < until) yield POLL_MS;
   }
 
   /**
@@ -230,11 +254,13 @@ export class Administrator {
    */
   *#restoreDisk(): Task {
     const node = this.#anyNode();
-    const isNoticed = this.#prng.below(3) > 0;
+    // Only its peer could detect that a sole voter was rolled back to a snapshot
+    const isNoticed = this.#prng.below(3) > 0 || isSoleVoter(node.disk);
     this.#begin(`restores a ${isNoticed ? "backup" : "snapshot"} of ${node.name}`);
     const backup = node.disk.copy(isNoticed);
     yield this.#prng.below(8_000);
-    while (!isNoticed && !this.#isCovered(node)) yield POLL_MS;
+    const isPair = this.#world.names.length === 2;
+    while ((isPair || !isNoticed) && !this.#isCovered(node)) yield POLL_MS;
     const { nodes } = this.#world;
     const applied = Math.max(...[...nodes.values()].map((one) => one.engine?.replica.applied ?? 0));
     const isForAll = this.#prng.below(3) === 0;
@@ -271,7 +297,10 @@ export class Administrator {
       (other) =>
         other.name !== name && other.disk.log.lastIndex >= lastIndex && other.disk.log.term >= term,
     );
-    return holders.length * 2 > length;
+    if (length > 2) return holders.length * 2 > length;
+    // After a takeover, the logs of two nodes can differ at the same index
+    const lastTerm = disk.log.entry(lastIndex)?.term;
+    return holders.some((other) => other.disk.log.entry(lastIndex)?.term === lastTerm);
   }
 
   *#exchange(node: SimNode, disk: SimNode["disk"] | undefined): Generator<number, SimNode["disk"]> {
@@ -393,4 +422,10 @@ export class Administrator {
       this.#world.nodes.get(left.splice(this.#prng.below(left.length), 1)[0]!)!,
     );
   }
+}
+
+/** True if the member list on the disk has one voter. */
+function isSoleVoter({ log }: SimNode["disk"]): boolean {
+  const { roster, storeId } = log.identity;
+  return Object.values(roster ?? {}).join() === storeId;
 }

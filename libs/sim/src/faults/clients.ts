@@ -27,6 +27,7 @@ export class Clients {
     this.#world = world;
     this.#prng = prng;
     world.checker.onChange = (id, index) => this.history.committed(id, index);
+    world.checker.onUnwritten = (index) => this.history.unwritten(index);
     for (let client = 0; client < CLIENTS; client++) this.#pause();
   }
 

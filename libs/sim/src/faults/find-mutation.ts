@@ -17,10 +17,10 @@ export interface FoundMutation {
 
 /** Searches for a seed that fails with the mutation (deliberate bug) and passes without it. */
 export function findMutation({ mutation, start, seeds }: MutationSearch): FoundMutation {
-  const { profile, fencing = {} } = faultOf(mutation);
+  const { profile, fencing = {}, twoNodes = false } = faultOf(mutation);
   for (let seed = start; seed < start + seeds; seed++) {
-    const { violation } = runScenario({ seed, profile, fencing, mutation });
-    if (violation !== null && runScenario({ seed, profile, fencing }).violation === null)
+    const { violation } = runScenario({ seed, profile, fencing, twoNodes, mutation });
+    if (violation !== null && runScenario({ seed, profile, fencing, twoNodes }).violation === null)
       return { mutation, seed, violation };
   }
   return { mutation, seed: null, violation: `not found in ${seeds} seeds` };

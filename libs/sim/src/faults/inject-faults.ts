@@ -102,6 +102,8 @@ function begin(
       // added here
       times(prng.below(3), () => crashResource(context));
       return times(prng.below(3), () => injectRandomFault(context));
+    case "failover":
+      return;
     case "path":
       times(1, () => breakPath(context));
       return times(prng.below(3), () => crashResource(context));

@@ -18,9 +18,8 @@ import {
   ProxyHeartbeats,
   UnresponsiveNodes,
 } from "@quorate/policy-engine";
-import type { Mutation } from "./mutation.ts";
-
-type Undo = () => void;
+import { type Mutation, faultOf } from "./mutation.ts";
+import { type Undo, pin, replace } from "./patch-methods.ts";
 
 const PATCHES: Partial<Record<Mutation, () => Undo>> = {
   "tolerance-ignored": () => replace(PauseAllowances, "suspect", () => () => null),
@@ -108,32 +107,10 @@ const PATCHES: Partial<Record<Mutation, () => Undo>> = {
 };
 
 /**
- * Injects the mutation (deliberate bug) if `PATCHES` has an entry for it. Returns a function that
+ * Injects the mutation (deliberate bug) if it replaces a method. Returns a function that
  * removes the mutation again.
  */
 export function applyPatch(mutation: Mutation | null): Undo {
-  return (mutation === null ? undefined : PATCHES[mutation]?.()) ?? ((): void => {});
-}
-
-function replace<T extends object, K extends keyof T>(
-  { prototype }: { readonly prototype: T },
-  name: K,
-  make: (original: T[K]) => T[K],
-): Undo {
-  return redefine(prototype, name, { value: make(prototype[name]) });
-}
-
-/** Gives a getter a fixed value. */
-function pin<T extends object, K extends keyof T>(
-  { prototype }: { readonly prototype: T },
-  name: K,
-  value: T[K],
-): Undo {
-  return redefine(prototype, name, { get: () => value });
-}
-
-function redefine(prototype: object, name: PropertyKey, change: PropertyDescriptor): Undo {
-  const original = Object.getOwnPropertyDescriptor(prototype, name)!;
-  Object.defineProperty(prototype, name, change);
-  return () => void Object.defineProperty(prototype, name, original);
+  const patch = mutation === null ? undefined : (PATCHES[mutation] ?? faultOf(mutation).patch);
+  return patch?.() ?? ((): void => {});
 }

@@ -3,15 +3,22 @@
  * the fault profile that exposes the bug soonest.
  */
 import type { FencingOptions } from "../world/fence-devices.ts";
+import type { Undo } from "./patch-methods.ts";
 import type { Profile } from "./profile.ts";
+import { TWO_NODE_FAULTS, type TwoNodeMutation } from "./two-node-mutations.ts";
 
 interface Fault {
   readonly fault: string;
   readonly profile: Profile;
   readonly fencing?: FencingOptions;
+  /** True if the bug shows only in a cluster of two. */
+  readonly twoNodes?: true;
+  /** Injects the bug, unless method-mutations.ts or the simulated world does. */
+  readonly patch?: () => Undo;
 }
 
 export type Mutation =
+  | TwoNodeMutation
   | "vote-not-synced"
   | "stale-term-obeyed"
   | "fence-timeout-is-success"
@@ -346,6 +353,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "daemons",
   },
   "cib-change-not-admitted": { fault: "a CIB change skips admission", profile: "daemons" },
+  ...TWO_NODE_FAULTS,
 };
 
 export const MUTATIONS: readonly Mutation[] = Object.keys(FAULTS) as Mutation[];

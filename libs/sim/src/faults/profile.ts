@@ -46,4 +46,11 @@ export const PROFILES = [
   "daemons",
 ] as const;
 
-export type Profile = (typeof PROFILES)[number];
+/**
+ * The profiles that are never drawn for a cluster of three or more.
+ *
+ * - `failover`: one of two nodes fails, and the outcome is checked (two-node-failures.ts).
+ */
+export const NAMED_PROFILES = ["failover"] as const;
+
+export type Profile = (typeof PROFILES)[number] | (typeof NAMED_PROFILES)[number];

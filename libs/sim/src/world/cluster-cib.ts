@@ -19,6 +19,8 @@ export interface SimulatedCibOptions {
   readonly pauseToleranceMs?: number;
   /** If true, the fence devices have a monitor, and their failures do not expire. Default: no. */
   readonly monitoredDevices?: boolean;
+  /** Sets the property `two-node`. Default: no. */
+  readonly twoNodes?: boolean;
 }
 
 export const OPTIONS_SET = "cib-bootstrap-options";
@@ -41,6 +43,7 @@ export function simulatedCib({
   fenceDevice = true,
   pauseToleranceMs = 0,
   monitoredDevices = false,
+  twoNodes = false,
 }: SimulatedCibOptions): string {
   const numbers = Array.from({ length: groups }, (_, group) => group);
   const primitive = (id: string): string =>
@@ -50,8 +53,9 @@ export function simulatedCib({
   const home = (n: number): string => homeXml(n, nodes[n % nodes.length]!);
   const tolerance = pauseToleranceMs === 0 ? "" : toleranceXml(pauseToleranceMs);
   const watchdog = watchdogs ? '<nvpair id="o5" name="stonith-watchdog-timeout" value="-1"/>' : "";
+  const mode = twoNodes ? '<nvpair id="o-two-node" name="two-node" value="true"/>' : "";
   const topology = withoutTopology ? "" : topologyXml(plan);
-  return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="${OPTIONS_SET}"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/><nvpair id="o3" name="placement-strategy" value="balanced"/><nvpair id="o4" name="stonith-timeout" value="5s"/>${watchdog}${tolerance}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan, monitoredDevices) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1"><nvpair id="d2" name="resource-stickiness" value="10"/><nvpair id="d3" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults></configuration><status/></cib>`;
+  return `<cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config><cluster_property_set id="${OPTIONS_SET}"><nvpair id="o1" name="stonith-enabled" value="true"/><nvpair id="o2" name="stonith-action" value="${plan.action}"/><nvpair id="o3" name="placement-strategy" value="balanced"/><nvpair id="o4" name="stonith-timeout" value="5s"/>${watchdog}${tolerance}${mode}</cluster_property_set><cluster_property_set id="clients"/></crm_config><nodes/><resources>${numbers.map(group).join("")}${fenceDevice ? devicesXml(plan, monitoredDevices) : ""}</resources><constraints>${numbers.map(home).join("")}${plan.devices.map(placesXml).join("")}</constraints>${topology}<rsc_defaults><meta_attributes id="d1"><nvpair id="d2" name="resource-stickiness" value="10"/><nvpair id="d3" name="failure-timeout" value="10s"/></meta_attributes></rsc_defaults></configuration><status/></cib>`;
 }
 
 /**

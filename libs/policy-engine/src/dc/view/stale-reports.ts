@@ -38,6 +38,10 @@ export class StaleReports {
     this.#reportedAtMs = nowMs;
   }
 
+  get reportedAtMs(): MonotonicMs {
+    return this.#reportedAtMs;
+  }
+
   /** True if the newest report may predate the last pause. */
   get isLatestStale(): boolean {
     return this.#reportedAtMs < this.#countsFromMs;

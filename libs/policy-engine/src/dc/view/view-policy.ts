@@ -45,6 +45,8 @@ export interface ViewInput {
    * has sent no packet yet. Default: `known`.
    */
   readonly storeOf?: (node: NodeName) => "known" | "other" | null;
+  /** Returns true if the peer's policy-engine has sent a packet since `report` arrived. */
+  readonly hasSentSinceReport?: (node: NodeName) => boolean;
   /**
    * True if this DC committed the current view, and so has seen the view's members and asked their
    * executors to obey it.
@@ -307,6 +309,8 @@ function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Ve
   const { allowances, replica } = input;
   const isMember = replica.nodes.get(peer.node)?.condition === "member";
   if (isMember && (allowances?.suspect(peer.node) ?? null) !== null) return meanwhile;
+  // The node may have resumed while this node's membership service was down. Await the next report
+  if (isMember && input.hasSentSinceReport?.(peer.node) === true) return meanwhile;
   const endedBy = allowances?.endedBy(peer.node) ?? null;
   const reason = `${silence(input, peer)}${endedBy === null ? "" : `; ${endedBy}`}`;
   const times = peer.links.flatMap(({ silentMs }) => silentMs ?? []);

@@ -1,0 +1,26 @@
+/** Replaces a method or getter of a class, until the returned function is called. */
+
+export type Undo = () => void;
+
+export function replace<T extends object, K extends keyof T>(
+  { prototype }: { readonly prototype: T },
+  name: K,
+  make: (original: T[K]) => T[K],
+): Undo {
+  return redefine(prototype, name, { value: make(prototype[name]) });
+}
+
+/** Gives a getter a fixed value. */
+export function pin<T extends object, K extends keyof T>(
+  { prototype }: { readonly prototype: T },
+  name: K,
+  value: T[K],
+): Undo {
+  return redefine(prototype, name, { get: () => value });
+}
+
+function redefine(prototype: object, name: PropertyKey, change: PropertyDescriptor): Undo {
+  const original = Object.getOwnPropertyDescriptor(prototype, name)!;
+  Object.defineProperty(prototype, name, change);
+  return () => void Object.defineProperty(prototype, name, original);
+}
