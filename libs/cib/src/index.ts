@@ -155,6 +155,14 @@ export type { HealthScores } from "./values.ts";
 export { XpathError, elementPath, findByXpath, pathOf } from "./xml/xpath.ts";
 export type { XpathMatch } from "./xml/xpath.ts";
 export {
+  SBD_DEVICES_MAX,
+  parseSbdWatch,
+  sbdReadsNeeded,
+  sbdWatchText,
+  sbdWritesNeeded,
+} from "./sbd-watch.ts";
+export type { SbdMailbox, SbdWatch } from "./sbd-watch.ts";
+export {
   WATCHDOG_ATTRIBUTE,
   configuredWait,
   disarmingText,

@@ -6,6 +6,7 @@
 import type { BootId, NodeName } from "@quorate/core";
 import { makeCib } from "./cib.ts";
 import { clusterValue } from "./options/read-option.ts";
+import { type SbdWatch, parseSbdWatch, sbdWatchText } from "./sbd-watch.ts";
 import type { XmlElement } from "./types.ts";
 import { attribute, child, children } from "./xml/element.ts";
 
@@ -17,6 +18,11 @@ export interface WatchdogNotice {
    * as measured by the machine's own clocks.
    */
   readonly resetsWithinMs: number;
+  /**
+   * Absent unless the node watches SBD devices. Such a node also stays alive without a lease, for
+   * as long as its mailbox is clear.
+   */
+  readonly sbd?: SbdWatch;
 }
 
 /** The transient node attribute in which a node announces its watchdog. */
@@ -42,8 +48,8 @@ export function longestNoticeMs(waitMs: number): number {
   return Math.max(Math.floor((waitMs - SLACK_MS - 1) / (1 + DRIFT)), 0);
 }
 
-export function noticeText({ bootId, resetsWithinMs: withinMs }: WatchdogNotice): string {
-  return `${withinMs}ms/${bootId}`;
+export function noticeText({ bootId, resetsWithinMs: withinMs, sbd }: WatchdogNotice): string {
+  return `${withinMs}ms/${bootId}${sbd === undefined ? "" : ` sbd=${sbdWatchText(sbd)}`}`;
 }
 
 /**
@@ -64,12 +70,16 @@ export function isWatchdogArmed(text: string | null, bootId: BootId | null): boo
 }
 
 /**
- * Parses the value of the watchdog attribute, `<resetsWithinMs>ms/<bootId>`. Returns null for any
- * other text.
+ * Parses the value of the watchdog attribute, `<resetsWithinMs>ms/<bootId>`, optionally followed by
+ * ` sbd=<watch>`. Returns null for any other text.
  */
 export function parseNotice(text: string | null): WatchdogNotice | null {
-  const match = /^([1-9]\d{0,8})ms\/(\S+)$/.exec(text ?? "");
-  return match === null ? null : { resetsWithinMs: Number(match[1]), bootId: match[2]! };
+  const match = /^([1-9]\d{0,8})ms\/(\S+)(?: sbd=(\S+))?$/.exec(text ?? "");
+  if (match === null) return null;
+  const notice = { resetsWithinMs: Number(match[1]), bootId: match[2]! };
+  if (match[3] === undefined) return notice;
+  const sbd = parseSbdWatch(match[3]);
+  return sbd === null ? null : { ...notice, sbd };
 }
 
 /**
@@ -118,6 +128,9 @@ export function watchdogWait(
   const notice = noticeOf(root, node);
   if (notice === null || notice.bootId !== bootId) {
     return { ok: false, why: `${node} has not announced a watchdog since it last booted` };
+  }
+  if (notice.sbd !== undefined) {
+    return { ok: false, why: `${node} watches SBD devices, so its watchdog alone cannot fence it` };
   }
   const leastMs = leastWaitMs(notice);
   if (configured === "as needed") return { ok: true, waitMs: leastMs };

@@ -39,4 +39,6 @@ export const CLEANED_HISTORY_LEVEL = 5;
 export const VIEW_VOTES_LEVEL = 5;
 /** From this feature level on, every node answers the lease requests of watchdogs. */
 export const LEASE_QUORUM_LEVEL = 5;
+/** From this feature level on, every node understands a watchdog notice that names SBD devices. */
+export const SBD_LEVEL = 5;
 export const TWO_NODE_LEVEL = 5;

@@ -29,6 +29,8 @@ export type { PowerFile } from "./devices/power-switch-config.ts";
 export { devicesFor, hasDynamicHosts, plugFor, sameName } from "./devices/devices-for-node.ts";
 export type { DeviceTarget } from "./devices/devices-for-node.ts";
 export { hasRaceDelays, takeoverPlan } from "./devices/takeover-plan.ts";
+export { isSbd, sbdNoticeOf, sbdPaths, withSbdTarget } from "./devices/sbd-device.ts";
+export type { SbdNotice } from "./devices/sbd-device.ts";
 export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
 export { createFencingCore } from "./gateway/core.ts";
 export type {

@@ -42,7 +42,7 @@ export function watchdogErrors(root: XmlElement, state: XmlElement = root): Issu
   );
   const problems = nodes.flatMap((node) => {
     const notice = noticeOf(state, node);
-    const leastMs = notice === null ? 0 : leastWaitMs(notice);
+    const leastMs = notice === null || notice.sbd !== undefined ? 0 : leastWaitMs(notice);
     return configured < leastMs ? [tooShortText(node, configured, leastMs)] : [];
   });
   if (problems.length === 0 && configured < SHORTEST_MS) {

@@ -18,6 +18,7 @@ import { orderedAction } from "../../state-queries/manual-fencing.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
 import { RetryBackoff } from "./retry-backoff.ts";
+import { sbdGap, withoutUnwatchedSbd } from "./sbd-fencing.ts";
 import { watchdogGap, withWatchdog } from "./watchdog-countdown.ts";
 
 const PAUSE_MAX_MS = 30_000;
@@ -211,11 +212,12 @@ export class DcFencing {
     const disproved = disprovedDevices(replica, waiting.target);
     const devices = fenceDevices(replica.cib.root).filter(({ id }) => !disproved.has(id));
     const known = fencePlan({ cib: replica.cib, target: waiting.target, devices });
-    const plan = withWatchdog(known, replica, { ...waiting, distrusted: disproved });
+    const usable = withoutUnwatchedSbd(known, replica, waiting);
+    const plan = withWatchdog(usable, replica, { ...waiting, distrusted: disproved });
     const candidates = [...new Set(plan.flat(2))];
     if (candidates.length === 0)
       return disproved.size === 0
-        ? noDeviceText(replica, waiting)
+        ? (sbdGap(known, replica, waiting) ?? noDeviceText(replica, waiting))
         : `${[...disproved].join(", ")} wrongly reported ${waiting.target} as off, and no other fence device covers it`;
     const busy = this.#fencings.map(({ operation }) => operation.gateway);
     const gateways = plan.map((level) =>

@@ -4,6 +4,7 @@
  * 1. `committingIntent`: waits for the commit of the fence intent, which dc-fencing.ts proposes.
  * 2. `awaitingGateway`: waits for the reply to one request, and is entered again for each request.
  * 3. `awaitingWatchdog`: waits for the watchdog countdown, only if the watchdog is the last level.
+ *    `awaitingSbd`: holds back the success of an SBD device until the target's lease has run out.
  * 4. `committingResult`: the outcome is proposed on entering this state.
  *
  * The gateway switches the power and confirms the result
@@ -27,6 +28,7 @@ import type { Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
 import { type PlanPosition, nextInLevel, startOfLevel } from "./fence-request-sequence.ts";
 import type { GatewaySelection } from "./gateway-selection.ts";
+import { SbdFencing, isSbdReply } from "./sbd-fencing.ts";
 import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countdown.ts";
 
 /**
@@ -65,6 +67,7 @@ interface Committed {
    * devices are tried.
    */
   readonly watchdog: WatchdogCountdown;
+  readonly sbd: SbdFencing;
   /**
    * The DC's latest authority (term and view). Gateways refuse requests that carry an older
    * authority.
@@ -80,6 +83,7 @@ type State =
       readonly deadlineMs: MonotonicMs;
     }
   | { readonly kind: "awaitingWatchdog"; readonly committed: Committed }
+  | { readonly kind: "awaitingSbd"; readonly committed: Committed; readonly sent: StepResult }
   | { readonly kind: "committingResult" };
 
 type Outcome = "succeeded" | "failed" | "unknown";
@@ -132,7 +136,8 @@ export class FenceOperation {
     if (this.#state.kind !== "committingIntent") return [];
     const targetBootId = replica.nodes.get(this.intent.target)?.bootId ?? null;
     const watchdog = new WatchdogCountdown(replica, this.intent);
-    return this.#send({ authority, targetBootId, watchdog }, time);
+    const sbd = new SbdFencing(replica, this.intent);
+    return this.#send({ authority, targetBootId, watchdog, sbd }, time);
   }
 
   onReply(
@@ -140,10 +145,16 @@ export class FenceOperation {
     { authority, target }: { readonly authority: Authority; readonly target: TargetStatus },
     time: Time,
   ): readonly DcEffect[] {
-    if (!("committed" in this.#state)) return [];
+    if (!("committed" in this.#state) || this.#state.kind === "awaitingSbd") return [];
     const { committed } = this.#state;
     committed.authority = authority;
-    return this.#onResult(committed, this.#resultOf(reply), target, time);
+    const result = this.#resultOf(reply);
+    const endsBoot = result.outcome === "succeeded" && this.intent.action !== "on";
+    if (endsBoot && isSbdReply(this.#part, result.device)) {
+      this.#state = { kind: "awaitingSbd", committed, sent: result };
+      return [];
+    }
+    return this.#onResult(committed, result, target, time);
   }
 
   /** Handles timeouts, a lost gateway and the end of the watchdog's countdown. */
@@ -153,6 +164,14 @@ export class FenceOperation {
     const { committed } = state;
     committed.authority = context.authority;
     committed.watchdog.tick(time.nowMs);
+    committed.sbd.tick(time.nowMs);
+    if (state.kind === "awaitingSbd") {
+      const waited = committed.sbd.outcome(time.nowMs, context.heartbeats ?? new LastHeartbeats());
+      if (waited === null) return [];
+      const detail = `${state.sent.detail}; ${waited.detail}`;
+      const result = { outcome: waited.outcome, device: state.sent.device, detail };
+      return this.#onResult(committed, result, target, time);
+    }
     if (state.kind === "awaitingWatchdog") {
       const result = committed.watchdog.outcome(
         time.nowMs,
@@ -258,7 +277,8 @@ export class FenceOperation {
     }
     const switchAction = level.length > 1 && intent.action === "reboot" ? "off" : intent.action;
     const action = this.#position.step === "verify" ? "status" : switchAction;
-    const order = { action, fenceId: this.#requestId, devices: this.#part } as const;
+    const devices = committed.sbd.forRequest(this.#part);
+    const order = { action, fenceId: this.#requestId, devices } as const;
     const effect = this.#request(committed, this.gateway, order);
     const deadlineMs = nowMs + effect.request.timeoutMs + REPLY_SLACK_MS;
     this.#state = { kind: "awaitingGateway", committed, deadlineMs };

@@ -67,10 +67,11 @@ export class WatchdogCountdown {
   #appliedAtMs: MonotonicMs | null = null;
   #sinceMs: MonotonicMs | null = null;
 
-  constructor(replica: Replica, fenceTarget: FenceTarget) {
+  /** `wait` replaces the wait for a watchdog that fences its node without a device. */
+  constructor(replica: Replica, fenceTarget: FenceTarget, wait?: ReturnType<typeof watchdogWait>) {
     const { target: node, bootId } = fenceTarget;
     this.#fenceTarget = fenceTarget;
-    this.#wait = watchdogWait(replica.cib.root, { node, bootId });
+    this.#wait = wait ?? watchdogWait(replica.cib.root, { node, bootId });
   }
 
   /**

@@ -1,0 +1,86 @@
+/**
+ * The fencer's side of SBD. A message on the disk ends only a boot that watches its mailbox, and
+ * only after that boot's last lease has run out. Source: docs/adr/0030-sbd.md.
+ */
+import { leastWaitMs } from "@quorate/cib";
+import type { MonotonicMs, Result } from "@quorate/core";
+import {
+  type FenceDevice,
+  type FenceLevel,
+  type SbdNotice,
+  isSbd,
+  sbdNoticeOf,
+  withSbdTarget,
+} from "@quorate/fencing-gateway";
+import type { Replica } from "@quorate/replica";
+import {
+  type FenceTarget,
+  type LastHeartbeats,
+  WatchdogCountdown,
+  type WatchdogOutcome,
+} from "./watchdog-countdown.ts";
+
+/**
+ * Removes the SBD devices from a plan unless the target's boot is known to watch its mailbox. A
+ * level that depends on such a device is removed as a whole.
+ */
+export function withoutUnwatchedSbd(
+  plan: readonly FenceLevel[],
+  replica: Pick<Replica, "cib">,
+  { target: node, bootId }: FenceTarget,
+): readonly FenceLevel[] {
+  if (!plan.flat(2).some(isSbd) || sbdNoticeOf(replica.cib.root, { node, bootId }).ok) return plan;
+  return plan
+    .map((level) => level.map((part) => part.filter((device) => !isSbd(device))))
+    .filter((level) => level.every((part) => part.length > 0));
+}
+
+/** Returns why the plan's SBD devices cannot fence the target, or null if nothing prevents it. */
+export function sbdGap(
+  plan: readonly FenceLevel[],
+  replica: Pick<Replica, "cib">,
+  { target: node, bootId }: FenceTarget,
+): string | null {
+  if (!plan.flat(2).some(isSbd)) return null;
+  const notice = sbdNoticeOf(replica.cib.root, { node, bootId });
+  return notice.ok ? null : notice.error;
+}
+
+/** The SBD state of one fencing. Create it when the fence intent is applied. */
+export class SbdFencing {
+  readonly #notice: Result<SbdNotice, string>;
+  readonly #countdown: WatchdogCountdown;
+
+  constructor(replica: Replica, fenceTarget: FenceTarget) {
+    const { target: node, bootId } = fenceTarget;
+    const notice = sbdNoticeOf(replica.cib.root, { node, bootId });
+    this.#notice = notice;
+    this.#countdown = new WatchdogCountdown(
+      replica,
+      fenceTarget,
+      notice.ok
+        ? { ok: true, waitMs: leastWaitMs(notice.value) }
+        : { ok: false, why: notice.error },
+    );
+  }
+
+  /** Returns the devices for a request. SBD devices carry the notice that the gateway checks. */
+  forRequest(devices: readonly FenceDevice[]): readonly FenceDevice[] {
+    return devices.map((device) => withSbdTarget(device, { notice: this.#notice }));
+  }
+
+  tick(nowMs: MonotonicMs): void {
+    this.#countdown.tick(nowMs);
+  }
+
+  /** Returns null while the target may still be running on a lease. */
+  outcome(nowMs: MonotonicMs, heartbeats: LastHeartbeats): WatchdogOutcome | null {
+    return this.#countdown.outcome(nowMs, heartbeats);
+  }
+}
+
+/** True unless a device other than SBD is known to have given the reply. */
+export function isSbdReply(devices: readonly FenceDevice[], deviceId: string | null): boolean {
+  const named = devices.find(({ id }) => id === deviceId);
+  return named === undefined ? devices.some(isSbd) : isSbd(named);
+}
