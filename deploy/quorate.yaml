@@ -115,6 +115,7 @@ watchdog:
   device: null                  # for example /dev/watchdog
   leaseMs: 10000                # a node stops feeding its watchdog if the cluster has not renewed its lease for this long
   timeoutMs: 5000               # the device resets the machine this long after it was last fed. Must be whole seconds
+  sbdDevices: []                # one to three shared disks whose SBD mailbox this node watches: see docs/sbd.md
 
 metrics:
   # Address on which this node serves Prometheus metrics, without authentication. They contain no

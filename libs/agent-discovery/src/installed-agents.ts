@@ -42,7 +42,7 @@ export async function installedAgents(
       case "stonith": {
         const agents = (await programsIn(fenceAgents)).filter((one) => FENCE_AGENT_NAME.test(one));
         const plugins = (await programsIn([PLUGINS])).map((name) => `external/${name}`);
-        return [...BUILT_IN_DEVICES, ...agents, ...plugins];
+        return [...new Set([...BUILT_IN_DEVICES, ...agents, ...plugins])];
       }
       case "systemd":
         return serviceNames(INIT_DIRECTORIES.units);

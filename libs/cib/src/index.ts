@@ -68,6 +68,7 @@ export {
 } from "./xml/element.ts";
 export { withCanonicalCase } from "./schema/letter-case.ts";
 export {
+  sbdUpgradeErrors,
   unfinishedUpgradeErrors,
   liveErrors,
   runtimeWarnings,

@@ -29,6 +29,7 @@ export type { PowerFile } from "./devices/power-switch-config.ts";
 export { devicesFor, hasDynamicHosts, plugFor, sameName } from "./devices/devices-for-node.ts";
 export type { DeviceTarget } from "./devices/devices-for-node.ts";
 export { hasRaceDelays, takeoverPlan } from "./devices/takeover-plan.ts";
+export { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl } from "./devices/scsi-device.ts";
 export { isSbd, sbdNoticeOf, sbdPaths, withSbdTarget } from "./devices/sbd-device.ts";
 export type { SbdNotice } from "./devices/sbd-device.ts";
 export { WATCHDOG_DEVICE } from "./devices/watchdog-device.ts";
@@ -41,10 +42,26 @@ export type {
   ReplyToken,
 } from "./gateway/core.ts";
 export type { DeviceResult, DeviceRun } from "./gateway/device-adapter-interface.ts";
-export { requestTimes, timeProblems } from "./gateway/device-action-timeouts.ts";
+export { deviceTimes, requestTimes, timeProblems } from "./gateway/device-action-timeouts.ts";
 export type { ActionAsked, DeviceTimes } from "./gateway/device-action-timeouts.ts";
 export { GatewayLoop } from "./gateway/gateway-loop.ts";
 export type { GatewayPorts } from "./gateway/gateway-loop.ts";
 export type { LedgerEntry, StoredFencing } from "./gateway/power-command-ledger.ts";
-export { canConfirm, unusableReason } from "./gateway/power-command.ts";
+export { canBeChecked, canConfirm } from "./gateway/power-command.ts";
 export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";
+export { SBD_DEFAULT_TIMEOUTS } from "./sbd/disk-format.ts";
+export type { SbdTimeouts } from "./sbd/disk-format.ts";
+export { runProcedure } from "./sbd/disk-procedure.ts";
+export type {
+  DiskAccess,
+  DiskOutcome,
+  DiskPorts,
+  DiskResult,
+  Procedure,
+} from "./sbd/disk-procedure.ts";
+export { createDisk, inspectContent, listDisk, testMailbox } from "./sbd/maintenance.ts";
+export type { SbdListing } from "./sbd/maintenance.ts";
+export { claimMailbox, pollMailbox } from "./sbd/own-mailbox.ts";
+export type { MailboxOwner, MailboxReading } from "./sbd/own-mailbox.ts";
+export { runSbd } from "./sbd/sbd-driver.ts";
+export type { SbdSender } from "./sbd/sbd-driver.ts";

@@ -52,7 +52,11 @@ export class WatchdogQueries {
       if (!isAnswered) onAnswer(failure, watchdogView(replica, boot));
       isAnswered = true;
     };
-    if (this.#hasRead && this.#unanswered !== null)
+    // A node that is adding SBD to its notice waits for a read: the peer of a two-node cluster may
+    // hold that notice already, while this node would still confirm its own lease
+    const isAddingSbd =
+      noticeRequest.sbd !== undefined && watchdogView(replica, boot).announcedSbd === undefined;
+    if (this.#hasRead && this.#unanswered !== null && !isAddingSbd)
       loop.requestLease({ id: requestId, bootId: boot.bootId }, () => answer(null));
     this.#unanswered = requestId;
     loop.ask({ kind: "read", requestId }, ({ error }) => {

@@ -110,11 +110,13 @@ function summaryLines(status: ClusterStatus, time: TimeText): string[] {
 
 /** Lists the nodes that have a watchdog. Returns no line if there are none. */
 function watchdogLine({ nodes }: ClusterStatus): string[] {
-  const watched = nodes.filter(({ attributes, bootId }) => {
+  const watched = nodes.flatMap(({ name, attributes, bootId }) => {
     const notice = parseNotice(attributes[WATCHDOG_ATTRIBUTE] ?? null);
-    return notice !== null && notice.bootId === bootId;
+    if (notice === null || notice.bootId !== bootId) return [];
+    const { sbd } = notice;
+    return sbd === undefined ? name : `${name} (SBD ${sbd.mailboxes.length}/${sbd.deviceCount})`;
   });
-  const names = watched.map(({ name }) => name).join(", ");
+  const names = watched.join(", ");
   return names === "" ? [] : bullet(1, `Watchdogs: ${names}`);
 }
 

@@ -6,6 +6,7 @@ export type {
   WatchdogEffect,
   WatchdogInput,
   LeaseStatus,
+  SbdAnswer,
   WatchdogNoticeRequest,
 } from "./watchdog-core.ts";
 export { WatchdogLoop } from "./watchdog-loop.ts";

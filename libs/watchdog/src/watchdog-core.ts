@@ -5,7 +5,8 @@
  * The core repeatedly queries the node's status in the replicated state, confirmed by a majority.
  * Each answer grants a lease that counts from when the query was sent, and the device is fed only
  * while a lease is valid. The node also publishes a notice: its promise to reset within a given
- * time. Source: docs/adr/0024-watchdog.md.
+ * time. A node that watches SBD devices also feeds the device while its mailbox is clear
+ * (mailbox-lease.ts). Source: docs/adr/0024-watchdog.md, docs/adr/0030-sbd.md.
  *
  * Invariants:
  * - An answer grants no lease if it shows a fence intent, or a notice other than this node's
@@ -14,8 +15,11 @@
  * - A notice is published only while the device is armed.
  * - The device is disarmed only after the node has left the cluster and its notice is removed.
  */
+import { sbdWatchText } from "@quorate/cib";
 import type { MonotonicMs } from "@quorate/core";
 import { type LeaseBounds, resetsWithinMs } from "./lease-times.ts";
+import { MailboxLease } from "./mailbox-lease.ts";
+import type { MailboxEvent } from "./mailbox-reader.ts";
 
 /**
  * The node's status according to the cluster.
@@ -39,17 +43,29 @@ export interface WatchdogNoticeRequest {
   readonly resetsWithinMs: number | null;
   /** True if the promise to reset is withdrawn but the device is still running. */
   readonly isDisarming?: boolean;
+  /** The SBD mailboxes that the node watches, as `sbdWatchText` formats them. */
+  readonly sbd?: string;
+}
+
+/** What an answer of the cluster says about SBD. */
+export interface SbdAnswer {
+  /** True if the cluster's feature level allows a notice that names SBD devices. */
+  readonly acceptsSbd?: boolean;
+  /** The SBD part of this boot's notice according to the replicated state, if it has one. */
+  readonly announcedSbd?: string;
 }
 
 export type WatchdogInput =
   | { readonly kind: "tick" }
-  | (LeaseBounds & {
-      readonly kind: "answer";
-      readonly askedAtMs: MonotonicMs;
-      readonly standing: LeaseStatus;
-      /** The reset time promised for this boot according to the replicated state, or null. */
-      readonly announcedMs: number | null;
-    })
+  | MailboxEvent
+  | (LeaseBounds &
+      SbdAnswer & {
+        readonly kind: "answer";
+        readonly askedAtMs: MonotonicMs;
+        readonly standing: LeaseStatus;
+        /** The reset time promised for this boot according to the replicated state, or null. */
+        readonly announcedMs: number | null;
+      })
   /** The answer to `arm`. `timeoutMs` is the value read back from the device. */
   | { readonly kind: "armed"; readonly timeoutMs: number }
   | { readonly kind: "notArmed"; readonly why: string };
@@ -80,6 +96,8 @@ export type WatchdogEffect =
 export interface WatchdogCoreConfig {
   readonly leaseMs: number;
   readonly timeoutMs: number;
+  /** The number of SBD devices. Default: none. */
+  readonly sbdDeviceCount?: number;
 }
 
 /** A device that could not be used is tried again after this time. */
@@ -122,10 +140,19 @@ export class WatchdogCore {
   #previousLeaseMs: number | null = null;
   #isPetted = false;
   #refused = "";
+  readonly #mailboxes: MailboxLease;
+  /** The number of the notice in the last query. */
+  #askedNumber = 0;
 
   constructor(config: WatchdogCoreConfig) {
     this.#config = config;
     this.#leaseMs = config.leaseMs;
+    this.#mailboxes = new MailboxLease(config.sbdDeviceCount ?? 0);
+  }
+
+  /** True if the SBD mailboxes must be read. */
+  get watchesSbd(): boolean {
+    return this.#device === "armed" && !this.#mustReset && this.#mailboxes.isWanted;
   }
 
   /** True if the device is armed, so that the machine will be reset if this process exits. */
@@ -143,6 +170,15 @@ export class WatchdogCore {
         return this.#onArmed(input.timeoutMs, nowMs);
       case "notArmed":
         return this.#onRefusal(input.why, nowMs);
+      case "mailboxClaimed":
+        this.#mailboxes.onClaimed(input.device, input.mailbox);
+        return [];
+      case "mailboxClear":
+        this.#mailboxes.onClear(input.mailbox, input.readAtMs);
+        return [];
+      case "mailboxFatal":
+        this.#mustReset = true;
+        return [logEffect("error", `${input.description}: letting the watchdog reset this node`)];
     }
   }
 
@@ -151,6 +187,8 @@ export class WatchdogCore {
     const everyMs = Math.min(ASK_MS_MAX, this.#leaseMs / QUERIES_PER_LEASE);
     if (this.#mustReset || nowMs - this.#askedAtMs < everyMs) return effects;
     this.#askedAtMs = nowMs;
+    this.#followMailboxes();
+    this.#askedNumber = this.#noticeRequest.number;
     const isDisarming = this.#device === "armed" && this.#noticeRequest.resetsWithinMs === null;
     const noticeRequest = isDisarming
       ? { ...this.#noticeRequest, isDisarming }
@@ -160,11 +198,29 @@ export class WatchdogCore {
 
   #pet(nowMs: MonotonicMs): readonly WatchdogEffect[] {
     if (this.#device !== "armed") return [];
-    const holds = !this.#mustReset && nowMs < this.#untilMs;
+    const about = { requested: this.#noticeRequest.sbd, restMs: this.#restMs };
+    const mayLive = nowMs < this.#untilMs || this.#mailboxes.holds(nowMs, about);
+    const holds = !this.#mustReset && mayLive;
     const changed = holds !== this.#isPetted;
     this.#isPetted = holds;
-    if (holds) return [{ kind: "pet" }, ...(changed ? [logEffect("info", PETTED)] : [])];
-    return changed ? [logEffect("error", LAPSED)] : [];
+    if (!changed) return holds ? [{ kind: "pet" }] : [];
+    const [petted, lapsed] = this.watchesSbd ? [PETTED_SBD, LAPSED_SBD] : [PETTED, LAPSED];
+    return holds ? [{ kind: "pet" }, logEffect("info", petted)] : [logEffect("error", lapsed)];
+  }
+
+  /**
+   * Puts the current mailboxes into the notice. A notice that was sent is changed only after it is
+   * committed, because it could otherwise reach the log after its successor.
+   */
+  #followMailboxes(): void {
+    const { number, resetsWithinMs: withinMs, sbd } = this.#noticeRequest;
+    if (withinMs === null || (!this.#isWritten && number === this.#askedNumber)) return;
+    if (sbd !== this.#wantedSbd) this.#setNotice(withinMs);
+  }
+
+  get #wantedSbd(): string | undefined {
+    const watch = this.#mailboxes.wanted(this.#restMs);
+    return watch === null ? undefined : sbdWatchText(watch);
   }
 
   #onAnswer(answer: Answer, nowMs: MonotonicMs): readonly WatchdogEffect[] {
@@ -172,6 +228,7 @@ export class WatchdogCore {
     if (this.#mustReset) return [];
     if (standing === "sentenced") return this.#onFenceIntent();
     if (standing === "out") return [];
+    this.#mailboxes.onAnswer(answer);
     // A previous process may have left the device running
     const isWanted = standing === "member" || announcedMs !== null;
     if (this.#device === "off") {
@@ -182,7 +239,7 @@ export class WatchdogCore {
       return [{ kind: "arm", timeoutMs: announcedMs === null ? this.#config.timeoutMs : null }];
     }
     if (this.#device === "arming") return [];
-    this.#trackNotice(announcedMs);
+    this.#trackNotice(answer);
     this.#extend(answer);
     if (standing === "left") return this.#withdraw(announcedMs);
     return [...this.#announce(), ...this.#followBounds(answer)];
@@ -241,14 +298,17 @@ export class WatchdogCore {
    * promise is later removed or changed, the request gets a new number, so that the promise is
    * written again.
    */
-  #trackNotice(announcedMs: number | null): void {
-    const isThere = announcedMs === this.#noticeRequest.resetsWithinMs;
+  #trackNotice({ announcedMs, announcedSbd }: Answer): void {
+    const { resetsWithinMs: withinMs, sbd } = this.#noticeRequest;
+    const isThere = announcedMs === withinMs && announcedSbd === sbd;
     if (isThere) this.#isWritten = true;
     else if (this.#isWritten) this.#setNotice(this.#noticeRequest.resetsWithinMs);
   }
 
   #setNotice(withinMs: number | null): void {
-    this.#noticeRequest = { number: this.#noticeRequest.number + 1, resetsWithinMs: withinMs };
+    const request = { number: this.#noticeRequest.number + 1, resetsWithinMs: withinMs };
+    const sbd = withinMs === null ? undefined : this.#wantedSbd;
+    this.#noticeRequest = sbd === undefined ? request : { ...request, sbd };
     this.#isWritten = false;
   }
 
@@ -311,6 +371,9 @@ export class WatchdogCore {
 const PETTED = "feeding the watchdog while the cluster confirms this node's membership";
 const LAPSED =
   "the lease has expired without a confirmation from the cluster: no longer feeding the watchdog";
+const PETTED_SBD = `${PETTED} or its SBD mailbox is clear`;
+const LAPSED_SBD =
+  "the lease has expired, and too few SBD devices are readable: no longer feeding the watchdog";
 const BEING_FENCED = "the cluster is fencing this node: letting the watchdog reset it";
 const CHANGED =
   "the watchdog's timeout has changed, so this node can no longer guarantee a reset within";

@@ -4,17 +4,20 @@
  * watchdog-core.ts.
  */
 import { type Log, type MonotonicMs, type Timers, reasonOf } from "@quorate/core";
+import type { DiskPorts } from "@quorate/fencing-gateway";
 import type { LeaseBounds } from "./lease-times.ts";
+import { MailboxReader, type SbdConfig } from "./mailbox-reader.ts";
 import {
   type WatchdogCoreConfig,
   type WatchdogEffect,
   type WatchdogInput,
   type LeaseStatus,
+  type SbdAnswer,
   WatchdogCore,
   type WatchdogNoticeRequest,
 } from "./watchdog-core.ts";
 
-export interface WatchdogVerdict extends LeaseBounds {
+export interface WatchdogVerdict extends LeaseBounds, SbdAnswer {
   readonly standing: LeaseStatus;
   /** The reset time promised for this boot according to the replicated state, or null. */
   readonly announcedMs: number | null;
@@ -37,6 +40,8 @@ export interface WatchdogPorts {
     noticeRequest: WatchdogNoticeRequest,
     onVerdict: (verdict: WatchdogVerdict) => void,
   ) => void;
+  /** Absent if the node has no SBD devices. */
+  readonly sbd?: SbdConfig & Pick<DiskPorts, "access">;
 }
 
 /** The device is fed this many times per timeout, because writes may be late on a busy machine. */
@@ -47,15 +52,30 @@ export class WatchdogLoop {
   readonly #ports: WatchdogPorts;
   readonly #core: WatchdogCore;
   readonly #everyMs: number;
+  readonly #reader: MailboxReader | null = null;
   #standing: LeaseStatus = "out";
   /** When the newest answered query was sent. */
   #confirmedAtMs: MonotonicMs = Number.NEGATIVE_INFINITY;
   #stopTicks = (): void => {};
 
-  constructor(config: WatchdogCoreConfig, ports: WatchdogPorts) {
+  constructor(config: Omit<WatchdogCoreConfig, "sbdDeviceCount">, ports: WatchdogPorts) {
     this.#ports = ports;
-    this.#core = new WatchdogCore(config);
+    const { timers, log, sbd } = ports;
+    this.#core = new WatchdogCore({ ...config, sbdDeviceCount: sbd?.paths.length ?? 0 });
     this.#everyMs = Math.min(PET_MS_MAX, config.timeoutMs / PETS_PER_TIMEOUT);
+    if (sbd === undefined) return;
+    const { access, ...own } = sbd;
+    this.#reader = new MailboxReader(own, {
+      access,
+      timers,
+      log,
+      onEvent: (event) => this.#feed(event),
+    });
+  }
+
+  /** Describes the SBD devices that cannot be used now, or returns null. */
+  get sbdProblem(): string | null {
+    return this.#reader?.problem ?? null;
   }
 
   /** True if the device is armed, so that the machine will be reset if this process exits. */
@@ -79,11 +99,16 @@ export class WatchdogLoop {
   }
 
   start(): void {
-    this.#stopTicks = this.#ports.timers.every(this.#everyMs, () => this.#feed({ kind: "tick" }));
+    this.#stopTicks = this.#ports.timers.every(this.#everyMs, () => {
+      this.#feed({ kind: "tick" });
+      if (this.#core.watchesSbd) this.#reader?.tick();
+      else this.#reader?.stop();
+    });
   }
 
   stop(): void {
     this.#stopTicks();
+    this.#reader?.stop();
   }
 
   #feed(input: WatchdogInput): void {

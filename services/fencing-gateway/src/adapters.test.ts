@@ -25,7 +25,7 @@ test.each(["external/cloud", "fence_cloud"])(
   },
 );
 
-/** An sbd agent would report success while the node keeps running, so it must never be called. */
+/** The agents report success while the node keeps running, so the built-in driver replaces them. */
 test.each(["external/sbd", "fence_sbd"])("%s fails without being called", async (agent) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-sbd-"));
   mkdirSync(join(folder, "external"));

@@ -1,6 +1,14 @@
 /** Combines all device adapters into one, which dispatches on the agent name. */
+import { existsSync } from "node:fs";
+import { hostname } from "node:os";
 import { QuorateError } from "@quorate/core";
-import { unusableReason } from "@quorate/fencing-gateway";
+import {
+  CMAPCTL,
+  CMAPCTL_REMEDY,
+  type SbdSender,
+  isSbd,
+  needsCmapctl,
+} from "@quorate/fencing-gateway";
 import { runProcess } from "@quorate/runtime";
 import { driveApcMenu } from "./apc/apc-pdu-ssh-driver.ts";
 import { createApcPduSnmp } from "./apc/apc-pdu-snmp.ts";
@@ -10,6 +18,7 @@ import { createExternalPlugins } from "./agents/external-plugin.ts";
 import { createFenceAgents } from "./agents/fence-agent.ts";
 import { createHybrid } from "./agents/snmp-with-ssh-fallback.ts";
 import { withHostListCache } from "./agents/host-list-cache.ts";
+import { createSbdAdapter } from "./sbd-adapter.ts";
 import { withSecretFiles } from "./secrets.ts";
 import { createSshDevice } from "./ssh/ssh-device.ts";
 
@@ -22,6 +31,8 @@ export function createAdapters(options: {
   readonly agentDirectories: readonly string[];
   /** Path of a file with environment variables for all agents. Default: none. */
   readonly environment?: string;
+  /** This node's name and SBD devices. Default: the host name, and no devices. */
+  readonly sbd?: Omit<SbdSender, "nonce">;
 }): DeviceAdapter {
   const { environment = "" } = options;
   const secrets = { secretScript: readSecretScript };
@@ -36,18 +47,22 @@ export function createAdapters(options: {
   const agents = createFenceAgents({ directories: options.agentDirectories, environment });
   const directories = [...options.agentDirectories, PLUGIN_DIRECTORY];
   const plugins = withHostListCache(createExternalPlugins({ directories, environment }));
+  const sbd = createSbdAdapter(options.sbd ?? { node: hostname(), paths: [] });
   const adapterOf = (agent: string): DeviceAdapter => {
+    if (isSbd({ agent })) return sbd;
     const isPlugin = agent.startsWith("external/");
     return own.get(agent) ?? (isPlugin ? plugins : agents);
   };
   const all: DeviceAdapter = {
     run: (run, signal) => {
-      const useless = unusableReason(run.device);
-      if (useless !== null) return Promise.resolve({ kind: "failed", detail: useless });
+      if (needsCmapctl(run.device) && !existsSync(CMAPCTL)) {
+        const detail = `${CMAPCTL} is missing: ${CMAPCTL_REMEDY}`;
+        return Promise.resolve({ kind: "failed", detail });
+      }
       return adapterOf(run.device.agent).run(run, signal);
     },
     close: () => {
-      for (const adapter of [...own.values(), agents, plugins]) adapter.close();
+      for (const adapter of [...own.values(), agents, plugins, sbd]) adapter.close();
     },
   };
   const { CREDENTIALS_DIRECTORY: credentials } = process.env;

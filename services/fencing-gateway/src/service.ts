@@ -63,7 +63,8 @@ export function createFencingGateway({
 }: ServiceOptions): FencingGateway {
   const readiness = createReadiness(["rpc", "store"], { others: ["bus"] });
   const { fenceAgents: agentDirectories, agentEnvironment: environment } = config.paths;
-  const adapters = createAdapters({ agentDirectories, environment });
+  const sbd = { node: config.node, paths: config.watchdog.sbdDevices };
+  const adapters = createAdapters({ agentDirectories, environment, sbd });
   let lock: ServiceLock | null = null;
   let parts: { store: Store; gateway: Gateway; bus: Bus; rpc: RpcServer } | null = null;
   return {

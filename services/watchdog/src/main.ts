@@ -3,6 +3,7 @@ import {
   createRpcClient,
   lockService,
   notifySystemd,
+  openDirectDisks,
   readBootId,
   runUntilSignal,
   serviceAddress,
@@ -21,7 +22,8 @@ const STOP_DEADLINE_MS = 10_000;
 const ANSWER_MS = 2_000;
 
 const { config, log, settings } = startService("watchdog");
-const { device, leaseMs, timeoutMs } = config.watchdog;
+const { device, leaseMs, timeoutMs, sbdDevices: paths } = config.watchdog;
+const disks = openDirectDisks();
 let service: WatchdogService | null = null;
 
 await runUntilSignal({
@@ -41,20 +43,36 @@ await runUntilSignal({
       timeoutMs,
       device: openWatchdog({ device }),
       log,
-      ask: async (session, { number, resetsWithinMs, isDisarming = false }) => {
-        const noticeRequest = resetsWithinMs === null ? {} : { resetsWithinMs };
-        const request = { bootId, session, number, disarming: isDisarming, ...noticeRequest };
+      ...(paths.length === 0
+        ? {}
+        : { sbd: { node: config.node, bootId, paths, access: disks.access } }),
+      ask: async (session, { number, resetsWithinMs, isDisarming = false, sbd }, sbdProblem) => {
+        const request = {
+          bootId,
+          session,
+          number,
+          disarming: isDisarming,
+          resetsWithinMs: resetsWithinMs ?? undefined,
+          sbd,
+          sbdProblem: sbdProblem ?? undefined,
+        };
         const answer = await strictUnaryCall(client, "mayLive", request, ANSWER_MS);
         const standing = standingFromProto(answer.standing);
+        const { announcedSbd = null } = answer;
         return {
           standing,
           announcedMs: answer.announcedMs ?? null,
           leastLeaseMs: answer.leastLeaseMs ?? 0,
           resetsWithinMsMax: answer.resetsWithinMsMax ?? Number.POSITIVE_INFINITY,
+          acceptsSbd: answer.acceptsSbd === true,
+          ...(announcedSbd === null ? {} : { announcedSbd }),
         };
       },
     });
     service.start();
   },
-  stop: [["close the watchdog", async () => service?.close()]],
+  stop: [
+    ["close the watchdog", async () => service?.close()],
+    ["close the SBD devices", async () => disks.close()],
+  ],
 });

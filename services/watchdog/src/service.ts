@@ -6,7 +6,12 @@
 import { randomUUID } from "node:crypto";
 import { uptime } from "node:os";
 import { reasonOf } from "@quorate/core";
-import { WatchdogLoop, type WatchdogVerdict, type WatchdogNoticeRequest } from "@quorate/watchdog";
+import {
+  WatchdogLoop,
+  type WatchdogPorts,
+  type WatchdogVerdict,
+  type WatchdogNoticeRequest,
+} from "@quorate/watchdog";
 import { type Logger, systemTimers } from "@quorate/runtime";
 import type { WatchdogDevice } from "./device.ts";
 
@@ -14,8 +19,16 @@ export interface WatchdogServiceOptions {
   readonly leaseMs: number;
   readonly timeoutMs: number;
   readonly device: WatchdogDevice;
-  /** Queries this node's policy-engine. Rejects on a timeout. */
-  readonly ask: (session: string, noticeRequest: WatchdogNoticeRequest) => Promise<WatchdogVerdict>;
+  readonly sbd?: NonNullable<WatchdogPorts["sbd"]>;
+  /**
+   * Queries this node's policy-engine, and reports SBD devices that cannot be used. Rejects on a
+   * timeout.
+   */
+  readonly ask: (
+    session: string,
+    noticeRequest: WatchdogNoticeRequest,
+    sbdProblem: string | null,
+  ) => Promise<WatchdogVerdict>;
   readonly log: Logger;
   /** The clock. Default: the time since boot, including time spent suspended. */
   readonly nowMs?: () => number;
@@ -38,14 +51,15 @@ const DISARM_MS = 8_000;
 const POLL_MS = 100;
 
 export function createWatchdogService(options: WatchdogServiceOptions): WatchdogService {
-  const { leaseMs, timeoutMs, device, ask, log } = options;
+  const { leaseMs, timeoutMs, device, sbd, ask, log } = options;
   const nowMs = options.nowMs ?? ((): number => uptime() * 1_000);
   const session = randomUUID();
-  const loop = new WatchdogLoop(
+  const loop: WatchdogLoop = new WatchdogLoop(
     { leaseMs, timeoutMs },
     {
       timers: systemTimers({ nowMs, wallMs: () => Date.now() }),
       log,
+      ...(sbd === undefined ? {} : { sbd }),
       device: {
         pet: () => device.pet(),
         disarm: () => device.disarm(),
@@ -56,7 +70,7 @@ export function createWatchdogService(options: WatchdogServiceOptions): Watchdog
           ),
       },
       ask: (noticeRequest, onVerdict) =>
-        void ask(session, noticeRequest).then(onVerdict, (error: unknown) =>
+        void ask(session, noticeRequest, loop.sbdProblem).then(onVerdict, (error: unknown) =>
           log.debug({ why: reasonOf(error) }, "the lease request got no answer"),
         ),
     },

@@ -24,9 +24,7 @@ test.each([
   {
     name: "sbd",
     resources: `<primitive id="s" class="stonith" type="external/sbd"/>`,
-    want: [
-      '/cib/configuration//primitive[@id="s"]: sbd could report a running node as fenced, because the sbd daemon does not run with this cluster; this release supports that only in simulation',
-    ],
+    want: [],
   },
   {
     name: "a guest node",

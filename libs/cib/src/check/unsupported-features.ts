@@ -89,15 +89,22 @@ export function unfinishedUpgradeErrors(root: XmlElement): Issue[] {
     .map((element) => liveIssue("error", element, message));
 }
 
+/** Returns an error for each SBD fence device, for a cluster below the feature level of SBD. */
+export function sbdUpgradeErrors(root: XmlElement): Issue[] {
+  const message =
+    "SBD is not available until all nodes are upgraded; then run `quorate upgrade finish`";
+  return [...descendants(child(root, "configuration") ?? root)]
+    .filter((element) => attribute(element, "class") === "stonith")
+    .filter((element) => ["external/sbd", "fence_sbd"].includes(attribute(element, "type") ?? ""))
+    .map((element) => liveIssue("error", element, message));
+}
+
 function liveProblem(element: XmlElement): string | null {
   const is = (name: string, value: string): boolean => attribute(element, name) === value;
   switch (element.name) {
     case "bundle":
       return "bundles cannot run in a live cluster yet";
     case "primitive":
-      if (is("class", "stonith") && (is("type", "external/sbd") || is("type", "fence_sbd"))) {
-        return "sbd could report a running node as fenced, because the sbd daemon does not run with this cluster";
-      }
       return is("class", "ocf") && is("provider", "pacemaker") && is("type", "remote")
         ? "remote nodes cannot run in a live cluster yet"
         : null;

@@ -1,5 +1,7 @@
 /** Warnings that follow from a fence agent's capabilities, without contacting any device. */
-import { canConfirm, deviceCommand, unusableReason } from "../gateway/power-command.ts";
+import { canConfirm, deviceCommand } from "../gateway/power-command.ts";
+import { isSbd, sbdProblems } from "./sbd-device.ts";
+import { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl } from "./scsi-device.ts";
 import type { FenceDevice } from "../types.ts";
 
 /** The actions that each agent lists in its meta-data, keyed by agent name. */
@@ -28,8 +30,8 @@ const UNCONFIRMED =
  */
 export function agentProblems(device: FenceDevice, declared: AgentActions): readonly string[] {
   const { agent } = device;
-  const useless = unusableReason(device);
-  if (useless !== null) return [`can never fence a node: ${useless}`];
+  if (isSbd(device)) return sbdProblems(device);
+  if (needsCmapctl(device)) return [`cannot fence without ${CMAPCTL}: ${CMAPCTL_REMEDY}`];
   if (!canConfirm(device)) return [UNCONFIRMED];
   const { name, verified } = deviceCommand("reboot", device);
   const believed =

@@ -8,6 +8,7 @@ import { parseDurationMs } from "./duration.ts";
 import { type HostArgument, readHostArgument } from "./host-argument.ts";
 import { type Plug, parseHostList, parseHostMap } from "./host-map.ts";
 import { switchesOneMachine } from "./bmc-agents.ts";
+import { isSbd } from "./sbd-device.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
 
 /** How to find out whether a device can fence a node. */
@@ -49,7 +50,7 @@ export function readDeviceOptions(device: FenceDevice): DeviceOptions {
     hostCheck: hostCheckOf(device.agent, given, hostMap.size + hostList.length > 0),
     isCheckGiven: given !== null,
     hostArgument: readHostArgument(parameters),
-    actionLimit: readActionLimit(parameters["pcmk_action_limit"]),
+    actionLimit: readActionLimit(parameters["pcmk_action_limit"], isSbd(device) ? 0 : 1),
   };
 }
 
@@ -95,6 +96,8 @@ export function fencingDelayMs(device: FenceDevice, target: NodeName, chance: nu
  */
 function hostCheckOf(agent: string, given: HostCheck | null, isListed: boolean): HostCheck {
   if (given === "none") return given;
+  // The target's watchdog notice says whether SBD can fence it
+  if (isSbd({ agent })) return isListed || given === "static-list" ? "static-list" : "none";
   // A BMC's status would report success for any node name, so use only the configured hosts.
   // device-warnings.ts warns if there are none.
   if (switchesOneMachine(agent)) return "static-list";
@@ -107,8 +110,9 @@ function readHostCheck(text: string): HostCheck | null {
   return HOST_CHECKS.find((check) => check === text.toLowerCase()) ?? null;
 }
 
-function readActionLimit(text: string | undefined): number {
-  if (text === undefined || !/^-?\d+$/.test(text)) return 1;
+/** SBD has no limit by default, because each node has its own mailbox. */
+function readActionLimit(text: string | undefined, byDefault: number): number {
+  if (text === undefined || !/^-?\d+$/.test(text)) return byDefault;
   const limit = Number(text);
   if (limit < 0) return 0;
   return Math.max(limit, 1);

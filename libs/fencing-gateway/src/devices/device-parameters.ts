@@ -3,6 +3,8 @@
  * "Special Meta-Attributes for Fencing Resources"; the meta-data of `fence_apc` and
  * `fence_apc_snmp`, whose parameters the built-in devices accept.
  */
+import { SBD_AGENTS, isSbd } from "./sbd-device.ts";
+
 export interface DeviceParameter {
   readonly name: string;
   readonly required: boolean;
@@ -53,6 +55,12 @@ const SNMP = words(`
 const SSH = words("hostkey ssh_path telnet_path");
 const HYBRID = words("snmp_user snmp_pass ssh_user ssh_pass ssh_port");
 
+/** The SBD driver reads `devices`, `sbd_device` and `delay`, and ignores the others. */
+const SBD = words(`
+  devices sbd_device method sbd_path crashdump timeout_bypass quiet verbose verbose_level debug
+  debug_file plug_separator separator disable_timeout login_timeout power_timeout power_wait
+  shell_timeout stonith_status_sleep retry_on delay`);
+
 const BUILT_IN: ReadonlyMap<string, readonly string[]> = new Map([
   ["apc-pdu-snmp", [...COMMON, ...SNMP]],
   ["apc-pdu-ssh", [...COMMON, ...SSH, ...HYBRID]],
@@ -61,10 +69,11 @@ const BUILT_IN: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** Device types that the fencing-gateway drives directly, without an external agent. */
-export const BUILT_IN_DEVICES: readonly string[] = [...BUILT_IN.keys()];
+export const BUILT_IN_DEVICES: readonly string[] = [...BUILT_IN.keys(), ...SBD_AGENTS];
 
 /** Returns null if the device type is not built into the fencing-gateway. */
 export function builtInDeviceParameters(agent: string): readonly DeviceParameter[] | null {
+  if (isSbd({ agent })) return SBD.map(optional);
   const names = BUILT_IN.get(agent);
   if (names === undefined) return null;
   const address = { ...optional("ip"), required: true, obsoletes: "ipaddr" };

@@ -105,16 +105,23 @@ test("warns about a plug-in that cannot read the power state", () => {
   ]);
 });
 
-test.each(["external/sbd", "fence_sbd"])(
-  "warns that %s cannot fence without the sbd daemon",
-  (agent) => {
-    const device = pdu("pcmk_host_list=node1,node2").replace("fence_x", agent);
-    expect(messages(device)).toEqual([
-      `fence device pdu can never fence a node: ${agent} needs ` +
-        "the sbd daemon, which does not run with this cluster",
-    ]);
-  },
-);
+test.each(["external/sbd", "fence_sbd"])("%s covers all nodes, and needs usable paths", (agent) => {
+  const sbd = (parameters: string): string => pdu(parameters).replace("fence_x", agent);
+  expect(messages(sbd("sbd_device=/dev/a;/dev/b"))).toEqual([]);
+  expect(messages(sbd("devices=/a,/b,/c,/d"))).toEqual([expect.stringMatching(/names 4 disks/)]);
+  expect(messages(sbd("devices=sdb"))).toEqual([expect.stringMatching(/the disk "sdb"/)]);
+});
+
+test("warns about fence_scsi unless it has its keys without Corosync", () => {
+  const warnings = (agent: string, parameters: string): readonly string[] =>
+    messages(pdu(`pcmk_host_list=node1 ${parameters}`.trim()).replace("fence_x", agent), {
+      nodes: ["node1"],
+    });
+  expect(warnings("fence_scsi", "")).toEqual([expect.stringMatching(/corosync-cmapctl.*key=KEY/)]);
+  expect(warnings("fence_scsi", "key=1a")).toEqual([]);
+  expect(warnings("fence_scsi", "corosync_cmap_path=/opt/keys")).toEqual([]);
+  expect(warnings("fence_mpath", "")).toEqual([]);
+});
 
 test("warns that a fixed plug overrides the host map", () => {
   const warnings = messages(pdu("port=7 pcmk_host_map=node1:1"), { nodes: ["node1"] });

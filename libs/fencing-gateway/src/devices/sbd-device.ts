@@ -1,5 +1,6 @@
 /** The SBD fence device in the CIB, and what a request tells its driver about the target. */
 import {
+  SBD_DEVICES_MAX,
   type SbdWatch,
   type WatchdogNotice,
   type XmlElement,
@@ -28,6 +29,17 @@ export function isSbd({ agent }: Pick<FenceDevice, "agent">): boolean {
 export function sbdPaths({ parameters }: FenceDevice): readonly string[] {
   const text = parameters["devices"] || parameters["sbd_device"] || "";
   return [...new Set(text.split(/[\s,;]+/).filter((path) => path !== ""))];
+}
+
+/** Returns the warnings about an SBD device's parameters. Each completes "fence device ID ...". */
+export function sbdProblems(device: FenceDevice): readonly string[] {
+  const paths = sbdPaths(device);
+  if (paths.length > SBD_DEVICES_MAX) {
+    return [`can never fence a node: it names ${paths.length} disks, and SBD allows 1 to 3`];
+  }
+  return paths
+    .filter((path) => !path.startsWith("/"))
+    .map((path) => `cannot use the disk "${path}": expected a path such as /dev/disk/by-id/NAME`);
 }
 
 /** Returns the notice of a boot that SBD can fence, or the reason why SBD cannot. */

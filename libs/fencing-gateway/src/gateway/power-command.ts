@@ -3,6 +3,7 @@
  * confirm that command.
  */
 import { type ActionOptions, readActionOptions } from "../devices/device-options.ts";
+import { isSbd } from "../devices/sbd-device.ts";
 import type { FenceAction, FenceDevice } from "../types.ts";
 
 export interface DeviceCommand extends ActionOptions {
@@ -22,22 +23,16 @@ const IPMI_PLUGIN = "external/ipmi";
 /**
  * True if the device's `status` action can confirm a power command. False for cluster-glue plug-ins
  * (except external/ipmi), whose `status` reports the health of the device and not the machine's
- * power.
+ * power, and for SBD, which cannot see the power.
  */
 export function canConfirm({ agent }: FenceDevice): boolean {
+  if (isSbd({ agent })) return false;
   return !agent.startsWith("external/") || agent === IPMI_PLUGIN;
 }
 
-/**
- * These agents write a poison pill to a shared disk and report success. A node that does not read
- * the disk keeps running.
- */
-const POISON_PILLS: ReadonlySet<string> = new Set(["external/sbd", "fence_sbd"]);
-
-/** Returns the reason why the device must never be used for fencing, or null if it is usable. */
-export function unusableReason({ agent }: FenceDevice): string | null {
-  if (!POISON_PILLS.has(agent)) return null;
-  return `${agent} needs the sbd daemon, which does not run with this cluster`;
+/** True if the device's `status` action shows whether the device could fence a node. */
+export function canBeChecked(device: FenceDevice): boolean {
+  return canConfirm(device) || isSbd(device);
 }
 
 /**

@@ -5,7 +5,7 @@ import {
   type FenceLevel,
   type DeviceCheckRecord,
   DEVICE_CHECK_ATTRIBUTE,
-  canConfirm,
+  canBeChecked,
   formatDeviceCheck,
 } from "@quorate/fencing-gateway";
 import { type Command, ownAlarm } from "@quorate/replica";
@@ -34,7 +34,7 @@ export function isPlanProven(
   results: readonly DeviceCheckResult[],
 ): boolean {
   const isProven = (device: FenceDevice): boolean =>
-    !canConfirm(device) || results.some((one) => one.device === device.id && one.isProven);
+    !canBeChecked(device) || results.some((one) => one.device === device.id && one.isProven);
   return plan.some((level) => level.every((part) => part.some(isProven)));
 }
 

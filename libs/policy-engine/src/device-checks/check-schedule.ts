@@ -11,7 +11,7 @@ import {
   type FenceLevel,
   type DeviceCheckRecord,
   DEVICE_CHECK_ATTRIBUTE,
-  canConfirm,
+  canBeChecked,
   fenceDevices,
   fencePlan,
   isFencingEnabled,
@@ -118,7 +118,7 @@ export class DeviceCheckSchedule {
     const { cib } = replica;
     const plan = fencePlan({ cib, target: node, devices: fenceDevices(cib.root) });
     const left = planFenceTest(replica, null).steps.filter(
-      ({ target, device }) => target === node && canConfirm(device),
+      ({ target, device }) => target === node && canBeChecked(device),
     );
     if (left.length > 0) return { node, plan, left, results: [] };
     // The node has no device that reports status, or no gateway. Separate warnings report both

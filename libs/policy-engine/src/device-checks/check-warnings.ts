@@ -1,5 +1,5 @@
 /** Warns about members whose fence devices failed their check or have not been checked recently. */
-import { canConfirm, fenceDevices, fencePlan, isFencingEnabled } from "@quorate/fencing-gateway";
+import { canBeChecked, fenceDevices, fencePlan, isFencingEnabled } from "@quorate/fencing-gateway";
 import { lastDeviceCheck } from "./check-schedule.ts";
 import type { Replica } from "@quorate/replica";
 
@@ -23,7 +23,7 @@ export function deviceCheckWarnings(
   const devices = fenceDevices(cib.root);
   return view.members.flatMap(({ node }) => {
     const ways = fencePlan({ cib, target: node, devices }).flat(2);
-    if (!ways.some((device) => canConfirm(device))) return [];
+    if (!ways.some((device) => canBeChecked(device))) return [];
     const check = lastDeviceCheck(replica, node);
     if (check !== null && check.failedSinceMs !== null) {
       const age = ageText(wallMs - check.failedSinceMs);

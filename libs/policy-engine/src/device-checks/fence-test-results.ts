@@ -5,7 +5,7 @@
 import type { NodeName } from "@quorate/core";
 import {
   DEVICE_CHECK_ATTRIBUTE,
-  canConfirm,
+  canBeChecked,
   fenceDevices,
   fencePlan,
   isFencingEnabled,
@@ -56,7 +56,7 @@ function nodeChanges(
   }
   const unasked = plan
     .flat(2)
-    .filter((device) => canConfirm(device) && !results.some((one) => one.device === device.id))
+    .filter((device) => canBeChecked(device) && !results.some((one) => one.device === device.id))
     .map(({ id }) => ({ node, device: id, gateway: null, isProven: true, detail: "" }));
   const isRecorded = (before?.failedSinceMs ?? null) !== null;
   if (isRecorded || isPlanProven(plan, [...results, ...unasked])) return [];

@@ -2,13 +2,18 @@
  * Tests the fence devices without switching any power. Each node's power status is read through the
  * gateway that would fence the node, and is compared with whether the node is actually running.
  */
+import { clusterValue } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import {
   type FenceDevice,
   type FenceReply,
+  deviceTimes,
   disabledDevicesGap,
   fenceDevices,
   fencePlan,
+  isSbd,
+  sbdNoticeOf,
+  withSbdTarget,
 } from "@quorate/fencing-gateway";
 import { type Replica, isStartedOn } from "@quorate/replica";
 
@@ -52,20 +57,39 @@ export function planFenceTest(replica: Replica, only: string | null): FenceTestP
       const others = view.members.map(({ node }) => node).filter((node) => node !== target);
       const gateway = others.find((node) => isStartedOn(replica, device.id, node)) ?? others[0];
       if (gateway === undefined) gap(device.id, "no other node is available to fence it");
-      else steps.push({ target, device, gateway });
+      else steps.push({ target, device: withSbdNotice(replica, target, device), gateway });
     }
   }
   return { steps, gaps };
 }
 
+/** Lets the gateway check the target's SBD slots, and whether a fencing would have enough time. */
+function withSbdNotice(
+  { cib, nodes }: Replica,
+  target: NodeName,
+  device: FenceDevice,
+): FenceDevice {
+  if (!isSbd(device)) return device;
+  const bootId = nodes.get(target)?.bootId ?? null;
+  const deviceTimeoutMs = clusterValue(cib, "stonith-timeout");
+  const timeouts = (["reboot", "off"] as const).map(
+    (action) => deviceTimes(device, { action, target, deviceTimeoutMs }).commandMs,
+  );
+  const notice = sbdNoticeOf(cib.root, { node: target, bootId });
+  return withSbdTarget(device, { notice, fenceTimeoutMs: Math.min(...timeouts) });
+}
+
 /** `isAlive` is true if the target is known to be running. */
 export function judgeFenceTest(
-  { target: node, device: { id: device }, gateway }: FenceTestStep,
+  { target: node, device, gateway }: FenceTestStep,
   { outcome, powered, detail }: FenceReply,
   isAlive: boolean,
 ): DeviceCheckResult {
-  const about = { node, device, gateway };
+  const about = { node, device: device.id, gateway };
   if (outcome !== "succeeded" || powered === null) return { ...about, isProven: false, detail };
+  // Drop the gateway's prefix, "DEVICE plug NODE: status: "
+  if (isSbd(device))
+    return { ...about, isProven: true, detail: detail.replace(/^.*?: status.*?: /, "") };
   const power = `power ${powered ? "on" : "off"}`;
   if (powered || !isAlive) return { ...about, isProven: true, detail: power };
   const wrong = `${power}, but ${node} is running: the device controls a different machine`;

@@ -2,7 +2,7 @@
  * Computes the longest time that fencing a node may take, and finds inconsistent timeouts. It uses
  * the same timeouts as the DC (fence-operation.ts) and the gateway (device-action-timeouts.ts).
  */
-import { type Cib, clusterValue, noticeOf, watchdogWait } from "@quorate/cib";
+import { type Cib, clusterValue, leastWaitMs, noticeOf, watchdogWait } from "@quorate/cib";
 import type { NodeName } from "@quorate/core";
 import {
   type ActionAsked,
@@ -12,6 +12,7 @@ import {
   fenceDevices,
   fencePlan,
   isFencingEnabled,
+  isSbd,
   requestTimes,
   timeProblems,
 } from "@quorate/fencing-gateway";
@@ -66,13 +67,18 @@ export function fencingBudgets(cib: Cib, nodes: readonly NodeName[]): FencingBud
     return { devices: part.map(({ id }) => id), level, maxMs };
   };
   const budgets = nodes.map((node): FenceBudget => {
-    const steps = fencePlan({ cib, target: node, devices }).flatMap((level, at) => {
+    const plan = fencePlan({ cib, target: node, devices });
+    const steps = plan.flatMap((level, at) => {
       const action = level.length > 1 ? "off" : fencingAction(cib);
       const asked = { action, target: node, deviceTimeoutMs } as const;
       return level.map((part) => stepOf(part, at + 1, asked));
     });
     const devicesMs = steps.reduce((sum, { maxMs }) => sum + maxMs, 0);
-    const bootId = noticeOf(cib.root, node)?.bootId ?? null;
+    const notice = noticeOf(cib.root, node);
+    // The wait for the lease of a node that watches SBD runs while the devices are tried
+    if (notice?.sbd !== undefined && plan.flat(2).some(isSbd))
+      return { node, steps, maxMs: Math.max(devicesMs, leastWaitMs(notice)) };
+    const bootId = notice?.bootId ?? null;
     const wait = watchdogWait(cib.root, { node, bootId });
     if (!wait.ok) return { node, steps, maxMs: devicesMs };
     // The watchdog countdown runs while the devices are tried

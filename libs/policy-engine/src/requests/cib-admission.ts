@@ -11,8 +11,9 @@ import {
   liveErrors,
   parseXml,
   pauseToleranceErrors,
+  sbdUpgradeErrors,
 } from "@quorate/cib";
-import { type Result, UNFENCING_LEVEL } from "@quorate/core";
+import { type Result, SBD_LEVEL, UNFENCING_LEVEL } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
@@ -42,6 +43,7 @@ function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly strin
   return [
     ...liveErrors(root),
     ...(featureLevel < UNFENCING_LEVEL ? unfinishedUpgradeErrors(root) : []),
+    ...(featureLevel < SBD_LEVEL ? sbdUpgradeErrors(root) : []),
     ...watchdogErrors(root, cib.root),
     ...pauseToleranceErrors(root),
   ].map(({ path, message }) => `${path}: ${message}`);

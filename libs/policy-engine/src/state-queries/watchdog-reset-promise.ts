@@ -4,11 +4,19 @@
  * is stored as a transient attribute, so every Quorate version replicates it and a reboot clears
  * it.
  */
-import { WATCHDOG_ATTRIBUTE, disarmingText, noticeOf, noticeText } from "@quorate/cib";
-import type { BootId, NodeName, WallMs } from "@quorate/core";
+import {
+  WATCHDOG_ATTRIBUTE,
+  disarmingText,
+  noticeOf,
+  noticeText,
+  parseSbdWatch,
+  sbdWatchText,
+} from "@quorate/cib";
+import { type BootId, type NodeName, SBD_LEVEL, type WallMs } from "@quorate/core";
 import {
   type LeaseBounds,
   type LeaseStatus,
+  type SbdAnswer,
   type WatchdogNoticeRequest,
   leaseBounds,
 } from "@quorate/watchdog";
@@ -25,7 +33,7 @@ export interface NodeBoot {
   readonly bootId: BootId;
 }
 
-export interface WatchdogView extends LeaseBounds {
+export interface WatchdogView extends LeaseBounds, SbdAnswer {
   readonly standing: LeaseStatus;
   /**
    * The time within which the watchdog has promised to reset the node, or null if the watchdog has
@@ -41,10 +49,13 @@ export interface WatchdogView extends LeaseBounds {
 export function watchdogView(replica: Replica, { node, bootId }: NodeBoot): WatchdogView {
   const notice = noticeOf(replica.cib.root, node);
   const announcedMs = notice?.bootId === bootId ? notice.resetsWithinMs : null;
+  const sbd = notice?.bootId === bootId ? notice.sbd : undefined;
   return {
     standing: leaseStatusOf(replica, { node, bootId }),
     announcedMs,
     ...leaseBounds(replica.cib.root),
+    ...(replica.featureLevel >= SBD_LEVEL ? { acceptsSbd: true } : {}),
+    ...(sbd === undefined ? {} : { announcedSbd: sbdWatchText(sbd) }),
   };
 }
 
@@ -73,6 +84,10 @@ export function watchdogNotice(
   const { session, noticeRequest, atMs } = about;
   const standing = leaseStatusOf(replica, boot);
   if (standing !== "member" && standing !== "left") return null;
+  const { sbd } = noticeRequest;
+  // Never record a notice without its SBD part, because the watchdog alone would then be trusted
+  if (sbd !== undefined && (replica.featureLevel < SBD_LEVEL || parseSbdWatch(sbd) === null))
+    return null;
   const state = nodeState(replica.cib, node);
   const present = state === null ? null : transientAttributes(state).get(WATCHDOG_ATTRIBUTE);
   const value = attributeValue(noticeRequest, bootId);
@@ -85,9 +100,11 @@ export function watchdogNotice(
 }
 
 function attributeValue(
-  { resetsWithinMs, isDisarming }: WatchdogNoticeRequest,
+  { resetsWithinMs, isDisarming, sbd: sbdText = "" }: WatchdogNoticeRequest,
   bootId: BootId,
 ): string | null {
-  if (resetsWithinMs !== null) return noticeText({ bootId, resetsWithinMs });
+  const sbd = parseSbdWatch(sbdText);
+  if (resetsWithinMs !== null)
+    return noticeText({ bootId, resetsWithinMs, ...(sbd === null ? {} : { sbd }) });
   return isDisarming === true ? disarmingText(bootId) : null;
 }

@@ -114,6 +114,8 @@ export interface QuorateConfig {
     readonly device: string | null;
     readonly leaseMs: number;
     readonly timeoutMs: number;
+    /** The SBD devices whose mailbox this node watches. */
+    readonly sbdDevices: readonly string[];
   };
   readonly notifier: {
     readonly sinks: readonly SinkConfig[];
@@ -228,6 +230,7 @@ export const configSchema: z.ZodType<QuorateConfig> = z.strictObject({
       device: pathOrNull().default(null),
       leaseMs: integer(2_000, 600_000).default(10_000),
       timeoutMs: integer(2_000, 600_000).default(5_000),
+      sbdDevices: paths().default([]),
     })
     .prefault({}),
   notifier: z
@@ -293,6 +296,18 @@ export function crossFieldProblems(config: QuorateConfig): CrossFieldProblem[] {
     watchdog.timeoutMs % 1_000 === 0,
     ["watchdog", "timeoutMs"],
     `must be a whole number of seconds, got ${watchdog.timeoutMs}`,
+  );
+  const { sbdDevices } = watchdog;
+  demand(
+    sbdDevices.length <= 3 && new Set(sbdDevices).size === sbdDevices.length,
+    ["watchdog", "sbdDevices"],
+    `expected at most 3 different devices, got ${JSON.stringify(sbdDevices)}`,
+  );
+  demand(
+    sbdDevices.length === 0 || watchdog.device !== null,
+    ["watchdog", "sbdDevices"],
+    "SBD needs a watchdog that resets this node: set watchdog.device, such as /dev/watchdog",
+    ["watchdog", "device"],
   );
   demand(
     membership.deadTimeMs >= 3 * membership.beatIntervalMs,

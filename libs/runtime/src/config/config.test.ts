@@ -71,7 +71,7 @@ test("a minimal file gets every default", () => {
     },
     executor: { parallelMax: 16, membershipLossMs: 5_000, shutdownDeadlineMs: 30_000 },
     fencing: { rehearsalMinutes: 60 },
-    watchdog: { device: null, leaseMs: 10_000, timeoutMs: 5_000 },
+    watchdog: { device: null, leaseMs: 10_000, timeoutMs: 5_000, sbdDevices: [] },
     notifier: { sinks: [], retryMs: { first: 500, max: 30_000 }, timeoutMs: 10_000 },
     metrics: { listen: null },
     log: { level: "info" },
@@ -195,6 +195,16 @@ test.each([
     name: "a watchdog timeout with a fraction of a second",
     text: `${MINIMAL}watchdog: { timeoutMs: 5500 }\n`,
     want: ["quorate.yaml:8: watchdog.timeoutMs: must be a whole number of seconds, got 5500"],
+  },
+  {
+    name: "SBD devices without a watchdog",
+    text: `${MINIMAL}watchdog: { sbdDevices: [/dev/a] }\n`,
+    want: [/watchdog.sbdDevices: SBD needs a watchdog that resets this node/],
+  },
+  {
+    name: "the same SBD device twice",
+    text: `${MINIMAL}watchdog: { device: /dev/watchdog, sbdDevices: [/dev/a, /dev/a] }\n`,
+    want: [/watchdog.sbdDevices: expected at most 3 different devices/],
   },
   {
     name: "an invalid watchdog device",

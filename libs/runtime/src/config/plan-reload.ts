@@ -49,13 +49,20 @@ const USES: Readonly<Record<ServiceName, Use>> = {
     reloads: ["log", ...NETWORK],
   },
   "fencing-gateway": {
-    reads: [...COMMON, "paths.fenceAgents", "paths.agentEnvironment"],
+    reads: [...COMMON, "paths.fenceAgents", "paths.agentEnvironment", "watchdog.sbdDevices"],
     reloads: ["log", ...NETWORK],
   },
   notifier: { reads: [...COMMON, "nodes", "notifier"], reloads: ["log", "notifier", ...NETWORK] },
   watchdog: { reads: [...COMMON, "watchdog", "paths.bootId"], reloads: ["log", ...NETWORK] },
   node: {
-    reads: [...COMMON, ...POLICY_ENGINE_KEYS, "paths", "executor", "notifier"],
+    reads: [
+      ...COMMON,
+      ...POLICY_ENGINE_KEYS,
+      "paths",
+      "executor",
+      "notifier",
+      "watchdog.sbdDevices",
+    ],
     reloads: ["log", ...HEARTBEAT_KEYS, "notifier", ...NETWORK],
   },
 };

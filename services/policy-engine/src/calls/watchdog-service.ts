@@ -19,21 +19,29 @@ export interface WatchdogParts {
   readonly loop: WatchdogQueryLoop;
   readonly clock: Pick<Clock, "wallMs">;
   readonly log: Logger;
+  /** Receives the description of the SBD devices that the node cannot use, or null. */
+  readonly onSbdProblem?: (problem: string | null) => void;
 }
 
-export function createWatchdogService({ node, loop, clock, log }: WatchdogParts): {
+export function createWatchdogService({ node, loop, clock, log, onSbdProblem }: WatchdogParts): {
   readonly definition: typeof WatchdogServiceService;
   readonly implementation: WatchdogServiceServer;
 } {
   const queries = new WatchdogQueries(loop);
 
   function mayLive(request: MayLiveRequestProto): Promise<MayLiveResponseProto> {
-    const { bootId, session, number, resetsWithinMs = null, disarming } = request;
+    const { bootId, session, number, resetsWithinMs = null, disarming, sbd = null } = request;
+    onSbdProblem?.(request.sbdProblem ?? null);
     const question = {
       requestId: randomUUID(),
       boot: { node, bootId },
       session,
-      noticeRequest: { number, resetsWithinMs, isDisarming: disarming },
+      noticeRequest: {
+        number,
+        resetsWithinMs,
+        isDisarming: disarming,
+        ...(sbd === null ? {} : { sbd }),
+      },
       wallMs: () => clock.wallMs(),
     };
     return new Promise((resolve, reject) => {

@@ -23,7 +23,12 @@ export interface OwnSource {
   /** Returns the nodes that are blocked by a stalled write to their data disk. */
   readonly stalls: () => readonly DiskStall[];
   readonly configTrouble: () => readonly ServiceConfigProblems[];
+  /** The watchdog service's last report on the SBD devices that it cannot use. */
+  readonly sbdProblem?: string | null;
 }
+
+const SBD_ADVICE =
+  "With too few SBD devices, the node is reset if it loses quorum. Run `quorate sbd list` there";
 
 export function ownFindings({
   node,
@@ -33,6 +38,7 @@ export function ownFindings({
   disk,
   stalls,
   configTrouble,
+  sbdProblem = null,
 }: OwnSource): readonly Finding[] {
   const of = (kind: string, severity: Finding["severity"], text: string): Finding => {
     return { kind, severity, node, resource: null, text: `${node}: ${text}` };
@@ -44,6 +50,9 @@ export function ownFindings({
   return [
     ...(full === null ? [] : [of("disk", full.severity, full.text)]),
     ...stalls().map(diskStallFinding),
+    ...(sbdProblem === null
+      ? []
+      : [of("sbd", "warning", `SBD device ${sbdProblem}. ${SBD_ADVICE}`)]),
     ...(connected && !usesOwn
       ? [
           of(

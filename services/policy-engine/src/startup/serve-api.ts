@@ -71,7 +71,13 @@ export async function serveApi(options: StartOptions, given: ApiParts): Promise<
   };
   const services = servicesFor();
   const recovery = createRecoveryService({ engine, requests, bus, clock, log });
-  const watchdog = createWatchdogService({ node, loop, clock, log });
+  const watchdog = createWatchdogService({
+    node,
+    loop,
+    clock,
+    log,
+    onSbdProblem: given.onSbdProblem,
+  });
   const permanent = createPermanentAttributes(parts);
   const attributes = {
     node,

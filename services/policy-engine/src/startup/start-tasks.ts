@@ -23,6 +23,8 @@ export interface StartedTasks {
   readonly tasks: BackgroundTasks;
   readonly disk: ReturnType<typeof createDiskWatch>;
   readonly status: ReturnType<typeof createStatusReader>;
+  /** Receives the watchdog service's report on the SBD devices that it cannot use. */
+  readonly onSbdProblem: (problem: string | null) => void;
 }
 
 export function startTasks(options: StartOptions, parts: TaskParts): StartedTasks {
@@ -33,6 +35,8 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
   const disk = createDiskWatch({ path: config.paths.data, node, log });
   shutdown.on("disk monitor", () => disk.close());
   const stalls = (): readonly DiskStall[] => diskStalls(loop.latestReport, loop.diskWaitMs);
+  let sbdProblem: string | null = null;
+  const onSbdProblem = (problem: string | null): void => void (sbdProblem = problem);
   const tasks = new BackgroundTasks(
     {
       node,
@@ -48,6 +52,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
           engine,
           disk,
           stalls,
+          sbdProblem,
           bus: busState,
           busProblems: () => busConfig?.problems() ?? [],
           configTrouble: () => readConfigProblems(config.paths),
@@ -77,7 +82,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
       ...pauseNotes(engine.replica.cib),
     ],
   });
-  return { tasks, disk, status };
+  return { tasks, disk, status, onSbdProblem };
 }
 
 function networkFile({ config, shutdown }: StartOptions): NetworkFilePorts {

@@ -18,6 +18,8 @@ const NOTICE = "20000ms/d1";
 const PDU =
   '<primitive id="pdu" class="stonith" type="fence_x"><instance_attributes id="i">' +
   '<nvpair id="l" name="pcmk_host_list" value="d"/></instance_attributes></primitive>';
+const SBD = '<primitive id="sbd" class="stonith" type="external/sbd"/>';
+const WATCHING = `${NOTICE} sbd=12000ms/1/${"a".repeat(36)}:0`;
 
 /** Returns a replica in which node d (boot id d1) is lost. */
 function replicaWith({ option = "-1", notice = NOTICE, devices = "" }: Given): Replica {
@@ -80,7 +82,13 @@ function trace(script: string, given: Given = {}): string {
     if (verb === "begun")
       record(fencing.onFenceStarted(fenceId, context, { nowMs, wallMs: nowMs }));
     const outcome = first as "failed" | "unknown";
-    const reply = { device: "pdu", detail: "", powered: null, targets: [], elapsedMs: 1 };
+    const reply = {
+      device: given.devices === SBD ? "sbd" : "pdu",
+      detail: "",
+      powered: null,
+      targets: [],
+      elapsedMs: 1,
+    };
     if (verb === "reply")
       record(fencing.onReply({ fenceId, outcome, ...reply }, authority, { nowMs, wallMs: nowMs }));
     const what = { bootId: "d1", action: "reboot", actionId: 7, timeoutMs: 60_000 } as const;
@@ -166,4 +174,53 @@ test.each<{ name: string; given: Given; want: RegExp }>([
   },
 ])("the watchdog is not relied on: $name", ({ given, want }) => {
   expect(trace("ask +100000", given).split(" | ")[0]).toMatch(want);
+});
+
+describe("a node that watches SBD", () => {
+  const given = { option: "0", devices: SBD, notice: WATCHING };
+  const sent = "intent(sbd) | fenceRequest |";
+
+  test.each<{ name: string; script: string; given?: Given; want: string }>([
+    {
+      name: "counts as off after the gateway's success, once its lease has run out",
+      script: "ask begun +50 +13000 reply:succeeded +8199 +1",
+      want: `${sent} succeeded(sbd at 21250)`,
+    },
+    {
+      name: "counts as off at once if the gateway took longer than the lease",
+      script: "ask begun +50 +30000 reply:succeeded",
+      want: `${sent} succeeded(sbd at 30050)`,
+    },
+    {
+      name: "is not fenced by its watchdog alone",
+      script: "ask begun +50 reply:failed +100000",
+      given: { option: "-1" },
+      want: `${sent} failed(sbd at 50)`,
+    },
+    {
+      name: "does not count as off while it sends heartbeats",
+      script: "ask begun +50 reply:succeeded +21190 heard:d1:100 +10",
+      want: `${sent} unknown(sbd at 21250)`,
+    },
+    {
+      name: "counts as off although its next boot sends heartbeats",
+      script: "ask begun +50 reply:succeeded +21190 heard:d2 +10",
+      want: `${sent} succeeded(sbd at 21250)`,
+    },
+    {
+      name: "does not count as off if it withdrew its notice before the intent",
+      script: "ask withdrawn begun reply:succeeded +100000",
+      want: `${sent} failed(sbd at 0)`,
+    },
+  ])("$name", ({ script, given: more, want }) => {
+    expect(trace(script, { ...given, ...more })).toBe(want);
+  });
+
+  test.each([
+    { notice: NOTICE, want: /^d is not known to watch SBD devices in its current boot/ },
+    { notice: WATCHING.replace("d1", "d0"), want: /^d is not known to watch/ },
+    { notice: WATCHING.replace("ms/1/", "ms/2/"), want: /^d has a slot on 1 of its 2 SBD devices/ },
+  ])("gets no message with the notice $notice", ({ notice, want }) => {
+    expect(trace("ask", { ...given, notice })).toMatch(want);
+  });
 });
