@@ -73,14 +73,24 @@ function timeLines({ times }: NodeSetup): readonly string[] {
 }
 
 /** Returns the node-specific `policyEngine` and `watchdog` sections. */
-function ownLines({ initialDeadTimeMs, watchdog, hasCib }: NodeSetup): readonly string[] {
+function ownLines({ initialDeadTimeMs, watchdog, sbd, hasCib }: NodeSetup): readonly string[] {
+  const device = sbd?.watchdog ?? watchdog;
   const policyEngine = [
     ...(initialDeadTimeMs === null ? [] : [`  initialDeadTimeMs: ${initialDeadTimeMs}`]),
     ...(hasCib ? [`  initialCib: ${CONFIG_DIRECTORY}/cib.xml`] : []),
   ];
   return [
     ...(policyEngine.length === 0 ? [] : ["", "policyEngine:", ...policyEngine]),
-    ...(watchdog === null ? [] : ["", "watchdog:", `  device: ${yamlScalar(watchdog)}`]),
+    ...(device === null ? [] : ["", "watchdog:", `  device: ${yamlScalar(device)}`]),
+    ...(sbd === undefined ? [] : sbdLines(sbd)),
+  ];
+}
+
+function sbdLines({ timeoutMs, devices }: NonNullable<NodeSetup["sbd"]>): readonly string[] {
+  return [
+    ...(timeoutMs === null ? [] : [`  timeoutMs: ${timeoutMs}`]),
+    ...(devices.length === 0 ? [] : ["  sbdDevices:"]),
+    ...devices.map((path) => `    - ${yamlScalar(path)}`),
   ];
 }
 

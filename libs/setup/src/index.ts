@@ -22,3 +22,5 @@ export { NATS_ROLES, secureNatsConfig } from "./secure-nats-server.ts";
 export type { NatsLogin, SecureNatsServer } from "./secure-nats-server.ts";
 export { plainFiles, secureFiles } from "./setup-files.ts";
 export type { SecretPurpose, SetupFile } from "./setup-files.ts";
+export { readSbdConfig } from "./sbd-config.ts";
+export type { OldSbd } from "./sbd-config.ts";

@@ -4,6 +4,7 @@ import { isIpv4 } from "./ip-address.ts";
 import { timeText } from "./ha-cf-duration.ts";
 import type { NodeAddresses } from "./node-addresses.ts";
 import type { ImportNote, OldCluster, OldTimes } from "./imported-cluster-model.ts";
+import type { OldSbd } from "./sbd-config.ts";
 
 export interface SetupNode {
   readonly name: NodeName;
@@ -29,6 +30,8 @@ export interface NodeSetup {
   readonly times: NetworkTimes | null;
   readonly initialDeadTimeMs: number | null;
   readonly watchdog: string | null;
+  /** The settings of the old sbd daemon, which take precedence over `watchdog`. */
+  readonly sbd?: OldSbd;
   readonly hasCib: boolean;
 }
 

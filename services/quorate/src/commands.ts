@@ -35,6 +35,7 @@ import { addRecoverCommand } from "./backup/recover.ts";
 import { addCloneCommand, addGroupCommands } from "./resources/resource-create.ts";
 import { addReportCommand } from "./report/report.ts";
 import { addResourceCommands } from "./resources/resource.ts";
+import { addSbdCommands } from "./sbd/sbd.ts";
 import { addStatusCommand } from "./status/status.ts";
 import { addUserCommands } from "./access/user.ts";
 import { addWaitCommands } from "./status/wait.ts";
@@ -59,6 +60,7 @@ export function addCommands(program: Command, cli: Cli): void {
   addConstraintCommands(program, cli);
   addPropertyCommands(program, cli);
   addFenceCommands(program, cli);
+  addSbdCommands(program, cli);
   addAgentCommands(program, cli);
   addInitCommands(program, cli);
   addTokenCommands(program, cli);

@@ -34,6 +34,7 @@ import {
   usage,
 } from "./import-options.ts";
 import type { ImportReport } from "./import-report.ts";
+import { readOldSbd } from "./import-sbd.ts";
 import { importTolerance } from "./deadtime-to-pause-tolerance.ts";
 import { writeNewFiles } from "./write-new-files.ts";
 import { readOldBytes, readOldFile } from "./read-old-config.ts";
@@ -77,7 +78,14 @@ export async function importCluster(
 
   const keepTimes = options.keepTimes ?? false;
   const choices = { cluster: name, node, witnesses, keepTimes, hasCib: cib !== null };
-  const { setup, notes } = planNode(old, addresses, choices);
+  const planned = planNode(old, addresses, choices);
+  const sbdFile = await readOldSbd(cli.environment, {
+    given: options.sbdConfig,
+    cib: cib?.root ?? null,
+  });
+  const sbd = sbdFile === null ? null : accept(cli, sbdFile.file, sbdFile.read);
+  const setup = sbd === null ? planned.setup : { ...planned.setup, sbd };
+  const notes = [...planned.notes, ...(sbd?.notes ?? [])];
   const { env, cwd } = cli.environment;
   const folder = resolve(env["INIT_CWD"] ?? cwd, options.outputDir);
   const secret = derivedSecrets(key, setup.cluster);

@@ -9,6 +9,7 @@ export interface ImportOptions {
   readonly corosyncConf?: string;
   readonly authkey?: string;
   readonly cib?: string;
+  readonly sbdConfig?: string;
   readonly node?: string;
   readonly cluster?: string;
   readonly address?: readonly string[];

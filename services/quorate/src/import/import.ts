@@ -36,6 +36,10 @@ export function addImportCommand(
         "--cib <file>",
         "the old cluster's CIB (- for standard input); old schemas are upgraded",
       )
+      .option(
+        "--sbd-config <file>",
+        "settings of sbd (default: /etc/sysconfig/sbd or /etc/default/sbd, if sbd is in use)",
+      )
       .option("--node <name>", "node to generate files for (default: this machine)")
       .option("--cluster <name>", "cluster name (default: the old name)")
       .option(
