@@ -96,6 +96,9 @@ async function runTests(): Promise<number> {
   const ofMachines = files.filter(needsSystemdMachines);
   if (kind === "namespaces" && ofMachines.length > 0) makeMachineImages(ofMachines);
   if (files.some((file) => file.includes("debian-servers/"))) await fetchDebianServers();
+  if (kind === "namespaces" && files.some((file) => file.includes("sbd/"))) {
+    await findDebianProgram({ package: "sbd", name: "sbd" });
+  }
   if (ofMachines.length < files.length) bundlePrograms();
   if (kind === "namespaces" && files.some((file) => file.includes("containers/"))) {
     await makeContainerImages(join(dir, "engine"), `${basename(dir)}-engine`);

@@ -121,6 +121,7 @@ const SYSTEM = [
   ]),
   clusters("debian-servers", "NATS and Alertmanager of Debian 12 and 13", 60, ["debian-servers/*"]),
   machines("agents", "our resource agents beside Debian's", 35, ["agents/*"]),
+  machines("sbd", "SBD on loop devices, beside Debian's sbd", 100, ["sbd/*"]),
   machines("containers", "nodes in containers", 110, ["containers/*"]),
   machines("administration", "init, join, import, roles, under systemd", 980, [
     "systemd/{access,adopt,founding,import,installation,power,secure,units,witness}",
