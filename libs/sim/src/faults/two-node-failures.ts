@@ -56,7 +56,8 @@ class TwoNodeFailures {
     const world = this.#world;
     world.note(`${victim.name} loses power at its outlets`);
     const keeps = this.#keepsRunning(survivor);
-    const isImmediate = !world.hasSbd;
+    // Status queries are rate-limited, and a failing device has used them up
+    const isImmediate = !world.hasSbd && !world.power.hasEverFailed;
     world.power.unplug(victim.name);
     victim.unplugged = true;
     victim.powerOff();
@@ -101,7 +102,7 @@ class TwoNodeFailures {
     world.note(`${survivor.name} loses power too, and ${victim.name} boots first`);
     survivor.powerOff();
     victim.powerOn();
-    this.#run(this.#longestWaitMs, () => this.#runsNothing(victim));
+    this.#run(RECOVERY_MS, () => this.#runsNothing(victim));
     victim.powerOff();
     survivor.powerOn();
     this.#awaitAllOn(survivor, RECOVERY_MS);
@@ -138,6 +139,9 @@ class TwoNodeFailures {
         (fence) => fence.bootId === bootId && fence.outcome === "succeeded",
       );
     this.#world.note(`an administrator fences ${victim.name}`);
+    // A machine that reboots has power again long before it sends heartbeats
+    const { statusFaults, plan } = this.#world.power;
+    for (const { id } of plan.devices) statusFaults.set(id, "false-on");
     // The request justifies the fencing (invariant 10)
     this.#world.tolerance.silences.of(victim.name).sinceLossCauseMs = 0;
     this.#send(survivor, {

@@ -75,7 +75,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
   },
   "takeover-after-failure": {
     fault: "a failed fencing lets one of two nodes continue alone",
-    profile: "fence",
+    profile: "failover",
     twoNodes: true,
     patch: () =>
       replace(
