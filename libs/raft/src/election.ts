@@ -56,6 +56,10 @@ export function campaignOnRequest(state: RaftState): void {
 /** Advances the election timer of a non-leader, and campaigns when it expires. */
 export function tickElection(state: RaftState, isPassive: boolean): void {
   state.elapsedTicks += 1;
+  // The learner of a pair never campaigns by itself, but must notice that its leader is gone
+  const isLearner = state.isPair && !isVoter(state, state.config.node);
+  if (isLearner && state.elapsedTicks >= state.timeoutTicks)
+    becomeFollower(state, state.term, null);
   if (isPassive || !isVoter(state, state.config.node)) return;
   // A sole voter has no leader to wait for.
   const isDue = state.elapsedTicks >= state.timeoutTicks || electorsOf(state).length === 1;

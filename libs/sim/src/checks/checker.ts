@@ -420,6 +420,9 @@ export class Checker {
         throw new Violation(`invariant 1: ${event.message}`);
       if (known === undefined && event.type === "node.lost" && event.node !== null)
         this.#onLost(event.node, event);
+      // A takeover commits the loss and the fence intent together, before either event is published
+      if (known === undefined && event.type === "fencing.started" && event.node !== null)
+        this.#health.onFenceIntent(event.node);
     }
   }
 

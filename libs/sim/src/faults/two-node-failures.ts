@@ -68,7 +68,8 @@ class TwoNodeFailures {
   #pauseBriefly(victim: SimNode, survivor: SimNode): void {
     const lastsMs = Math.max(this.#world.pauseToleranceMs - 600, 200);
     const checks = [this.#keepsRunning(victim), this.#keepsRunning(survivor)];
-    victim.pause({ lastsMs, stopsClock: false, buffered: 2_000, readsFirst: true });
+    // A watchdog resets a paused machine unless its timer stops too
+    victim.pause({ lastsMs, stopsClock: this.#world.watchdogs, buffered: 2_000, readsFirst: true });
     this.#run(lastsMs + SETTLE_MS, () => checks.forEach((check) => check()));
   }
 
@@ -134,10 +135,10 @@ class TwoNodeFailures {
   #fenceOnRequest(victim: SimNode, survivor: SimNode): void {
     const keeps = this.#keepsRunning(survivor);
     const { bootId } = victim;
-    const isFenced = (): boolean =>
-      survivor.engine!.replica.fences.some(
-        (fence) => fence.bootId === bootId && fence.outcome === "succeeded",
-      );
+    const isFenced = (): boolean => {
+      const record = survivor.engine!.replica.nodes.get(victim.name)!;
+      return record.condition === "fenced" || record.bootId !== bootId;
+    };
     this.#world.note(`an administrator fences ${victim.name}`);
     // A machine that reboots has power again long before it sends heartbeats
     const { statusFaults, plan } = this.#world.power;
@@ -156,6 +157,7 @@ class TwoNodeFailures {
       isFenced,
       keeps,
     );
+    statusFaults.clear();
   }
 
   /**
