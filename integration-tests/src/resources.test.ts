@@ -288,7 +288,7 @@ test("a resource that cannot run is reported by every node, by one event and to 
   for (const reported of nagios)
     expect(reported).toMatchObject({
       code: 2,
-      stdout: expect.stringMatching(/^CLUSTER CRIT: broken is stopped /),
+      stdout: expect.stringMatching(/^CLUSTER CRIT: broken should be running but is stopped: /),
     });
   expect(
     await cluster.cli(
