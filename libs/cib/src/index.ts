@@ -103,6 +103,7 @@ export {
   pauseToleranceProblem,
   pauseToleranceText,
 } from "./options/pause-tolerance.ts";
+export { addPropertyOperation } from "./options/add-property.ts";
 export { PREFER_TAG, parsePreferredTag } from "./options/preferred-node-tag.ts";
 export type { PreferredTag } from "./options/preferred-node-tag.ts";
 export { SECRET_MASK, isSecretName } from "@quorate/core";

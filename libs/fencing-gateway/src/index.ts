@@ -1,4 +1,5 @@
 export type { AgentActions } from "./devices/agent-capability-warnings.ts";
+export { switchesOneMachine } from "./devices/bmc-agents.ts";
 export { allFenceDevices, fenceDevices } from "./devices/configured-devices.ts";
 export type { ConfiguredDevice } from "./devices/configured-devices.ts";
 export { readActionOptions, readDeviceOptions } from "./devices/device-options.ts";

@@ -136,6 +136,7 @@ export { judgeStatusReply, statusRequest } from "./device-checks/status-request.
 export { ProxyHeartbeats } from "./local/proxy-heartbeats.ts";
 export { admitCibOperation } from "./requests/cib-admission.ts";
 export { asReadNow, configurationText } from "./requests/full-cib-replacement.ts";
+export { twoNodeDefault } from "./requests/two-node-default.ts";
 export { twoNodePeer } from "./state-queries/two-node-mode.ts";
 export { RACE_DELAY_MS, raceDelayMs } from "./two-node/fence-race.ts";
 export { PeerVote } from "./two-node/peer-vote.ts";

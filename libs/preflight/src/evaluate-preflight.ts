@@ -17,6 +17,7 @@ import {
 import { checkNames } from "./check-host-names.ts";
 import { checkPauses } from "./check-pause-tolerance.ts";
 import { checkPrograms } from "./check-programs.ts";
+import { checkTwoNodes } from "./check-two-nodes.ts";
 import { type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
 import {
   PREFLIGHT_CHECKS,
@@ -36,6 +37,7 @@ export function evaluatePreflight(input: PreflightInput): readonly PreflightRow[
     ...checkAddresses(input),
     ...checkPrograms(input),
     ...checkFencing(input),
+    ...checkTwoNodes(input),
     ...checkVersions(input),
     ...checkSpace(input),
     ...checkPauses(input),
@@ -90,6 +92,10 @@ function goodText(check: PreflightCheck, input: PreflightInput): string | null {
       return input.fencing === undefined
         ? null
         : "the fence devices reported the power status of every node";
+    case "failover":
+      return input.twoNodeGaps === undefined
+        ? null
+        : "each of the two nodes has a device with which to fence the other";
     case "versions":
       return versionsText(input);
     case "space":

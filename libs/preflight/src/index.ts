@@ -39,3 +39,5 @@ export type {
   PreflightInput,
 } from "./preflight-input.ts";
 export type { PreflightCheck, PreflightLevel, PreflightRow } from "./report-row.ts";
+export { preventsFailover, twoNodeGapText, twoNodeGaps } from "./two-node-gaps.ts";
+export type { TwoNodeGap } from "./two-node-gaps.ts";

@@ -1,6 +1,7 @@
 /** The input to the preflight checks: the facts and clock reading of each node. */
 import type { NodeFacts } from "./node-facts.ts";
 import type { PreflightNeeds } from "./resource-needs.ts";
+import type { TwoNodeGap } from "./two-node-gaps.ts";
 
 export interface NodeReport {
   readonly node: string;
@@ -48,6 +49,8 @@ export interface PreflightInput {
    * only if this field is false.
    */
   readonly hasPauseTolerance?: boolean;
+  /** Absent unless the cluster has two nodes. */
+  readonly twoNodeGaps?: readonly TwoNodeGap[];
 }
 
 export interface ReportedFacts {

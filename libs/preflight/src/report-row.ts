@@ -10,6 +10,7 @@ export const PREFLIGHT_CHECKS = [
   "addresses",
   "programs",
   "fencing",
+  "failover",
   "versions",
   "space",
   "pauses",

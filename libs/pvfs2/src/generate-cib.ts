@@ -24,7 +24,7 @@ export function generateCib(description: ClusterDescription, pauseTolerance: str
   const levels = nodes.flatMap((node) => fencingLevels(node, devices));
   const topology = levels.length === 0 ? [] : [makeElement("fencing-topology", {}, levels)];
   const configuration = makeElement("configuration", {}, [
-    makeElement("crm_config", {}, [clusterOptions(pauseTolerance)]),
+    makeElement("crm_config", {}, [clusterOptions(pauseTolerance, nodes.length)]),
     makeElement(
       "nodes",
       {},
@@ -80,7 +80,7 @@ const HEAD = `<!--
 const HOME_SCORE = "100";
 const STICKINESS = "200";
 
-function clusterOptions(pauseTolerance: string): XmlElement {
+function clusterOptions(pauseTolerance: string, nodeCount: number): XmlElement {
   return pairs("cluster_property_set", "cib-bootstrap-options", {
     "symmetric-cluster": "true",
     "no-quorum-policy": "freeze",
@@ -88,6 +88,7 @@ function clusterOptions(pauseTolerance: string): XmlElement {
     "stonith-action": "reboot",
     "stonith-timeout": "60s",
     "pause-tolerance": pauseTolerance,
+    ...(nodeCount === 2 ? { "two-node": "true" } : {}),
     // After a failover, `balanced` places the lost node's group on a node that runs no group yet
     "placement-strategy": "balanced",
   });

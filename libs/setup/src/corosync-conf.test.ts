@@ -69,14 +69,15 @@ function accepted(text: string): CorosyncCluster {
 }
 
 test("reads names, ring addresses and the need for a key from a pcs configuration", () => {
-  const { cluster, nodes, networks, needsKey, notes } = accepted(PCS_CONFIG);
+  const { cluster, nodes, networks, needsKey, twoNode } = accepted(PCS_CONFIG);
   expect([cluster, needsKey]).toStrictEqual(["hacluster", true]);
   expect(nodes.map(({ name, hosts }) => [name, ...hosts].join(" "))).toEqual([
     "node1 10.0.0.1 10.1.0.1",
     "node2 10.0.0.2 10.1.0.2",
   ]);
   expect(networks.map(({ name }) => name)).toEqual(["ring0", "ring1"]);
-  expect(notes.find(({ subject }) => subject === "quorum.two_node")?.kind).toBe("changed");
+  expect(twoNode?.subject).toBe("quorum.two_node");
+  expect(accepted(PCS_CONFIG.replace("two_node: 1", "two_node: 0")).twoNode).toBeNull();
 });
 
 test("reads the multicast group, and no nodes, from a Corosync 1 configuration", () => {

@@ -51,6 +51,7 @@ export function readCorosyncConf(text: string): Result<CorosyncCluster, readonly
       initialDeadTimeMs: null,
     },
     watchdog: null,
+    twoNode: twoNodeSetting(root),
     notes: notesOf(root),
     needsKey: isSigned(totem),
   };
@@ -182,6 +183,12 @@ function readDeadTimes(
 
 function coefficient(nodes: number, eachMs: number): number {
   return Math.max(0, nodes - 2) * eachMs;
+}
+
+function twoNodeSetting(root: Section): OldCluster["twoNode"] {
+  const item = itemIn(sectionsAt(root, "quorum"), "two_node");
+  if (item?.value !== "1") return null;
+  return { subject: "quorum.two_node", line: item.line };
 }
 
 function isSigned(totem: readonly Section[]): boolean {

@@ -17,18 +17,13 @@ export const SETTING_NOTE_RULES: readonly SettingNoteRule[] = [
     text: "use a witness instead of qnetd (the same machine will do): --witness NAME=ADDRESS",
   },
   {
-    of: /^quorum\.two_node$/,
-    unless: "0",
-    kind: "changed",
-    text: "without a witness, a two-node cluster loses quorum when either node fails",
-  },
-  {
     of: /^quorum\.wait_for_all$/,
     unless: "0",
     kind: "changed",
     text:
       "on a cold start, the majority waits up to " +
-      "policyEngine.initialDeadTimeMs for the other nodes",
+      "policyEngine.initialDeadTimeMs for the other nodes. " +
+      "In two-node mode, only the node that ran last starts alone",
   },
   {
     of: /^quorum\.(?:auto_tie_breaker|last_man_standing|allow_downscale)$/,
@@ -57,8 +52,9 @@ export const SETTING_NOTE_RULES: readonly SettingNoteRule[] = [
     kind: "missing",
     text: "Quorate has no equivalent",
   },
+  { of: /^quorum\.two_node$/, unless: "1", kind: "unneeded", text: "" },
   {
-    of: /^(?!totem\.(?:cluster_name|token|token_coefficient|consensus|interface\.mcast\w+)$|nodelist\.)/,
+    of: /^(?!totem\.(?:cluster_name|token|token_coefficient|consensus|interface\.mcast\w+)$|nodelist\.|quorum\.two_node$)/,
     kind: "unneeded",
     text: "",
   },

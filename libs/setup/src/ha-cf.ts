@@ -170,6 +170,8 @@ function clusterOf(draft: Draft): OldCluster {
   return {
     cluster,
     clusterDefault: "linux-ha",
+    // Heartbeat always grants quorum to one of two nodes
+    twoNode: nodes.size > 2 ? null : { subject: "two nodes", line: null },
     nodes: [...nodes.values()],
     networks: [...networks].map(([name, network]) => ({ name, ...network })),
     times: {

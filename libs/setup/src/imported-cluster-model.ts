@@ -12,6 +12,8 @@ export interface OldCluster {
   readonly times: OldTimes;
   /** The watchdog device path, if any. */
   readonly watchdog: string | null;
+  /** The setting that let one of two nodes continue alone, or null if the file has none. */
+  readonly twoNode: Pick<ImportNote, "subject" | "line"> | null;
   readonly notes: readonly ImportNote[];
 }
 

@@ -90,6 +90,7 @@ function summaryLines(status: ClusterStatus, time: TimeText): string[] {
       1,
       `Votes: ${votes.present} of ${votes.expected} present, ${votes.needed} needed for quorum`,
     ),
+    ...twoNodesLine(status),
     ...bullet(
       1,
       view === null
@@ -106,6 +107,14 @@ function summaryLines(status: ClusterStatus, time: TimeText): string[] {
       `${plural(instances, "resource instance")} configured${notes.length === 0 ? "" : ` (${notes.join(", ")})`}`,
     ),
   ];
+}
+
+/** Shows the phase of two-node mode, and its message unless that is among the warnings. */
+function twoNodesLine({ twoNodes, warnings }: ClusterStatus): string[] {
+  if (twoNodes === undefined) return [];
+  const { phase, message } = twoNodes;
+  const isRepeated = phase === "off" || warnings.some((warning) => warning.includes(message));
+  return bullet(1, `Two-node mode: ${phase}${isRepeated ? "" : ` - ${message}`}`);
 }
 
 /** Lists the nodes that have a watchdog. Returns no line if there are none. */

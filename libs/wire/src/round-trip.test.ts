@@ -661,6 +661,14 @@ const clusterStatus: Arbitrary<ClusterStatus> = record({
   pendingNodes: few(record({ node: name, secondsLeft: nat32 })),
   notes: names,
   timers: record({ deadTimeMs: nat32, beatIntervalMs: nat32, electionMs: nat32 }),
+  twoNodes: record({
+    peer: name,
+    phase: name,
+    message: line,
+    leftMs: fc.option(nat32),
+    failoverReady: flag,
+    gaps: few(record({ kind: name, text: line, remedy: line })),
+  }),
   problems: few(
     record({
       kind: name,

@@ -82,7 +82,7 @@ test("warns about agents that need Corosync and about no-quorum-policy=ignore", 
   );
   if (!parsed.ok) throw new Error("the document is valid");
   expect(runtimeWarnings(parsed.value.cib.root).map(({ message }) => message)).toEqual([
-    expect.stringMatching(/^no-quorum-policy=ignore .* Two nodes need a witness/),
+    expect.stringMatching(/^no-quorum-policy=ignore .* Two nodes fail over with two-node=true/),
     expect.stringMatching(
       /^this resource will not start: the kernel lock manager \(DLM\) needs Corosync/,
     ),

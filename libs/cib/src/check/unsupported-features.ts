@@ -47,7 +47,7 @@ function quorumWarnings(root: XmlElement): Issue[] {
       parseWord(attribute(element, "value"), ["ignore"]) !== null,
   );
   const message =
-    "no-quorum-policy=ignore is accepted for simulation only: a running cluster treats it as freeze, because ignoring quorum can run a resource twice. Two nodes need a witness to fail over: see deploy/README.md";
+    "no-quorum-policy=ignore is accepted for simulation only: a running cluster treats it as freeze, because ignoring quorum can run a resource twice. Two nodes fail over with two-node=true: see docs/two-nodes.md";
   return [
     {
       severity: "warning",

@@ -4,15 +4,13 @@
  */
 import type { Issue } from "@quorate/core";
 import { liveIssue } from "../check/issue-for-element.ts";
-import { freeId } from "../nvpair-edit.ts";
 import type { CibOperation, XmlElement } from "../types.ts";
 import { readIntervalMs } from "../values.ts";
-import { attribute, child, descendants, makeElement } from "../xml/element.ts";
-import { serializeXml } from "../xml/serialize-xml.ts";
+import { attribute, child, descendants } from "../xml/element.ts";
+import { addPropertyOperation } from "./add-property.ts";
 
 export const PAUSE_TOLERANCE_MS_MAX = 600_000;
 const NAME = "pause-tolerance";
-const BOOTSTRAP_SET = "cib-bootstrap-options";
 /**
  * The largest value that is accepted without a unit, and read as seconds. A larger number was
  * probably meant as milliseconds, as in corosync.conf.
@@ -58,9 +56,5 @@ export function pauseToleranceText(ms: number): string {
  * Returns the operation that adds `pause-tolerance` to a CIB that does not set the property yet.
  */
 export function addPauseToleranceOperation(root: XmlElement, value: string): CibOperation {
-  const id = freeId(root, `${BOOTSTRAP_SET}-${NAME}`);
-  const pair = makeElement("nvpair", { id, name: NAME, value });
-  const set = makeElement("cluster_property_set", { id: BOOTSTRAP_SET }, [pair]);
-  const xml = serializeXml(makeElement("crm_config", {}, [set]));
-  return { kind: "modify", section: "crm_config", xml, allowCreate: true };
+  return addPropertyOperation(root, { name: NAME, value });
 }

@@ -26,6 +26,7 @@ interface Given {
   readonly constraints?: string;
   readonly options?: string;
   readonly topology?: string;
+  readonly isTwoNode?: boolean;
 }
 
 function budget(given: Given): FailoverBudget {
@@ -42,7 +43,8 @@ function budget(given: Given): FailoverBudget {
   if (!parsed.ok) throw new Error(parsed.error.issues.map(({ message }) => message).join("\n"));
   const { cib } = parsed.value;
   const { graph } = schedule(cib, 0);
-  return failoverBudget({ cib, nodes: ["a", "b"], graph, settings: SETTINGS });
+  const mode = given.isTwoNode === true ? { twoNodes: { raceDelayMs: 10_000 } } : {};
+  return failoverBudget({ cib, nodes: ["a", "b"], graph, settings: SETTINGS, ...mode });
 }
 
 const PDU = device("pdu", "");
@@ -132,4 +134,30 @@ test("a node that keeps its power is waited for as long as pause-tolerance says"
     pauseToleranceMs: 30_000,
     noticeMs: 30_000 + 3 * SETTINGS.beatIntervalMs,
   });
+});
+
+test.each([
+  { name: "the default", given: { resources: GROUP + PDU }, want: 10_000 },
+  {
+    name: "priority-fencing-delay",
+    given: { resources: GROUP + PDU, options: "priority-fencing-delay=25s" },
+    want: 25_000,
+  },
+  {
+    name: "none if the device has a random delay",
+    given: { resources: GROUP + device("pdu", "pcmk_delay_max=5s") },
+    want: 0,
+  },
+])("two nodes: the total includes the race delay: $name", ({ given, want }) => {
+  const [usual, two] = [budget(given), budget({ ...given, isTwoNode: true })];
+  expect([usual.raceDelayMs, two.raceDelayMs]).toEqual([undefined, want]);
+  expect(two.groups[0]?.maxMs).toBe(usual.groups[0]!.maxMs! + want);
+});
+
+test.each([
+  { resources: GROUP + PDU, options: "stonith-enabled=false" },
+  { resources: GROUP + PDU.replace("fence_x", "fence_brocade") },
+])("two nodes never fail over unless a device cuts the power: %#", (given) => {
+  expect(budget(given).groups[0]?.maxMs).toBeGreaterThan(0);
+  expect(budget({ ...given, isTwoNode: true }).groups[0]?.maxMs).toBeNull();
 });

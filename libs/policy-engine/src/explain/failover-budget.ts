@@ -14,7 +14,7 @@ import {
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { startDelayMs } from "@quorate/executor";
-import { allFenceDevices } from "@quorate/fencing-gateway";
+import { allFenceDevices, hasRaceDelays } from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
 import { type BudgetWarning, type FenceBudget, fencingBudgets } from "./fence-budget.ts";
 
@@ -52,6 +52,11 @@ export interface FailoverBudget {
    * The value of `pause-tolerance`, or 0 if the option is not set. `noticeMs` includes this time.
    */
   readonly pauseToleranceMs: number;
+  /**
+   * The longest time for which one of two nodes lets the other fence first. Absent unless the
+   * cluster is in two-node mode.
+   */
+  readonly raceDelayMs?: number;
   /** The fencing time of each node, or null if fencing is disabled. */
   readonly fencing: readonly FenceBudget[] | null;
   readonly groups: readonly GroupBudget[];
@@ -63,29 +68,44 @@ export interface BudgetSource {
   readonly nodes: readonly NodeName[];
   readonly graph: Graph;
   readonly settings: NoticeSettings;
+  /** Present in two-node mode. `raceDelayMs` applies unless the CIB configures other delays. */
+  readonly twoNodes?: { readonly raceDelayMs: number };
 }
 
-export function failoverBudget({ cib, nodes, graph, settings }: BudgetSource): FailoverBudget {
+export function failoverBudget(source: BudgetSource): FailoverBudget {
+  const { cib, nodes, graph, settings } = source;
   // Peers learn of a suspicion with the next heartbeat, and losing the DC adds an election
   const { deadTimeMs, beatIntervalMs, electionMs } = settings;
   const pauseToleranceMs = Math.max(clusterValue(cib, "pause-tolerance"), 0);
   // The election overlaps with the wait for `pause-tolerance`
   const toleratedMs = pauseToleranceMs === 0 ? 0 : pauseToleranceMs + 3 * beatIntervalMs;
   const noticeMs = Math.max(deadTimeMs + beatIntervalMs + electionMs, toleratedMs);
-  const fencing = fencingBudgets(cib, nodes);
+  const raceDelayMs = longestRaceDelayMs(source);
+  const isTakeover = raceDelayMs !== null;
+  const fencing = fencingBudgets(cib, nodes, { isTakeover });
   const ways = fencing.nodes?.filter(({ steps }) => steps.length > 0) ?? [];
   const fenceMs = Math.max(0, ...ways.map(({ maxMs }) => maxMs));
-  const isStuck = fencing.nodes !== null && ways.length === 0;
+  const isStuck = (fencing.nodes !== null || isTakeover) && ways.length === 0;
+  const untilFencedMs = noticeMs + (raceDelayMs ?? 0) + fenceMs;
   const chains = new Chains(graph);
   const groups = topResources(cib).map((element): GroupBudget => {
     const id = attribute(element, "id") ?? "";
     const own = [...descendants(element)].filter(({ name }) => name === "primitive");
     const starts = chains.longestTo(new Set(own.map((one) => attribute(one, "id") ?? "")));
     const startMs = starts.reduce((sum, { maxMs }) => sum + maxMs, 0);
-    const maxMs = starts.length === 0 || isStuck ? null : noticeMs + fenceMs + startMs;
+    const maxMs = starts.length === 0 || isStuck ? null : untilFencedMs + startMs;
     return { id, kind: element.name === "group" ? "group" : "primitive", starts, maxMs };
   });
-  return { noticeMs, pauseToleranceMs, fencing: fencing.nodes, groups, warnings: fencing.warnings };
+  const waits = { noticeMs, pauseToleranceMs, ...(isTakeover ? { raceDelayMs } : {}) };
+  return { ...waits, fencing: fencing.nodes, groups, warnings: fencing.warnings };
+}
+
+/** The upper bound of `raceDelayMs` in two-node/fence-race.ts, or null outside two-node mode. */
+function longestRaceDelayMs({ cib, nodes: [one, other], twoNodes }: BudgetSource): number | null {
+  if (twoNodes === undefined || one === undefined || other === undefined) return null;
+  // Delays of the devices are part of the fencing time
+  const defaultMs = hasRaceDelays(cib, [one, other]) ? 0 : twoNodes.raceDelayMs;
+  return Math.max(defaultMs, clusterValue(cib, "priority-fencing-delay"));
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   isFencingEnabled,
   isSbd,
   requestTimes,
+  takeoverPlan,
   timeProblems,
 } from "@quorate/fencing-gateway";
 
@@ -53,7 +54,12 @@ export interface FencingBudgets {
   readonly warnings: readonly BudgetWarning[];
 }
 
-export function fencingBudgets(cib: Cib, nodes: readonly NodeName[]): FencingBudgets {
+/** With `isTakeover`, only the devices count with which one of two nodes can fence the other. */
+export function fencingBudgets(
+  cib: Cib,
+  nodes: readonly NodeName[],
+  { isTakeover = false }: { readonly isTakeover?: boolean } = {},
+): FencingBudgets {
   if (!isFencingEnabled(cib.root)) return { nodes: null, warnings: [] };
   const devices = fenceDevices(cib.root);
   const deviceTimeoutMs = clusterValue(cib, "stonith-timeout");
@@ -67,7 +73,9 @@ export function fencingBudgets(cib: Cib, nodes: readonly NodeName[]): FencingBud
     return { devices: part.map(({ id }) => id), level, maxMs };
   };
   const budgets = nodes.map((node): FenceBudget => {
-    const plan = fencePlan({ cib, target: node, devices });
+    const plan = isTakeover
+      ? takeoverPlan(cib, node, devices)
+      : fencePlan({ cib, target: node, devices });
     const steps = plan.flatMap((level, at) => {
       const action = level.length > 1 ? "off" : fencingAction(cib);
       const asked = { action, target: node, deviceTimeoutMs } as const;
@@ -80,7 +88,7 @@ export function fencingBudgets(cib: Cib, nodes: readonly NodeName[]): FencingBud
       return { node, steps, maxMs: Math.max(devicesMs, leastWaitMs(notice)) };
     const bootId = notice?.bootId ?? null;
     const wait = watchdogWait(cib.root, { node, bootId });
-    if (!wait.ok) return { node, steps, maxMs: devicesMs };
+    if (isTakeover || !wait.ok) return { node, steps, maxMs: devicesMs };
     // The watchdog countdown runs while the devices are tried
     const level = (steps.at(-1)?.level ?? 0) + 1;
     const watchdog = { devices: [WATCHDOG_DEVICE.id], level, maxMs: wait.waitMs };

@@ -293,3 +293,13 @@ test("a stop names the previous node, and a clock set back gives no negative age
     "  ping:1: Stop nowhere",
   ]);
 });
+
+test("one of two nodes without quorum says that its answer may be outdated", () => {
+  const linesIn = (phase: string): readonly string[] => {
+    const twoNodes = { phase, message: "a is fencing b" };
+    const explained = explain(fresh(), { resource: "r", node: null, nowMs: 0, twoNodes });
+    return explained.ok ? explained.value.lines : [explained.error];
+  };
+  expect(linesIn("fencing")[1]).toBe("  This is the last known state: a is fencing b");
+  expect(linesIn("sole-voter")).toEqual(linesIn("fencing").toSpliced(1, 1));
+});

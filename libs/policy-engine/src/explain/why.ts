@@ -31,11 +31,16 @@ export interface WhyQuestion {
   readonly node: NodeName | null;
   /** The current wall time, used to compute ages. */
   readonly nowMs: number;
+  /** The state of two-node mode. Absent or null if the mode is not active. */
+  readonly twoNodes?: { readonly phase: string; readonly message: string } | null;
 }
+
+/** The phases of two-node mode in which this node's log is current. */
+const CURRENT_PHASES: ReadonlySet<string> = new Set(["ready", "joining", "sole-voter", "learner"]);
 
 export function explain(
   replica: Replica,
-  { resource, node, nowMs }: WhyQuestion,
+  { resource, node, nowMs, twoNodes = null }: WhyQuestion,
 ): Result<Explanation, string> {
   const index = resourceIndex(replica);
   const primitives = index.primitivesOf.get(configuredId(resource));
@@ -62,6 +67,9 @@ export function explain(
   );
   const lines = [
     `${resource}: ${whereLine(active)}`,
+    ...(twoNodes === null || CURRENT_PHASES.has(twoNodes.phase)
+      ? []
+      : [`  This is the last known state: ${twoNodes.message}`]),
     ...waiting.map((pause) => `  ${pauseText(pause)}.`),
     ...decisionLines(decisions, { node, nowMs }),
     ...lossLines(replica, mentioned),

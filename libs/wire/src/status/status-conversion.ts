@@ -15,6 +15,7 @@ import {
   resourceStatusFromProto,
   resourceStatusToProto,
 } from "./status-resource.ts";
+import { twoNodesFromProto, twoNodesToProto } from "./status-two-nodes.ts";
 import type { ClusterStatus, LastChange, PendingNode, ViewStatus, VoteStatus } from "./status.ts";
 import { count, count32, fieldsOf, milliseconds, present, text } from "../wire-field.ts";
 
@@ -49,6 +50,7 @@ export function clusterStatusToProto(status: ClusterStatus): ClusterStatusProto 
     notes: status.notes ?? [],
     featureLevelKnown: count32(status.featureLevelKnown ?? 0, at("feature_level_known")),
     timers: status.timers ?? null,
+    twoNodes: status.twoNodes === undefined ? null : twoNodesToProto(status.twoNodes),
   };
 }
 
@@ -92,6 +94,7 @@ export function clusterStatusFromProto(
     notes: given.notes,
     ...(given.featureLevelKnown === 0 ? {} : { featureLevelKnown: given.featureLevelKnown }),
     ...(given.timers ? { timers: given.timers } : {}),
+    ...(given.twoNodes ? { twoNodes: twoNodesFromProto(given.twoNodes) } : {}),
   };
 }
 

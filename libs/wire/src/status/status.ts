@@ -55,6 +55,30 @@ export interface ClusterStatus {
   readonly featureLevelKnown?: number;
   /** Absent if the answering node runs a release before 0.4.0. */
   readonly timers?: StatusTimers;
+  /** Present if the cluster has exactly two nodes and no witness. */
+  readonly twoNodes?: TwoNodesStatus;
+}
+
+/** The state of a cluster of two nodes, as the answering node sees it. */
+export interface TwoNodesStatus {
+  readonly peer: NodeName;
+  /** "off", or a `TwoNodePhase`. Later versions may add phases. */
+  readonly phase: string;
+  /** The phase in words, with what to type if an administrator must act. */
+  readonly message: string;
+  /** The time until the answering node acts, or null if it is not counting down. */
+  readonly leftMs: number | null;
+  /** True if the phase is "ready", and each node has a device with which to fence the other. */
+  readonly failoverReady: boolean;
+  /** Faults of the configuration that prevent a failover. */
+  readonly gaps: readonly FailoverGap[];
+}
+
+export interface FailoverGap {
+  /** A `TwoNodeGapKind`. Later versions may add kinds. */
+  readonly kind: string;
+  readonly text: string;
+  readonly remedy: string;
 }
 
 /** The settings of the answering node that determine how soon a lost node is detected. */

@@ -49,6 +49,7 @@ import {
 import { readState } from "@quorate/scheduler";
 import { checkCib } from "@quorate/service-pacemaker-tools";
 import type { Target } from "./cib-target.ts";
+import { twoNodeWarnings } from "./two-node-warnings.ts";
 
 export interface CibChange {
   readonly read: ReadStatements;
@@ -89,10 +90,14 @@ export async function changeCib(cli: Cli, target: Target, change: CibChange): Pr
       cli.print("No changes needed");
       return EXIT.ok;
     }
-    const version = await replaceCib(cli, target, withSection(present.root, plan.after));
+    const after = withSection(present.root, plan.after);
+    const version = await replaceCib(cli, target, after);
     if (version === null) continue;
     for (const line of plan.changes) cli.printLine(`  * ${line}`);
     cli.print(`CIB version is now ${formatVersion(version)}`);
+    const roots = { before: present.root, after };
+    const warnings = target.file === null ? await twoNodeWarnings(target.client, roots) : [];
+    for (const text of warnings) cli.environment.writeError(`${visibleLine(`warning: ${text}`)}\n`);
     return EXIT.ok;
   }
   const message = "other clients keep modifying the CIB; nothing was changed. Try again";

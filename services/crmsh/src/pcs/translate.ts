@@ -117,9 +117,7 @@ const TOP_COMMANDS: PcsSubcommands = {
   status: STATUS,
   config: () => calls(["configure", "show"]),
   host: refused(BY_INIT_AND_JOIN),
-  quorum: refused(
-    "`quorate status` shows the votes; a two-node cluster needs a third machine as a witness",
-  ),
+  quorum: refused("`quorate status` shows the votes; for two nodes, see docs/two-nodes.md"),
   acl: refused("manage access with `quorate user add NAME --role ROLE`: see docs/access.md"),
 };
 

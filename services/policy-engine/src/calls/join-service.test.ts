@@ -1,4 +1,5 @@
 /** Tests the join calls, which an unauthenticated machine makes with only a token. */
+import { type Cib, type CibOperation, applyOperation, clusterOption, parseCib } from "@quorate/cib";
 import { DEFAULT_PORTS, QuorateError, networkText } from "@quorate/core";
 import { makeToken, silentLogger } from "@quorate/runtime";
 import { expect, test } from "vitest";
@@ -25,12 +26,23 @@ function tokenOf(key: string, hours = 1, purpose: "join" | "login" = "join"): st
   return makeToken({ ring: { key, former: null }, purpose, expiresAt });
 }
 
+function cibWith(pairs: string): Cib {
+  const parsed = parseCib(`<cib admin_epoch="0" epoch="1" num_updates="0"><configuration>
+    <crm_config><cluster_property_set id="o">${pairs}</cluster_property_set></crm_config>
+    <nodes/><resources/><constraints/></configuration><status/></cib>`);
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
+  return parsed.value.cib;
+}
+
 /** `busy` is the number of writes that fail because of a concurrent change. */
 function serve({
   busy = 0,
   text = networkText(NETWORK) as string | null,
   peers = [] as object[],
   hasQuorum = true,
+  featureLevel = 4,
+  cib = cibWith(""),
+  voters = ["node1"],
 } = {}) {
   const written: Record<string, unknown>[] = [];
   const documents = new Map(text === null ? [] : [["network", { version: 7, text }]]);
@@ -38,8 +50,8 @@ function serve({
   const parts = {
     config: { cluster: "web", node: "node1" },
     engine: {
-      replica: { documents, featureLevel: 4, nodes: new Map() },
-      electorate: { voters: ["node1"], learners: [] },
+      replica: { cib, documents, featureLevel, nodes: new Map() },
+      electorate: { voters, learners: [] },
       report: { peers },
     },
     requests: {
@@ -145,4 +157,33 @@ test.each([
 ])("a cluster that $name says what to do first", async ({ text, want }) => {
   const { call } = serve({ text });
   await expect(call("enter", { ...PLACE, token: tokenOf(KEY) })).rejects.toThrow(want);
+});
+
+/** Admits node2. `others` are the machines beside node1 that have an address in the cluster. */
+async function admit(given: Parameters<typeof serve>[0], others = ["node2"], witness = false) {
+  const more = others.map((name, at) => ({ name, address: `10.0.0.${at + 2}`, witness }));
+  const text = networkText({ ...NETWORK, nodes: [...NETWORK.nodes, ...more] });
+  const { call, written } = serve({ featureLevel: 5, text, ...given });
+  await call("admit", { token: tokenOf(KEY), node: "node2" });
+  return written.filter(({ kind }) => kind !== "document");
+}
+
+test("the second node turns two-node mode on, before it is added", async () => {
+  const written = await admit({});
+  expect(written.map(({ kind }) => kind)).toEqual(["cib", "members"]);
+  const changed = applyOperation(cibWith(""), written[0]!["operation"] as CibOperation);
+  expect(changed.ok && clusterOption(changed.value, "two-node")).toBe("true");
+});
+
+test.each([
+  {
+    name: "an explicit value",
+    join: () => admit({ cib: cibWith('<nvpair id="t" name="two-node" value="false"/>') }),
+  },
+  { name: "a witness", join: () => admit({}, ["node2"], true) },
+  { name: "an unfinished upgrade", join: () => admit({ featureLevel: 4 }) },
+  { name: "a third machine that is joining", join: () => admit({}, ["node2", "node3"]) },
+  { name: "the replacement of one of two", join: () => admit({ voters: ["node1", "node2"] }) },
+])("a join does not set two-node: $name", async ({ join }) => {
+  expect((await join()).map(({ kind }) => kind)).toEqual(["members"]);
 });

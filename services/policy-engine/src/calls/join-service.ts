@@ -1,5 +1,11 @@
 /** JoinService: adds new machines to the cluster. Callers authenticate with a join token. */
-import { type Engine, type JoinRequest, nodesOff, planJoin } from "@quorate/policy-engine";
+import {
+  type Engine,
+  type JoinRequest,
+  nodesOff,
+  planJoin,
+  twoNodeDefault,
+} from "@quorate/policy-engine";
 import {
   type ClusterNetwork,
   type NodeName,
@@ -144,6 +150,11 @@ export function createJoinService(parts: JoinParts): {
     const change = members().includes(node) ? "replace" : "add";
     const by = `\`quorate join\` on ${node}`;
     const atMs = clock.wallMs();
+    // The property comes first: if the call is interrupted, its repetition still finds one member
+    const join = { node, members: members(), network: network().network };
+    const operation = twoNodeDefault(engine.replica, join);
+    if (operation !== null)
+      await requests.submit((requestId) => ({ kind: "cib", atMs, requestId, by, operation }));
     await requests.submit((requestId) => ({ kind: "members", atMs, requestId, change, node, by }));
     return {};
   }

@@ -51,6 +51,7 @@ export function createPolicyService(options: PolicyServiceOptions): PolicyServic
       resource,
       node: node ?? null,
       nowMs: clock.wallMs(),
+      twoNodes: engine.twoNodes,
     });
     if (!explained.ok) throw new QuorateError("QUORATE_NOT_FOUND", explained.error);
     return { lines: [...explained.value.lines], json: JSON.stringify(explained.value.facts) };

@@ -192,3 +192,12 @@ test("handles an empty cluster", async () => {
   expect(text).toContain("ha_cluster_corosync_quorate 1");
   expect(text).not.toContain("ha_cluster_pacemaker_nodes");
 });
+
+test("only a cluster of two reports its phase, and whether failover is ready", async () => {
+  expect(await writeMetrics(quorateMetrics(SOURCE))).not.toContain("two_node");
+  const alone = { peer: "n2", phase: "sole-voter", message: "", leftMs: null, gaps: [] };
+  const status = { ...STATUS, twoNodes: { ...alone, failoverReady: false } };
+  const text = await writeMetrics(quorateMetrics({ ...SOURCE, status }));
+  expect(text).toContain("\nquorate_two_node_failover_ready 0\n");
+  expect(text).toContain('\nquorate_two_node_phase{phase="sole-voter"} 1\n');
+});

@@ -47,6 +47,7 @@ export function quorateMetrics(source: QuorateSource): readonly MetricFamily[] {
     ...resourceMetrics(source),
     ...failoverMetrics(source.outbox),
     ...fencingMetrics(source),
+    ...twoNodeMetrics(status),
     ...deliveryMetrics(source),
   ];
 }
@@ -140,6 +141,20 @@ function fencingMetrics({ proofs, status }: QuorateSource): readonly MetricFamil
     ),
     gauge("quorate_fencing_pending", "Nodes that are being fenced", [
       [{}, status.pendingFencing.length],
+    ]),
+  ];
+}
+
+function twoNodeMetrics({ twoNodes }: ClusterStatus): readonly MetricFamily[] {
+  if (twoNodes === undefined) return [];
+  return [
+    gauge(
+      "quorate_two_node_failover_ready",
+      "Whether each of the two nodes can fence the other and continue alone",
+      [[{}, twoNodes.failoverReady]],
+    ),
+    gauge("quorate_two_node_phase", "Phase of two-node mode on this node; always 1", [
+      [{ phase: twoNodes.phase }, 1],
     ]),
   ];
 }

@@ -15,7 +15,7 @@ import type { BusState } from "../status/status-warnings.ts";
 
 export interface OwnSource {
   readonly node: NodeName;
-  readonly engine: Pick<Engine, "inOtherCluster" | "peersWithStaleStore" | "report">;
+  readonly engine: Pick<Engine, "inOtherCluster" | "peersWithStaleStore" | "report" | "twoNodes">;
   readonly bus: () => BusState;
   /** Problems with the configuration of the local nats-server. */
   readonly busProblems: () => readonly string[];
@@ -46,7 +46,7 @@ export function ownFindings({
   const full = disk.finding();
   const { connected, usesOwn, ownServer } = bus();
   const [busProblem] = busProblems();
-  const { inOtherCluster } = engine;
+  const { inOtherCluster, twoNodes } = engine;
   return [
     ...(full === null ? [] : [of("disk", full.severity, full.text)]),
     ...stalls().map(diskStallFinding),
@@ -74,6 +74,7 @@ export function ownFindings({
               "Run `systemctl stop 'quorate-*'` on all nodes of one of the two clusters",
           ),
         ]),
+    ...(twoNodes?.phase === "conflict" ? [of("two-clusters", "critical", twoNodes.message)] : []),
     ...(configTrouble().length === 0
       ? []
       : [

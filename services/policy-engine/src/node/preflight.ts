@@ -15,6 +15,7 @@ import {
   evaluatePreflight,
   preflightNeeds,
   readFacts,
+  twoNodeGaps,
 } from "@quorate/preflight";
 import {
   type Clock,
@@ -181,15 +182,19 @@ export function createPreflight(parts: PreflightParts): Preflight {
       ]);
       const added: NodeReport[] =
         newcomer === undefined ? [] : [{ node: newcomer.facts.node, ...newcomer, silence: "" }];
+      const needed = needs();
+      const { cib, featureLevel } = engine.replica;
+      const gaps = twoNodeGaps({ cib, featureLevel, nodes: needed.nodes });
       const rows = evaluatePreflight({
-        needs: needs(),
+        needs: needed,
         nodes: [...reports, ...added],
-        hasPauseTolerance: clusterOption(engine.replica.cib, "pause-tolerance") !== null,
+        hasPauseTolerance: clusterOption(cib, "pause-tolerance") !== null,
         links: live.present.membership.links.map(({ name, port, multicast = null }) => {
           return { name, port, multicast };
         }),
         ...(newcomer === undefined ? {} : { newcomer: newcomer.facts.node }),
         ...(fencing === undefined ? {} : { fencing }),
+        ...(gaps === null || newcomer !== undefined ? {} : { twoNodeGaps: gaps }),
       });
       return { cluster: config.cluster, nodes, rows };
     },

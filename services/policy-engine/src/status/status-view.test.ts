@@ -1,7 +1,7 @@
 /** Tests the status that one node builds from its replica and its membership report. */
 import { parseCib } from "@quorate/cib";
 import { type Command, applyCommand } from "@quorate/replica";
-import { type DiskStall, Engine } from "@quorate/policy-engine";
+import { type DiskStall, Engine, type TwoNodeStatus } from "@quorate/policy-engine";
 import { FEATURE_LEVEL, type Problem } from "@quorate/core";
 import type { OperationResult } from "@quorate/executor";
 import type { PeerReport } from "@quorate/membership";
@@ -81,6 +81,12 @@ interface Given {
   readonly witnesses?: readonly string[];
   /** Further cluster options. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The member list. Default: a, b and c. */
+  readonly names?: readonly string[];
+  /** The members without a vote. */
+  readonly learners?: readonly string[];
+  /** Replaces the engine's state of two-node mode, which only a running cluster reaches. */
+  readonly twoNodes?: TwoNodeStatus;
 }
 
 /** Returns the status that node `a` reports. `history` is that node's operation history. */
@@ -88,12 +94,15 @@ function statusWith({
   devices = PDU,
   peers = [peer("b"), peer("c")],
   connectedQuorum = true,
-  members = ["a", "b", "c"],
+  names = ["a", "b", "c"],
+  members = names,
+  learners = [],
+  twoNodes,
   history = [],
   own = [],
   bus = BUS,
   closedAddress = null,
-  listed = ["a", "b", "c"],
+  listed = names,
   problems = [],
   version = "2.0.0",
   tolerance = "0",
@@ -110,6 +119,7 @@ function statusWith({
     parseCib(`<cib crm_feature_set="3.19.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>${options}</crm_config><nodes/>
     <resources><primitive id="db" class="ocf" provider="test" type="Dummy"/>${devices}</resources><constraints/></configuration><status/></cib>`);
   if (!parsed.ok) throw new Error("the document is valid");
+  const storesOf = (nodes: readonly string[]) => Object.fromEntries(nodes.map((one) => [one, one]));
   const engine = new Engine({
     config: {
       cluster: "c",
@@ -138,20 +148,25 @@ function statusWith({
     stored: {
       hardState: { term: 0, votedFor: null, commit: 0 },
       entries: [],
-      identity: { storeId: "a", clusterUuid: "u", roster: { a: "a", b: "b", c: "c" } },
+      identity: {
+        storeId: "a",
+        clusterUuid: "u",
+        roster: storesOf(names.filter((name) => !learners.includes(name))),
+        ...(learners.length === 0 ? {} : { learners: storesOf(learners) }),
+      },
     },
   });
   const life = (node: string) => ({ node, bootId: `${node}1` });
   const log: Command[] = [
-    { kind: "view", atMs: 1, dc: "a", members: ["a", "b", "c"].map(life), gone: [] },
-    ...["a", "b", "c"].map((node): Command => ({
+    { kind: "view", atMs: 1, dc: "a", members: names.map(life), gone: [] },
+    ...names.map((node): Command => ({
       kind: "joined",
       atMs: 2,
       ...life(node),
       session: node,
       history: node === "a" ? history : [],
     })),
-    ...(members.length === 3
+    ...(members.length === names.length
       ? []
       : [{ kind: "view", atMs: 3, dc: "a", members: members.map(life), gone: [] } as Command]),
     ...more,
@@ -181,6 +196,10 @@ function statusWith({
     own.map((one) => ({ kind: "localResult" as const, result: one })),
     time,
   );
+  if (twoNodes !== undefined) {
+    engine.replica.featureLevel = FEATURE_LEVEL;
+    Object.defineProperty(engine, "twoNodes", { value: twoNodes });
+  }
   const about = {
     cluster: "c",
     node: "a",
@@ -471,4 +490,56 @@ test("a witness is listed as soon as it is added, although no new view follows",
   expect(states({ ...given, peers: ["b", "c", "w"].map((name) => peer(name)) }).at(-1)).toBe(
     "w witness (no vote)",
   );
+});
+
+const PAIR = { names: ["a", "b"], peers: [peer("b")], devices: PDU.replace("a b c", "a b") };
+
+function pairIn(phase: TwoNodeStatus["phase"], given: Given = {}) {
+  const twoNodes = { peer: "b", phase, message: `the message of ${phase}`, leftMs: 1_500.4 };
+  return statusWith({ ...PAIR, properties: { "two-node": "true" }, twoNodes, ...given });
+}
+
+test("only a cluster of two has a two-node status, which warns while the mode is off", () => {
+  expect(statusWith({}).twoNodes).toBeUndefined();
+  expect(statusWith({ ...PAIR, witnesses: ["b"] }).twoNodes).toBeUndefined();
+  const { twoNodes, warnings } = statusWith(PAIR);
+  expect(twoNodes).toMatchObject({ peer: "b", phase: "off", failoverReady: false });
+  expect(warnings).toContainEqual(expect.stringMatching(/^NO FAILOVER: two-node mode is off/));
+});
+
+test("failover is ready only if both nodes vote and can be fenced", () => {
+  expect(pairIn("ready").twoNodes).toMatchObject({ failoverReady: true, gaps: [] });
+  expect(pairIn("joining").twoNodes?.failoverReady).toBe(false);
+  expect(pairIn("ready", { devices: PDU.replace("a b c", "a") }).twoNodes).toMatchObject({
+    failoverReady: false,
+    message: "both nodes vote, but there is no failover",
+    gaps: [{ kind: "no-device" }],
+  });
+});
+
+const PEER_SILENT = { peers: [peer("b", SILENT)], connectedQuorum: false, tolerance: "10s" };
+
+test.each(["suspecting", "fencing", "fence-failed"] as const)(
+  "a node that is %s does not announce no-quorum-policy or a recovery",
+  (phase) => {
+    const { warnings, twoNodes } = pairIn(phase, PEER_SILENT);
+    expect(warnings).toEqual([
+      expect.stringContaining(`the message of ${phase}`),
+      expect.stringContaining("leaves its resources running"),
+    ]);
+    expect(twoNodes?.leftMs).toBe(1_500);
+  },
+);
+
+test("a node that cannot fence its peer announces no-quorum-policy", () => {
+  expect(pairIn("cannot-fence", PEER_SILENT).warnings).toEqual([
+    "the message of cannot-fence",
+    expect.stringContaining("follows no-quorum-policy"),
+    expect.stringContaining("before it applies no-quorum-policy=stop"),
+  ]);
+});
+
+test("a learner does not count its own vote", () => {
+  const { votes } = pairIn("learner", { learners: ["a"] });
+  expect(votes).toEqual({ present: 1, expected: 1, needed: 1 });
 });

@@ -37,6 +37,7 @@ import { configWarnings } from "../node/config-warning.ts";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import { type BusState, problemLines, statusWarnings } from "./status-warnings.ts";
 import { waitingNotes, waitingWarnings, withWaiting } from "./suspected-node-status.ts";
+import { twoNodesStatus } from "./two-nodes-status.ts";
 
 const FENCING_SHOWN_MAX = 10;
 /**
@@ -142,6 +143,7 @@ export function clusterStatus(
   const voters = presentVoters(engine, node).filter((name) =>
     engine.electorate.voters.includes(name),
   );
+  const twoNodes = twoNodesStatus({ engine, node, witnesses: witnesses() });
   const secondsLeft = Math.max(
     0,
     Math.round((initialDeadTimeMs - (time.nowMs - startedAtMs)) / 1000),
@@ -180,6 +182,7 @@ export function clusterStatus(
         engine,
         outlook,
         haveQuorum,
+        twoNodes,
         isStalled,
         isActive,
         bus: bus(),
@@ -194,6 +197,7 @@ export function clusterStatus(
     notes: [...waitingNotes(engine, time.nowMs), ...(notes?.() ?? [])],
     featureLevelKnown: FEATURE_LEVEL,
     pendingNodes: outlook.awaited.map((name) => ({ node: name, secondsLeft })),
+    ...(twoNodes === null ? {} : { twoNodes }),
   };
 }
 
@@ -235,7 +239,8 @@ function presentVoters(engine: Engine, self: NodeName): readonly NodeName[] {
   const peers = heard
     .map(({ node }) => node)
     .filter((node) => electorate.voters.includes(node) && !cannot.includes(node));
-  return staleStoreWhy === "" ? [self, ...peers] : peers;
+  const hasVote = staleStoreWhy === "" && !electorate.learners.includes(self);
+  return hasVote ? [self, ...peers] : peers;
 }
 
 function statusOptions({ cib }: Replica): ClusterStatus["options"] {

@@ -7,7 +7,9 @@ import {
   staleStoreText,
 } from "@quorate/policy-engine";
 import type { NodeName, Problem } from "@quorate/core";
+import type { TwoNodesStatus } from "@quorate/wire";
 import { fencingState } from "./fencing-state.ts";
+import { gapWarnings, isTakingOver, phaseWarnings } from "./two-nodes-status.ts";
 
 export interface WarningSource {
   readonly engine: Pick<
@@ -23,6 +25,8 @@ export interface WarningSource {
   >;
   readonly outlook: Outlook;
   readonly haveQuorum: boolean;
+  /** Null unless the cluster has two nodes. */
+  readonly twoNodes: TwoNodesStatus | null;
   /** True if any node is blocked by a stalled write to its data disk. */
   readonly isStalled: boolean;
   /** True if any resource is active. */
@@ -56,9 +60,11 @@ export function statusWarnings(source: WarningSource): string[] {
     ...(listWarning === "" ? [] : [listWarning]),
     ...(engine.inOtherCluster.length === 0 ? [] : [twinText(engine.inOtherCluster)]),
     ...busWarnings(source),
+    ...phaseWarnings(source.twoNodes),
     ...quorumWarnings(source),
     ...(closedAddress === null ? [] : [closedAddressText(closedAddress)]),
     ...fencingState({ cib, members: view.members.map(({ node }) => node), isActive }),
+    ...gapWarnings(source.twoNodes),
     ...(awaited.length === 0
       ? []
       : [`Nothing is started yet: waiting for ${awaited.join(", ")} (cold start)`]),
@@ -109,11 +115,15 @@ function busWarnings({ bus }: WarningSource): string[] {
   ];
 }
 
-function quorumWarnings({ engine, haveQuorum, isStalled, outlook }: WarningSource): string[] {
+function quorumWarnings(source: WarningSource): string[] {
+  const { engine, haveQuorum, isStalled, outlook, twoNodes } = source;
   if (haveQuorum) return [];
   if (isStalled && engine.report?.connectedQuorum === true)
     return ["No DC can be elected until the disks are back: nothing is started or stopped"];
-  const missing = [...outlook.missing.keys()];
+  if (isTakingOver(twoNodes))
+    return ["This node has NO QUORUM yet: it starts nothing, and leaves its resources running"];
+  // In two-node mode, the warning about the phase says what to do
+  const missing = twoNodes === null || twoNodes.phase === "off" ? [...outlook.missing.keys()] : [];
   const unknown =
     `Cannot reach ${missing.join(", ")}: showing the last known state. Restore power or network; ` +
     "if the majority is lost for good, see `quorate recover --help`";

@@ -8,8 +8,9 @@ import { isFencingEnabled } from "@quorate/fencing-gateway";
 import { leaseBounds } from "@quorate/watchdog";
 import { type Engine, secondsText } from "@quorate/policy-engine";
 import type { NodeStatus } from "@quorate/wire";
+import { isTakingOver } from "./two-nodes-status.ts";
 
-export type WaitingSource = Pick<Engine, "allowances" | "replica" | "report">;
+export type WaitingSource = Pick<Engine, "allowances" | "replica" | "report" | "twoNodes">;
 
 /**
  * Extends the status of a node with details that are not replicated, such as the time left until
@@ -40,7 +41,7 @@ export function waitingNotes({ allowances, replica }: WaitingSource, nowMs: numb
 
 export function waitingWarnings(engine: WaitingSource): string[] {
   const { allowances, replica } = engine;
-  const leftMs = allowances.quorumWaitLeftMs;
+  const leftMs = isTakingOver(engine.twoNodes) ? 0 : allowances.quorumWaitLeftMs;
   const policy = clusterValue(replica.cib, "no-quorum-policy");
   const quorum = `This node waits another ${secondsText(leftMs)} for quorum before it applies no-quorum-policy=${policy}`;
   return [...(leftMs > 0 ? [quorum] : []), ...watchdogWarnings(engine)];

@@ -6,6 +6,7 @@ import type { QuorateClient, RecoveryPlan } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, addChangeAction } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { QuorateError, isQuorateError } from "@quorate/core";
+import type { TwoNodesStatus } from "@quorate/wire";
 import type { Command } from "commander";
 
 interface Options {
@@ -38,8 +39,10 @@ async function recover(cli: Cli, { forceNewCluster = false, cluster }: Options):
   }
   const client = await cli.client();
   const plan = await client.planRecovery();
-  const { options } = await client.status();
+  const { options, twoNodes } = await client.status();
   cli.printText(planText(plan, options.stonithEnabled));
+  for (const line of twoNodes === undefined ? [] : twoNodeLines(plan, twoNodes))
+    cli.printText(line);
   if (!forceNewCluster) {
     const next =
       plan.refused === null
@@ -78,6 +81,23 @@ function planText({ cluster, node, cutOff, newestMs }: RecoveryPlan, isFencing: 
     ...(isFencing ? [] : disabled),
     "  * Run this on ONE node only, or two clusters will write to the same disks",
   ].join("\n");
+}
+
+/** Says what a node that waits for its peer may lose, or that the node needs no recovery. */
+function twoNodeLines({ node }: RecoveryPlan, { peer, phase }: TwoNodesStatus): readonly string[] {
+  if (phase === "cannot-fence" || phase === "fence-failed") {
+    return [
+      `  * NOT NEEDED: ${node} has every change. Power ${peer} off, then run: ` +
+        `quorate fence confirm ${peer}`,
+    ];
+  }
+  if (phase !== "waiting") return [];
+  return [
+    `  * DATA MAY BE LOST: ${peer} may have continued alone since then. Its configuration ` +
+      `changes are discarded, and replicated data on ${node} (DRBD, databases) may lack its ` +
+      "latest writes",
+    `  * If ${peer} can still boot, start it instead: the cluster then continues without loss`,
+  ];
 }
 
 function doneText({ cluster, node, cutOff }: RecoveryPlan, isThere: boolean): string {

@@ -16,6 +16,7 @@ import { toleranceText } from "./set-initial-pause-tolerance.ts";
 import { type JoinOptions, type Joining, joinCluster } from "./join-cluster.ts";
 import { type BootstrapMachine, bootstrapMachine } from "./bootstrap-machine.ts";
 import { joinCommand } from "./create-join-token.ts";
+import { twoNodesAdvice } from "./two-nodes-advice.ts";
 
 const INIT_HELP = `
 Creates a single-node cluster with new keys and certificates, and prints the
@@ -33,7 +34,10 @@ resources keep running. The old files are kept as *.before-adopt.`;
 const JOIN_HELP = `
 HOST is any node of the cluster. Run \`quorate token\` on a node to get the full
 command. Use --token - to read the token from standard input. Safe to repeat
-after an interruption.`;
+after an interruption.
+
+When the second node joins, the cluster property two-node is set to true, unless
+it has a value. It takes effect while there are two nodes and no witness.`;
 
 export function addInitCommands(
   program: Command,
@@ -138,8 +142,9 @@ async function join(
     const authority = await pinnedAuthority(address, readToken(given));
     calls = connectToJoin(address, authority);
     const asked = { calls, host: hostOf(address), options: { ...options, token: given } };
-    const { cluster, node, online } = await joinCluster(cli, { ...own, ...asked });
-    cli.note({ cluster, node, online });
+    const { cluster, node, online, twoNodes } = await joinCluster(cli, { ...own, ...asked });
+    cli.note({ cluster, node, online, twoNodes });
+    for (const text of twoNodes === null ? [] : twoNodesAdvice(twoNodes)) cli.printText(text);
     cli.printText(`${node} has joined the cluster ${cluster}. Online: ${online.join(", ")}`);
     return EXIT.ok;
   } catch (error) {

@@ -2,7 +2,7 @@
 import type { JoinClient } from "@quorate/client";
 import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
 import { type ClusterNetwork, parseNetwork } from "@quorate/core";
-import { isParticipating } from "@quorate/wire";
+import { type TwoNodesStatus, isParticipating } from "@quorate/wire";
 import { accept } from "./create-cluster.ts";
 import type { BootstrapMachine } from "./bootstrap-machine.ts";
 import { runJoinPreflight } from "./join-preflight.ts";
@@ -28,6 +28,8 @@ export interface Joined {
    * Includes this node.
    */
   readonly online: readonly string[];
+  /** Null unless the cluster now has two nodes. */
+  readonly twoNodes: TwoNodesStatus | null;
 }
 
 const JOIN_SECONDS = 180;
@@ -77,8 +79,8 @@ export async function joinCluster(cli: Cli, joining: Joining): Promise<Joined> {
   printProgress("Starting the services");
   await machine.startUnits({ witness });
   printProgress("Fetching the cluster's data");
-  const online = await becomeMember(cli, () => calls.admitNode({ token, node }));
-  return { cluster, node, online };
+  const state = await becomeMember(cli, () => calls.admitNode({ token, node }));
+  return { cluster, node, ...state };
 }
 
 function requireSameCluster({ cluster, node, secure }: ExistingNode, wanted: string): void {
@@ -134,15 +136,18 @@ function ownLinks(
   return Object.fromEntries(found);
 }
 
-async function becomeMember(cli: Cli, admit: () => Promise<void>): Promise<readonly string[]> {
+async function becomeMember(
+  cli: Cli,
+  admit: () => Promise<void>,
+): Promise<Pick<Joined, "online" | "twoNodes">> {
   const client = await cli.client();
   let isAdmitted = false;
   let why = "";
-  const online = await pollUntil(
+  const state = await pollUntil(
     async () => {
-      const { nodes, node } = await client.status();
-      const names = nodes.filter(isParticipating).map(({ name }) => name);
-      if (names.includes(node)) return names;
+      const { nodes, node, twoNodes = null } = await client.status();
+      const online = nodes.filter(isParticipating).map(({ name }) => name);
+      if (online.includes(node)) return { online, twoNodes };
       if (isAdmitted) return null;
       await admit().then(
         () => (isAdmitted = true),
@@ -152,7 +157,7 @@ async function becomeMember(cli: Cli, admit: () => Promise<void>): Promise<reado
     },
     { seconds: JOIN_SECONDS },
   );
-  if (online !== null) return online;
+  if (state !== null) return state;
   const reason = isAdmitted || why === "" ? "see `quorate status`" : why;
   const message =
     `this machine is not online after ${JOIN_SECONDS} s: ${reason}. ` +

@@ -2,7 +2,7 @@
  * `quorate budget`: shows the worst-case failover time, any conflicting timeouts, and the duration
  * of the last failover.
  */
-import { type Cib, attribute, child, descendants } from "@quorate/cib";
+import { type Cib, attribute, child, clusterValue, descendants } from "@quorate/cib";
 import {
   type Cli,
   CommandFailure,
@@ -12,10 +12,16 @@ import {
   readCibFile,
   withOutputAs,
 } from "@quorate/cli";
-import { localTimeText } from "@quorate/terminal";
-import { type FailoverBudget, type NoticeSettings, failoverBudget } from "@quorate/policy-engine";
+import { alarmLine, localTimeText } from "@quorate/terminal";
+import {
+  type FailoverBudget,
+  type NoticeSettings,
+  RACE_DELAY_MS,
+  failoverBudget,
+} from "@quorate/policy-engine";
 import type { ClusterEvent } from "@quorate/core";
 import { allFenceDevices, readDeviceOptions } from "@quorate/fencing-gateway";
+import { twoNodeGapText } from "@quorate/preflight";
 import { schedule } from "@quorate/scheduler";
 import { asFreshCluster, fullNodes } from "@quorate/service-pacemaker-tools";
 import type { Command } from "commander";
@@ -47,7 +53,10 @@ async function printBudget(
 ): Promise<number> {
   const cib = file === undefined ? await fetchCib(await cli.client()) : await readGiven(cli, file);
   const settings = file === undefined ? await runningSettings(cli) : await noticeSettings(cli);
-  const all = budgetOf(cib, settings, cli.environment.wallMs());
+  const status = file === undefined ? await (await cli.client()).status() : null;
+  const { phase = "off", gaps = [] } = status?.twoNodes ?? {};
+  const mode = status === null ? {} : { isTwoNode: phase !== "off" };
+  const all = budgetOf(cib, { ...settings, ...mode }, cli.environment.wallMs());
   const groups = all.groups.filter(({ id }) => group === undefined || id === group);
   if (group !== undefined && groups.length === 0) {
     const advice = "group members fail over with their group, and clone instances do not fail over";
@@ -57,6 +66,7 @@ async function printBudget(
   const budget = { ...all, groups };
   if (outputAs === "json") cli.printJson(asJson(budget, measured));
   else cli.printText(renderBudget(budget, measured, localTimeText));
+  if (outputAs === "text") for (const gap of gaps) cli.printText(alarmLine(1, twoNodeGapText(gap)));
   return EXIT.ok;
 }
 
@@ -64,10 +74,17 @@ async function readGiven(cli: Cli, file: string): Promise<Cib> {
   return (await readCibFile(cli, file)).cib;
 }
 
-export function budgetOf(cib: Cib, settings: NoticeSettings, nowMs: number): FailoverBudget {
+/** Without `isTwoNode`, the CIB decides whether two-node mode is on. */
+export function budgetOf(
+  cib: Cib,
+  settings: NoticeSettings & { readonly isTwoNode?: boolean },
+  nowMs: number,
+): FailoverBudget {
   const nodes = nodesOf(cib);
+  const isTwoNode = settings.isTwoNode ?? (nodes.length === 2 && clusterValue(cib, "two-node"));
+  const mode = isTwoNode ? { twoNodes: { raceDelayMs: RACE_DELAY_MS } } : {};
   const { graph } = schedule(asFreshCluster(cib, nowMs, nodes), nowMs);
-  return failoverBudget({ cib, nodes, graph, settings });
+  return failoverBudget({ cib, nodes, graph, settings, ...mode });
 }
 
 /**

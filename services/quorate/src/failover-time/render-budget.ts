@@ -18,12 +18,12 @@ type Row = readonly [label: string, text: string];
 const LABEL_MAX = 48;
 
 export function renderBudget(
-  { noticeMs, pauseToleranceMs, fencing, groups, warnings }: FailoverBudget,
+  { noticeMs, pauseToleranceMs, raceDelayMs = 0, fencing, groups, warnings }: FailoverBudget,
   measured: ReadonlyMap<string, MeasuredFailover>,
   timeText: TimeText,
 ): string {
   const blocks: readonly (readonly Row[])[] = [
-    noticeRows(noticeMs, pauseToleranceMs),
+    [...noticeRows(noticeMs, pauseToleranceMs), ...raceRows(raceDelayMs)],
     fencingRows(fencing),
     ...groups.map((group) => groupRows(group, measured.get(group.id) ?? null, timeText)),
   ];
@@ -48,6 +48,14 @@ function noticeRows(noticeMs: number, pauseToleranceMs: number): readonly Row[] 
   if (pauseToleranceMs === 0) return [lost];
   const tolerance = `pause-tolerance is ${spanText(pauseToleranceMs)}`;
   return [lost, [`  ${tolerance}; less if its fence device reports it off`, ""]];
+}
+
+function raceRows(raceDelayMs: number): readonly Row[] {
+  if (raceDelayMs === 0) return [];
+  return [
+    ["Until the other node fences it", spanText(raceDelayMs)],
+    ["  two nodes: only the node with less at stake waits this long", ""],
+  ];
 }
 
 function fencingRows(fencing: FailoverBudget["fencing"]): readonly Row[] {

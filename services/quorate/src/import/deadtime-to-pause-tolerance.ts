@@ -2,18 +2,9 @@
  * Converts the old cluster's effective dead time (how long a node may be silent before it is
  * declared dead) to the cluster property `pause-tolerance`.
  */
-import { join } from "node:path";
-import {
-  type Cib,
-  PAUSE_TOLERANCE_MS_MAX,
-  addPauseToleranceOperation,
-  applyOperation,
-  clusterOption,
-  pauseToleranceText,
-} from "@quorate/cib";
-import { QuorateError } from "@quorate/core";
+import { type Cib, PAUSE_TOLERANCE_MS_MAX, clusterOption, pauseToleranceText } from "@quorate/cib";
 import type { ImportNote, OldCluster, SetupFile } from "@quorate/setup";
-import { cibFile } from "./initial-cib.ts";
+import { cibFile, isAlreadyWritten, withProperty } from "./initial-cib.ts";
 
 export interface ImportedTolerance {
   readonly value: string;
@@ -55,23 +46,7 @@ export async function importTolerance(
     const missing = note("changed", `not set yet; the command below sets it to ${reason}`);
     return { value, isInCib: false, file, note: missing };
   }
-  const file = cibFile(withTolerance(cib, value));
+  const file = cibFile(withProperty(cib, { name: NAME, value }));
   const kind = ms > PAUSE_TOLERANCE_MS_MAX ? "changed" : "taken";
   return { value, isInCib: true, file, note: note(kind, `set in cib.xml to ${reason}`) };
-}
-
-function withTolerance(cib: Cib, value: string): Cib {
-  const changed = applyOperation(cib, addPauseToleranceOperation(cib.root, value));
-  if (changed.ok) return changed.value;
-  const reasons = changed.error.issues.map(({ message }) => message).join("; ");
-  throw new QuorateError("QUORATE_CIB_INVALID", `${NAME} cannot be added to the CIB: ${reasons}`);
-}
-
-/**
- * True if an earlier import already wrote this file with the same content. Releases before 0.4.0
- * wrote the CIB without `pause-tolerance`, and repeating such an import must still work.
- */
-async function isAlreadyWritten(directory: string, { path, text }: SetupFile): Promise<boolean> {
-  const { readText } = await import("@quorate/runtime");
-  return (await readText(join(directory, path)).catch(() => null)) === text;
 }

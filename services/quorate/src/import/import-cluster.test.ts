@@ -587,9 +587,13 @@ test("quotes names that YAML would parse as numbers or booleans", async () => {
 const WITH_CIB = [...COROSYNC, "--cib", "old-cib.xml", "--output-dir", "new", "--node", "web1"];
 
 function importedTolerance(): string | null {
+  return importedProperty("pause-tolerance");
+}
+
+function importedProperty(name: string): string | null {
   const parsed = parseCib(readFileSync(join(directory, "new", "cib.xml"), "utf8"));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
-  return clusterOption(parsed.value.cib, "pause-tolerance");
+  return clusterOption(parsed.value.cib, name);
 }
 
 test("the effective dead time becomes pause-tolerance", async () => {
@@ -620,4 +624,56 @@ test("can repeat an import made by a version without pause-tolerance", async () 
   writeFileSync(join(directory, "new", "cib.xml"), cibFile(cib!).text);
   expect((await run(WITH_CIB)).out).toContain("quorate property set pause-tolerance=11s");
   expect(importedTolerance()).toBeNull();
+});
+
+function setTwoNode(): void {
+  const text = `${String(FILES["corosync.conf"])}\nquorum {\n two_node: 1\n}`;
+  writeFileSync(join(directory, "corosync.conf"), text);
+}
+
+test("two_node: 1 becomes two-node, with a warning if the nodes cannot fence", async () => {
+  setTwoNode();
+  const { out } = await run(WITH_CIB);
+  expect(out).toMatch(/quorum\.two_node \(line \d+\): two-node is set in cib\.xml/);
+  expect(out).not.toMatch(/Not needed: .*two_node/);
+  expect(out).toContain("NO FAILOVER: fencing is disabled"); // the default of Heartbeat 2.0
+  expect([importedProperty("two-node"), importedTolerance()]).toEqual(["true", "11s"]);
+  expect((await run(WITH_CIB)).failure).toBeNull();
+});
+
+test("two Corosync nodes without two_node are told how to fail over", async () => {
+  expect((await run(WITH_CIB)).out).toMatch(/NO FAILOVER: .*property set two-node=true/);
+  expect(importedProperty("two-node")).toBeNull();
+});
+
+test("two_node is not needed with a witness", async () => {
+  setTwoNode();
+  const { out } = await run([...WITH_CIB, "--witness", "quiet=10.0.0.9"]);
+  expect(out).toMatch(/Not needed: .*quorum\.two_node/);
+  expect(importedProperty("two-node")).toBeNull();
+});
+
+test("a two-node property in the old CIB is kept", async () => {
+  setTwoNode();
+  const pair = '<nvpair id="o2" name="two-node" value="false"/>';
+  const text = String(FILES["old-cib.xml"]).replace("<attributes>", `<attributes>${pair}`);
+  writeFileSync(join(directory, "old-cib.xml"), text);
+  expect((await run(WITH_CIB)).out).toContain("two-node stays false as in the CIB");
+  expect(importedProperty("two-node")).toBe("false");
+});
+
+test("can repeat an import made by a version without two-node", async () => {
+  setTwoNode();
+  const { cib } = checkText(String(FILES["old-cib.xml"]), true);
+  mkdirSync(join(directory, "new"));
+  writeFileSync(join(directory, "new", "cib.xml"), cibFile(cib!).text);
+  expect((await run(WITH_CIB)).out).toContain("CIB is loaded: quorate property set two-node=true");
+  expect(importedProperty("two-node")).toBeNull();
+});
+
+test("two Heartbeat nodes get the command that turns two-node mode on", async () => {
+  writeFileSync(join(directory, "ha.cf"), String(FILES["ha.cf"]).replace(" node3", ""));
+  const { out } = await run([...HEARTBEAT, "--output-dir", "new"]);
+  expect(out).toContain("Once the CIB is loaded: quorate property set two-node=true");
+  expect(out).not.toContain("NO FAILOVER");
 });

@@ -36,6 +36,7 @@ import {
 import type { ImportReport } from "./import-report.ts";
 import { readOldSbd } from "./import-sbd.ts";
 import { importTolerance } from "./deadtime-to-pause-tolerance.ts";
+import { importTwoNode } from "./two-node-setting.ts";
 import { writeNewFiles } from "./write-new-files.ts";
 import { readOldBytes, readOldFile } from "./read-old-config.ts";
 import type { Machine } from "./local-machine.ts";
@@ -95,7 +96,8 @@ export async function importCluster(
     machine,
   });
   await validateGeneratedConfig(ofNode);
-  const { file, note, ...pauseTolerance } = await importTolerance(old, cib, folder);
+  const twoNode = await importTwoNode(old, { cib, nodes: setup.nodes, directory: folder });
+  const { file, note, ...pauseTolerance } = await importTolerance(old, twoNode.cib, folder);
   const all = [...ofNode, ...(file === null ? [] : [file])];
   const written = await writeNewFiles(folder, all);
   return {
@@ -105,7 +107,8 @@ export async function importCluster(
     isInPlace: folder === CONFIG_DIRECTORY,
     files: all.map(({ path }) => ({ path, isNew: written.includes(path) })),
     pauseTolerance,
-    notes: [...old.notes, ...notes, note, ...leftOver(sources.cib, names)],
+    twoNodeSteps: twoNode.steps,
+    notes: [...old.notes, ...notes, ...twoNode.notes, note, ...leftOver(sources.cib, names)],
     weakKey: weaknessOfKey(key),
     keyFile: files.key,
   };

@@ -19,6 +19,8 @@ export interface ImportReport {
    * cluster property.
    */
   readonly pauseTolerance: { readonly value: string; readonly isInCib: boolean };
+  /** What the administrator must do before a cluster of two nodes can fail over. */
+  readonly twoNodeSteps: readonly string[];
   readonly notes: readonly ImportNote[];
   /** Why the old cluster's shared key is weak, or null if the key is strong. */
   readonly weakKey: string | null;
@@ -118,12 +120,6 @@ function remainingSteps(report: ImportReport): readonly string[] {
     const text = `these files match the setup that an earlier version wrote on ${unencryptedPeer}`;
     steps.push(`NOT ENCRYPTED: ${text}. Once all nodes are running, run quorate init --adopt`);
   }
-  if (nodes.length === 2) {
-    steps.push(
-      "A two-node cluster loses quorum when either node fails. Add a " +
-        "witness: --witness NAME=ADDRESS",
-    );
-  }
   if (new Set(links.map(({ addresses }) => [...addresses.values()].join())).size === 1) {
     const advice = "To add a second network, give --address NODE=ADDRESS twice for each node";
     steps.push(`With only one network, a network failure gets a node fenced. ${advice}`);
@@ -143,6 +139,7 @@ function remainingSteps(report: ImportReport): readonly string[] {
     steps.push(`Once the CIB is loaded: quorate property set pause-tolerance=${value}`);
   }
   steps.push(
+    ...report.twoNodeSteps,
     "Stop and disable the old cluster on ALL nodes before Quorate starts on any: both " +
       "would use the same disks",
     "Stop Debian's default nats-server on every node: systemctl disable --now nats-server",

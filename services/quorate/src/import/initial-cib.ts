@@ -1,6 +1,9 @@
 /** Converts the old cluster's CIB into the new cluster's initial CIB. */
+import { join } from "node:path";
 import {
   type Cib,
+  addPropertyOperation,
+  applyOperation,
   attribute,
   child,
   children,
@@ -48,4 +51,28 @@ export function cibFile({ root }: Cib): SetupFile {
     `the CIB has ${bytes} bytes, but an initial CIB is limited to ` +
     `${INITIAL_CIB_BYTES_MAX}: ${advice}`;
   throw new CommandFailure(EXIT.badData, message);
+}
+
+/** Adds a cluster property that the CIB does not set yet. */
+export function withProperty(
+  cib: Cib,
+  property: { readonly name: string; readonly value: string },
+): Cib {
+  const changed = applyOperation(cib, addPropertyOperation(cib.root, property));
+  if (changed.ok) return changed.value;
+  const reasons = changed.error.issues.map(({ message }) => message).join("; ");
+  const message = `${property.name} cannot be added to the CIB: ${reasons}`;
+  throw new QuorateError("QUORATE_CIB_INVALID", message);
+}
+
+/**
+ * True if an earlier import already wrote this file with the same content. Releases before 0.4.0
+ * added no properties to the CIB, and repeating such an import must still work.
+ */
+export async function isAlreadyWritten(
+  directory: string,
+  { path, text }: SetupFile,
+): Promise<boolean> {
+  const { readText } = await import("@quorate/runtime");
+  return (await readText(join(directory, path)).catch(() => null)) === text;
 }

@@ -12,6 +12,7 @@ import {
 } from "@quorate/cli";
 import { type ClusterStatus, type NodeStatus, isWitness } from "@quorate/wire";
 import { type Command, Option } from "commander";
+import { awaitTakeover, awaitVoteHandover } from "./await-two-nodes.ts";
 import { awaitDisarmed, armedWarning } from "./await-watchdog-disarmed.ts";
 
 /**
@@ -52,7 +53,7 @@ export function addLeaveCommands(node: Command, cli: Cli): void {
 
 async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
   const client = await cli.client();
-  const before = await client.status();
+  const before = await awaitTakeover(cli, await client.status(), wait);
   if (isAwaitingBootstrap(before, wanted)) {
     cli.printText("there is no cluster yet, so there is nothing to stop");
     return EXIT.ok;
@@ -67,7 +68,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
     // which this command is connected, if that node has quorum: it may be about to join, so it
     // still needs a shutdown request
     if (name !== before.node || !before.haveQuorum) {
-      if (before.haveQuorum) await awaitDisarmed(cli, before, { name, seconds: wait });
+      if (before.haveQuorum) await awaitSafeToStop(cli, before, { name, seconds: wait });
       cli.printText(outText(name) + (before.haveQuorum ? "" : armedWarning(target)));
       return EXIT.ok;
     }
@@ -114,9 +115,19 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
       `To cancel: quorate node start ${name}`;
     throw new CommandFailure(EXIT.timeout, message);
   }
-  await awaitDisarmed(cli, latest, { name, seconds: wait });
+  await awaitSafeToStop(cli, latest, { name, seconds: wait });
   cli.printText(outcome);
   return EXIT.ok;
+}
+
+/** Waits until the services of a node that runs no resources can stop without harm. */
+async function awaitSafeToStop(
+  cli: Cli,
+  status: ClusterStatus,
+  node: { readonly name: string; readonly seconds: number },
+): Promise<void> {
+  await awaitVoteHandover(cli, status, { ...node, isLast: isLast(status, node.name) });
+  await awaitDisarmed(cli, status, node);
 }
 
 async function start(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {

@@ -152,14 +152,14 @@ function nextSteps(
     `Wrote ${cibFile} and ${confFile}:`,
     `${servers.length} servers on ${nodes} nodes, ${spares.length} of them spare`,
     `pause-tolerance is ${tolerance.value}, ${tolerance.reason}`,
+    ...(nodes === 2
+      ? ["two-node is true: either node can continue alone (docs/two-nodes.md)"]
+      : []),
     "",
     "Next:",
     `  * Copy ${confFile} to ${CONF_PATH} on every node`,
     "  * Add these lines to /etc/hosts of every node and client:",
     ...servers.map(({ ip, name }) => `      ${ip} ${name}`),
-    ...(nodes === 2
-      ? ["  * Add a witness: two nodes lose quorum when either fails (deploy/README.md)"]
-      : []),
     `  * Load the CIB: quorate cib replace ${cibFile}`,
     "    (or set policyEngine.initialCib in quorate.yaml before the cluster's first start)",
     `  * Clients mount tcp://${servers[0]?.name}:${port}/${fileSystem}`,

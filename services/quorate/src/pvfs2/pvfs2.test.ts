@@ -270,3 +270,18 @@ test.each([
   const xml = readFileSync(join(directory, "new", "cib.xml"), "utf8");
   expect(xml).toContain(`name="pause-tolerance" value="${want.exec(out)?.[1]}"`);
 });
+
+test.each([
+  { spares: "node2", isTwoNode: true },
+  { spares: "node2, node3", isTwoNode: false },
+])("only two nodes get two-node=true: the spares $spares", async ({ spares, isTwoNode }) => {
+  const example = await run("pvfs2", "generate", "--example");
+  const text = example.out
+    .replace(/ {2}- node: node2.*spares: \[node5\]/s, `spares: [${spares}]`)
+    .replace(isTwoNode ? ", node3: 3, node4: 4, node5: 5" : ", node4: 4, node5: 5", "");
+  write("cluster.yaml", text);
+  const { out } = await run("pvfs2", "generate", "cluster.yaml", "--output-dir", "new");
+  const xml = readFileSync(join(directory, "new", "cib.xml"), "utf8");
+  expect(xml.includes('name="two-node" value="true"')).toBe(isTwoNode);
+  expect(out.includes("two-node is true")).toBe(isTwoNode);
+});

@@ -7,7 +7,8 @@ import { type ClusterStatus, type ResourceStatus, isParticipating } from "@quora
 
 export function checkStatus(status: ClusterStatus): SimpleStatus {
   const { nodes, dc, haveQuorum, node, problems = [] } = status;
-  const text = `${node} has no quorum: it starts nothing`;
+  const { phase = "off", message } = status.twoNodes ?? {};
+  const text = `${node} has no quorum: ${phase === "off" ? "it starts nothing" : message}`;
   const noQuorum = { kind: "quorum", severity: "critical", node, resource: null, text } as const;
   const verdict = simpleStatus({
     nodes,

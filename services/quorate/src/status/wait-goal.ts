@@ -16,7 +16,9 @@ export function unmetCondition(
 ): { readonly unknown: boolean; readonly text: string } | null {
   const lack = (text: string): { unknown: boolean; text: string } => ({ unknown: false, text });
   const { present, needed } = status.votes;
-  if (!status.haveQuorum) return lack(`there is no quorum: ${present} votes, ${needed} needed`);
+  const { phase = "off", message = "" } = status.twoNodes ?? {};
+  const votes = `${present} votes, ${needed} needed`;
+  if (!status.haveQuorum) return lack(`there is no quorum: ${phase === "off" ? votes : message}`);
   if (status.dc === null) return lack("there is no DC yet");
   if (goal.kind === "node") {
     const node = status.nodes.find(({ name }) => name === goal.name);
@@ -32,6 +34,7 @@ export function unmetCondition(
   if (away !== undefined) return lack(`${away.name} is ${away.state}`);
   const [fencing] = status.pendingFencing;
   if (fencing !== undefined) return lack(`${fencing.target} is being fenced`);
+  if (phase !== "off" && phase !== "ready") return lack(message);
   const wanted = status.resources.filter((one) => !isDisabled(one));
   return toCondition(wanted.map(unmetResourceCondition).find((text) => text !== null) ?? null);
 }

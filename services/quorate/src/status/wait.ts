@@ -27,7 +27,8 @@ export function addWaitCommands(program: Command, cli: Cli): void {
   };
   add(
     "healthy",
-    "wait until there is quorum, all nodes are online and all enabled resources run",
+    "wait until there is quorum, all nodes are online, all enabled resources run, and " +
+      "two-node mode, if it is on, is ready",
     () => ({
       kind: "healthy",
     }),

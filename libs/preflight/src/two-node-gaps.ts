@@ -1,0 +1,112 @@
+/**
+ * Finds the reasons why a cluster of two nodes cannot fail over. `quorate join`, `status` and
+ * `preflight` all report these. Source: docs/adr/0029-two-nodes.md, rule 4.
+ */
+import { type Cib, clusterValue, isSelfFencing } from "@quorate/cib";
+import { type NodeName, TWO_NODE_LEVEL } from "@quorate/core";
+import {
+  type FenceLevel,
+  fenceDevices,
+  fencePlan,
+  isFencingEnabled,
+  switchesOneMachine,
+  takeoverPlan,
+} from "@quorate/fencing-gateway";
+
+/** With `bmc-only`, failover fails only if a node loses its power. The other kinds rule it out. */
+export type TwoNodeGapKind = "mode-off" | "fencing-disabled" | DeviceGapKind;
+type DeviceGapKind = "no-device" | "watchdog-only" | "storage-only" | "bmc-only";
+
+export interface TwoNodeGap {
+  readonly kind: TwoNodeGapKind;
+  /** The failure that the cluster does not survive, and the cause. */
+  readonly text: string;
+  /** What to add or type, as a sentence without a final period. */
+  readonly remedy: string;
+}
+
+export interface TwoNodeCluster {
+  readonly cib: Cib;
+  readonly featureLevel: number;
+  /** The whole member list, including nodes that are down or have no vote. */
+  readonly nodes: readonly { readonly name: NodeName; readonly isWitness: boolean }[];
+}
+
+const ENABLE = "quorate property set two-node=true";
+const ADD_DEVICE = "Add a fence device that cuts power, or SBD";
+const DEVICE_GAPS: Readonly<Record<DeviceGapKind, (nodes: string) => Omit<TwoNodeGap, "kind">>> = {
+  "no-device": (nodes) => ({
+    text: `no fence device can cut the power of ${nodes}`,
+    remedy: `${ADD_DEVICE}: quorate fence create`,
+  }),
+  "watchdog-only": (nodes) => ({
+    text: `only a watchdog fences ${nodes}, which is not enough for two nodes`,
+    remedy: `${ADD_DEVICE}, or add a witness`,
+  }),
+  "storage-only": (nodes) => ({
+    text: `the fence devices of ${nodes} cut only storage or a network, not the power`,
+    remedy: `${ADD_DEVICE}, or add a witness`,
+  }),
+  "bmc-only": (nodes) => ({
+    text: `only a BMC fences ${nodes}, and a BMC loses power with its host`,
+    remedy: "Add a switched PDU or SBD as a second level: see docs/two-nodes.md",
+  }),
+};
+
+/** Returns null unless the cluster has exactly two nodes, of which neither is a witness. */
+export function twoNodeGaps(cluster: TwoNodeCluster): readonly TwoNodeGap[] | null {
+  const { cib, nodes } = cluster;
+  if (nodes.length !== 2 || nodes.some(({ isWitness }) => isWitness)) return null;
+  const names = nodes.map(({ name }) => name).toSorted();
+  return [...modeGaps(cluster), ...fencingGaps(cib, names)];
+}
+
+/** True if the gap prevents failover even after a crash or a network failure. */
+export function preventsFailover({ kind }: { readonly kind: string }): boolean {
+  return kind !== "bmc-only";
+}
+
+/** Formats a gap as one warning. */
+export function twoNodeGapText(gap: { kind: string; text: string; remedy: string }): string {
+  const headline = preventsFailover(gap) ? "NO FAILOVER" : "NO FAILOVER AFTER A POWER LOSS";
+  return `${headline}: ${gap.text}. ${gap.remedy}`;
+}
+
+function modeGaps({ cib, featureLevel }: TwoNodeCluster): readonly TwoNodeGap[] {
+  const commands = [
+    ...(featureLevel < TWO_NODE_LEVEL ? ["quorate upgrade finish"] : []),
+    ...(clusterValue(cib, "two-node") ? [] : [ENABLE]),
+  ];
+  if (commands.length === 0) return [];
+  const text = "two-node mode is off, so neither node has quorum without the other";
+  const remedy = `Add a witness, or run ${commands.map((one) => `\`${one}\``).join(" and then ")}`;
+  return [{ kind: "mode-off", text, remedy }];
+}
+
+function fencingGaps(cib: Cib, names: readonly NodeName[]): readonly TwoNodeGap[] {
+  if (!isFencingEnabled(cib.root)) {
+    const text = "fencing is disabled, and a node continues alone only after fencing the other";
+    const remedy = `${ADD_DEVICE}, and run \`quorate property set stonith-enabled=true\``;
+    return [{ kind: "fencing-disabled", text, remedy }];
+  }
+  const kinds = names.map((name) => deviceGapOf(cib, name));
+  return [...new Set(kinds)]
+    .filter((kind) => kind !== null)
+    .map((kind) => {
+      const affected = names.filter((_, at) => kinds[at] === kind);
+      return { kind, ...DEVICE_GAPS[kind](affected.join(" and ")) };
+    });
+}
+
+function deviceGapOf(cib: Cib, target: NodeName): DeviceGapKind | null {
+  const devices = fenceDevices(cib.root);
+  const plan = takeoverPlan(cib, target, devices);
+  if (plan.length > 0) return plan.every(needsBmc) ? "bmc-only" : null;
+  if (fencePlan({ cib, target, devices }).length > 0) return "storage-only";
+  return isSelfFencing(cib.root, target) ? "watchdog-only" : "no-device";
+}
+
+/** True if one of the level's requests, which must all succeed, can go only to a BMC. */
+function needsBmc(level: FenceLevel): boolean {
+  return level.some((devices) => devices.every(({ agent }) => switchesOneMachine(agent)));
+}
