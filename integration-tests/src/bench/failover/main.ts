@@ -1,8 +1,8 @@
 /**
- * `npm run bench:failover`: measures the time from the failure of one of five nodes until that
- * node's last resource has started elsewhere. Quorate and Pacemaker are configured to tolerate a
- * node pause of the same length. Needs root. Exits with 1 if a measurement failed; a missed goal is
- * only reported.
+ * `npm run bench:failover`: measures the time from the failure of one of five nodes, or of two,
+ * until that node's last resource has started elsewhere. Quorate and Pacemaker are configured to
+ * tolerate a node pause of the same length. Needs root. Exits with 1 if a measurement failed; a
+ * missed goal is only reported.
  */
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -21,7 +21,16 @@ import { bundlePrograms, installation } from "../../testbed/installation.ts";
 import { findResourceAgents } from "../../testbed/resource-agents.ts";
 import { PEER_DIR, isPeerReady } from "../pacemaker-baseline-cluster.ts";
 import { SCENARIOS, makeReport, systemName } from "./report.ts";
-import { DEVICES, FAULTS, type Sample, TOLERANCE_MS, VICTIMS, scenarioTitle } from "./samples.ts";
+import {
+  DEVICES,
+  FAULTS,
+  POWER_LOSS,
+  type Sample,
+  TOLERANCE_MS,
+  VICTIMS,
+  isSameScenario,
+  scenarioTitle,
+} from "./samples.ts";
 import { type System, schedule } from "./schedule.ts";
 import { type Side, measureSide } from "./run-plan-on-cluster.ts";
 import { renderReport, seconds } from "./table.ts";
@@ -30,7 +39,7 @@ const HELP = `npm run bench:failover -- [OPTIONS]
 
   --systems LIST       quorate,pacemaker
   --against COMMIT     also measure the power loss with that commit's programs
-  --cases LIST         power-loss,frozen,pause,rest
+  --cases LIST         power-loss,frozen,pause,rest,two-nodes
   --devices LIST       quick,slow (1 s for each request)
   --victims LIST       non-dc,dc
   --pause-tolerance T  the pause that both systems must survive (10s)
@@ -45,7 +54,7 @@ const HELP = `npm run bench:failover -- [OPTIONS]
   --output FILE        also write the JSON to FILE, after every sample
 `;
 const SYSTEMS = ["quorate", "pacemaker"] as const;
-const CASES = [...FAULTS, "pause", "rest"] as const;
+const CASES = [...FAULTS, "pause", "rest", "two-nodes"] as const;
 const LONG_RUNS = 3;
 /**
  * The minimum pause tolerance. With a lower tolerance, Corosync's consensus timeout would be too
@@ -89,15 +98,19 @@ const agents = oneOf("--agents", values.agents, AGENT_PROVIDERS) ?? "quorate";
 const commit = values.against === undefined ? null : commitOf(values.against);
 if (process.getuid?.() !== 0) usage("this benchmark needs root, because its nodes are namespaces");
 const withPeer = chosen.includes("pacemaker") && !values["no-peer"] && isPeerReady(values.peer);
+const twoNodes = cases.includes("two-nodes");
 const turns = schedule({
   systems: [
     ...chosen.filter((system) => system === "quorate" || withPeer),
     ...(commit === null ? [] : (["against"] as const)),
   ],
-  scenarios: SCENARIOS.filter(
-    ({ fault, device, victim }) =>
-      cases.includes(fault) && devices.includes(device) && victims.includes(victim),
-  ),
+  scenarios: SCENARIOS.filter((scenario) => {
+    const { fault, device, victim } = scenario;
+    // Two nodes are compared with this scenario
+    if (twoNodes && isSameScenario(scenario, POWER_LOSS)) return true;
+    return cases.includes(fault) && devices.includes(device) && victims.includes(victim);
+  }),
+  twoNodes,
   toleranceMs,
   runs,
   longRuns,
@@ -146,6 +159,7 @@ for (const [index, { system, plan }] of turns.entries()) {
 const report = makeReport(samples, { toleranceMs, commit });
 const tables = `
 5 nodes, 4 groups of address (${agents}:IPaddr2), file system and server.
+Two nodes run one group, and the failed one is the DC.
 ${machine}.
 From the fault until the last resource has started: median (min-max).
 The failed node is not the DC and the fence device is quick, unless stated.

@@ -7,24 +7,36 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { until } from "../../testbed/until.ts";
 import { namespaceOf } from "./freeze-machine.ts";
-import { GROUPS, NODES } from "./samples.ts";
 import { type ClusterUnderTest, type Placement, type Steps, WAIT, lastStart } from "./trials.ts";
 
 const CALL_MS_MAX = 20_000;
 const REST_MS = 1_000;
-const NODE_NAMES = Array.from({ length: NODES }, (_, at) => `node${at + 1}`);
-const GROUP_NUMBERS = Array.from({ length: GROUPS }, (_, group) => group);
 const run = promisify(execFile);
 
 export interface PacemakerCluster extends ClusterUnderTest {
   /** Sets Corosync's consensus timeout, and resolves when every node uses the new value. */
   setConsensus(consensusMs: number): Promise<void>;
+  /** Sets Corosync's `two_node: 1`, and resolves when every node uses it. */
+  setTwoNode(): Promise<void>;
   /** Keeps resources where they are when a node returns, as in Quorate's cluster. */
   disableFailback(): Promise<void>;
 }
 
+interface Setting {
+  readonly section: string;
+  readonly name: string;
+  readonly value: number;
+  readonly runtimeKey: string;
+}
+
 /** `dir` holds the power switch's socket and a directory for each node. */
-export function pacemakerCluster(dir: string): PacemakerCluster {
+export function pacemakerCluster(
+  dir: string,
+  size: { readonly nodes: number; readonly groups: number },
+): PacemakerCluster {
+  const nodeNames = Array.from({ length: size.nodes }, (_, at) => `node${at + 1}`);
+  const groupNumbers = Array.from({ length: size.groups }, (_, group) => group);
+
   async function ask(request: string): Promise<string> {
     const signal = AbortSignal.timeout(CALL_MS_MAX);
     const socket = connect({ path: join(dir, "powerd.sock"), signal });
@@ -48,10 +60,10 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
   }
 
   async function idlePlacement(): Promise<Placement | null> {
-    const pids = await Promise.all(NODE_NAMES.map(pidOf));
-    const powered = NODE_NAMES.filter((_, at) => pids[at] !== null);
+    const pids = await Promise.all(nodeNames.map(pidOf));
+    const powered = nodeNames.filter((_, at) => pids[at] !== null);
     const status = await runOn(powered[0]!, "crm_mon", "-1", "--output-as=xml");
-    const placement = readPlacement(status, powered);
+    const placement = readPlacement(status, { powered, groupNumbers });
     if (placement === null) return null;
     const { dc } = placement;
     return (await runOn(dc, "crmadmin", "-S", dc)).includes("S_IDLE") ? placement : null;
@@ -67,7 +79,7 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
    */
   async function preferSpare({ dc, nodes }: Placement, spare: string): Promise<void> {
     if (nodes.includes(spare)) return;
-    const locations = GROUP_NUMBERS.map(
+    const locations = groupNumbers.map(
       (group) =>
         `<rsc_location id="spare${group}" rsc="server${group}" node="${spare}" score="50"/>`,
     );
@@ -75,29 +87,29 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
     await runOn(dc, "cibadmin", "--replace", "-o", "constraints", "-X", xml);
   }
 
+  /** Adds a setting to corosync.conf, and resolves when every node reports it as `runtimeKey`. */
+  async function configureCorosync({ section, name, value, runtimeKey }: Setting): Promise<void> {
+    for (const node of nodeNames) {
+      const file = join(dir, node, "etc_corosync", "corosync.conf");
+      const line = `  ${name}: ${value}\n`;
+      writeFileSync(file, readFileSync(file, "utf8").replace(`${section} {\n`, `$&${line}`));
+    }
+    await runOn((await settle()).dc, "corosync-cfgtool", "-R");
+    for (const node of nodeNames) {
+      const isInUse = async (): Promise<boolean> =>
+        (await runOn(node, "corosync-cmapctl", "-g", runtimeKey)).trim().endsWith(`= ${value}`);
+      await until(`${node} to use ${name}: ${value}`, isInUse, WAIT);
+    }
+  }
+
   return {
-    async setConsensus(consensusMs) {
-      for (const node of NODE_NAMES) {
-        const file = join(dir, node, "etc_corosync", "corosync.conf");
-        const line = `  consensus: ${consensusMs}\n`;
-        writeFileSync(file, readFileSync(file, "utf8").replace("totem {\n", `$&${line}`));
-      }
-      await runOn((await settle()).dc, "corosync-cfgtool", "-R");
-      for (const node of NODE_NAMES) {
-        await until(
-          `${node} to use a consensus of ${consensusMs} ms`,
-          async () => {
-            const value = await runOn(
-              node,
-              "corosync-cmapctl",
-              "-g",
-              "runtime.config.totem.consensus",
-            );
-            return value.trim().endsWith(`= ${consensusMs}`) || null;
-          },
-          WAIT,
-        );
-      }
+    setConsensus(value) {
+      const runtimeKey = "runtime.config.totem.consensus";
+      return configureCorosync({ section: "totem", name: "consensus", value, runtimeKey });
+    },
+    setTwoNode() {
+      const runtimeKey = "runtime.votequorum.two_node";
+      return configureCorosync({ section: "quorum", name: "two_node", value: 1, runtimeKey });
     },
     async disableFailback() {
       const stickiness = ["-t", "rsc_defaults", "-n", "resource-stickiness", "-v", "200"];
@@ -106,7 +118,7 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
     restMs: REST_MS,
     settle,
     watch(victim, groups) {
-      const logs = NODE_NAMES.map((node) => join(dir, node, "log", "pacemaker.log"));
+      const logs = nodeNames.map((node) => join(dir, node, "log", "pacemaker.log"));
       const offsets = logs.map((file) => statSync(file).size);
       return () => {
         const added = logs.map((file, at) => readFileSync(file).subarray(offsets[at]).toString());
@@ -135,13 +147,16 @@ export function pacemakerCluster(dir: string): PacemakerCluster {
  * Parses `crm_mon`'s XML. Returns null unless exactly the powered nodes are online and all groups
  * are running.
  */
-function readPlacement(xml: string, powered: readonly string[]): Placement | null {
+function readPlacement(
+  xml: string,
+  { powered, groupNumbers }: { powered: readonly string[]; groupNumbers: readonly number[] },
+): Placement | null {
   const dc = /<current_dc present="true"[^>]* name="([^"]+)"/.exec(xml)?.[1];
   const online = [...xml.matchAll(/<node name="([^"]+)"[^>]* online="true"[^>]*pending="false"/g)];
   const names = online.map(([, name]) => name!).toSorted();
   if (dc === undefined || names.join() !== powered.join() || xml.includes('unclean="true"'))
     return null;
-  const nodes = GROUP_NUMBERS.map((group) => {
+  const nodes = groupNumbers.map((group) => {
     const started = `<resource id="server${group}_daemon"[^>]* role="Started"[^>]*>`;
     return new RegExp(`${started}\\s*<node name="([^"]+)"`).exec(xml)?.[1];
   });

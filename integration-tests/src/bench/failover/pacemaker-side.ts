@@ -1,13 +1,13 @@
 /**
- * Measures a Pacemaker cluster of five nodes. run-plan-on-cluster.ts starts this program in private namespaces.
- * `--peer DIR` is the directory with the scripts that create the cluster.
+ * Measures a Pacemaker cluster of five nodes, or of two. run-plan-on-cluster.ts starts this program
+ * in private namespaces. `--peer DIR` is the directory with the scripts that create the cluster.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { readToolOptions } from "../../../../scripts/parse-dev-script-options.ts";
 import { numberOf, withPeerCluster } from "../pacemaker-baseline-cluster.ts";
 import { pacemakerCluster } from "./pacemaker-cluster.ts";
-import { NODES, type Plan, print } from "./samples.ts";
+import { type Plan, print, sizeOf } from "./samples.ts";
 import { runTrials } from "./trials.ts";
 
 const WATCHED_SECONDS = "20";
@@ -35,10 +35,11 @@ const consensusMs = plan.toleranceMs + UNUSABLE_MS - TOKEN_MS;
 mkdirSync("/run/netns", { recursive: true });
 execFileSync("mount", ["-t", "tmpfs", "tmpfs", "/run/netns"]);
 
-const peer = { dir: values.peer, nodes: NODES, tokenMs: TOKEN_MS };
+const peer = { dir: values.peer, nodes: sizeOf(plan).nodes, tokenMs: TOKEN_MS };
 await withPeerCluster(peer, async (measure, runDir) => {
-  const cluster = pacemakerCluster(runDir);
+  const cluster = pacemakerCluster(runDir, sizeOf(plan));
   await cluster.setConsensus(consensusMs);
+  if (plan.isTwoNode === true) await cluster.setTwoNode();
   // Measure cold starts and idle cost first, because these measurements expect each group to run on
   // its initial node
   for (const record of plan.colds > 0 ? measure("cold", "-k", String(plan.colds)) : [])

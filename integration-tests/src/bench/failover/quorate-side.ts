@@ -1,7 +1,7 @@
 /**
- * Measures a Quorate cluster of five nodes, as in the demo. run-plan-on-cluster.ts starts this program in private
- * namespaces. `--witnesses N` adds nodes that only vote; `--programs DIR` runs the bundled programs
- * of another version.
+ * Measures a Quorate cluster of five nodes, as in the demo, or of two. run-plan-on-cluster.ts starts
+ * this program in private namespaces. `--witnesses N` adds nodes that only vote; `--programs DIR`
+ * runs the bundled programs of another version.
  */
 import { execFile } from "node:child_process";
 import { basename, dirname, join } from "node:path";
@@ -15,7 +15,7 @@ import { startTestCluster } from "../../testbed/test-cluster.ts";
 import { until } from "../../testbed/until.ts";
 import { nodeMemories } from "../node-memory.ts";
 import { processorShares } from "../process-cpu.ts";
-import { GROUPS, NODES, type Plan, print } from "./samples.ts";
+import { type Plan, print, sizeOf } from "./samples.ts";
 import { type ClusterUnderTest, WAIT, lastStart, runTrials } from "./trials.ts";
 
 /**
@@ -38,9 +38,10 @@ const values = readToolOptions({
   programs: { type: "string", default: dirname(installation.program("node")) },
 });
 const plan = JSON.parse(values.plan) as Plan;
+const size = sizeOf(plan);
 const witnesses = Array.from(
   { length: whole("--witnesses", values.witnesses, 0) },
-  (_, at) => `node${NODES + 1 + at}`,
+  (_, at) => `node${size.nodes + 1 + at}`,
 );
 const release: Release = {
   program: (name) => join(values.programs, basename(installation.program(name))),
@@ -48,12 +49,15 @@ const release: Release = {
 
 const measurements = { rest: measureIdleCpu, memory: measureMemory, status: callStatus };
 const cluster = await startTestCluster({
-  nodes: NODES + witnesses.length,
+  nodes: size.nodes + witnesses.length,
   witnesses,
-  groups: GROUPS,
+  groups: size.groups,
   agents: oneOf("--agents", values.agents, AGENT_PROVIDERS) ?? "quorate",
   logLevel: "info",
-  properties: { "pause-tolerance": `${plan.toleranceMs}ms` },
+  properties: {
+    "pause-tolerance": `${plan.toleranceMs}ms`,
+    ...(plan.isTwoNode === true ? { "two-node": "true" } : {}),
+  },
   releaseOf: () => release,
 });
 try {
@@ -76,8 +80,10 @@ function underTest(): ClusterUnderTest {
       until(
         "a DC and a node for each group",
         async () => {
-          const { dc } = await cluster.settled();
-          const groups = Array.from({ length: GROUPS }, (_, group) => cluster.nodeOf(group));
+          const { dc, twoNodes } = await cluster.settled();
+          const isWhole = [...cluster.machines.values()].every((machine) => machine.isOn());
+          if (isWhole && twoNodes?.failoverReady === false) return null;
+          const groups = Array.from({ length: size.groups }, (_, group) => cluster.nodeOf(group));
           const nodes = await Promise.all(groups);
           const hasDc = dc !== null && cluster.machine(dc).isOn();
           return hasDc && nodes.every((node) => node !== null) ? { dc, nodes } : null;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type Report, SCENARIOS, type Samples, makeReport } from "./report.ts";
-import { POWER_LOSS, type Sample, type Scenario } from "./samples.ts";
+import { POWER_LOSS, type Sample, type Scenario, TWO_NODE_POWER_LOSS } from "./samples.ts";
 import { renderReport } from "./table.ts";
 
 const FROZEN: Scenario = { ...POWER_LOSS, fault: "frozen" };
@@ -91,4 +91,23 @@ test("long failovers fit into 80 columns", () => {
   const long = SCENARIOS.flatMap((scenario) => failovers(scenario, 61_000, 65_000, 99_000));
   const text = renderReport(reportOf({ quorate: long, against: long, pacemaker: long }));
   expect(Math.max(...text.split("\n").map((line) => line.length))).toBeLessThanOrEqual(80);
+});
+
+test("two nodes get a row of their own, and are compared with five", () => {
+  const { failovers: rows, goals } = reportOf({
+    quorate: [
+      ...failovers(POWER_LOSS, 1_000),
+      ...failovers({ ...POWER_LOSS, victim: "dc" }, 1_200),
+      ...failovers(TWO_NODE_POWER_LOSS, 1_600),
+    ],
+    pacemaker: failovers(TWO_NODE_POWER_LOSS, 16_000),
+  });
+  expect(rows.map(({ title, quorate, ratios }) => [title, quorate?.max, ratios.pacemaker])).toEqual(
+    [
+      ["power loss", 1_000, null],
+      ["power loss, DC", 1_200, null],
+      ["power loss, two nodes", 1_600, 0.1],
+    ],
+  );
+  expect(goals.at(-1)).toMatchObject({ value: 1.6, limit: 1.5, met: false });
 });

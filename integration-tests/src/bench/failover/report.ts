@@ -6,6 +6,7 @@ import {
   type Phases,
   type Sample,
   type Scenario,
+  TWO_NODE_POWER_LOSS,
   isSameScenario,
   scenarioTitle,
 } from "./samples.ts";
@@ -87,6 +88,7 @@ const PHASES: readonly (readonly [keyof Phases, string])[] = [
 const SYSTEMS: readonly System[] = ["quorate", "against", "pacemaker"];
 const RATIO_TO_COMMIT_MAX = 1.2;
 const RATIO_TO_PACEMAKER_MAX = 0.15;
+const RATIO_TO_FIVE_NODES_MAX = 1.5;
 const BEYOND_TOLERANCE_MS_MAX = 1_000;
 
 export function makeReport(
@@ -101,11 +103,12 @@ export function makeReport(
     scenario,
     row: phaseRow(scenarioTitle(scenario), scenario, "lastMs"),
   })).filter(({ row }) => isMeasured(row));
+  const pair = phaseRow(scenarioTitle(TWO_NODE_POWER_LOSS), TWO_NODE_POWER_LOSS, "lastMs");
   return {
     toleranceMs,
     commit,
     pauses: SYSTEMS.flatMap((system) => pauseRows(system, samples[system], toleranceMs)),
-    failovers: failovers.map(({ row }) => row),
+    failovers: [...failovers.map(({ row }) => row), ...[pair].filter(isMeasured)],
     phases: PHASES.map(([phase, title]) => phaseRow(title, POWER_LOSS, phase)).filter(isMeasured),
     others: [
       rowOf(samples, { title: "cold start", unit: "ms" }, (sample) =>
@@ -115,9 +118,10 @@ export function makeReport(
         sample.kind === "rest" ? sample.daemonsPercent : null,
       ),
     ].filter(isMeasured),
-    goals: failovers.flatMap(({ scenario, row }) =>
-      goalsOf(scenario, row, { toleranceMs, commit }),
-    ),
+    goals: [
+      ...failovers.flatMap(({ scenario, row }) => goalsOf(scenario, row, { toleranceMs, commit })),
+      ...twoNodeGoals(pair.quorate, phaseRow("", POWER_LOSS, "lastMs").quorate),
+    ],
     errors: SYSTEMS.flatMap((system) =>
       samples[system].flatMap((sample) =>
         sample.kind === "error" ? [`${systemName(system, commit)}: ${sample.message}`] : [],
@@ -181,6 +185,13 @@ function goalsOf(
     ...(commit === null ? [] : [ratioGoal(commit, ratios.against, RATIO_TO_COMMIT_MAX)]),
     ratioGoal("pacemaker", ratios.pacemaker, RATIO_TO_PACEMAKER_MAX),
   ];
+}
+
+function twoNodeGoals(two: Spread | null, five: Spread | null): Goal[] {
+  if (two === null) return [];
+  const value = five === null ? null : two.median / five.median;
+  const title = "power loss, two nodes: ratio to five";
+  return [judge({ title, unit: "ratio", value, limit: RATIO_TO_FIVE_NODES_MAX })];
 }
 
 function judge(goal: Omit<Goal, "met">): Goal {

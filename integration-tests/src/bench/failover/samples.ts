@@ -2,8 +2,7 @@
  * The measurement plan for one cluster, and the samples that the benchmark prints as JSON lines.
  */
 
-export const NODES = 5;
-export const GROUPS = 4;
+const NODES = 5;
 /** The `pause-tolerance` that `quorate init` writes on a virtual machine. */
 export const TOLERANCE_MS = 10_000;
 
@@ -17,11 +16,17 @@ export interface Scenario {
   readonly fault: (typeof FAULTS)[number];
   readonly device: (typeof DEVICES)[number];
   readonly victim: (typeof VICTIMS)[number];
+  /** True in a cluster of two nodes. Default: false. */
+  readonly isTwoNode?: boolean;
 }
 
 export const POWER_LOSS: Scenario = { fault: "power-loss", device: "quick", victim: "non-dc" };
+/** The survivor of each failover is the DC and keeps the group, so the next victim is the DC. */
+export const TWO_NODE_POWER_LOSS: Scenario = { ...POWER_LOSS, victim: "dc", isTwoNode: true };
 
 export interface Plan {
+  /** If true, the cluster has two nodes instead of five. Default: false. */
+  readonly isTwoNode?: boolean;
   readonly toleranceMs: number;
   /** The failovers to measure, in order. */
   readonly failovers: readonly Scenario[];
@@ -69,18 +74,26 @@ export type Sample =
   | { readonly kind: "status"; readonly tookMs: number }
   | { readonly kind: "error"; readonly message: string };
 
+/** Returns the size of the plan's cluster. One node is a spare, and each other runs a group. */
+export function sizeOf({ isTwoNode }: Plan): { readonly nodes: number; readonly groups: number } {
+  const nodes = isTwoNode === true ? 2 : NODES;
+  return { nodes, groups: nodes - 1 };
+}
+
 export function print(sample: Sample): void {
   process.stdout.write(`${JSON.stringify(sample)}\n`);
 }
 
 export function isSameScenario(a: Scenario, b: Scenario): boolean {
-  return a.fault === b.fault && a.device === b.device && a.victim === b.victim;
+  const isSameSize = (a.isTwoNode ?? false) === (b.isTwoNode ?? false);
+  return isSameSize && a.fault === b.fault && a.device === b.device && a.victim === b.victim;
 }
 
-export function scenarioTitle({ fault, device, victim }: Scenario): string {
+export function scenarioTitle({ fault, device, victim, isTwoNode = false }: Scenario): string {
   return [
     fault === "frozen" ? "frozen" : "power loss",
-    ...(victim === "dc" ? ["DC"] : []),
+    ...(isTwoNode ? ["two nodes"] : []),
+    ...(victim === "dc" && !isTwoNode ? ["DC"] : []),
     ...(device === "slow" ? ["slow device"] : []),
   ].join(", ");
 }

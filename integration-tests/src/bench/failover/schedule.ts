@@ -1,5 +1,5 @@
 /** Plans which cluster takes which measurements, and in which order. */
-import type { Plan, Scenario } from "./samples.ts";
+import { type Plan, type Scenario, TWO_NODE_POWER_LOSS } from "./samples.ts";
 
 /** A system to measure. The value "against" means Quorate at the commit given with `--against`. */
 export type System = "quorate" | "against" | "pacemaker";
@@ -21,6 +21,8 @@ export interface Selection {
   readonly searchSteps: number | null;
   readonly colds: number;
   readonly rest: boolean;
+  /** If true, a power loss is also measured in clusters of two nodes. Default: false. */
+  readonly twoNodes?: boolean;
 }
 
 export interface Turn {
@@ -32,6 +34,7 @@ export interface Turn {
  * Returns the order in which the systems are measured: the `--against` commit, Quorate, Pacemaker,
  * Quorate, the `--against` commit. The order is symmetric, so that a steady drift of the machine's
  * speed affects all systems equally. Pacemaker is measured only once, because it starts slowly.
+ * The clusters of two nodes come between Quorate's two turns with five.
  */
 export function schedule(selection: Selection): readonly Turn[] {
   const { systems, scenarios, toleranceMs, runs, longRuns, searchSteps, colds } = selection;
@@ -50,6 +53,10 @@ export function schedule(selection: Selection): readonly Turn[] {
     colds,
     idleMeasurements: selection.rest ? ["rest"] : [],
   };
+  const pair = (times: number): Plan => {
+    const failovers = repeat(selection.twoNodes === true ? [TWO_NODE_POWER_LOSS] : [], times);
+    return { ...nothing, isTwoNode: true, failovers };
+  };
   const early = repeat(short, Math.ceil(runs / 2));
   const late = repeat(short, Math.floor(runs / 2));
   // Quorate's turn begins with the same failovers as the `--against` commit's turn, so that both
@@ -58,6 +65,8 @@ export function schedule(selection: Selection): readonly Turn[] {
     { system: "against", plan: { ...nothing, failovers: early } },
     { system: "quorate", plan: { ...others, failovers: [...early, ...repeat(long, longRuns)] } },
     { system: "pacemaker", plan: { ...others, failovers: repeat(scenarios, longRuns) } },
+    { system: "quorate", plan: pair(runs) },
+    { system: "pacemaker", plan: pair(longRuns) },
     { system: "quorate", plan: { ...nothing, failovers: late } },
     { system: "against", plan: { ...nothing, failovers: late } },
   ];
