@@ -1,9 +1,9 @@
 // `npm run endurance [-- --rounds N]`: cold starts with a late node, and planned restarts, under
 // CPU load.
 //
-// `npm run endurance -- --year [--steps N] [--seed N] [--gap SECONDS]`: routine administration and
-// disturbances of systemd machines. A restart of the resources may cause a client outage of up to
-// `--gap` seconds (default: 10).
+// `npm run endurance -- --year [--steps N] [--seed N] [--gap SECONDS] [--machines 2]`: routine
+// administration and disturbances of three systemd machines, or of two in two-node mode. A restart
+// of the resources may cause a client outage of up to `--gap` seconds (default: 10).
 //
 // `npm run endurance -- --pauses [--rounds N] [--seed N]`: random pauses and network outages that
 // stay below the pause tolerance.
@@ -24,9 +24,11 @@ const { values } = parseArgs({
     steps: { type: "string", default: "100" },
     seed: { type: "string", default: String(randomInt(SEEDS)) },
     gap: { type: "string", default: "10" },
+    machines: { type: "string" },
   },
 });
 if (values.year && values.pauses) fail("--year and --pauses are separate runs: give one of them");
+if (values.machines !== undefined && !values.year) fail("--machines applies only to --year");
 values.rounds ??= values.pauses ? "50" : "20";
 if (values.year) process.exit(runYear());
 process.exit(values.pauses ? pauseAtRandom() : restartAgain());
@@ -41,7 +43,10 @@ function pauseAtRandom() {
 
 function runYear() {
   const steps = whole("steps", 1);
+  const { machines = "3" } = values;
+  if (machines !== "2" && machines !== "3") fail(`--machines ${machines}: expected 2 or 3`);
   return test("src/systemd/year/year.test.ts", steps * STEP_MS_MAX, {
+    QUORATE_YEAR_MACHINES: machines,
     QUORATE_YEAR_STEPS: String(steps),
     QUORATE_YEAR_SEED: String(whole("seed", 0)),
     QUORATE_YEAR_GAP_MS: String(whole("gap", 1) * 1_000),

@@ -33,6 +33,8 @@ export interface Impact {
   readonly outageMs: number;
   /** True if the resource group is allowed to restart as a result of the disturbance. */
   readonly mayRestart: boolean;
+  /** True if one running machine may be fenced. Default: false. */
+  readonly mayFence?: boolean;
   /** Fencings, restarts and other reactions that should not have happened. */
   readonly harm: readonly string[];
 }
@@ -59,7 +61,10 @@ export const DISTURBANCES: Readonly<
     );
     if (!isLong) return rideOut(cluster, ms, () => blockPortsFor(ports));
     await blockPortsFor(ports);
-    return { outageMs: Math.max(...Object.values(ports)), mayRestart: true, harm: [] };
+    // One of two nodes fences the other if it reaches the power switch first: it cannot tell a port
+    // that is still down from a dead peer
+    const mayFence = nodes.length === 2;
+    return { outageMs: Math.max(...Object.values(ports)), mayRestart: true, mayFence, harm: [] };
   },
 
   "disk stall": ({ cluster, machine, other, prng }) =>

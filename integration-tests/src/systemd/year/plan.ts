@@ -29,7 +29,7 @@ export type Disturbance = keyof typeof DISTURBANCE_SHARES;
 export type StepKind = Action | Disturbance;
 /**
  * The machine that a step acts on. "server" is the machine that runs the web server at that time;
- * "other" and "last" are the remaining two machines.
+ * "other" and "last" are the remaining two machines, or both the remaining one.
  */
 export type Target = "server" | "other" | "last";
 

@@ -70,7 +70,7 @@ export async function perform(year: Year, { kind, target, seed }: Step): Promise
     faults: [
       ...cluster
         .fencings()
-        .slice(fencings)
+        .slice(fencings + (impact.mayFence === true ? 1 : 0))
         .map((line) => `switched off while it ran: ${line}`),
       ...cluster.events.problems().slice(problems),
       ...impact.harm,
@@ -105,6 +105,7 @@ async function choose(
   if (target === "server" && serving !== undefined) {
     return { machine: cluster.machine(serving), other: first, isServing: true };
   }
-  const [machine, other] = target === "last" ? [last, first] : [first, last];
+  const machine = target === "last" ? last : first;
+  const other = [...others, ...cluster.machines.values()].find((one) => one !== machine)!;
   return { machine, other, isServing: false };
 }

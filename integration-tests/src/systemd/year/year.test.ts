@@ -1,7 +1,7 @@
 /**
- * Simulates a year of routine administration and disturbances on three machines, chosen by a seed.
- * No healthy machine may be fenced, the client must get its web page, and the cluster must fully
- * recover after each step. Run it with `npm run endurance -- --year`.
+ * Simulates a year of routine administration and disturbances on two or three machines, chosen by a
+ * seed. No healthy machine may be fenced, the client must get its web page, and the cluster must
+ * fully recover after each step. Run it with `npm run endurance -- --year`.
  */
 import { expect, test } from "vitest";
 import { HAS_MACHINES } from "../machines/systemd-machines.ts";
@@ -13,6 +13,7 @@ import { type Year, perform } from "./run-step.ts";
 import { isStepKind, planYear } from "./plan.ts";
 
 const SEED = Number(process.env["QUORATE_YEAR_SEED"] ?? "1");
+const MACHINES = Number(process.env["QUORATE_YEAR_MACHINES"] ?? "3");
 const STEPS = Number(process.env["QUORATE_YEAR_STEPS"] ?? "0");
 const ONLY = process.env["QUORATE_YEAR_ONLY"]?.split(",").filter(isStepKind);
 /** The longest allowed client outage. The default is generous, for busy machines. */
@@ -32,9 +33,10 @@ test.runIf(HAS_MACHINES && STEPS > 0)(
       steps: STEPS,
       ...(ONLY === undefined ? {} : { only: ONLY }),
     });
-    say(`Year of seed ${SEED}, ${STEPS} steps`);
-    const site = `${SITE}property pause-tolerance=${TOLERANCE_MS}ms\n`;
-    const cluster = await startSystemdCluster({ machines: 3, dataDisks: true, site });
+    say(`Year of seed ${SEED}, ${STEPS} steps, ${MACHINES} machines`);
+    const mode = MACHINES === 2 ? " two-node=true" : "";
+    const site = `${SITE}property pause-tolerance=${TOLERANCE_MS}ms${mode}\n`;
+    const cluster = await startSystemdCluster({ machines: MACHINES, dataDisks: true, site });
     const year: Year = { cluster, backups: new Map(), gapMsMax: GAP_MS_MAX };
     const faults: string[] = [];
     try {
@@ -49,7 +51,8 @@ test.runIf(HAS_MACHINES && STEPS > 0)(
       }
       if (faults.length > 0) {
         say(`Logs of the machines: ${await saveLogs(cluster, "quorate-year-")}`);
-        say(`To repeat: npm run endurance -- --year --seed ${SEED} --steps ${STEPS}`);
+        const options = `--seed ${SEED} --steps ${STEPS} --machines ${MACHINES}`;
+        say(`To repeat: npm run endurance -- --year ${options}`);
       }
     } finally {
       await cluster.close();
