@@ -132,6 +132,9 @@ const SYSTEM = [
     ]),
     env: { QUORATE_TEST_DEBIAN: "13" },
   },
+  machines("two-nodes", "two nodes: failures, growth and the how-to", null, [
+    "systemd/two-nodes/*",
+  ]),
   machines("disturbances", "short pauses, outages and disk stalls", 180, [
     "systemd/disturbances/basic",
   ]),

@@ -1,5 +1,5 @@
 /**
- * A cluster of three machines, created with `quorate init` and `quorate join` and otherwise left at
+ * A cluster created with `quorate init` and `quorate join` and otherwise left at
  * its defaults. It has a fence device and the group `web` (an address, a file system and nginx).
  */
 import { bootCluster } from "../machines/boot-cluster.ts";
@@ -18,20 +18,26 @@ const RESOURCES = [
 ];
 
 export interface DefaultClusterOptions {
+  /** Default: 3. */
+  readonly machines?: number;
+  /** The number of machines that form the cluster. The others only boot. Default: all. */
+  readonly members?: number;
   /** Runs on each machine after its first boot, before Quorate is set up. */
   readonly prepare?: (machine: SystemdMachine) => Promise<void>;
 }
 
 /** Resolves when the group runs. Each machine has a data disk that can be stalled. */
 export function startDefaultCluster(options: DefaultClusterOptions = {}): Promise<ObservedCluster> {
-  return bootCluster({ machines: 3, dataDisks: true }, async (cluster) => {
-    const machines = [...cluster.machines.values()];
-    for (const machine of machines) await options.prepare?.(machine);
+  const { machines = 3, members = machines } = options;
+  const names = Array.from({ length: members }, (_, at) => `node${at + 1}`);
+  const configure = async (cluster: ObservedCluster): Promise<void> => {
+    for (const machine of cluster.machines.values()) await options.prepare?.(machine);
     const first = cluster.machine("node1");
     const output = await first.must("quorate init --cluster web");
     const [join] = /quorate join \S+ --token \S+/.exec(output) ?? [];
     if (join === undefined) throw new Error(`quorate init printed no join command: ${output}`);
-    await Promise.all(machines.slice(1).map((machine) => machine.must(join)));
+    await Promise.all(names.slice(1).map((name) => cluster.machine(name).must(join)));
     for (const command of RESOURCES) await first.must(command);
-  });
+  };
+  return bootCluster({ machines, dataDisks: true }, configure, names);
 }

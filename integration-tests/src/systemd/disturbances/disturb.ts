@@ -6,7 +6,7 @@
 import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SystemdMachine } from "../machines/machine.ts";
-import { setForwarding, setPacketLoss } from "../machines/network.ts";
+import { setForwarding, setPacketLoss, setUnreachablePeer } from "../machines/network.ts";
 
 type Work = () => Promise<void>;
 
@@ -30,6 +30,25 @@ export async function blockPortsFor(durationsMs: Readonly<Record<string, number>
   await Promise.all(
     Object.entries(durationsMs).map(([node, ms]) => blockPortsDuring([node], () => sleep(ms))),
   );
+}
+
+/**
+ * Cuts the link between two machines. Both still reach the power switch and the client. The link
+ * stays cut if one of them reboots, because the other one's port drops both directions.
+ */
+export async function cutLinkDuring(
+  [one, other]: readonly [SystemdMachine, SystemdMachine],
+  work: Work,
+): Promise<void> {
+  try {
+    await Promise.all([
+      setUnreachablePeer(one.name, other.address),
+      setUnreachablePeer(other.name, one.address),
+    ]);
+    await work();
+  } finally {
+    await Promise.all([one, other].map(({ name }) => setUnreachablePeer(name, null)));
+  }
 }
 
 /** Drops this percentage of the packets that are sent to each node. */

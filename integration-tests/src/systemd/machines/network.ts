@@ -55,6 +55,16 @@ export async function setPacketLoss(machine: string, percent: number): Promise<v
 }
 
 /**
+ * Drops all IPv4 packets between the machine and the address `peer`, until the machine is switched
+ * off. Null ends the loss.
+ */
+export async function setUnreachablePeer(machine: string, peer: string | null): Promise<void> {
+  const directions = peer === null ? [] : (["in", "out"] as const);
+  const losses = directions.map((direction) => ({ direction, peer, percent: 100 }));
+  await ifPlugged(setPortLosses(portOf(machine), losses));
+}
+
+/**
  * Waits for a change to a network switch port, and ignores the error if the port does not exist. A
  * machine that is off has no port, and gets a new port when it boots.
  */

@@ -25,11 +25,13 @@ export async function missingRedundancy(
 }
 
 function deficiencyOf(status: ClusterStatus, count: number): string | null {
-  const { votes, nodes, resources, haveQuorum } = status;
+  const { votes, nodes, resources, haveQuorum, twoNodes } = status;
   if (!haveQuorum) return "no quorum";
   if (votes.present !== count || votes.expected !== count) {
     return `${votes.present} of ${votes.expected} votes`;
   }
+  if (twoNodes !== undefined && twoNodes.phase !== "off" && twoNodes.phase !== "ready")
+    return twoNodes.message;
   const away = nodes.find((one) => !one.online || one.pending || one.unclean || one.standby);
   if (away !== undefined) return `${away.name} is not fully online`;
   const runs = ({ role, failed, nodes: places }: ResourceStatus): boolean =>
