@@ -26,7 +26,8 @@ function clusterOf(given: Given): TwoNodeCluster {
   const primitives = devices.map((device) => {
     const [id, agent, hosts] = device.split(" ");
     return `<primitive id="${id}" class="stonith" type="${agent}"><instance_attributes id="${id}-i">
-      <nvpair id="${id}-h" name="pcmk_host_list" value="${hosts}"/></instance_attributes></primitive>`;
+      <nvpair id="${id}-h" name="pcmk_host_list" value="${hosts}"/>
+      </instance_attributes></primitive>`;
   });
   const topology = levels.map((level, at) => {
     const [target, ids] = level.split(" ");

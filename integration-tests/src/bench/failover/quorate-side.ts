@@ -1,7 +1,7 @@
 /**
- * Measures a Quorate cluster of five nodes, as in the demo, or of two. run-plan-on-cluster.ts starts
- * this program in private namespaces. `--witnesses N` adds nodes that only vote; `--programs DIR`
- * runs the bundled programs of another version.
+ * Measures a Quorate cluster of five nodes, as in the demo, or of two. run-plan-on-cluster.ts
+ * starts this program in private namespaces. `--witnesses N` adds nodes that only vote;
+ * `--programs DIR` runs the bundled programs of another version.
  */
 import { execFile } from "node:child_process";
 import { basename, dirname, join } from "node:path";

@@ -32,7 +32,8 @@ export function startCibWriter(cluster: ObservedCluster): CibWriter {
     requests += 1;
     const number = requests;
     const pair = `<nvpair id="${set}-${number}" name="write-${number}" value="${node}"/>`;
-    const xml = `<crm_config><cluster_property_set id="${set}">${pair}</cluster_property_set></crm_config>`;
+    const pairs = `<cluster_property_set id="${set}">${pair}</cluster_property_set>`;
+    const xml = `<crm_config>${pairs}</crm_config>`;
     const operation = { kind: "modify", section: "crm_config", xml, allowCreate: true } as const;
     try {
       await cluster.client(node).cibApply(operation, USER);

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { RACE_DELAY_MS } from "@quorate/policy-engine";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { until } from "../../testbed/until.ts";
 import { cutLinkDuring } from "../disturbances/disturb.ts";
 import { moveGroup } from "../disturbances/find-dc-and-active-node.ts";
@@ -144,7 +144,7 @@ describe.runIf(HAS_MACHINES)("two nodes", { timeout: LIMIT_MS }, () => {
         expect(scene.trial.switchedOff()).toEqual([idle.name]);
         await awaitPhase(cluster, active, "sole-voter");
         await waitForPower(idle);
-        // A waiting node may not fence. Once for each node, wait long enough to see that it does not
+        // A waiting node may not fence. Once for each node, wait long enough to confirm that
         await awaitPhase(cluster, idle, "waiting");
         if (round <= NODES.length) await sleep(FENCING_DUE_MS);
         await expectService(scene, active);
@@ -157,7 +157,11 @@ describe.runIf(HAS_MACHINES)("two nodes", { timeout: LIMIT_MS }, () => {
 
   test("both nodes are off, and the stale one boots first", async () => {
     // Keep the fenced node off, so that it misses changes
-    await shared().machine("node1").must("quorate property set stonith-action=off");
+    const first = shared().machine("node1");
+    await first.must("quorate property set stonith-action=off");
+    onTestFinished(async () => {
+      if (first.isOn()) await first.must("quorate property set stonith-action=");
+    });
     await observed("node1", async (scene) => {
       const { cluster, active: stale, idle: current } = scene;
       await stale.powerCut();
@@ -175,10 +179,9 @@ describe.runIf(HAS_MACHINES)("two nodes", { timeout: LIMIT_MS }, () => {
       expect([scene.holdings(), cluster.power.commands.slice(commandCount)]).toEqual([[], []]);
       await current.powerOn();
     });
-    await shared().machine("node1").must("quorate property set stonith-action=");
   });
 
-  test("nothing starts while the fence device fails, and the group starts when it works", async () => {
+  test("the group starts only when the failing fence device works again", async () => {
     await observed("node2", async (scene) => {
       const { cluster, active, idle } = scene;
       await cluster.power.failDuring(async () => {

@@ -8,8 +8,9 @@ import { twoNodesAdvice } from "../bootstrap/two-nodes-advice.ts";
 import { runCli } from "../run-cli.ts";
 
 const CIB = `<cib admin_epoch="0" epoch="4" num_updates="2" validate-with="pacemaker-3.9">
-  <configuration><crm_config/><nodes><node id="node1" uname="node1"/><node id="node2" uname="node2"/>
-  </nodes><resources/><constraints/></configuration><status/></cib>`;
+  <configuration><crm_config/>
+  <nodes><node id="node1" uname="node1"/><node id="node2" uname="node2"/></nodes>
+  <resources/><constraints/></configuration><status/></cib>`;
 const VERSION = { adminEpoch: 0, epoch: 4, numUpdates: 2 };
 const LEFT = { online: false, shutdown: true, state: "OFFLINE (stopped)" };
 const GAP = { kind: "no-device", text: "no device fences node2", remedy: "Add one" };
