@@ -22,11 +22,13 @@ import type { EventQueue } from "./world/event-queue.ts";
 import type { NaiveGateway } from "./world/gateway-mutations.ts";
 import type { Network } from "./world/network.ts";
 import type { FenceDevices } from "./world/fence-devices.ts";
+import type { SbdDisks } from "./world/sbd-disks.ts";
 
 export interface Environment {
   readonly queue: EventQueue;
   readonly prng: Prng;
   readonly power: FenceDevices;
+  readonly sbd: SbdDisks | null;
   /** The adapter through which fencing-gateways reach their devices. */
   readonly gateways: NaiveGateway;
   readonly recipients: Recipients;

@@ -13,6 +13,7 @@ import { applyPatch } from "./faults/method-mutations.ts";
 import { PROFILES, type Profile } from "./faults/profile.ts";
 import { injectFaults } from "./faults/inject-faults.ts";
 import { injectTwoNodeFailures } from "./faults/two-node-failures.ts";
+import { injectSbdFaults } from "./faults/sbd-faults.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
 import { drawPlan } from "./world/fence-device-wiring.ts";
@@ -57,6 +58,8 @@ export interface ScenarioOptions {
    * then use the profile `failover`. Default: no.
    */
   readonly twoNodes?: boolean;
+  /** Fences through SBD disks instead of power switches. Default: only in the profile `sbd`. */
+  readonly sbd?: boolean;
 }
 
 const FAULTS_MS = 30_000;
@@ -85,6 +88,7 @@ function play({
   pauseToleranceMs = null,
   backgroundTasks: tasksWanted,
   twoNodes = wanted === "failover",
+  sbd = wanted === "sbd",
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
@@ -103,17 +107,18 @@ function play({
     seed,
     backgroundTasks,
     twoNodes,
+    sbd,
     nodes,
     groups: 1 + shape.below(3),
     mutation,
     ...(unfencing ? { edit: withUnfencing } : {}),
     watchdogs: profile === "watchdog" || (profile === "failover" && pairPrng.below(4) === 0),
-    fenceDevice: profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0,
+    fenceDevice: !sbd && (profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0),
     plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
     pauseToleranceMs: toleranceMs,
     // No device monitors in the `mixed` profile, where clock jumps may keep a fail count from
     // ever expiring
-    monitoredDevices: isFrail() && profile !== "mixed",
+    monitoredDevices: isFrail() && profile !== "mixed" && !sbd,
   });
   const hasOneLogin = isFrail();
   if (hasOneLogin) world.power.allowOneLogin();
@@ -147,6 +152,7 @@ function play({
       editOneList(world, seed);
       breakOneConfig(world, seed);
       administrator = drawAdministrator(world, { seed, profile });
+      injectSbdFaults(world, { seed, lastsMs: FAULTS_MS });
       disturb(world, { seed, profile, lastsMs: FAULTS_MS });
       const count = profile === "daemons" ? 3 + daemonPrng.below(6) : daemonPrng.below(3);
       if (backgroundTasks) injectDaemonFaults(world, daemonPrng, { count, lastsMs: FAULTS_MS });

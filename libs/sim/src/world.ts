@@ -32,6 +32,7 @@ import { type DevicePlan, devicePlan } from "./world/fence-device-wiring.ts";
 import { EventQueue } from "./world/event-queue.ts";
 import { NaiveGateway } from "./world/gateway-mutations.ts";
 import { Network } from "./world/network.ts";
+import { SBD_DEVICE_ID, SbdDisks, withSbdDevice } from "./world/sbd-disks.ts";
 import { FenceDevices } from "./world/fence-devices.ts";
 
 const NOTES_MAX = 400;
@@ -76,6 +77,11 @@ export interface WorldOptions {
   readonly backgroundTasks?: boolean;
   /** Sets the property `two-node`. Default: no. */
   readonly twoNodes?: boolean;
+  /**
+   * Gives every machine a watchdog and shared SBD disks, and adds an SBD device to the CIB. Other
+   * fence devices then need `fenceDevice`. Default: no.
+   */
+  readonly sbd?: boolean;
 }
 
 export class World implements Environment {
@@ -96,7 +102,8 @@ export class World implements Environment {
   readonly heard: ReachableNodes;
   readonly tolerance: Tolerance;
   readonly takeovers: Takeovers | null;
-  readonly hasSbd: boolean = false;
+  readonly hasSbd: boolean;
+  readonly sbd: SbdDisks | null;
   readonly recipients: Recipients;
   readonly cibText: string;
   readonly witnesses: readonly NodeName[];
@@ -143,7 +150,10 @@ export class World implements Environment {
   #number = 0;
 
   constructor(options: WorldOptions) {
-    const { seed, nodes, groups, mutation, witnesses = [], watchdogs = false, plan } = options;
+    const { seed, nodes, groups, mutation, witnesses = [], sbd = false, plan } = options;
+    const watchdogs = sbd || options.watchdogs === true;
+    this.hasSbd = sbd;
+    this.sbd = sbd ? new SbdDisks(this.queue, seed) : null;
     this.watchdogs = watchdogs;
     this.backgroundTasks = options.backgroundTasks ?? false;
     this.witnesses = witnesses;
@@ -162,12 +172,13 @@ export class World implements Environment {
     const one = { layout: "one", action: "off", initialNodes, prng: new Prng(seed) } as const;
     const devices = plan ?? devicePlan(one);
     const withoutTopology = this.mutated("one-supply-is-enough");
-    const { fenceDevice = true, edit = (cib) => cib } = options;
+    const { fenceDevice = !sbd, edit = (cib) => cib } = options;
     const shape = { nodes: initialNodes, groups, plan: devices, withoutTopology };
     const { pauseToleranceMs = 0, monitoredDevices = false, twoNodes = false } = options;
     this.monitoredDevices = monitoredDevices;
     const features = { watchdogs, fenceDevice, pauseToleranceMs, monitoredDevices, twoNodes };
-    this.cibText = edit(simulatedCib({ ...shape, ...features }));
+    const cibText = simulatedCib({ ...shape, ...features });
+    this.cibText = edit(sbd ? withSbdDevice(cibText) : cibText);
     this.network = new Network(this.queue, this.prng);
     this.nodes = new Map(this.names.map((name) => [name, new SimNode(name, this, this.names)]));
     const health = new Health(this);
@@ -443,7 +454,8 @@ export class World implements Environment {
     const node = target === null ? undefined : this.nodes.get(target);
     const { device, outcome } = reply;
     if (node === undefined || device === null || outcome !== "succeeded") return;
-    if (action === "on" || action === "status") return;
+    // After an SBD message the target may still run on its lease, for which the fencer waits
+    if (action === "on" || action === "status" || device === SBD_DEVICE_ID) return;
     if (this.mutated("fence-timeout-is-success") || this.power.isOff(device, node.name)) return;
     if (!this.power.liedAbout(targetBootId, [device])) this.checker.fenced(node, targetBootId);
   }
@@ -476,6 +488,7 @@ export class World implements Environment {
     const node = this.nodes.get(name)!;
     this.note(`the watchdog of ${name} resets it`);
     this.#health.onReset(name);
+    this.sbd?.survival.onReset(name);
     node.powerOff();
     this.queue.after(BOOT_MS.least + this.prng.below(BOOT_MS.more), () => node.powerOn());
   }

@@ -11,3 +11,5 @@ export type {
 } from "./watchdog-core.ts";
 export { WatchdogLoop } from "./watchdog-loop.ts";
 export type { WatchdogPorts, WatchdogVerdict } from "./watchdog-loop.ts";
+export { WatchdogCore } from "./watchdog-core.ts";
+export { MailboxLease } from "./mailbox-lease.ts";

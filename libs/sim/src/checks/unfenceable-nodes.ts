@@ -1,6 +1,6 @@
 /** Finds machines that must be fenced, but that no member can power off. */
 import type { NodeName } from "@quorate/core";
-import { fenceDevices } from "@quorate/fencing-gateway";
+import { fenceDevices, isSbd } from "@quorate/fencing-gateway";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
 
@@ -10,7 +10,7 @@ export function outOfReach(world: World): readonly SimNode[] {
   const [newest] = replicas.toSorted((a, b) => b.applied - a.applied);
   if (newest === undefined) return [];
   const members = newest.view.members.map(({ node }) => node);
-  const hasDevices = fenceDevices(newest.cib.root).length > 0;
+  const hasDevices = fenceDevices(newest.cib.root).some((device) => !isSbd(device));
   /** The nodes that the status reports as possibly replaced by another machine. */
   const possiblyReplaced = world.names.flatMap(
     (name) => world.nodes.get(name)!.engine?.possiblyReplaced ?? [],

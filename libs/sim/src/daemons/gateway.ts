@@ -5,6 +5,7 @@ import {
   GatewayLoop,
   type StoredFencing,
   createFencingCore,
+  isSbd,
 } from "@quorate/fencing-gateway";
 import { CheckRuns } from "../checks/no-fencing-during-device-check.ts";
 import { Violation } from "../checks/violation.ts";
@@ -45,6 +46,7 @@ export function startGateway(node: Machine, world: Environment, process: Process
     devices: {
       run(run, onResult) {
         checkLedger(disk.fencing, run);
+        if (isSbd(run.device)) return world.sbd!.drive(run, { node, process }, onResult);
         checks.began(run);
         let isAnswered = false;
         const answer = (result: DeviceResult): void => {

@@ -47,13 +47,18 @@ export class Watchdog {
   start(): void {
     const process = new Process(this.#node.clock);
     this.#process = process;
-    const { prng } = this.#world;
+    const { prng, sbd: disks } = this.#world;
+    const { name: node, bootId } = this.#node;
+    disks?.survival.started(node);
+    const access = disks?.watcherAccess(this.#node, process);
+    const sbd = disks && access && { sbd: { node, bootId, paths: disks.paths, access } };
     const session = `watchdog-${this.#world.nextNumber()}`;
     const loop = new WatchdogLoop(
       { leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS },
       {
         timers: process.timers(() => this.#node.time(), prng),
         log: this.#node.log,
+        ...sbd,
         device: {
           arm: (_timeoutMs, onArmed) => {
             this.#countAnew();
@@ -117,9 +122,10 @@ export class Watchdog {
     this.#queries.set(loop, queries);
     queries.answer(question, (failure, verdict) => {
       if (failure !== null) return;
-      process.after(this.#world.prng.below(5), () =>
-        onVerdict(this.#asHeard(verdict, noticeRequest)),
-      );
+      process.after(this.#world.prng.below(5), () => {
+        this.#world.sbd?.survival.answered(node, noticeRequest, verdict);
+        onVerdict(this.#asHeard(verdict, noticeRequest));
+      });
     });
   }
 

@@ -102,6 +102,9 @@ function begin(
       // added here
       times(prng.below(3), () => crashResource(context));
       return times(prng.below(3), () => injectRandomFault(context));
+    case "sbd":
+      world.heldUp = prng.below(2) * 3;
+      return times(prng.below(3), () => injectRandomFault(context));
     case "failover":
       return;
     case "path":

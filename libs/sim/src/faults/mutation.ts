@@ -5,6 +5,7 @@
 import type { FencingOptions } from "../world/fence-devices.ts";
 import type { Undo } from "./patch-methods.ts";
 import type { Profile } from "./profile.ts";
+import { SBD_FAULTS, type SbdMutation } from "./sbd-mutations.ts";
 import { TWO_NODE_FAULTS, type TwoNodeMutation } from "./two-node-mutations.ts";
 
 interface Fault {
@@ -19,6 +20,7 @@ interface Fault {
 
 export type Mutation =
   | TwoNodeMutation
+  | SbdMutation
   | "vote-not-synced"
   | "stale-term-obeyed"
   | "fence-timeout-is-success"
@@ -353,6 +355,7 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
     profile: "daemons",
   },
   "cib-change-not-admitted": { fault: "a CIB change skips admission", profile: "daemons" },
+  ...SBD_FAULTS,
   ...TWO_NODE_FAULTS,
 };
 
