@@ -312,6 +312,7 @@ export class Engine {
       replica,
       bootstrapWhy,
       leader: this.raftStatus.leader,
+      isStaleSoleVoter: this.raftStatus.hasStaleStore && this.electorate.voters.join() === node,
       report,
       listenedMs: this.#observations.listenedMs(nowMs) ?? 0,
       recentSenders: names.filter((name) => this.#contacts.isRecent(name, nowMs)),
@@ -542,7 +543,7 @@ export class Engine {
         return this.#onHello(packet.hello, nowMs);
       case "raft":
         this.#members.forget(sender);
-        this.#twoNode.onPacket();
+        if (!this.#twoNode.onMessage(packet.message, nowMs)) return;
         return this.#out.raft({ kind: "message", message: packet.message });
       case "propose":
         if (this.#observations.leads) this.#intake.acceptForwarded(packet, time);

@@ -56,7 +56,10 @@ export class WatchdogQueries {
     // hold that notice already, while this node would still confirm its own lease
     const isAddingSbd =
       noticeRequest.sbd !== undefined && watchdogView(replica, boot).announcedSbd === undefined;
-    if (this.#hasRead && this.#unanswered !== null && !isAddingSbd)
+    // One of two voters cannot read while it fences its peer, but holds every committed entry
+    const isCurrent =
+      this.#hasRead || loop.engine.leases.mayGrantAlone({ from: boot.node, bootId: boot.bootId });
+    if (isCurrent && this.#unanswered !== null && !isAddingSbd)
       loop.requestLease({ id: requestId, bootId: boot.bootId }, () => answer(null));
     this.#unanswered = requestId;
     loop.ask({ kind: "read", requestId }, ({ error }) => {

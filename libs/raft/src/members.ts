@@ -37,12 +37,14 @@ export function quorumOf({ members }: RaftState): number {
 }
 
 /**
- * Returns the members whose votes this node needs in a campaign. A stale sole voter of a pair may
- * have lost its vote since the backup, so its peer must agree, and may campaign too.
+ * Returns the members whose votes this node needs in a campaign. A stale sole voter with one
+ * learner may have lost its vote since the backup, so that peer must agree, and may campaign too.
  */
 export function electorsOf(state: RaftState): readonly NodeName[] {
   const { voters, learners } = state.members;
-  const needsBoth = state.isPair && (state.doubt !== null || !isVoter(state, state.config.node));
+  if (voters.length !== 1 || learners.length !== 1) return voters;
+  // A stale store may date from before the group became a pair
+  const needsBoth = isVoter(state, state.config.node) ? state.doubt !== null : state.isPair;
   return needsBoth ? [...voters, ...learners] : voters;
 }
 

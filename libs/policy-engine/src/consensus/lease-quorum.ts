@@ -118,7 +118,7 @@ export class LeaseQuorum {
    * True if this node's own grant suffices. One of two voters holds every committed entry, so it
    * would know of a fence intent. SBD is the exception: the peer can use it without a log entry.
    */
-  mayGrantAlone({ from: node, bootId }: LeaseRequest): boolean {
+  mayGrantAlone({ from: node, bootId }: Pick<LeaseRequest, "from" | "bootId">): boolean {
     const { replica, twoNode } = this.#options;
     if ((twoNode?.otherVoter ?? null) === null) return false;
     return (
@@ -146,5 +146,6 @@ function affectsLease(command: Command, node: NodeName): boolean {
   if (command.kind === "fenceStarted") return command.target === node;
   if (command.kind === "attribute")
     return command.node === node && command.name === WATCHDOG_ATTRIBUTE;
-  return command.kind === "members";
+  // If its peer loses the vote, the node still holds every committed entry
+  return command.kind === "members" && (command.change !== "demote" || command.node === node);
 }

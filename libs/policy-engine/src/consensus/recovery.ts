@@ -29,6 +29,8 @@ export interface RecoveryContext {
    */
   readonly bootstrapWhy: string;
   readonly leader: NodeName | null;
+  /** True if this node is a quorum by itself, but may not lead without its peer. Default: false. */
+  readonly isStaleSoleVoter?: boolean;
   readonly report: MembershipReport | null;
   /** How long the membership service has been reporting. */
   readonly listenedMs: MonotonicMs;
@@ -59,7 +61,7 @@ function whyNot(known: RecoveryContext, others: readonly NodeName[]): string | n
   if (report === null) {
     return `the membership service on ${node} has not reported yet: start it and try again`;
   }
-  if (report.connectedQuorum || leader !== null) {
+  if ((report.connectedQuorum && known.isStaleSoleVoter !== true) || leader !== null) {
     return `the cluster is working: ${leader === null ? "a majority is reachable" : `${leader} is the leader`}. If it has only just failed, try again in a few seconds`;
   }
   const survivors = others.filter((name) => hasStore(name, known));

@@ -15,6 +15,7 @@ import type { Command, Replica } from "@quorate/replica";
 import { disprovedDevices } from "../dc/fencing/dc-fencing.ts";
 import { type DcFencingContext, FenceOperation } from "../dc/fencing/fence-operation.ts";
 import { GatewaySelection } from "../dc/fencing/gateway-selection.ts";
+import { withoutUnwatchedSbd } from "../dc/fencing/sbd-fencing.ts";
 import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
@@ -36,13 +37,21 @@ export interface PeerFencingOptions {
   readonly out: StepOutput;
 }
 
-/** Returns the levels with which the peer can be fenced without quorum. */
-export function peerFencePlan(replica: Replica, target: NodeName): readonly FenceLevel[] {
-  const { cib } = replica;
-  if (!isFencingEnabled(cib.root)) return [];
-  const disproved = disprovedDevices(replica, target);
+/**
+ * Returns the levels with which the peer can be fenced without quorum. `distrusted` lists devices
+ * that have wrongly reported the peer as off. Like a DC, the node fences nothing in maintenance mode.
+ */
+export function peerFencePlan(
+  replica: Replica,
+  target: NodeName,
+  distrusted: readonly string[],
+): readonly FenceLevel[] {
+  const { cib, nodes } = replica;
+  if (!isFencingEnabled(cib.root) || clusterValue(cib, "maintenance-mode")) return [];
+  const disproved = new Set([...disprovedDevices(replica, target), ...distrusted]);
   const devices = fenceDevices(cib.root).filter(({ id }) => !disproved.has(id));
-  return takeoverPlan(cib, target, devices);
+  const bootId = nodes.get(target)?.bootId ?? null;
+  return withoutUnwatchedSbd(takeoverPlan(cib, target, devices), replica, { target, bootId });
 }
 
 export class PeerFencing {

@@ -2,7 +2,7 @@
  * Lets one of two voters continue alone: waits for the unresponsive peer, fences it, and becomes
  * the sole voter. Source: docs/adr/0029-two-nodes.md, rules 1 to 5.
  */
-import type { Authority, MonotonicMs, NodeName, Time } from "@quorate/core";
+import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { FenceLevel, FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { LogPosition } from "@quorate/raft";
@@ -67,6 +67,8 @@ export class Takeover {
   #tactics: Tactics | null = null;
   #suspect: Suspect | null = null;
   #failure: { readonly count: number; readonly detail: string } | null = null;
+  /** The devices that reported a boot of the peer as off while it kept sending heartbeats. */
+  #distrusted: { readonly bootId: BootId | null; readonly ids: readonly string[] } | null = null;
   #fencings = 0;
 
   constructor(context: TwoNodeContext) {
@@ -202,11 +204,18 @@ export class Takeover {
     }
     phase.succeededAtMs ??= time.nowMs;
     if (time.nowMs - phase.succeededAtMs < LAST_HEARTBEAT_MS) return;
+    const ids = [...this.#distrustedFor(started.bootId), ...(ended.device?.split(",") ?? [])];
+    this.#distrusted = { bootId: started.bootId, ids };
+    this.#tactics = null;
     const device = ended.device ?? "the fence device";
     this.#fail(
       loss.peer,
       `${device} reports that ${loss.peer} is off, but it still sends heartbeats`,
     );
+  }
+
+  #distrustedFor(bootId: BootId | null): readonly string[] {
+    return this.#distrusted?.bootId === bootId ? this.#distrusted.ids : [];
   }
 
   /** True if heartbeats still arrive from the boot that was fenced. */
@@ -264,7 +273,7 @@ export class Takeover {
     const { node } = this.#context.config;
     // There is no race with a peer that may not take over
     const delayMs = isCaughtUpMember(state, boot) ? raceDelayMs(state, { node, peer }) : 0;
-    const plan = peerFencePlan(state, peer);
+    const plan = peerFencePlan(state, peer, this.#distrustedFor(boot.bootId));
     this.#tactics = { position, plan, delayMs, hasIntent: hasFenceIntent(state, boot) };
     return this.#tactics;
   }

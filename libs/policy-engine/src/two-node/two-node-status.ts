@@ -11,7 +11,7 @@ import type { TakeoverProgress } from "./takeover.ts";
  * - `waiting`: this node may not continue without its peer.
  * - `suspecting`, `fencing`: this node will fence its peer after `leftMs`, or is fencing it.
  * - `fence-failed`: the last fencing failed, and will be repeated.
- * - `cannot-fence`: this node may continue alone, but has no device that can power off its peer.
+ * - `cannot-fence`: this node may continue alone, but cannot fence its peer.
  * - `conflict`: each node has continued without the other.
  */
 export type TwoNodePhase =
@@ -100,7 +100,10 @@ function messageOf(phase: TwoNodePhase, facts: TwoNodeFacts, leftMs: number): st
     case "fence-failed":
       return `fencing of ${peer} failed, and is being retried: ${failure}. ${confirm}`;
     case "cannot-fence":
-      return `${peer} does not respond, and no fence device can cut its power. ${confirm}`;
+      return (
+        `${peer} does not respond, and cannot be fenced: no device can cut its power, fencing ` +
+        `is disabled, or the cluster is in maintenance mode. ${confirm}`
+      );
     case "conflict":
       return (
         `${node} and ${peer} have each continued alone, so resources may run twice. Power one of ` +

@@ -4,6 +4,7 @@
  * docs/adr/0029-two-nodes.md.
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
+import type { Message } from "@quorate/raft";
 import type { Command } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
 import { removalNoticeFor } from "../consensus/recovered-state.ts";
@@ -111,9 +112,13 @@ export class TwoNodeMode {
     return this.#peer === null || this.#start.leftMs(this.#peer, nowMs) === 0;
   }
 
-  /** Call for a Raft packet from a member's store. */
-  onPacket(): void {
+  /**
+   * Call for a Raft message from a member's store. Returns false if Raft must not get the message:
+   * two sole voters would depose each other forever with their replies.
+   */
+  onMessage({ kind, from }: Message, nowMs: MonotonicMs): boolean {
     if (this.#isReplayed) this.#start.onPeerAnswer();
+    return !kind.endsWith("Reply") || !this.#rivals.isRecent(from, nowMs);
   }
 
   /** Call if Raft reports that the peer leads without this sole voter's vote. */

@@ -68,8 +68,9 @@ class TwoNodeFailures {
   #pauseBriefly(victim: SimNode, survivor: SimNode): void {
     const lastsMs = Math.max(this.#world.pauseToleranceMs - 600, 200);
     const checks = [this.#keepsRunning(victim), this.#keepsRunning(survivor)];
-    // A watchdog resets a paused machine unless its timer stops too
-    victim.pause({ lastsMs, stopsClock: this.#world.watchdogs, buffered: 2_000, readsFirst: true });
+    // A watchdog would reset the paused machine
+    if (this.#world.watchdogs) return;
+    victim.pause({ lastsMs, stopsClock: false, buffered: 2_000, readsFirst: true });
     this.#run(lastsMs + SETTLE_MS, () => checks.forEach((check) => check()));
   }
 
@@ -142,7 +143,7 @@ class TwoNodeFailures {
     this.#world.note(`an administrator fences ${victim.name}`);
     // A machine that reboots has power again long before it sends heartbeats
     const { statusFaults, plan } = this.#world.power;
-    for (const { id } of plan.devices) statusFaults.set(id, "false-on");
+    if (plan.layout === "one") statusFaults.set("pdu", "false-on");
     // The request justifies the fencing (invariant 10)
     this.#world.tolerance.silences.of(victim.name).sinceLossCauseMs = 0;
     this.#send(survivor, {

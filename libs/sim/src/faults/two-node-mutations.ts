@@ -141,12 +141,9 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
         "step",
         (original) =>
           function (this: RaftDriver, inputs) {
-            const isStale = this.status.hasStaleStore;
             return original.call(
               this,
-              isStale
-                ? [{ kind: "pair", isPair: false }, ...inputs.filter(({ kind }) => kind !== "pair")]
-                : inputs,
+              inputs.filter(({ kind }) => kind !== "doubt"),
             );
           },
       ),

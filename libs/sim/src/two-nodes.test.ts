@@ -1,0 +1,164 @@
+/** Configurations and administrator actions of two-node mode that the random runs do not draw. */
+import { expect, test } from "vitest";
+import { runScenario } from "./scenario.ts";
+import { World, type WorldOptions } from "./world.ts";
+
+/** Covers `RACE_DELAY_MS`, and a failover after it. */
+const SPLIT_MS = 14_000;
+
+const withOption = (name: string, value: string) => (cib: string) =>
+  cib.replace('<nvpair id="o1"', `<nvpair id="${name}" name="${name}" value="${value}"/>$&`);
+const withParameter = (name: string, value: string) => (cib: string) =>
+  cib.replace('<nvpair id="pdu-hosts"', `<nvpair id="${name}" name="${name}" value="${value}"/>$&`);
+
+/** n1 runs the groups g0 and g2, and n2 runs g1. */
+function cluster(options: Partial<WorldOptions> = {}) {
+  const world = new World({
+    seed: 1,
+    nodes: 2,
+    groups: 3,
+    mutation: null,
+    twoNodes: true,
+    ...options,
+  });
+  const [n1, n2] = [world.nodes.get("n1")!, world.nodes.get("n2")!];
+  const run = (forMs: number): void => world.run(world.queue.nowMs + forMs);
+  const groupsOn = ({ active }: typeof n1) =>
+    [...active].filter((id) => id.endsWith("-fs")).toSorted();
+  const split = (): void => world.network.part(new Set(["n1"]), world.names);
+  const ask = (node: typeof n1, command: object): string | undefined => {
+    const requestId = `order-${world.nextNumber()}`;
+    let answer: string | undefined;
+    node.request(requestId, { ...command, atMs: 1, requestId } as never, ({ error }) => {
+      answer = error?.message ?? "done";
+    });
+    run(1_000);
+    return answer;
+  };
+  for (const node of [n1, n2]) node.powerOn();
+  run(5_000);
+  expect([groupsOn(n1), groupsOn(n2)]).toEqual([["g0-fs", "g2-fs"], ["g1-fs"]]);
+  return { world, n1, n2, run, groupsOn, split, ask };
+}
+
+test.each([
+  { name: "the node with more resources", edit: (cib: string) => cib, survivor: "n1" },
+  {
+    name: "the node with the higher priority, if priority-fencing-delay is set",
+    edit: (cib: string) =>
+      withOption(
+        "priority-fencing-delay",
+        "5s",
+      )(cib).replace(
+        '<group id="g1">',
+        '$&<meta_attributes id="m"><nvpair id="p" name="priority" value="10"/></meta_attributes>',
+      ),
+    survivor: "n2",
+  },
+  {
+    name: "the node that pcmk_delay_base protects",
+    edit: withParameter("pcmk_delay_base", "n2:3s"),
+    survivor: "n2",
+  },
+])("$name survives a split", ({ edit, survivor }) => {
+  const { n1, n2, run, split, groupsOn } = cluster({ edit });
+  split();
+  run(SPLIT_MS);
+  const running = [n1, n2].filter(({ powered }) => powered);
+  expect(running.map((node) => [node.name, groupsOn(node).length])).toEqual([[survivor, 3]]);
+});
+
+test.each([
+  {
+    name: "storage fencing",
+    options: { edit: (cib: string) => cib.replace("fence_simulated", "fence_scsi") },
+  },
+  { name: "a watchdog", options: { watchdogs: true, fenceDevice: false } },
+  {
+    name: "disabled fencing",
+    options: {
+      edit: (cib: string) =>
+        cib.replace('"stonith-enabled" value="true"', '"stonith-enabled" value="false"'),
+    },
+  },
+])("with only $name, neither node continues alone", ({ options }) => {
+  const { n1, n2, run, split } = cluster(options);
+  split();
+  run(SPLIT_MS);
+  for (const { powered, engine } of [n1, n2])
+    expect([powered, engine?.twoNodes?.phase]).toEqual([true, "cannot-fence"]);
+});
+
+test("nothing is fenced or stopped in maintenance mode", () => {
+  const { n1, n2, run, split, ask, groupsOn } = cluster();
+  const xml = '<nvpair id="mm" name="maintenance-mode" value="true"/>';
+  const operation = {
+    kind: "create",
+    section: "crm_config",
+    xml,
+    parentId: "cib-bootstrap-options",
+  };
+  expect(ask(n1, { kind: "cib", by: "root", operation })).toBe("done");
+  split();
+  run(SPLIT_MS);
+  expect([groupsOn(n1).length, groupsOn(n2).length]).toEqual([2, 1]);
+});
+
+test("without the property, two nodes wait for each other as before", () => {
+  const { n1, n2, run, groupsOn } = cluster({ twoNodes: false });
+  n2.powerOff();
+  run(SPLIT_MS);
+  expect([n1.engine!.twoNodes, n1.engine!.raftStatus.leader, groupsOn(n1)]).toEqual([
+    null,
+    null,
+    [],
+  ]);
+});
+
+test("a node that has booted alone needs a recovery, and a fence confirmation is not enough", () => {
+  const { n1, n2, run, ask } = cluster();
+  for (const node of [n1, n2]) node.powerOff();
+  n1.powerOn();
+  run(20_000);
+  expect(ask(n1, { kind: "fenceConfirmed", target: "n2", by: "root" })).toMatch(/quorate recover/);
+  expect(n1.engine!.twoNodes).toMatchObject({ phase: "waiting" });
+  expect(n1.engine!.recoveryPlan(n1.time().nowMs)).toMatchObject({ refused: null, cutOff: ["n2"] });
+});
+
+test("a sole voter that is restored from a backup waits, and can be recovered", () => {
+  const { n1, n2, run } = cluster();
+  n2.powerOff();
+  run(3_000);
+  expect(n1.engine!.twoNodes).toMatchObject({ phase: "sole-voter" });
+  n1.powerOff();
+  n1.swapDisk(n1.disk.copy(true));
+  n1.powerOn();
+  run(20_000);
+  expect([n1.engine!.twoNodes!.phase, n1.active.size]).toEqual(["waiting", 0]);
+  expect(n1.engine!.recoveryPlan(n1.time().nowMs).refused).toBeNull();
+});
+
+test("a peer whose policy-engine stays down is fenced after two minutes", () => {
+  const { n1, n2, run, groupsOn } = cluster();
+  n2.services.kill("policy-engine");
+  run(115_000);
+  expect(n2.powered).toBe(true);
+  run(15_000);
+  expect([n2.powered, groupsOn(n1).length]).toEqual([false, 3]);
+});
+
+test("the survivor's watchdog outlasts a restart of its policy-engine while fencing fails", () => {
+  const { world, n1, n2, run } = cluster({ watchdogs: true });
+  const { bootId } = n1;
+  world.power.fail("pdu", "login");
+  n2.powerOff();
+  run(2_000);
+  n1.services.kill("policy-engine");
+  n1.services.start("policy-engine");
+  run(20_000);
+  expect([n1.bootId, n1.engine!.twoNodes!.phase]).toEqual([bootId, "fence-failed"]);
+});
+
+test.each(Array.from({ length: 12 }, (_, seed) => seed + 1))("random faults, seed %i", (seed) => {
+  expect(runScenario({ seed, twoNodes: true }).violation).toBeNull();
+});
