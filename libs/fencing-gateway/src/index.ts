@@ -64,5 +64,5 @@ export { createDisk, inspectContent, listDisk, testMailbox } from "./sbd/mainten
 export type { SbdListing } from "./sbd/maintenance.ts";
 export { claimMailbox, pollMailbox } from "./sbd/own-mailbox.ts";
 export type { MailboxOwner, MailboxReading } from "./sbd/own-mailbox.ts";
-export { runSbd } from "./sbd/sbd-driver.ts";
+export { runSbd, sbdStatusErrors } from "./sbd/sbd-driver.ts";
 export type { SbdSender } from "./sbd/sbd-driver.ts";

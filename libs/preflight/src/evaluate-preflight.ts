@@ -18,6 +18,7 @@ import { checkNames } from "./check-host-names.ts";
 import { checkPauses } from "./check-pause-tolerance.ts";
 import { checkPrograms } from "./check-programs.ts";
 import { checkTwoNodes } from "./check-two-nodes.ts";
+import { checkSbd } from "./check-sbd.ts";
 import { type PreflightInput, listed, reportedFacts } from "./preflight-input.ts";
 import {
   PREFLIGHT_CHECKS,
@@ -37,6 +38,7 @@ export function evaluatePreflight(input: PreflightInput): readonly PreflightRow[
     ...checkAddresses(input),
     ...checkPrograms(input),
     ...checkFencing(input),
+    ...checkSbd(input),
     ...checkTwoNodes(input),
     ...checkVersions(input),
     ...checkSpace(input),

@@ -150,6 +150,11 @@ function readiness(
   return { kind: "done", powered: true, targets: [], detail };
 }
 
+/** Returns the disk errors in the detail of a successful `status`, or null if it has none. */
+export function sbdStatusErrors(detail: string): string | null {
+  return /^watches .*?; fencing takes [^;]*; (.+)$/.exec(detail)?.[1] ?? null;
+}
+
 interface Sending extends Context {
   readonly sender: SbdSender;
   readonly command: "off" | "reset";

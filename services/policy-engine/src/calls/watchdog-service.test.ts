@@ -51,3 +51,40 @@ test("answers after a quorum read, and writes the watchdog's timeout to the log"
   const command = { kind: "attribute", ...about, value: "20000ms/a1" };
   expect(posted).toEqual([{ kind: "request", requestId, command }]);
 });
+
+test.each([
+  { featureLevel: 4, want: [] },
+  { featureLevel: 5, want: ["20000ms/a1 sbd=12000ms/1"] },
+])("at feature level $featureLevel, a notice with SBD is recorded as $want", async (given) => {
+  const replica = createReplica(["a"], emptyCib());
+  const members = [{ node: "a", bootId: "a1" }];
+  const outcome = applyCommand(replica, 1, { kind: "view", atMs: 1, dc: "a", members, gone: [] });
+  replica.featureLevel = given.featureLevel;
+  const values: unknown[] = [];
+  const problems: (string | null)[] = [];
+  const { implementation } = createWatchdogService({
+    node: "a",
+    loop: {
+      engine: { replica } as Engine,
+      ask: (_input, onOutcome) => onOutcome(outcome),
+      requestLease: () => expect.unreachable("no read is late"),
+      post(input) {
+        if (input.kind !== "request" || input.command.kind !== "attribute") return;
+        values.push(input.command.value);
+        applyCommand(replica, 2, input.command);
+      },
+    },
+    clock: { wallMs: () => 7 },
+    log: silentLogger,
+    onSbdProblem: (problem) => void problems.push(problem),
+  });
+  const request = { ...ASKED, sbd: "12000ms/1", sbdProblem: "/a cannot be read" };
+  const answer = await new Promise<MayLiveResponseProto | null | undefined>((resolve) => {
+    const call = { request, getPath: () => "mayLive" };
+    type Call = Parameters<typeof implementation.mayLive>[0];
+    implementation.mayLive(call as Call, (_error, response) => resolve(response));
+  });
+  expect([values, problems]).toEqual([given.want, ["/a cannot be read"]]);
+  const wanted = given.featureLevel === 5 ? [true, "12000ms/1"] : [undefined, undefined];
+  expect([answer?.acceptsSbd, answer?.announcedSbd]).toEqual(wanted);
+});

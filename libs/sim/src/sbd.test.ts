@@ -1,0 +1,82 @@
+/** A cluster whose only fence device is SBD. */
+import type { FenceReply } from "@quorate/fencing-gateway";
+import { judgeStatusReply, planFenceTest, statusRequest } from "@quorate/policy-engine";
+import { expect, test } from "vitest";
+import type { SimNode } from "./sim-node.ts";
+import { World } from "./world.ts";
+
+/** Returns a running cluster with three disks, and a node that runs a group and is not the DC. */
+function start(): { readonly world: World; readonly node: SimNode; readonly dc: SimNode } {
+  const world = new World({ seed: 8, nodes: 3, groups: 3, mutation: null, sbd: true });
+  const nodes = [...world.nodes.values()];
+  for (const node of nodes) node.powerOn();
+  world.run(8_000);
+  expect(world.sbd!.paths).toHaveLength(3);
+  const dc = nodes.find(({ engine }) => engine?.raftStatus.role === "leader")!;
+  return { world, dc, node: nodes.find((one) => one !== dc && one.active.size > 0)! };
+}
+
+function runFor(world: World, ms: number): void {
+  world.run(world.queue.nowMs + ms);
+}
+
+test("a node that is cut off survives until the message can be written", () => {
+  const { world, node, dc } = start();
+  const { bootId } = node;
+  const { paths } = world.sbd!;
+  const others = world.names.filter((name) => name !== node.name);
+  const outcomes = (): string[] => dc.engine!.replica.fences.map(({ outcome }) => outcome);
+  for (const name of others) world.sbd!.setFault(name, paths, "write errors");
+  world.network.part(new Set([node.name]), world.names);
+  runFor(world, 8_000);
+  expect([node.powered, node.bootId, new Set(outcomes())]).toEqual([
+    true,
+    bootId,
+    new Set(["failed"]),
+  ]);
+  world.sbd!.heal();
+  runFor(world, 15_000);
+  expect(node.bootId).not.toBe(bootId);
+  expect(outcomes().at(-1)).toBe("succeeded");
+});
+
+test("a restart of the watchdog service keeps the notice, and a node with quorum needs no disk", () => {
+  const { world, node } = start();
+  const { bootId } = node;
+  node.services.watchdog!.crash();
+  node.services.watchdog!.start();
+  world.sbd!.setFault(node.name, world.sbd!.paths, "hangs");
+  runFor(world, 8_000);
+  expect([node.powered, node.bootId]).toEqual([true, bootId]);
+  expect(world.notes.join("\n")).toContain("/disk3 cannot be read: no answer");
+  world.network.part(new Set([node.name]), world.names);
+  runFor(world, 9_000);
+  const fences = [...world.nodes.values()].flatMap(({ engine }) => engine?.replica.fences ?? []);
+  expect(fences.at(-1)).toMatchObject({ target: node.name, outcome: "succeeded", device: "sbd" });
+});
+
+test("a fence test reports the slots, the time, and a broken disk", () => {
+  const { world, node, dc } = start();
+  const step = planFenceTest(dc.engine!.replica, null).steps.find(
+    (one) => one.target === node.name,
+  )!;
+  const check = (id: string): ReturnType<typeof judgeStatusReply> => {
+    const replies: FenceReply[] = [];
+    const gateway = world.nodes.get(step.gateway)!;
+    gateway.onFenceRequest(statusRequest(step, id), (reply) => replies.push(reply));
+    runFor(world, 1_000);
+    return judgeStatusReply(step, replies[0]!, null);
+  };
+  world.sbd!.setFault(step.gateway, ["/disk3"], "errors");
+  expect(check("one")).toMatchObject({
+    isProven: true,
+    detail: expect.stringMatching(
+      /^watches slot \d+ of \/disk1, slot \d+ of \/disk2; fencing takes 6.1 s; \/disk3 cannot be read/,
+    ),
+  });
+  world.sbd!.setFault(step.gateway, ["/disk2"], "errors");
+  expect(check("two")).toMatchObject({
+    isProven: false,
+    detail: expect.stringContaining("needs 2 of 3 SBD devices, got 1"),
+  });
+});
