@@ -171,8 +171,8 @@ export class World implements Environment {
     const { initialNodes } = this;
     const one = { layout: "one", action: "off", initialNodes, prng: new Prng(seed) } as const;
     const devices = plan ?? devicePlan(one);
-    const withoutTopology = this.mutated("one-supply-is-enough");
     const { fenceDevice = !sbd, edit = (cib) => cib } = options;
+    const withoutTopology = this.mutated("one-supply-is-enough") || (sbd && !fenceDevice);
     const shape = { nodes: initialNodes, groups, plan: devices, withoutTopology };
     const { pauseToleranceMs = 0, monitoredDevices = false, twoNodes = false } = options;
     this.monitoredDevices = monitoredDevices;
