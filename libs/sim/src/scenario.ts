@@ -58,7 +58,8 @@ export interface ScenarioOptions {
    * then use the profile `failover`. Default: no.
    */
   readonly twoNodes?: boolean;
-  /** Fences through SBD disks instead of power switches. Default: only in the profile `sbd`. */
+  /** Fences through SBD disks instead of power switches. Default: in the profile `sbd`, and in a fifth
+   * of the runs of two nodes whose profile is chosen at random. */
   readonly sbd?: boolean;
 }
 
@@ -88,12 +89,14 @@ function play({
   pauseToleranceMs = null,
   backgroundTasks: tasksWanted,
   twoNodes = wanted === "failover",
-  sbd = wanted === "sbd",
+  sbd: sbdWanted,
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
   const pairPrng = new Prng(seed ^ 0x2_0de5);
   const profile = wanted ?? (twoNodes && pairPrng.below(4) === 0 ? "failover" : drawn);
+  const drawsSbd = wanted === null && twoNodes && new Prng(seed ^ 0x2_5bd).below(5) === 0;
+  const sbd = sbdWanted ?? (wanted === "sbd" || drawsSbd);
   const size = 3 + 2 * shape.below(2);
   const nodes = twoNodes ? 2 : size;
   const devicePrng = new Prng(seed ^ 0xde_71ce);

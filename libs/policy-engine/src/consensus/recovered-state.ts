@@ -92,8 +92,7 @@ function recoveryEvent(
 ): ReturnType<typeof draft> {
   const message =
     `${by} recovered the cluster from the store of ${node}. Cut off and not known to be off: ` +
-    `${others.join(", ")}. Power off each one, then run \`quorate fence confirm NODE\`` +
-    others.join(", ");
+    `${others.join(", ")}. Power off each one, then run \`quorate fence confirm NODE\``;
   const data = { by, cutOff: others.join(" ") };
   return draft("cluster.recovered", "critical", atMs, message, { node, data });
 }

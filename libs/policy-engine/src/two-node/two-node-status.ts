@@ -42,6 +42,7 @@ export interface TwoNodeFacts extends TakeoverProgress {
   readonly voters: readonly NodeName[];
   /** True if a leader is known, and this node is connected to a quorum. */
   readonly isWorking: boolean;
+  readonly hasStaleStore: boolean;
   readonly areBothMarked: boolean;
   readonly isEligible: boolean;
   readonly canFence: boolean;
@@ -62,8 +63,8 @@ function phaseOf(facts: TwoNodeFacts): TwoNodePhase {
   if (facts.hasRival) return "conflict";
   if (voters.length === 1) {
     if (facts.listenLeftMs > 0) return "listening";
-    if (!isWorking) return "waiting";
-    return voters.includes(node) ? "sole-voter" : "learner";
+    if (voters.includes(node)) return facts.hasStaleStore ? "waiting" : "sole-voter";
+    return isWorking ? "learner" : "waiting";
   }
   if (facts.failure !== null) return "fence-failed";
   if (facts.isFencing) return "fencing";

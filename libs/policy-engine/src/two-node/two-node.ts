@@ -78,6 +78,7 @@ export class TwoNodeMode {
       peer,
       voters: this.#voters,
       isWorking,
+      hasStaleStore: raft.hasStaleStore,
       areBothMarked: isMarked(config.node) && isMarked(peer),
       isEligible: !isWorking && this.takeover.isEligible(),
       canFence: !isWorking && this.takeover.canFence(peer),
