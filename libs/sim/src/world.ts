@@ -242,6 +242,12 @@ export class World implements Environment {
     return node;
   }
 
+  /** Tells the checkers that an administrator has asked for the node's fencing. */
+  expectFencing(name: NodeName): void {
+    this.#health.onFenceRequest(name);
+    this.tolerance.silences.of(name).sinceLossCauseMs = 0;
+  }
+
   /** Retires a machine that is off. */
   scrap(node: SimNode): void {
     node.unplugged = true;

@@ -74,6 +74,11 @@ export class Health {
     throw new Violation(`invariant 8: the watchdog of ${node} resets it; ${sound}`);
   }
 
+  /** A node that an administrator wants fenced counts as faulty. */
+  onFenceRequest(node: NodeName): void {
+    this.#faultyAtMs.set(node, this.#world.queue.nowMs);
+  }
+
   onFenceIntent(node: NodeName): void {
     this.#losses = this.#losses.filter((loss) => loss.node !== node);
   }

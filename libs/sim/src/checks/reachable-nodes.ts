@@ -100,6 +100,8 @@ export class ReachableNodes {
       // The DC acted on an earlier membership report, from when the node was silent before its
       // reboot
       if (reason.startsWith("silent on")) continue;
+      // One of two nodes records the loss only after the fencing, which takeovers.ts has checked
+      if (reason.startsWith("no heartbeat reached")) continue;
       const { session, bootId } = life;
       const isHeard = session !== null && this.#heard.get(`${dc}>${node}`) === session;
       if (!isHeard || this.#first.get(bootId) !== session) continue;

@@ -144,8 +144,7 @@ class TwoNodeFailures {
     // A machine that reboots has power again long before it sends heartbeats
     const { statusFaults, plan } = this.#world.power;
     if (plan.layout === "one") statusFaults.set("pdu", "false-on");
-    // The request justifies the fencing (invariant 10)
-    this.#world.tolerance.silences.of(victim.name).sinceLossCauseMs = 0;
+    this.#world.expectFencing(victim.name);
     this.#send(survivor, {
       kind: "attribute",
       node: victim.name,
