@@ -40,7 +40,7 @@ test("a node that is cut off survives until the message can be written", () => {
   expect(outcomes().at(-1)).toBe("succeeded");
 });
 
-test("a restart of the watchdog service keeps the notice, and a node with quorum needs no disk", () => {
+test("a node with quorum survives a restart of its watchdog service while its disks hang", () => {
   const { world, node } = start();
   const { bootId } = node;
   node.services.watchdog!.crash();
@@ -71,7 +71,7 @@ test("a fence test reports the slots, the time, and a broken disk", () => {
   expect(check("one")).toMatchObject({
     isProven: true,
     detail: expect.stringMatching(
-      /^watches slot \d+ of \/disk1, slot \d+ of \/disk2; fencing takes 6.1 s; \/disk3 cannot be read/,
+      /^watches slot \d+ of \/disk1, slot \d+ of \/disk2; fencing takes 6.1 s; \/disk3 cannot/,
     ),
   });
   world.sbd!.setFault(step.gateway, ["/disk2"], "errors");

@@ -137,7 +137,7 @@ interface Context {
   readonly found: readonly DiskOutcome<Mailbox>[];
 }
 
-/** Answers `status`. A disk cannot show that a machine is off, so the answer is "on" or an error. */
+/** Answers `status`. A disk cannot show that a machine is off, so the answer is never "off". */
 function readiness(
   mailboxes: readonly Mailbox[],
   { target, found, leftMs }: Context & { readonly leftMs: number },

@@ -3,9 +3,9 @@
  * answers `{ id, bytes }` or `{ id, why }`. It is passed to `node --eval`, so that every bundle can
  * start it.
  *
- * O_DIRECT needs an aligned buffer, which in Node.js only a WebAssembly.Memory provides. The logical
- * sector size is the smallest size that O_DIRECT accepts. A device is opened for each request,
- * because its path may lead to another device after a reconnection.
+ * O_DIRECT needs an aligned buffer, which in Node.js only a WebAssembly.Memory provides. The
+ * logical sector size is the smallest size that O_DIRECT accepts. A device is opened for each
+ * request, because its path may lead to another device after a reconnection.
  */
 export const DIRECT_DISK_PROGRAM: string = String.raw`
 const { constants, promises: { open } } = require("node:fs");

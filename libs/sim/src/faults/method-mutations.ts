@@ -20,8 +20,10 @@ import {
 } from "@quorate/policy-engine";
 import { type Mutation, faultOf } from "./mutation.ts";
 import { type Undo, pin, replace } from "./patch-methods.ts";
+import { SBD_PATCHES } from "./sbd-patches.ts";
 
 const PATCHES: Partial<Record<Mutation, () => Undo>> = {
+  ...SBD_PATCHES,
   "tolerance-ignored": () => replace(PauseAllowances, "suspect", () => () => null),
   "tolerance-never-ends": () => replace(PauseAllowances, "advance", () => () => {}),
   "quorum-not-awaited": () => pin(PauseAllowances, "quorumWaitLeftMs", 0),

@@ -173,6 +173,19 @@ const FOUND = [
   { mutation: "devices-not-checked", seed: 2, want: /^invariant 11: no fence device was checked/ },
   { mutation: "network-file-stale", seed: 1, want: /^invariant 7: .* the network file of n\d/ },
   { mutation: "cib-change-not-admitted", seed: 1, want: /^invariant 7: .* an invalid value/ },
+  { mutation: "sbd-lease-not-awaited", seed: 2184, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-msgwait-skipped", seed: 154, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-watch-not-announced", seed: 380, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-failed-write-counts", seed: 794, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-message-not-rechecked", seed: 158, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-copy-trusted", seed: 4591, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-one-write-is-enough", seed: 3, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-one-read-is-enough", seed: 1490, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-read-never-expires", seed: 301, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-message-ignored", seed: 380, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-stop-disarms", seed: 50, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "sbd-needs-quorum", seed: 41, want: /^invariant 8: .* its SBD mailbox is clear/ },
+  { mutation: "sbd-needs-disks", seed: 288, want: /^invariant 8: .* it had been healthy/ },
 ] as const;
 
 test("every mutation has a seed here", () => {

@@ -41,8 +41,10 @@ export function withSbdDevice(cib: string): string {
   const timeouts = ["off", "reboot"].map(
     (action) => `<nvpair id="sbd-${action}" name="pcmk_${action}_timeout" value="12s"/>`,
   );
-  const parameters = `<instance_attributes id="sbd-parameters">${timeouts.join("")}</instance_attributes>`;
-  const device = `<primitive id="${SBD_DEVICE_ID}" class="stonith" type="fence_sbd">${parameters}</primitive>`;
+  const device =
+    `<primitive id="${SBD_DEVICE_ID}" class="stonith" type="fence_sbd">` +
+    `<instance_attributes id="sbd-parameters">${timeouts.join("")}</instance_attributes>` +
+    "</primitive>";
   return cib.replace("</resources>", `${device}</resources>`);
 }
 

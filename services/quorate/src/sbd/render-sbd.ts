@@ -10,16 +10,17 @@ export function diskLines({ path, uuid, slots, sectorSize, timeouts }: Disk): re
     path,
     `  UUID      ${uuid}`,
     `  Layout    ${slots} slots, sectors of ${sectorSize} bytes`,
-    `  Timeouts  msgwait ${msgwait} s, watchdog ${watchdog} s, allocate ${allocate} s, loop ${loop} s`,
+    `  Timeouts  msgwait ${msgwait} s, watchdog ${watchdog} s, ` +
+      `allocate ${allocate} s, loop ${loop} s`,
   ];
 }
 
 export function listingLines(listing: SbdListing): readonly string[] {
   const width = Math.max(...listing.used.map(({ name }) => name?.length ?? 0));
-  const slots = listing.used.map(
-    (one) =>
-      `  Slot ${String(one.slot).padEnd(3)}  ${(one.name ?? "").padEnd(width)}  ${messageText(one)}`,
-  );
+  const slots = listing.used.map((one) => {
+    const name = (one.name ?? "").padEnd(width);
+    return `  Slot ${String(one.slot).padEnd(3)}  ${name}  ${messageText(one)}`;
+  });
   return [...diskLines(listing), ...(slots.length === 0 ? ["  No node has a slot yet"] : slots)];
 }
 

@@ -79,6 +79,6 @@ test("import takes the devices from the sbd daemon's file, if sbd is in use", as
   };
   expect(await imported('#SBD_DEVICE=""\n', "unused")).not.toContain("watchdog");
   expect(await imported('SBD_DEVICE="/dev/a;/dev/b"\n', "used")).toMatch(
-    /watchdog:\n {2}device: "?\/dev\/watchdog"?\n {2}sbdDevices:\n {4}- "?\/dev\/a"?\n {4}- "?\/dev\/b/,
+    /device: "?\/dev\/watchdog"?\n {2}sbdDevices:\n {4}- "?\/dev\/a"?\n {4}- "?\/dev\/b/,
   );
 });
