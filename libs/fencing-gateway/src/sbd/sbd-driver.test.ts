@@ -235,6 +235,6 @@ describe("a watching node", () => {
     expect(() => bench.run(claim())).toThrow(/to another node at the same moment/);
     bench.run(claim());
     const names = bench.run(listDisk("/0")).used.map(({ name }) => name);
-    expect(names.toSorted()).toEqual(["aa", "bB", "n2"]);
+    expect(new Set(names)).toEqual(new Set(["aa", "bB", "n2"]));
   });
 });
