@@ -186,6 +186,22 @@ const FOUND = [
   { mutation: "sbd-stop-disarms", seed: 50, want: /^invariant 3: .* but it still runs/ },
   { mutation: "sbd-needs-quorum", seed: 41, want: /^invariant 8: .* its SBD mailbox is clear/ },
   { mutation: "sbd-needs-disks", seed: 288, want: /^invariant 8: .* it had been healthy/ },
+  {
+    mutation: "unmarked-node-takes-over",
+    seed: 12,
+    want: /^invariant 12: .* no leader since it booted/,
+  },
+  { mutation: "peer-not-awaited", seed: 4, want: /^invariant 10: n\d fences n\d after/ },
+  { mutation: "no-race-delay", seed: 6, want: /^invariant 12: n\d should survive/ },
+  { mutation: "off-does-not-end-wait", seed: 1, want: /^invariant 12: .* does not run everything/ },
+  { mutation: "takeover-after-failure", seed: 3, want: /^invariant 3: .* was not fenced/ },
+  { mutation: "survivor-stops-resources", seed: 3, want: /^invariant 12: n\d stopped g/ },
+  { mutation: "survivor-has-no-lease", seed: 4, want: /^invariant 12: n\d should survive/ },
+  { mutation: "leaver-keeps-vote", seed: 2, want: /^invariant 12: .* has not given up its vote/ },
+  { mutation: "decided-fencing-waits", seed: 7, want: /^invariant 12: .* is not fenced/ },
+  { mutation: "absent-learner-promoted", seed: 2, want: /^invariant 12: n\d left cleanly/ },
+  { mutation: "sole-voter-does-not-listen", seed: 11, want: /^invariant 1: .* both lead term/ },
+  { mutation: "stale-sole-voter-leads", seed: 5, want: /^invariant 1: .* both lead term/ },
 ] as const;
 
 test("every mutation has a seed here", () => {
@@ -201,11 +217,12 @@ const passed = new Set<string>();
 test.each(FOUND)(
   "$mutation: seed $seed fails as expected, and passes without the mutation",
   ({ mutation, seed, want }) => {
-    const { profile, fencing = {} } = faultOf(mutation);
-    expect(runScenario({ seed, profile, fencing, mutation }).violation).toMatch(want);
-    const scenario = JSON.stringify({ seed, profile, fencing });
+    const { profile, fencing = {}, twoNodes = false } = faultOf(mutation);
+    const options = { seed, profile, fencing, twoNodes };
+    expect(runScenario({ ...options, mutation }).violation).toMatch(want);
+    const scenario = JSON.stringify(options);
     if (passed.has(scenario)) return;
-    expect(runScenario({ seed, profile, fencing }).violation).toBeNull();
+    expect(runScenario(options).violation).toBeNull();
     passed.add(scenario);
   },
 );

@@ -8,6 +8,7 @@ import {
   Takeover,
   TwoNodeMode,
 } from "@quorate/policy-engine";
+import type { FencingOptions } from "../world/fence-devices.ts";
 import { type Undo, pin, replace } from "./patch-methods.ts";
 import type { Profile } from "./profile.ts";
 
@@ -28,6 +29,7 @@ export type TwoNodeMutation =
 interface TwoNodeFault {
   readonly fault: string;
   readonly profile: Profile;
+  readonly fencing?: FencingOptions;
   readonly twoNodes: true;
   readonly patch: () => Undo;
 }
@@ -115,6 +117,7 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
   },
   "decided-fencing-waits": {
     fault: "one of two nodes waits for a silent peer that already has a fence intent",
+    fencing: { layout: "one" },
     profile: "failover",
     twoNodes: true,
     patch: () => replace(PeerWait, "endSilence", () => () => {}),

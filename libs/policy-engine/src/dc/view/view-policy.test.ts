@@ -59,6 +59,7 @@ interface Given {
   readonly reachableSinceMs?: (node: string) => number;
   readonly addedAtMs?: (node: string) => number;
   readonly storeOf?: () => "known" | "other" | null;
+  readonly hasSentSinceReport?: () => boolean;
 }
 
 /** Returns the verdict for b: "member BOOT", "lost: REASON", "awaited" or "out". */
@@ -465,4 +466,10 @@ describe("a lost node that returns with a new boot id", () => {
       "member b2",
     );
   });
+});
+
+test("a suspected member that has sent a packet since the report stays until the next report", () => {
+  const peers = [peer({ state: "suspected", majoritySuspects: true, suspectedBy: ["a"] })];
+  expect(verdict({ peers, hasSentSinceReport: () => true })).toBe("member b1");
+  expect(verdict({ peers, hasSentSinceReport: () => false })).toMatch(/^lost: silent on nats/);
 });
