@@ -41,7 +41,11 @@ export interface Message {
 export const SBD_SLOTS = 255;
 export const SBD_NAME_MAX = 63;
 export const SBD_DEFAULT_TIMEOUTS: SbdTimeouts = { watchdog: 5, allocate: 2, loop: 1, msgwait: 10 };
-export const CLEAR: number = { command: "clear", from: "", tag: null } as const satisfies Message;
+export const CLEAR: Message & { readonly command: "clear" } = {
+  command: "clear",
+  from: "",
+  tag: null,
+};
 
 const MAGIC = "SBD_SBD_";
 const VERSION = 2;
