@@ -111,8 +111,10 @@ export class Administrator {
   }
 
   #nextOfTwo(): Task {
-    const tasks = [this.#add, this.#add, this.#reboot, this.#restoreDisk, this.#replaceOneOfTwo];
-    return tasks[this.#prng.below(tasks.length)]!.call(this);
+    const draw = this.#prng.below(5);
+    if (draw < 2) return this.#add();
+    if (draw === 2) return this.#reboot();
+    return draw === 3 ? this.#restoreDisk() : this.#replaceOneOfTwo();
   }
 
   /** Replaces a disk, if the other node takes over while the machine is off. */
