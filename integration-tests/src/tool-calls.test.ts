@@ -96,12 +96,17 @@ describe("attributes can be read after they are set, and are gone after they are
   });
 });
 
-/** If the call moves a resource, returns a target node that does not run the resource yet. */
+/**
+ * If the call moves a resource, returns a target node that does not run the resource yet. If it
+ * lists a resource's operations, returns the node that runs the resource.
+ */
 async function placeFor(call: string): Promise<Readonly<Record<string, string>>> {
-  if (!call.includes("--move")) return {};
+  const listsOperations = /^crm_resource (?:--list-operations|-O)/.test(call);
+  if (!call.includes("--move") && !listsOperations) return {};
   const id = call.includes("--master") ? "db-clone" : "thing";
   const resource = (await cluster.status()).resources.find((one) => one.id === id);
   const active = resource?.children.find(({ role }) => role === "Promoted") ?? resource;
+  if (listsOperations) return { NODE: active!.nodes[0]! };
   return { NODE: active?.nodes.includes("node1") === true ? "node2" : "node1" };
 }
 

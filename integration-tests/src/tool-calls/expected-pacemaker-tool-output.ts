@@ -55,7 +55,10 @@ const ANSWERS: readonly (readonly [RegExp, Partial<Answer>])[] = [
   [/^crm_resource .*--list$/, { output: /thing\t\(ocf:test:Thing\):\t / }],
   [
     /^crm_resource (?:--list-operations|-O)/,
-    { output: /^\w+\t\(\w+:.*_\d+ \(node=node\d, call=\d+, rc=\d+, .*\): \w+\n/ },
+    {
+      before: [NEEDS_NOTHING, CLEAR, WAIT],
+      output: /^\w+\t\(\w+:.*_\d+ \(node=node\d, call=\d+, rc=\d+, .*\): \w+\n/,
+    },
   ],
   [
     /^crm_resource .*(?:--locate|-W)/,
