@@ -40,7 +40,8 @@ const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
 /** Tests whose machines need database and file servers installed. */
 const SERVERS = /^src\/databases\//;
 /** Tests whose machines get the Debian package instead of the npm package. */
-const DEBIAN_PACKAGE = /^src\/systemd\/(debian-package|getting-started)\.test\.ts$/;
+const DEBIAN_PACKAGE =
+  /^src\/systemd\/(debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
 /** Tests that make a machine's wall clock jump. */
 const CLOCK_JUMPS = /^src\/systemd\/(year\/year|disturbances\/load-and-clock)\.test\.ts$/;
 

@@ -132,7 +132,7 @@ const SYSTEM = [
     ]),
     env: { QUORATE_TEST_DEBIAN: "13" },
   },
-  machines("two-nodes", "two nodes: failures, growth and the how-to", null, [
+  machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),
   machines("disturbances", "short pauses, outages and disk stalls", 180, [
