@@ -57,9 +57,9 @@ export class WatchdogQueries {
     const isAddingSbd =
       noticeRequest.sbd !== undefined && watchdogView(replica, boot).announcedSbd === undefined;
     // One of two voters cannot read while it fences its peer, but holds every committed entry
-    const isCurrent =
+    const isCurrent = (): boolean =>
       this.#hasRead || loop.engine.leases.mayGrantAlone({ from: boot.node, bootId: boot.bootId });
-    if (isCurrent && this.#unanswered !== null && !isAddingSbd)
+    if (this.#unanswered !== null && !isAddingSbd && isCurrent())
       loop.requestLease({ id: requestId, bootId: boot.bootId }, () => answer(null));
     this.#unanswered = requestId;
     loop.ask({ kind: "read", requestId }, ({ error }) => {

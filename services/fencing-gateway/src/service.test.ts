@@ -137,7 +137,8 @@ async function byBus(what: FenceRequest): Promise<FenceReply> {
 
 test("off over NATS: the outlet is off before the answer", async () => {
   await until(() => bus.connected() && gateway.ready().ready);
-  await byBus(request({ action: "status" }));
+  // The gateway's subscription may not have reached the server yet
+  await vi.waitFor(() => byBus(request({ action: "status" })), { timeout: 30_000 });
   const times: number[] = [];
   for (const target of ["node2", "node3", "node2", "node3", "node2", "node3", "node2", "node3"]) {
     const startedMs = performance.now();

@@ -189,7 +189,10 @@ afterEach(async () => {
 async function removeStream(): Promise<void> {
   const connection = await connect({ servers: nats.url });
   const { streams } = await jetstreamManager(connection);
-  await streams.delete(eventStreamName(config.cluster));
+  // A short test can end before the notifier has created the stream
+  for (const name of await streams.names().next()) {
+    if (name === eventStreamName(config.cluster)) await streams.delete(name);
+  }
   await connection.close();
 }
 
