@@ -2,9 +2,9 @@
  * The simulator's command line.
  *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
- * NAME] [--pause-tolerance MS] [--two-nodes] [--verbose]` runs one simulation per seed. Exits with 0
- * if all seeds pass, or prints each failing seed and exits with 1. --mutation injects a deliberate bug that a
- * seed is expected to detect, so the exit codes are reversed.
+ * NAME] [--pause-tolerance MS] [--two-nodes] [--verbose]` runs one simulation per seed. Exits with
+ * 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects a
+ * deliberate bug that a seed is expected to detect, so the exit codes are reversed.
  *
  * `npm run sim -- --mutations` tries every mutation, and exits with 0 if all are detected.
  */

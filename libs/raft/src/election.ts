@@ -46,7 +46,9 @@ export function campaign(state: RaftState, kind: "preVote" | "vote", force: bool
   countVote(state, config.node, { granted: true, doubt: state.doubt });
 }
 
-/** Handles the `campaign` input. Leaders and candidates ignore it, as do learners outside a pair. */
+/**
+ * Handles the `campaign` input. Leaders and candidates ignore it, as do learners outside a pair.
+ */
 export function campaignOnRequest(state: RaftState): void {
   const { role } = state.roleState;
   if (!electorsOf(state).includes(state.config.node)) return;

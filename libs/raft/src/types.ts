@@ -157,8 +157,8 @@ export type Input =
   /** Ends this node's leadership or campaign, without a new term. */
   | { readonly kind: "stepDown" }
   /**
-   * The other one of two voters is off: append `data` and continue as the sole voter. Ignored unless
-   * the log still ends at `after`.
+   * The other one of two voters is off: append `data` and continue as the sole voter. Ignored
+   * unless the log still ends at `after`.
    */
   | { readonly kind: "takeOver"; readonly after: LogPosition; readonly data: readonly Uint8Array[] }
   /** The local store may be stale; see stale-store.ts. */

@@ -58,8 +58,10 @@ export interface ScenarioOptions {
    * then use the profile `failover`. Default: no.
    */
   readonly twoNodes?: boolean;
-  /** Fences through SBD disks instead of power switches. Default: in the profile `sbd`, and in a fifth
-   * of the runs of two nodes whose profile is chosen at random. */
+  /**
+   * Fences through SBD disks instead of power switches. Default: in the profile `sbd`, and in a
+   * fifth of the runs of two nodes whose profile is chosen at random.
+   */
   readonly sbd?: boolean;
 }
 

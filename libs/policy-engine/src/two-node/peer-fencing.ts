@@ -39,7 +39,8 @@ export interface PeerFencingOptions {
 
 /**
  * Returns the levels with which the peer can be fenced without quorum. `distrusted` lists devices
- * that have wrongly reported the peer as off. Like a DC, the node fences nothing in maintenance mode.
+ * that have wrongly reported the peer as off. Like a DC, the node fences nothing in maintenance
+ * mode.
  */
 export function peerFencePlan(
   replica: Replica,

@@ -1,6 +1,6 @@
 /**
- * The DC's duties in two-node mode: marks the voters as caught up, and lets the peer vote only while
- * it is a member of the view. Source: docs/adr/0029-two-nodes.md, rules 1 and 6.
+ * The DC's duties in two-node mode: marks the voters as caught up, and lets the peer vote only
+ * while it is a member of the view. Source: docs/adr/0029-two-nodes.md, rules 1 and 6.
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import {

@@ -235,7 +235,7 @@ export class Takeover {
     this.#failure = { count: count + 1, detail };
     this.#phase = { kind: "idle" };
     this.#wait.restartDelay(RETRY_PAUSES_MS[Math.min(count, RETRY_PAUSES_MS.length - 1)]!);
-    const message = `cannot fence the peer. Power it off, then run \`quorate fence confirm ${peer}\``;
+    const message = `cannot fence the peer. Power it off, then run: quorate fence confirm ${peer}`;
     this.#context.out.log("error", message, { node: peer, why: detail });
   }
 

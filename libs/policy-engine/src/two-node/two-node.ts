@@ -1,7 +1,7 @@
 /**
- * Two-node mode as the engine sees it: routes inputs to takeover.ts (continuing alone), peer-vote.ts
- * (the DC's duties) and sole-voter-start.ts. Every method is inert in other clusters. Source:
- * docs/adr/0029-two-nodes.md.
+ * Two-node mode as the engine sees it: routes inputs to takeover.ts (continuing alone),
+ * peer-vote.ts (the DC's duties) and sole-voter-start.ts. Every method is inert in other clusters.
+ * Source: docs/adr/0029-two-nodes.md.
  */
 import type { MonotonicMs, NodeName, Time } from "@quorate/core";
 import type { Message } from "@quorate/raft";
@@ -54,8 +54,8 @@ export class TwoNodeMode {
 
   /**
    * True if `no-quorum-policy` does not apply. The peer starts nothing before it has fenced this
-   * node, and this node is about to do the same. A sole voter lacks quorum only until its membership
-   * service has the new member list.
+   * node, and this node is about to do the same. A sole voter lacks quorum only until its
+   * membership service has the new member list.
    */
   get keepsResources(): boolean {
     return (

@@ -1,7 +1,7 @@
 /**
  * A sole voter commits and applies entries in the same step in which it appends them, and reports
- * nothing before the write is durable. If its process ends first, the entries never existed, and the
- * checkers must forget them.
+ * nothing before the write is durable. If its process ends first, the entries never existed, and
+ * the checkers must forget them.
  */
 import type { LogIndex, NodeName } from "@quorate/core";
 
