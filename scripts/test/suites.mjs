@@ -164,7 +164,7 @@ const SYSTEM = [
     env: { QUORATE_ENDURANCE_ROUNDS: "2" },
   },
   {
-    ...clusters("many-nodes", "sixteen nodes lose seven at once", null, ["many-nodes"]),
+    ...clusters("many-nodes", "sixteen nodes lose seven at once", 130, ["many-nodes"]),
     env: { QUORATE_MANY_NODES: "16" },
   },
   {

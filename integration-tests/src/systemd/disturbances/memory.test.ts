@@ -55,7 +55,7 @@ describe.runIf(HAS_MACHINES && HAS_CONTROLLERS)("memory pressure", { timeout: LI
     const machine = cluster!.machine(NODE);
     await moveGroup(cluster!, NODE);
     const trial = await beginTrial(cluster!);
-    const faults = await faultsUnderPressure(machine, small!);
+    const { faults } = await faultsUnderPressure(machine, small!);
     expect(await trial.harm()).toEqual([]);
     expect(faults).toBeLessThanOrEqual(LOCKED_FAULTS_MAX);
     expect(await machine.must("journalctl --unit 'quorate-*'")).not.toContain(WARNING);
@@ -72,8 +72,9 @@ describe.runIf(HAS_MACHINES && HAS_CONTROLLERS)("memory pressure", { timeout: LI
     await cluster!.settled();
     const log = await machine.must("journalctl --unit quorate-membership");
     expect(log.split("\n").filter((line) => line.includes(WARNING))).toHaveLength(1);
-    const faults = await faultsUnderPressure(machine, small!, UNLOCKED_FAULTS_MIN);
-    expect(faults).toBeGreaterThanOrEqual(UNLOCKED_FAULTS_MIN);
+    const { faults, hasEnded } = await faultsUnderPressure(machine, small!, UNLOCKED_FAULTS_MIN);
+    // A node that the pressure gets fenced cannot go on counting
+    expect(faults).toBeGreaterThanOrEqual(hasEnded ? LOCKED_FAULTS_MAX + 1 : UNLOCKED_FAULTS_MIN);
   });
 });
 
@@ -87,7 +88,7 @@ async function faultsUnderPressure(
   machine: SystemdMachine,
   small: SmallMachine,
   expected = 0,
-): Promise<number> {
+): Promise<{ faults: number; hasEnded: boolean }> {
   const pid = (await machine.must("systemctl show -P MainPID quorate-membership")).trim();
   const stat = join(machine.root, "proc", pid, "task", pid, "stat");
   const read = (): number => Number(readFileSync(stat, "utf8").split(" ")[MAJOR_FAULTS_FIELD]);
@@ -104,6 +105,9 @@ async function faultsUnderPressure(
     await small.applyPressure(ROUNDS, count);
     if (faults >= expected || !existsSync(stat)) break;
   }
-  process.stdout.write(`Major faults of membership: ${faults}\n`);
-  return faults;
+  const hasEnded = !existsSync(stat);
+  process.stdout.write(
+    `Major faults of membership: ${faults}${hasEnded ? ", until it ended" : ""}\n`,
+  );
+  return { faults, hasEnded };
 }
