@@ -89,6 +89,17 @@ test.each([
     expect([powered, engine?.twoNodes?.phase]).toEqual([true, "cannot-fence"]);
 });
 
+test("while the fence device is unreachable, only the node with more at stake tries to fence", () => {
+  const { world, n1, n2, run, split } = cluster();
+  world.power.fail("pdu", "unreachable");
+  split();
+  run(30_000);
+  expect(new Set(world.power.commands.map(({ gateway }) => gateway))).toEqual(new Set(["n1"]));
+  world.power.heal("pdu");
+  run(40_000);
+  expect([n1, n2].filter(({ powered }) => powered)).toHaveLength(1);
+});
+
 test("nothing is fenced or stopped in maintenance mode", () => {
   const { n1, n2, run, split, ask, groupsOn } = cluster();
   const xml = '<nvpair id="mm" name="maintenance-mode" value="true"/>';

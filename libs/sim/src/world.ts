@@ -307,9 +307,10 @@ export class World implements Environment {
   run(untilMs: number): void {
     let secondEndsMs = this.queue.nowMs + 1_000;
     let happened = 0;
-    const most = STORM * this.nodes.size * (this.nodes.size - 1);
     while (this.queue.next(untilMs)) {
       happened += 1;
+      // The cluster may grow during the run
+      const most = STORM * this.nodes.size * (this.nodes.size - 1);
       if (happened > most)
         throw new Violation(
           `storm: ${most} simulation events within ${Math.round(this.queue.nowMs - secondEndsMs + 1_000)} ms`,

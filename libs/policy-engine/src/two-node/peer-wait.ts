@@ -16,6 +16,12 @@ import type { TwoNodeContext } from "./context.ts";
  */
 type Cause = "silent" | "unseen" | "leaderless";
 
+/**
+ * The longest time for which the race delay waits for a fence device to answer. While the whole
+ * network is down, both nodes would otherwise keep trying, and succeed together when it returns.
+ */
+const DEVICE_WAIT_MS = 60_000;
+
 interface Episode {
   readonly id: number;
   readonly cause: Cause;
@@ -23,6 +29,8 @@ interface Episode {
   readonly sinceMs: number;
   /** The earliest time from which the race delay counts. A failed fencing moves it. */
   delayFromMs: number;
+  /** True once a fence device has answered a status query. */
+  hasDeviceAnswered: boolean;
   /** Why the wait was ended early, or null if it was not. */
   endedBy: string | null;
 }
@@ -56,7 +64,8 @@ export class PeerWait {
     this.#episodes += 1;
     const sinceMs = this.#clock.runningMs - (cause === "silent" ? (config.deadTimeMs ?? 600) : 0);
     const start = { id: this.#episodes, sinceMs, delayFromMs: this.#clock.runningMs };
-    this.#episode = cause === null ? null : { ...start, cause, endedBy: null };
+    this.#episode =
+      cause === null ? null : { ...start, cause, hasDeviceAnswered: false, endedBy: null };
   }
 
   /** Returns the state of the wait. `delayMs` is this node's delay in a fence race. */
@@ -68,6 +77,20 @@ export class PeerWait {
     const dueMs = Math.max(episode.sinceMs + this.#allowanceMs(episode.cause), episode.delayFromMs);
     const leftMs = episode.endedBy === null ? Math.max(dueMs + delayMs - runningMs, 0) : 0;
     return { node, episode: episode.id, silentMs: runningMs - episode.sinceMs, leftMs };
+  }
+
+  /** Call when a fence device has reported the peer's power status. */
+  onDeviceAnswer(): void {
+    if (this.#episode !== null) this.#episode.hasDeviceAnswered = true;
+  }
+
+  /** Keeps the race delay from running until a fence device has answered. Call in every step. */
+  awaitDevice(): void {
+    const episode = this.#episode;
+    const { runningMs } = this.#clock;
+    if (episode === null || !this.isSilent || episode.hasDeviceAnswered) return;
+    if (runningMs - episode.sinceMs > DEVICE_WAIT_MS) return;
+    episode.delayFromMs = Math.max(episode.delayFromMs, runningMs);
   }
 
   /** Ends the wait, because the fence device reports that the peer is off. */

@@ -3,7 +3,7 @@
  * the sole voter. Source: docs/adr/0029-two-nodes.md, rules 1 to 5.
  */
 import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
-import type { FenceLevel, FenceReply } from "@quorate/fencing-gateway";
+import { type FenceLevel, type FenceReply, canConfirm } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
 import type { LogPosition } from "@quorate/raft";
 import { type Command, hasFenceIntent } from "@quorate/replica";
@@ -114,6 +114,7 @@ export class Takeover {
 
   onFenceReply(reply: FenceReply, time: Time): void {
     if (this.#phase.kind === "fencing") this.#phase.fencing.onReply(reply, time);
+    if (reply.outcome === "succeeded" && reply.powered !== null) this.#wait.onDeviceAnswer();
     const off = this.#checks.onReply(reply, time);
     if (off !== null) this.#wait.end(off.episode, `powered off according to ${off.devices}`);
   }
@@ -150,6 +151,8 @@ export class Takeover {
     const tactics = isWaiting ? this.#tacticsFor(peer) : null;
     if (tactics?.hasIntent === true && this.#failure === null)
       this.#wait.endSilence("it was being fenced");
+    if (tactics !== null && tactics.delayMs > 0 && hasStatus(tactics.plan))
+      this.#wait.awaitDevice();
     const before = this.#suspect;
     const suspect =
       tactics === null ? null : this.#wait.suspect(peer!, tactics.delayMs, time.nowMs);
@@ -277,4 +280,9 @@ export class Takeover {
     this.#tactics = { position, plan, delayMs, hasIntent: hasFenceIntent(state, boot) };
     return this.#tactics;
   }
+}
+
+/** True if the power status can be read through some level of the plan. */
+function hasStatus(plan: readonly FenceLevel[]): boolean {
+  return plan.some((level) => level.every((part) => part.some(canConfirm)));
 }

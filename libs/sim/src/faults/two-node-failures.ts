@@ -216,7 +216,9 @@ class TwoNodeFailures {
 
   #awaitAllOn(node: SimNode, withinMs: number, check?: () => void): void {
     const isDone = (): boolean =>
-      groupsOn(node) === this.#world.groups && node.engine?.twoNodes?.phase === "sole-voter";
+      groupsOn(node) === this.#world.groups &&
+      Object.keys(node.disk.log.identity.roster ?? {}).join() === node.name &&
+      node.engine?.twoNodes?.phase === "sole-voter";
     this.#await(`${node.name} does not run everything alone`, withinMs, isDone, check);
   }
 
