@@ -143,6 +143,9 @@ export class Administrator {
     node.powerOn();
     yield* this.#ask("add", node.name, () => this.#isMember(node));
     yield* this.#vote(node);
+    // One of two nodes may have been without its vote. Destroy no store until it has it back
+    if (this.#world.initialNodes.length === 2)
+      for (const name of this.#world.names) yield* this.#vote(this.#world.nodes.get(name)!);
   }
 
   /**
