@@ -21,7 +21,7 @@ export interface TwoNodeGap {
   readonly kind: TwoNodeGapKind;
   /** The failure that the cluster does not survive, and the cause. */
   readonly text: string;
-  /** What to add or type, as a sentence without a final period. */
+  /** The remedy, such as a device to add or a command to run. It has no final period. */
   readonly remedy: string;
 }
 

@@ -102,7 +102,6 @@ export class World implements Environment {
   readonly heard: ReachableNodes;
   readonly tolerance: Tolerance;
   readonly takeovers: Takeovers | null;
-  readonly hasSbd: boolean;
   readonly sbd: SbdDisks | null;
   readonly recipients: Recipients;
   readonly cibText: string;
@@ -152,7 +151,6 @@ export class World implements Environment {
   constructor(options: WorldOptions) {
     const { seed, nodes, groups, mutation, witnesses = [], sbd = false, plan } = options;
     const watchdogs = sbd || options.watchdogs === true;
-    this.hasSbd = sbd;
     this.sbd = sbd ? new SbdDisks(this.queue, seed) : null;
     this.watchdogs = watchdogs;
     this.backgroundTasks = options.backgroundTasks ?? false;
@@ -231,6 +229,10 @@ export class World implements Environment {
    */
   get pauseToleranceMs(): number {
     return this.tolerance.silences.toleranceMs.least;
+  }
+
+  get hasSbd(): boolean {
+    return this.sbd !== null;
   }
 
   /** Adds a machine that is off and not yet a member. */

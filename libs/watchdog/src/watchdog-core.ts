@@ -47,7 +47,7 @@ export interface WatchdogNoticeRequest {
   readonly sbd?: string;
 }
 
-/** What an answer of the cluster says about SBD. */
+/** The SBD fields of the policy-engine's reply to a watchdog query. */
 export interface SbdAnswer {
   /** True if the cluster's feature level allows a notice that names SBD devices. */
   readonly acceptsSbd?: boolean;

@@ -19,7 +19,7 @@ export interface ImportReport {
    * cluster property.
    */
   readonly pauseTolerance: { readonly value: string; readonly isInCib: boolean };
-  /** What the administrator must do before a cluster of two nodes can fail over. */
+  /** The manual steps that are needed before a cluster of two nodes can fail over. */
   readonly twoNodeSteps: readonly string[];
   readonly notes: readonly ImportNote[];
   /** Why the old cluster's shared key is weak, or null if the key is strong. */

@@ -9,7 +9,7 @@ export interface ImportedTwoNode {
   /** The new cluster's initial CIB, or null if `--cib` was not given. */
   readonly cib: Cib | null;
   readonly notes: readonly ImportNote[];
-  /** What the administrator must do before two nodes can fail over. */
+  /** The manual steps that are needed before two nodes can fail over. */
   readonly steps: readonly string[];
 }
 

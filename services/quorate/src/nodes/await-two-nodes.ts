@@ -27,7 +27,7 @@ export async function awaitTakeover(
   const client = await cli.client();
   const poll = async (): Promise<ClusterStatus | null> => {
     const now = await client.status();
-    // A new sole voter is `waiting` for a moment, until it has elected itself
+    // A new sole voter lacks quorum until its membership service has the new member list
     const isElecting = !now.haveQuorum && now.votes.expected === 1;
     return isTakingOver(now) || isElecting ? null : now;
   };
