@@ -17,11 +17,13 @@ export class Isolation {
    * peer look silent for the whole dead time.
    */
   readonly #gapMsMin: number;
-  #heardAtMs: MonotonicMs | null = null;
+  /** The time of the last heartbeat. A process that starts during an outage is isolated too. */
+  #heardAtMs: MonotonicMs;
   /** Peers to leave out of the suspect list, and until when. */
   readonly #excused = new Map<NodeName, MonotonicMs>();
 
-  constructor({ beatIntervalMs, deadTimeMs }: MembershipConfig) {
+  constructor({ beatIntervalMs, deadTimeMs }: MembershipConfig, startedAtMs: MonotonicMs) {
+    this.#heardAtMs = startedAtMs;
     this.#deadTimeMs = deadTimeMs;
     this.#missingMs = MISSING_INTERVALS * beatIntervalMs;
     this.#gapMsMin = Math.max(deadTimeMs - 2 * beatIntervalMs, this.#missingMs);
@@ -33,7 +35,7 @@ export class Isolation {
 
   /** Call for every accepted heartbeat, from any peer. */
   onHeard(peers: Iterable<Peer>, nowMs: MonotonicMs): void {
-    const sinceMs = this.#heardAtMs ?? nowMs;
+    const sinceMs = this.#heardAtMs;
     this.#heardAtMs = nowMs;
     if (nowMs - sinceMs < this.#gapMsMin) return;
     const beforeGapMs = sinceMs - this.#missingMs;
@@ -49,7 +51,7 @@ export class Isolation {
    * count as isolation.
    */
   tick(pausedMs: number, nowMs: MonotonicMs): void {
-    if (this.#heardAtMs !== null) this.#heardAtMs = Math.min(this.#heardAtMs + pausedMs, nowMs);
+    this.#heardAtMs = Math.min(this.#heardAtMs + pausedMs, nowMs);
     for (const [node, untilMs] of this.#excused) if (nowMs >= untilMs) this.#excused.delete(node);
   }
 }

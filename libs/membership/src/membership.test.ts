@@ -765,6 +765,19 @@ test("after being isolated, a node gives the peers it lost another dead time", (
   expect(bench.sent().at(-1)!.suspects).toEqual(["d", "e"]);
 });
 
+test("a process that started during an outage gives the other members another dead time", () => {
+  const bench = new Bench();
+  const hear = (untilMs: number): void => {
+    for (; bench.nowMs < untilMs; bench.until(bench.nowMs + 100)) bench.receive(bench.beat("b"));
+  };
+  bench.feed({ kind: "seed", members: ["b", "c", "d"], nowMs: 0 });
+  bench.until(7_000);
+  hear(7_500);
+  expect(bench.sent().at(-1)!.suspects).toEqual([]);
+  hear(7_800);
+  expect(bench.sent().at(-1)!.suspects).toEqual(["c", "d"]);
+});
+
 test("a member that was first expected just before an outage gets another dead time too", () => {
   const bench = new Bench();
   const hear = (senders: string, untilMs: number): void => {

@@ -126,7 +126,7 @@ class FailureDetector implements Membership {
     this.#nextReportMs = nowMs;
     this.#tickMs = config.tickMs ?? beatIntervalMs / 4;
     this.#health = new SelfHealth({ tickMs: this.#tickMs, beatIntervalMs, deadTimeMs });
-    this.#isolation = new Isolation(config);
+    this.#isolation = new Isolation(config, nowMs);
     this.#links = config.links;
     this.#linkSchedule = new LinkSchedule(config);
     this.#voters = config.voters;
