@@ -84,7 +84,7 @@ export class NodeServices {
     const { membership, executor, gateway, engine, watchdog } = this;
     const own = [membership?.process, executor?.process, gateway?.process, this.#notifier];
     const all = [...own, this.#supervisor, engine?.process, watchdog?.process];
-    return all.flatMap((process) => process ?? []);
+    return all.filter((process) => process !== null && process !== undefined);
   }
 
   /**

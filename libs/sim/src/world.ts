@@ -340,6 +340,7 @@ export class World implements Environment {
     from: NodeName,
     { to, link, beat }: Extract<MembershipEffect, { kind: "sendBeat" }>,
   ): void {
+    this.tolerance.silences.onHeartbeatSent(beat);
     let sent = this.mutated("suspicion-outlives-life") ? this.#accusePresent(beat) : beat;
     if (this.mutated("stale-suspicion-counts"))
       sent = { ...beat, suspects: beat.suspects.filter((name) => name !== to) };

@@ -5,6 +5,7 @@
  */
 import { type Cib, type XmlElement, child, clusterValue } from "@quorate/cib";
 import type { BootId, NodeName } from "@quorate/core";
+import type { Beat } from "@quorate/membership";
 import type { Replica } from "@quorate/replica";
 import type { Machine } from "../machine.ts";
 import type { EventQueue } from "../world/event-queue.ts";
@@ -26,6 +27,10 @@ const GAP_MS = 1_000;
  * down after such a short outage, the node counts as silent in the ordinary way.
  */
 const NOTICED_OUTAGE_MS = 1_500;
+/** A node without a membership service is silent once its last heartbeat is older than this. */
+const PROXY_GAP_MS = 300;
+/** Proxy heartbeats count for this long after the last real one: 5 s minus the dead time. */
+const PROXY_ACCEPTED_MS = 4_400;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export interface Observed {
@@ -80,6 +85,8 @@ export class Silences {
   readonly #world: Observed;
   readonly #histories = new Map<NodeName, NodeHistory>();
   readonly #tolerances = new WeakMap<XmlElement, number>();
+  readonly #lastHeartbeatMs = new Map<NodeName, number>();
+  readonly #lastRealHeartbeatMs = new Map<NodeName, number>();
   #sampledAtMs = 0;
   #voters = "";
   /**
@@ -108,6 +115,14 @@ export class Silences {
     };
     this.#histories.set(node, history);
     return history;
+  }
+
+  onHeartbeatSent({ from, state }: Beat): void {
+    const { nowMs } = this.#world.queue;
+    const isProxy = state === "daemon-down";
+    if (!isProxy) this.#lastRealHeartbeatMs.set(from, nowMs);
+    if (nowMs - (this.#lastRealHeartbeatMs.get(from) ?? NEVER) <= PROXY_ACCEPTED_MS)
+      this.#lastHeartbeatMs.set(from, nowMs);
   }
 
   sample(): void {
@@ -200,10 +215,17 @@ export class Silences {
     if (names.some((other) => network.isCut(name, other) || network.isCut(other, name)))
       return true;
     const isHeard = (other: NodeName): boolean => {
-      const peer = nodes.get(other)!;
-      return peer.up && !peer.isHeld && engine?.replica.nodes.get(other)?.condition === "member";
+      const isMember = engine?.replica.nodes.get(other)?.condition === "member";
+      return isMember && this.#sendsHeartbeats(nodes.get(other)!);
     };
     return 2 * voters.filter(isHeard).length <= voters.length;
+  }
+
+  /** While membership is down, the policy-engine sends proxy heartbeats for a limited time. */
+  #sendsHeartbeats({ name, up, isHeld, session }: Machine): boolean {
+    if (!up || isHeld) return false;
+    if (session !== null) return true;
+    return this.#world.queue.nowMs - (this.#lastHeartbeatMs.get(name) ?? NEVER) <= PROXY_GAP_MS;
   }
 
   #readReplicas(machines: readonly Machine[]): void {
