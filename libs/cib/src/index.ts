@@ -84,7 +84,13 @@ export {
 export type { Advice, AdvisedOperation } from "./check/operation-timeouts.ts";
 export { CLUSTER_OPTIONS, META_ATTRIBUTES, NEWER_NAMES } from "./options/option-table.ts";
 export type { ClusterOptionName, MetaName, OptionTable } from "./options/option-table.ts";
-export { LIVE_ATTRIBUTES, applyOperation, updateStatus } from "./operation.ts";
+export {
+  LIVE_ATTRIBUTES,
+  applyLoggedOperation,
+  applyOperation,
+  inStoredSchema,
+  updateStatus,
+} from "./operation.ts";
 export { XML_LIMITS, parseXml } from "./xml/parse-xml.ts";
 export type { XmlLimits } from "./xml/parse-xml.ts";
 export { compilePattern } from "./posix-regex.ts";
@@ -139,6 +145,7 @@ export type {
 export { upgradeFragment } from "./upgrade/upgrade-fragment.ts";
 export type { UpgradedFragment } from "./upgrade/upgrade-fragment.ts";
 export { CLUSTER_OPTION_CHANGES, HEARTBEAT_META_NAMES } from "./upgrade/upgrade-names.ts";
+export { PACEMAKER_3_SCHEMA, withPacemaker3Defaults } from "./upgrade/convert-pacemaker-3.ts";
 export { SCHEMA_NAME, upgradeCib } from "./upgrade/upgrade.ts";
 export type { Upgraded } from "./upgrade/upgrade.ts";
 export {

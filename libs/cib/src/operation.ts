@@ -19,6 +19,8 @@ import {
 import { createIn, deleteIn, modifyIn, replaceIn } from "./edit-cib-section.ts";
 import type { TreeChange } from "./edit-cib-section.ts";
 import type { Cib, CibError, CibOperation, CibSection, XmlElement } from "./types.ts";
+import { PACEMAKER_3_SCHEMA } from "./upgrade/convert-pacemaker-3.ts";
+import { upgradeCib } from "./upgrade/upgrade.ts";
 import {
   attribute,
   child,
@@ -29,6 +31,7 @@ import {
   withSection,
 } from "./xml/element.ts";
 import { parseXml } from "./xml/parse-xml.ts";
+import { serializeXml } from "./xml/serialize-xml.ts";
 
 /**
  * Applies one operation. Errors:
@@ -46,6 +49,40 @@ export function applyOperation(cib: Cib, operation: CibOperation): Result<Cib, C
     return replaceAll(cib, parsed.value, operation.force);
   const changed = changeSection(cib.root, operation, parsed.value);
   return changed.ok ? finish(cib, changed.value) : err(changed.error);
+}
+
+/**
+ * Applies an operation of the replicated log. Unlike `applyOperation`, it rejects a whole document
+ * of Pacemaker 3, as older versions do when they apply the same entry. Such a document must be
+ * converted before it is proposed (`inStoredSchema`).
+ */
+export function applyLoggedOperation(cib: Cib, operation: CibOperation): Result<Cib, CibError> {
+  const document = pacemaker3Document(operation);
+  if (document === null) return applyOperation(cib, operation);
+  const message =
+    `the node that took this request cannot read validate-with="${PACEMAKER_3_SCHEMA}"; ` +
+    "upgrade that node, or run the command on another";
+  return failure("QUORATE_CIB_INVALID", document, message);
+}
+
+/** Converts the operation if it replaces the whole CIB with a document of Pacemaker 3. */
+export function inStoredSchema(operation: CibOperation): Result<CibOperation, CibError> {
+  const document = pacemaker3Document(operation);
+  if (document === null) return ok(operation);
+  const { root, issues } = upgradeCib(document);
+  if (issues.some(({ severity }) => severity === "error"))
+    return err({ code: "QUORATE_CIB_INVALID", issues });
+  return ok({ ...operation, xml: serializeXml(root) });
+}
+
+function pacemaker3Document(operation: CibOperation): XmlElement | null {
+  if (operation.kind !== "replace" || operation.section !== "all") return null;
+  // Avoid parsing a large document twice. A character reference could spell the schema's name.
+  if (!operation.xml.includes(PACEMAKER_3_SCHEMA) && !operation.xml.includes("&#")) return null;
+  const parsed = parseXml(operation.xml);
+  return parsed.ok && attribute(parsed.value, "validate-with") === PACEMAKER_3_SCHEMA
+    ? parsed.value
+    : null;
 }
 
 /**

@@ -127,17 +127,17 @@ describe("schema version detection", () => {
       reported: [`warning validate-with is not set; assuming ${SCHEMA_NAME}`],
     },
     {
-      attributes: `validate-with="pacemaker-4.0"`,
-      schema: "pacemaker-4.0",
+      attributes: `validate-with="pacemaker-4.1"`,
+      schema: "pacemaker-4.1",
       reported: [
-        `error unknown schema validate-with="pacemaker-4.0"; expected a Heartbeat 2 or Pacemaker schema up to ${SCHEMA_NAME}`,
+        `error unknown schema validate-with="pacemaker-4.1"; expected a Heartbeat 2 or Pacemaker schema up to pacemaker-4.0`,
       ],
     },
     {
       attributes: `validate-with="pacemaker-2.11"`,
       schema: "pacemaker-2.11",
       reported: [
-        `error unknown schema validate-with="pacemaker-2.11"; expected a Heartbeat 2 or Pacemaker schema up to ${SCHEMA_NAME}`,
+        `error unknown schema validate-with="pacemaker-2.11"; expected a Heartbeat 2 or Pacemaker schema up to pacemaker-4.0`,
       ],
     },
   ])("$attributes", ({ attributes, schema, reported }) => {

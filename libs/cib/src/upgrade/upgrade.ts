@@ -1,12 +1,13 @@
 /**
- * Upgrades a Heartbeat 2.0 or pacemaker-1.x, 2.x or 3.x document to the newest schema. Changes in
- * meaning and choices made on the administrator's behalf are reported as warnings. The CIB version
- * is unchanged.
+ * Brings a Heartbeat 2.0 or pacemaker-1.x to 4.0 document to the schema that Quorate stores.
+ * Changes in meaning and choices made on the administrator's behalf are reported as warnings. The
+ * CIB version is unchanged.
  */
 import type { Issue } from "@quorate/core";
 import { IssueList } from "../check/issue-list.ts";
 import type { XmlElement } from "../types.ts";
 import { attribute, withAttribute } from "../xml/element.ts";
+import { PACEMAKER_3_SCHEMA, withPacemaker3Defaults } from "./convert-pacemaker-3.ts";
 import { upgradeAcls } from "./upgrade-acls.ts";
 import { isHeartbeat, upgradeHeartbeat } from "./upgrade-heartbeat.ts";
 import { completeIds } from "./upgrade-ids.ts";
@@ -14,7 +15,7 @@ import { UpgradeNotes, mapChild } from "./upgrade-notes.ts";
 import { upgradeOptionNames } from "./upgrade-options.ts";
 import { placeFenceDevicesLast } from "./upgrade-fence-priority.ts";
 
-/** The newest schema. Every loaded document uses it, unless it has `validate-with="none"`. */
+/** The stored schema. Every loaded document uses it, unless it has `validate-with="none"`. */
 export const SCHEMA_NAME = "pacemaker-3.9";
 
 export interface Upgraded {
@@ -29,6 +30,8 @@ export interface Upgraded {
 export function upgradeCib(root: XmlElement): Upgraded {
   const schema = attribute(root, "validate-with");
   if (schema === "none") return { root, issues: [] };
+  if (schema === PACEMAKER_3_SCHEMA)
+    return withPacemaker3Defaults(withAttribute(root, "validate-with", SCHEMA_NAME));
   const notes = new UpgradeNotes();
   const heartbeat = isHeartbeat(root);
   const age = heartbeat ? 0 : schemaAge(schema);
@@ -66,7 +69,7 @@ function unknownSchema(root: XmlElement, schema: string): Issue[] {
   issues.add(
     "error",
     { element: root, above: null },
-    `unknown schema validate-with="${schema}"; expected a Heartbeat 2 or Pacemaker schema up to ${SCHEMA_NAME}`,
+    `unknown schema validate-with="${schema}"; expected a Heartbeat 2 or Pacemaker schema up to ${PACEMAKER_3_SCHEMA}`,
   );
   return issues.list();
 }

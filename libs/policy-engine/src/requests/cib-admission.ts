@@ -6,14 +6,17 @@
 import {
   type Cib,
   type CibOperation,
+  PACEMAKER_3_SCHEMA,
   applyOperation,
+  attribute,
+  inStoredSchema,
   unfinishedUpgradeErrors,
   liveErrors,
   parseXml,
   pauseToleranceErrors,
   sbdUpgradeErrors,
 } from "@quorate/cib";
-import { type Result, SBD_LEVEL, UNFENCING_LEVEL } from "@quorate/core";
+import { type Issue, type Result, SBD_LEVEL, UNFENCING_LEVEL } from "@quorate/core";
 import type { Replica } from "@quorate/replica";
 import { watchdogErrors } from "@quorate/watchdog";
 import { asReadNow, configurationText } from "./full-cib-replacement.ts";
@@ -28,7 +31,9 @@ export function admitCibOperation(
   state: State,
   requested: CibOperation,
 ): Result<CibOperation, readonly string[]> {
-  const operation = asReadNow(requested, state.cib);
+  const converted = inStoredSchema(requested);
+  if (!converted.ok) return { ok: false, error: converted.error.issues.map(lineOf) };
+  const operation = asReadNow(converted.value, state.cib);
   const changed = applyOperation(state.cib, operation);
   if (!changed.ok) return { ok: true, value: operation };
   const problems = problemsOf(changed.value, state);
@@ -46,7 +51,20 @@ function problemsOf({ root }: Cib, { cib, featureLevel }: State): readonly strin
     ...(featureLevel < SBD_LEVEL ? sbdUpgradeErrors(root) : []),
     ...watchdogErrors(root, cib.root),
     ...pauseToleranceErrors(root),
-  ].map(({ path, message }) => `${path}: ${message}`);
+    ...(attribute(root, "validate-with") === PACEMAKER_3_SCHEMA ? [RELABELLED] : []),
+  ].map(lineOf);
+}
+
+/** The label alone would make clients assume other defaults than the cluster uses. */
+const RELABELLED = {
+  path: "/cib",
+  message:
+    `validate-with cannot be changed to ${PACEMAKER_3_SCHEMA}; ` +
+    "replace the whole CIB with a document of that schema instead",
+};
+
+function lineOf({ path, message }: Pick<Issue, "path" | "message">): string {
+  return `${path}: ${message}`;
 }
 
 /**

@@ -2,7 +2,7 @@
  * Applies configuration changes. Each change is checked against the schema, is atomic, and has the
  * same result on every replica.
  */
-import { type Cib, applyOperation, child, withChild } from "@quorate/cib";
+import { type Cib, applyLoggedOperation, child, withChild } from "@quorate/cib";
 import type { Command } from "../state/command.ts";
 import { draft } from "../state/event-draft.ts";
 import type { Applied, Replica } from "../state/replica.ts";
@@ -29,7 +29,7 @@ export function applyCibCommand(
       },
     };
   }
-  const changed = applyOperation(replica.cib, command.operation);
+  const changed = applyLoggedOperation(replica.cib, command.operation);
   if (!changed.ok) {
     const issues = changed.error.issues.map(
       (issue) =>

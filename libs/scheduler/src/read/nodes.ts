@@ -183,7 +183,7 @@ function readMemberState(cluster: Cluster, node: Node, entry: XmlElement): void 
   node.standby = isTrue(node.attributes.get("standby"));
   node.maintenance = isTrue(node.attributes.get("maintenance"));
   node.shutdown = askedToLeave(node);
-  if (cluster.options.fencingEnabled) readStateWithFencing(node, entry);
+  if (cluster.options.fencingEnabled) readStateWithFencing(cluster, node, entry);
   else readStateWithoutFencing(node, entry);
   if (node.fenceReason !== null) node.fenceCause = entry.attributes["fence-reason"] ?? null;
 }
@@ -198,11 +198,20 @@ interface MembershipState {
 function membershipState(entry: XmlElement): MembershipState {
   const text = (name: string): string => (entry.attributes[name] ?? "").toLowerCase();
   return {
-    inCcm: isTrue(entry.attributes["in_ccm"]),
-    up: text("crmd") === "online",
+    inCcm: isTrue(entry.attributes["in_ccm"]) || sinceOf(entry, "in_ccm") > 0,
+    up: text("crmd") === "online" || sinceOf(entry, "crmd") > 0,
     join: text("join"),
     expected: text("expected"),
   };
+}
+
+/**
+ * Since Pacemaker 2.1.7, `in_ccm` and `crmd` hold the time at which the node joined, in seconds, or
+ * 0 if it is down. Returns 0 for the older words too.
+ */
+function sinceOf(entry: XmlElement, name: "in_ccm" | "crmd"): number {
+  const text = entry.attributes[name] ?? "";
+  return /^\d+$/.test(text) ? Number(text) : 0;
 }
 
 function readStateWithoutFencing(node: Node, entry: XmlElement): void {
@@ -217,7 +226,7 @@ function readStateWithoutFencing(node: Node, entry: XmlElement): void {
  * Determines a node's state when fencing is enabled, by the first matching row of a decision table
  * (see docs/scheduler-rules/1-state.md D6).
  */
-function readStateWithFencing(node: Node, entry: XmlElement): void {
+function readStateWithFencing(cluster: Cluster, node: Node, entry: XmlElement): void {
   const seen = membershipState(entry);
   const attribute = node.attributes.get("terminate");
   const terminate = attribute !== undefined && (isTrue(attribute) || /^[1-9]/.test(attribute));
@@ -233,7 +242,9 @@ function readStateWithFencing(node: Node, entry: XmlElement): void {
     markForFencing(node, "peer failed Pacemaker membership criteria");
     node.online = seen.inCcm;
   } else if (!terminate && (seen.expected === "" || seen.expected === "down")) {
-    if (seen.inCcm || seen.up) becomePending();
+    if (!seen.up && isPendingTooLong(cluster, entry))
+      markForFencing(node, "peer did not join within node-pending-timeout");
+    else if (seen.inCcm || seen.up) becomePending();
     node.online = seen.inCcm;
   } else if (terminate && seen.join === "down" && !seen.inCcm && !seen.up) {
     node.online = false;
@@ -246,4 +257,15 @@ function readStateWithFencing(node: Node, entry: XmlElement): void {
     else if (seen.join === "pending" || seen.join === "down") becomePending();
     else if (seen.join !== "member") markForFencing(node, "peer was in an unknown state");
   }
+}
+
+/** True if the node became a member at a known time, at least `node-pending-timeout` ago. */
+function isPendingTooLong(cluster: Cluster, entry: XmlElement): boolean {
+  const timeoutMs = cluster.options.nodePendingTimeoutMs,
+    since = sinceOf(entry, "in_ccm");
+  // "1" is the boolean, not a time.
+  if (timeoutMs === 0 || since <= 1) return false;
+  const deadlineMs = since * 1000 + timeoutMs;
+  noteRecheck(cluster, deadlineMs);
+  return cluster.nowMs >= deadlineMs;
 }

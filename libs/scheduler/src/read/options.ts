@@ -24,6 +24,8 @@ export interface Options {
   readonly concurrentFencing: boolean;
   readonly fencingEnabled: boolean;
   readonly startupFencing: boolean;
+  /** `node-pending-timeout`; 0 means that a joining node is never fenced for taking too long. */
+  readonly nodePendingTimeoutMs: number;
   readonly haveWatchdog: boolean;
   readonly fencingAction: "reboot" | "off";
   readonly fencingTimeoutMs: number;
@@ -82,10 +84,11 @@ export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: 
   const read = <N extends ClusterOptionName>(name: N): ClusterValue<N> =>
     readClusterOption(name, values.get(name));
   const fencingEnabled = read("stonith-enabled");
-  const policy = read("no-quorum-policy");
+  const written = read("no-quorum-policy");
+  const policy = written === "fence" ? "suicide" : written;
   const isPanic = policy === "suicide" && fencingEnabled && panicAllowed;
   return {
-    noQuorumPolicy: policy === "fence" || (policy === "suicide" && !isPanic) ? "stop" : policy,
+    noQuorumPolicy: policy === "suicide" && !isPanic ? "stop" : policy,
     symmetricCluster: read("symmetric-cluster"),
     maintenanceMode: read("maintenance-mode"),
     stopAllResources: read("stop-all-resources"),
@@ -93,6 +96,7 @@ export function typedOptions(values: ReadonlyMap<string, string>, panicAllowed: 
     concurrentFencing: read("concurrent-fencing"),
     fencingEnabled,
     startupFencing: read("startup-fencing"),
+    nodePendingTimeoutMs: wholeSeconds(read("node-pending-timeout")),
     haveWatchdog: read("have-watchdog"),
     fencingAction: read("stonith-action") === "reboot" ? "reboot" : "off",
     fencingTimeoutMs: read("stonith-timeout"),

@@ -5,6 +5,7 @@
 import { resolve } from "node:path";
 import {
   type Cib,
+  PACEMAKER_3_SCHEMA,
   SCHEMA_NAME,
   type XmlElement,
   applyOperation,
@@ -38,14 +39,17 @@ export function cibFileClient(file: string, environment: CliEnvironment): Quorat
     },
     async cibApply(operation) {
       const text = await read();
-      const loaded = parseCib(text);
+      const isWhole = operation.kind === "replace" && operation.section === "all";
+      const staysNew = isOfPacemaker3(text) && (!isWhole || isOfPacemaker3(operation.xml));
+      const loaded = parseCib(staysNew ? relabelled(text) : text);
       if (!loaded.ok) throw invalid(file, loaded.error.issues);
       const { cib, issues } = loaded.value;
-      const changed = applyOperation(cib, operation);
+      const xml = staysNew && isWhole ? relabelled(operation.xml) : operation.xml;
+      const changed = applyOperation(cib, { ...operation, xml });
       if (!changed.ok) throw new QuorateError(changed.error.code, wordsOf(changed.error.issues));
       if (changed.value === cib) return { version: cib.version };
       for (const issue of issues) environment.writeError(`${issueLine(file, issue)}\n`);
-      await write(file, contentOf(changed.value, text), environment);
+      await write(file, contentOf(changed.value, text, staysNew), environment);
       return { version: changed.value.version };
     },
     async cibVerify(xml) {
@@ -146,15 +150,28 @@ function sectionOf(root: XmlElement, section: CibSection): XmlElement | null {
   return configuration === null ? null : child(configuration, section);
 }
 
+function isOfPacemaker3(text: string): boolean {
+  const parsed = text.includes(PACEMAKER_3_SCHEMA) ? parseXml(text) : null;
+  return parsed?.ok === true && attribute(parsed.value, "validate-with") === PACEMAKER_3_SCHEMA;
+}
+
+/**
+ * Gives a document of Pacemaker 3 our schema's name, so that loading it does not write out its
+ * defaults. The file keeps its own schema, and thereby these defaults.
+ */
+function relabelled(text: string): string {
+  return text.replace(/(<cib\b[^>]*\svalidate-with\s*=\s*["'])[^"']*/g, `$1${SCHEMA_NAME}`);
+}
+
 /**
  * Serialises the CIB. If the file's old content (`before`) named a pacemaker-3.x schema, that
  * schema name is kept, so that an older Pacemaker can still read the file. Quorate treats all
  * pacemaker-3.x schemas alike.
  */
-function contentOf({ root }: Cib, before: string): string {
+function contentOf({ root }: Cib, before: string, staysNew: boolean): string {
   const parsed = parseXml(before);
   const schema = parsed.ok ? attribute(parsed.value, "validate-with") : null;
-  const isKept = schema?.startsWith("pacemaker-3.") === true;
+  const isKept = staysNew || schema?.startsWith("pacemaker-3.") === true;
   const isOurs = attribute(root, "validate-with") === SCHEMA_NAME;
   const written = isKept && isOurs ? withAttribute(root, "validate-with", schema) : root;
   return keepComments(before, serializeXml(written, { indent: true }));

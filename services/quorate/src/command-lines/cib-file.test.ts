@@ -185,6 +185,12 @@ test("cibadmin --upgrade needs --force and upgrades the file to the newest schem
   expect(readFileSync(file, "utf8")).toContain("<!-- kept by hand -->");
 });
 
+test("a file of Pacemaker 3 keeps its schema, and gets no options", async () => {
+  writeFileSync(file, CIB.replace("pacemaker-3.2", "pacemaker-4.0"));
+  expect(await runCli(["resource", "disable", "ip"], environmentFor(file), "1")).toBe(0);
+  expect(readFileSync(file, "utf8")).toMatch(/"pacemaker-4\.0".*<crm_config\/>.*"Stopped"/s);
+});
+
 test("stores and reads an attribute with lifetime reboot", async () => {
   expect(await run(["crm_attribute", "-N", "n1", "-l", "reboot", "-n", "load", "-v", "3"])).toBe(0);
   expect(await run(["crm_attribute", "-N", "n1", "-l", "reboot", "-n", "load", "-q"])).toBe(0);

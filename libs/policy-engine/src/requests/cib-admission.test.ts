@@ -1,0 +1,21 @@
+import { applyLoggedOperation, clusterOption, emptyCib, serializeCib } from "@quorate/cib";
+import { expect, test } from "vitest";
+import { admitCibOperation } from "./cib-admission.ts";
+
+const STATE = { cib: emptyCib(), featureLevel: 1 };
+
+test("a document of Pacemaker 3 is proposed in the schema that every version reads", () => {
+  const xml = serializeCib(STATE.cib).replace("pacemaker-3.9", "pacemaker-4.0");
+  const admitted = admitCibOperation(STATE, { kind: "replace", section: "all", xml, force: false });
+  if (!admitted.ok) throw new Error(admitted.error.join("\n"));
+  expect(admitted.value.xml).toContain('validate-with="pacemaker-3.9"');
+  const applied = applyLoggedOperation(STATE.cib, admitted.value);
+  expect(applied.ok && clusterOption(applied.value, "concurrent-fencing")).toBe("true");
+});
+
+test("the stored CIB cannot be relabelled as one of Pacemaker 3", () => {
+  const xml = '<cib validate-with="pacemaker-4.0"/>';
+  expect(
+    admitCibOperation(STATE, { kind: "modify", section: "all", xml, allowCreate: false }),
+  ).toEqual({ ok: false, error: [expect.stringContaining("validate-with cannot be changed")] });
+});
