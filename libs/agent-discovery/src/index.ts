@@ -4,6 +4,7 @@ export { changeWarnings } from "./change-warnings.ts";
 export { askFenceAgents } from "./fence-agents.ts";
 export { AGENT_CLASSES, findAgent, installedAgents, metaDataOf } from "./installed-agents.ts";
 export type { AgentClass } from "./installed-agents.ts";
+export { agentsMissingHere } from "./missing-agents.ts";
 export { programWarnings, programsMissingHere } from "./required-programs.ts";
 export { enabledUnitWarnings } from "./enabled-unit-warnings.ts";
 export { refusals } from "./validate-parameters.ts";

@@ -16,6 +16,7 @@ import {
 } from "./check-installed-agents.ts";
 import { detectPlatform } from "./detect-platform.ts";
 import { deviceFacts, drbdFacts, volumeGroupFacts } from "./inspect-block-devices.ts";
+import { inspectPacemaker } from "./inspect-pacemaker.ts";
 import { type Run, createInspector } from "./read-only-command-runner.ts";
 import { nameFacts } from "./resolve-host-names.ts";
 
@@ -79,6 +80,7 @@ export async function gatherFacts(options: FactsOptions): Promise<NodeFacts> {
     addresses,
     agents,
     enabledUnits: await enabledUnitFacts(needs.agents, options.etcDirectory),
+    pacemaker: await inspectPacemaker(),
     fenceAgents,
     alertAgents: await alertAgentFacts(needs.alertAgents ?? []),
     problems: inspector.problems,

@@ -453,3 +453,12 @@ test("reports an enabled unit of a managed daemon, even where the resource may n
     "warning programs b: nginx.service is enabled: systemd starts it at boot, outside the control of the resource proxy",
   ]);
 });
+
+test("reports a Pacemaker that runs or is enabled", () => {
+  const a = { pacemaker: { isRunning: true, isEnabled: true } };
+  const b = { pacemaker: { isRunning: false, isEnabled: true } };
+  expect(evaluate({ a, b })).toEqual([
+    "error programs a: Pacemaker is running, so Quorate starts and stops no resource on this node",
+    "warning programs b: Pacemaker is enabled: after the next boot it would stop the resources on this node",
+  ]);
+});

@@ -15,6 +15,7 @@ import {
   versionsText,
 } from "./check-machines.ts";
 import { checkNames } from "./check-host-names.ts";
+import { checkPacemaker } from "./check-pacemaker.ts";
 import { checkPauses } from "./check-pause-tolerance.ts";
 import { checkPrograms } from "./check-programs.ts";
 import { checkTwoNodes } from "./check-two-nodes.ts";
@@ -37,6 +38,7 @@ export function evaluatePreflight(input: PreflightInput): readonly PreflightRow[
     ...checkDevices(input),
     ...checkAddresses(input),
     ...checkPrograms(input),
+    ...checkPacemaker(input),
     ...checkFencing(input),
     ...checkSbd(input),
     ...checkTwoNodes(input),

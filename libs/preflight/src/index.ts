@@ -11,12 +11,15 @@ export type {
   InterfaceFacts,
   NameFacts,
   NodeFacts,
+  PacemakerFacts,
   PeerFacts,
   ProblemFacts,
   ProgramFacts,
   SpaceFacts,
 } from "./node-facts.ts";
 export { evaluatePreflight } from "./evaluate-preflight.ts";
+export { mayRunOn } from "./allowed-nodes.ts";
+export { type PacemakerFault, pacemakerFault } from "./check-pacemaker.ts";
 export { pauseAdvice, recommendedPauseTolerance } from "./check-pause-tolerance.ts";
 export { DMI_FIELDS, classifyPlatform, platformText } from "./platform.ts";
 export type { DmiData, Platform } from "./platform.ts";

@@ -36,6 +36,8 @@ export interface NodeFacts {
    * version does not report units.
    */
   readonly enabledUnits?: readonly EnabledUnitFacts[];
+  /** Absent or null if the node's Quorate version does not look for Pacemaker. */
+  readonly pacemaker?: PacemakerFacts | null;
   readonly fenceAgents: readonly FenceAgentFacts[];
   readonly alertAgents: readonly AlertAgentFacts[];
   /** The checks whose data could not be collected, with the reasons. */
@@ -126,6 +128,12 @@ export interface AgentFacts {
 export interface EnabledUnitFacts {
   readonly agent: string;
   readonly unit: string;
+}
+
+export interface PacemakerFacts {
+  readonly isRunning: boolean;
+  /** True if systemd starts Pacemaker at boot. */
+  readonly isEnabled: boolean;
 }
 
 export interface ProgramFacts {
@@ -256,6 +264,7 @@ const nodeFacts = object<NodeFacts>({
     }),
   ),
   enabledUnits: list(object<EnabledUnitFacts>({ agent: string, unit: string })),
+  pacemaker: orNull(object<PacemakerFacts>({ isRunning: flag, isEnabled: flag })),
   fenceAgents: list(
     object<FenceAgentFacts>({
       agent: string,

@@ -16,6 +16,7 @@ import {
   createProcessStarter,
   createReadiness,
   findShippedFiles,
+  isPacemakerRunning,
   lockService,
   openStore,
   readBootId,
@@ -42,6 +43,7 @@ import { createOcfRunner } from "./agents/ocf-agent.ts";
 import { stopAsStarted } from "./agents/stop-with-start-parameters.ts";
 import { serveToolCalls } from "./tools/tool-calls.ts";
 import { UnitOverrides, knownUnits } from "./agents/unit-overrides.ts";
+import { yieldToPacemaker } from "./agents/yield-to-pacemaker.ts";
 
 export interface Executor {
   start(): Promise<void>;
@@ -137,7 +139,12 @@ async function startExecutor({
     absences: knownAgents(store),
     mayBegin,
   });
-  const runners = stopAsStarted(retrying, store);
+  const yielding = yieldToPacemaker(retrying, {
+    isPacemakerRunning,
+    hasQuorum: (operation) => mayBegin({ ...operation, task: "start" }),
+    nowMs: () => clock.nowMs(),
+  });
+  const runners = stopAsStarted(yielding, store);
   const service = createExecutorService({
     log,
     request: (request, answer) => host.loop.request(request, "local", answer),

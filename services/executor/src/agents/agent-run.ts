@@ -78,7 +78,7 @@ function stopWithoutAgent({ operation, active }: Asked, why: string): RunOutcome
  * operation was a stop, the resource may still be running; the cluster then blocks the resource and
  * does not fence the node.
  */
-function neverRun({ task }: Operation, why: string): RunOutcome {
+export function neverRun({ task }: Operation, why: string): RunOutcome {
   const rest =
     task === "stop"
       ? "; the resource may still be running and is blocked until you fix this and clean it up"

@@ -9,6 +9,7 @@ import {
   staleStoreText,
 } from "@quorate/policy-engine";
 import type { Finding, NodeName } from "@quorate/core";
+import type { PacemakerFault } from "@quorate/preflight";
 import type { ServiceConfigProblems } from "@quorate/runtime";
 import type { DiskWatch } from "../store/disk-watch.ts";
 import type { BusState } from "../status/status-warnings.ts";
@@ -23,6 +24,8 @@ export interface OwnSource {
   /** Returns the nodes that are blocked by a stalled write to their data disk. */
   readonly stalls: () => readonly DiskStall[];
   readonly configTrouble: () => readonly ServiceConfigProblems[];
+  /** Returns the fault if a Pacemaker runs or is enabled on this node. */
+  readonly pacemaker: () => PacemakerFault | null;
   /** The watchdog service's last report on the SBD devices that it cannot use. */
   readonly sbdProblem?: string | null;
 }
@@ -38,6 +41,7 @@ export function ownFindings({
   disk,
   stalls,
   configTrouble,
+  pacemaker,
   sbdProblem = null,
 }: OwnSource): readonly Finding[] {
   const of = (kind: string, severity: Finding["severity"], text: string): Finding => {
@@ -90,7 +94,15 @@ export function ownFindings({
       return { ...about, node: old, text: staleStoreText(old) };
     }),
     ...keyFindings(node, engine.report),
+    ...pacemakerFindings(node, pacemaker()),
   ];
+}
+
+function pacemakerFindings(node: NodeName, fault: PacemakerFault | null): readonly Finding[] {
+  if (fault === null) return [];
+  const severity = fault.level === "error" ? "critical" : "warning";
+  const text = `${node}: ${fault.text}. Run \`${fault.remedy}\` there`;
+  return [{ kind: "pacemaker", severity, node, resource: null, text }];
 }
 
 /**

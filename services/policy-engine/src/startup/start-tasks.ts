@@ -2,11 +2,12 @@
 import { randomUUID } from "node:crypto";
 import { type DiskStall, BackgroundTasks, PolicyLoop, diskStalls } from "@quorate/policy-engine";
 import { readConfigProblems, systemTimers, witnessesOf, runProcess } from "@quorate/runtime";
-import { detectPlatform } from "@quorate/machine";
+import { detectPlatform, inspectPacemaker } from "@quorate/machine";
 import { createDiskWatch } from "../store/disk-watch.ts";
 import { configNotes } from "../node/config-notices-for-status.ts";
 import { createPauseNotes } from "../node/pause-tolerance-advice.ts";
 import { ownFindings } from "../node/local-problems.ts";
+import { watchPacemaker } from "../node/pacemaker-watch.ts";
 import type { FenceTestParts } from "../calls/fence-test-call.ts";
 import { createStatusReader } from "../status/status-reader.ts";
 import type { StartOptions } from "./start-options.ts";
@@ -37,6 +38,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
   const stalls = (): readonly DiskStall[] => diskStalls(loop.latestReport, loop.diskWaitMs);
   let sbdProblem: string | null = null;
   const onSbdProblem = (problem: string | null): void => void (sbdProblem = problem);
+  const pacemaker = watchPacemaker({ inspect: () => inspectPacemaker(), clock, log });
   const tasks = new BackgroundTasks(
     {
       node,
@@ -53,6 +55,7 @@ export function startTasks(options: StartOptions, parts: TaskParts): StartedTask
           disk,
           stalls,
           sbdProblem,
+          pacemaker,
           bus: busState,
           busProblems: () => busConfig?.problems() ?? [],
           configTrouble: () => readConfigProblems(config.paths),

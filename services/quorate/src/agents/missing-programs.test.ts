@@ -105,16 +105,32 @@ test("configure reports a missing program for a new resource", async () => {
   );
 });
 
-test("config verify reports a missing program for the initial CIB", async () => {
-  writeAgent("Shelf", { program: "no-such-program" });
-  writeFileSync(join(directory, "c.xml"), cib(resource("a", "Shelf")));
+/** Writes the configuration of node n1, whose initial CIB is c.xml. Returns its path. */
+function writeConfig(): string {
   writeFileSync(join(directory, "key"), "k".repeat(32), { mode: 0o600 });
   const file = join(directory, "quorate.yaml");
   const nodes = "cluster: c\nnode: n1\nnodes: [{ name: n1, address: 127.0.0.1 }]";
   const paths = `{ data: ${directory}/data, run: ${directory}, keyFile: ${directory}/key, ocfRoot: ${directory}, ocfAgents: [${directory}/agents] }`;
   const more = `nats: { servers: ["nats://127.0.0.1:4222"] }\npolicyEngine: { initialCib: ${directory}/c.xml }`;
   writeFileSync(file, `${nodes}\npaths: ${paths}\n${more}\n`);
-  const said = await quorate(["config", "verify", file]);
+  return file;
+}
+
+test("config verify reports a missing program for the initial CIB", async () => {
+  writeAgent("Shelf", { program: "no-such-program" });
+  writeFileSync(join(directory, "c.xml"), cib(resource("a", "Shelf")));
+  const said = await quorate(["config", "verify", writeConfig()]);
   expect(said).toMatch(/^[^\n]*quorate\.yaml:4: warning: paths\.ocfAgents: [^\n]*\n$/);
   expect(said).toContain("ocf:shop:Shelf needs the program no-such-program, which is not here\n");
+});
+
+test("config verify reports a removed agent, unless its resource may not run here", async () => {
+  const ping = (id: string): string =>
+    `<primitive id="${id}" class="ocf" provider="pacemaker" type="ping"/>`;
+  const ban = `<constraints><rsc_location id="l" rsc="far" node="n1" score="-INFINITY"/></constraints>`;
+  const text = cib(ping("up") + resource("far", "Gone") + ping("up2"));
+  writeFileSync(join(directory, "c.xml"), text.replace("<constraints/>", ban));
+  expect(await quorate(["config", "verify", writeConfig()])).toMatch(
+    /^[^\n]*: warning: paths\.ocfAgents: ocf:pacemaker:ping is not installed, so up, up2 cannot run here; on Debian: apt install pacemaker-resource-agents\n$/,
+  );
 });

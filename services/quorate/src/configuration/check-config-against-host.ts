@@ -3,8 +3,9 @@ import { readFile, stat } from "node:fs/promises";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { type CliEnvironment, checkText } from "@quorate/cli";
-import { programsMissingHere } from "@quorate/agent-discovery";
+import { agentsMissingHere, programsMissingHere } from "@quorate/agent-discovery";
 import { listWarning } from "@quorate/policy-engine";
+import { mayRunOn, preflightNeeds } from "@quorate/preflight";
 import type { ConfigPath, ConfigProblem, ConfigReading, QuorateConfig } from "@quorate/runtime";
 
 type Found = Parameters<ConfigReading["locate"]>;
@@ -73,17 +74,23 @@ async function missingDirectories({ paths }: QuorateConfig): Promise<Found[]> {
 }
 
 /**
- * Finds the programs that the resources need and this machine lacks. Uses the running cluster's CIB
+ * Finds the agents and programs that the resources need and this machine lacks. Uses the running cluster's CIB
  * if it is available, and otherwise the initial CIB.
  */
 async function missingPrograms(
-  { paths, policyEngine }: QuorateConfig,
+  { node, nodes, paths, policyEngine }: QuorateConfig,
   environment: CliEnvironment,
 ): Promise<Found[]> {
   const text =
     (await runningCib(paths.run, environment)) ?? (await textOf(policyEngine.initialCib));
   const cib = text === null ? null : checkText(text, true).cib;
-  const messages = cib === null ? [] : await programsMissingHere(environment, cib.root);
+  if (cib === null) return [];
+  const isWitness = nodes.some(({ name, witness }) => name === node && witness === true);
+  const needs = preflightNeeds(cib, []).agents.filter((one) => !isWitness && mayRunOn(one, node));
+  const messages = [
+    ...(await agentsMissingHere(environment, needs)),
+    ...(await programsMissingHere(environment, cib.root)),
+  ];
   return messages.map((message) => [{ path: ["paths", "ocfAgents"], message }, "warning"]);
 }
 

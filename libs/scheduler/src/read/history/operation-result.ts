@@ -205,10 +205,15 @@ function applyPending(replay: Replay, entry: HistoryEntry): void {
  * Returns the on-fail action for a failed operation. If a stop failed because the executor could
  * not run the agent, the resource may still be running although the node is healthy. In that case
  * the result is `block` instead of `fence`, unless on-fail=fence is explicitly configured.
+ * Likewise, an instance whose demote never ran is still promoted and is blocked, and a start that
+ * never ran has left nothing to fence.
  */
 function reactionTo({ cluster, resource }: Replay, { task, intervalMs, rc }: HistoryEntry): OnFail {
   const onFail = onFailOf(cluster, resource, task, intervalMs);
-  if (task !== "stop" || rc !== RC.neverRun || onFail !== "fence") return onFail;
+  if (rc !== RC.neverRun) return onFail;
+  if (task === "start" && onFail === "fence") return "restart";
+  if (task === "demote" && onFail !== "fence") return "block";
+  if (task !== "stop" || onFail !== "fence") return onFail;
   const given = operationOptions(cluster, resource, task, intervalMs).meta.get("on-fail");
   return given === undefined ? "block" : onFail;
 }
