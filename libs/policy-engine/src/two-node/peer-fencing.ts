@@ -81,6 +81,10 @@ export class PeerFencing {
     this.#perform(this.#operation.onIntentCommitted(this.#context, time));
   }
 
+  get awaitsOnlySbd(): boolean {
+    return this.#operation.awaitsOnlySbd;
+  }
+
   tick(time: Time): void {
     this.#perform(this.#operation.tick(this.#context, "sameBoot", time));
   }

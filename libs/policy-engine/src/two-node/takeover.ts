@@ -4,7 +4,7 @@
  */
 import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
 import { type FenceLevel, type FenceReply, canConfirm } from "@quorate/fencing-gateway";
-import type { MembershipReport } from "@quorate/membership";
+import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { LogPosition } from "@quorate/raft";
 import { type Command, hasFenceIntent } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
@@ -35,6 +35,8 @@ type Phase =
       readonly kind: "fencing";
       readonly loss: Loss;
       readonly fencing: PeerFencing;
+      /** The peer's boot according to its heartbeats when the fencing began. */
+      readonly heardBootId: BootId | null;
       succeededAtMs: MonotonicMs | null;
     }
   | { readonly kind: "fenced"; readonly loss: Loss; readonly proof: readonly Command[] };
@@ -192,14 +194,15 @@ export class Takeover {
     const known = { replica: this.#logEnd.state, heartbeats: this.#heartbeats };
     const options = { node, target, fenceId, reason, plan, authority: this.#authority, out };
     const fencing = new PeerFencing({ ...options, ...known }, time);
-    this.#phase = { kind: "fencing", loss, fencing, succeededAtMs: null };
+    const heardBootId = this.#seen(target)?.bootId ?? null;
+    this.#phase = { kind: "fencing", loss, fencing, heardBootId, succeededAtMs: null };
   }
 
   #awaitResult(phase: Extract<Phase, { kind: "fencing" }>, time: Time): void {
     const { loss, fencing } = phase;
     fencing.tick(time);
     const { started, ended } = fencing;
-    if (ended === null) return;
+    if (ended === null) return this.#abandonIfRebooted(phase, time);
     if (ended.outcome !== "succeeded") return this.#fail(loss.peer, ended.detail);
     if (!this.#isHeard(started)) {
       this.#phase = { kind: "fenced", loss, proof: [started, this.#withFailures(ended)] };
@@ -217,13 +220,29 @@ export class Takeover {
     );
   }
 
+  /** An SBD wait can outlast the peer's reboot. The two nodes then elect a leader as usual. */
+  #abandonIfRebooted(phase: Extract<Phase, { kind: "fencing" }>, { nowMs }: Time): void {
+    const { stores, out } = this.#context;
+    const { fencing, heardBootId } = phase;
+    const { target, bootId } = fencing.started;
+    const seen = this.#seen(target);
+    const isNew = seen?.state === "alive" && ![bootId, heardBootId].includes(seen.bootId);
+    if (!isNew || !fencing.awaitsOnlySbd || stores.of(target, nowMs) !== "known") return;
+    out.log("info", "the peer has rebooted: no longer waiting for SBD", { node: target });
+    this.#phase = { kind: "idle" };
+  }
+
+  #seen(peer: NodeName): PeerReport | undefined {
+    return this.#context.observations.report?.peers.find(({ node }) => node === peer);
+  }
+
   #distrustedFor(bootId: BootId | null): readonly string[] {
     return this.#distrusted?.bootId === bootId ? this.#distrusted.ids : [];
   }
 
   /** True if heartbeats still arrive from the boot that was fenced. */
   #isHeard({ target, bootId }: Pick<PeerFencing["started"], "target" | "bootId">): boolean {
-    const seen = this.#context.observations.report?.peers.find(({ node }) => node === target);
+    const seen = this.#seen(target);
     return seen?.bootId === bootId && (seen.state === "alive" || seen.state === "leaving");
   }
 

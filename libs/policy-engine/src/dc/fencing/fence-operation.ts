@@ -21,6 +21,7 @@ import {
   type FenceLevel,
   type FenceReply,
   type FenceRequest,
+  isSbd,
   readActionOptions,
   requestTimes,
 } from "@quorate/fencing-gateway";
@@ -126,6 +127,16 @@ export class FenceOperation {
 
   get gateway(): NodeName {
     return this.#gateways[this.#position.level]![this.#position.part]!;
+  }
+
+  /**
+   * True if only an SBD message is outstanding. Unlike a power command, it cannot harm a later boot
+   * of the target, so the fencing may be abandoned.
+   */
+  get awaitsOnlySbd(): boolean {
+    const { kind } = this.#state;
+    if (this.level.length > 1) return false;
+    return kind === "awaitingSbd" || (kind === "awaitingGateway" && this.#part.every(isSbd));
   }
 
   awaits(requestId: string): boolean {
