@@ -22,6 +22,7 @@ const isRoot = process.getuid?.() === 0;
 const SBD = isRoot ? await findDebianProgram({ package: "sbd", name: "sbd" }) : null;
 const MAIN = join(import.meta.dirname, "../../../services/quorate/src/main.ts");
 const PATIENTLY = { timeout: 60_000, interval: 100 };
+const GATEWAY_BOOT = "gateway-boot-1";
 const run = promisify(execFile);
 
 function sh(command: string, ...args: readonly string[]): string {
@@ -73,14 +74,18 @@ interface Watcher {
   readonly loop: WatchdogLoop;
   readonly state: { hasQuorum: boolean; pets: number; notice: WatchdogNoticeRequest };
   readonly errors: string[];
+  /** Holds the boot id of the gateway's node, n1. */
+  readonly bootIdFile: string;
   drive(action: FenceAction): Promise<DeviceResult>;
   stop(): void;
 }
 
-/** Starts the watchdog loop of n2, and waits until its notice names all devices. */
+/** Starts the watchdog loop of n2, and waits until n1 can fence it. */
 async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watcher> {
   const disks = openDirectDisks();
-  const gateway = createAdapters({ agentDirectories: [], sbd: { node: "n1", paths } });
+  const bootIdFile = join(makeDirectory(), "boot_id");
+  writeFileSync(bootIdFile, `${GATEWAY_BOOT}\n`);
+  const gateway = createAdapters({ agentDirectories: [], sbd: { node: "n1", paths, bootIdFile } });
   const none: WatchdogNoticeRequest = { number: 0, resetsWithinMs: null };
   const state = { hasQuorum: true, pets: 0, notice: none };
   const errors: string[] = [];
@@ -101,7 +106,13 @@ async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watch
         state.notice = request;
         const announced = request.sbd === undefined ? {} : { announcedSbd: request.sbd };
         const announcedMs = request.resetsWithinMs;
-        onVerdict({ standing: "member", acceptsSbd: true, announcedMs, ...announced });
+        onVerdict({
+          standing: "member",
+          acceptsSbd: true,
+          announcedMs,
+          bootIds: [GATEWAY_BOOT, bootId],
+          ...announced,
+        });
       },
     },
   );
@@ -120,7 +131,8 @@ async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watch
     const order = { action, actionName: action, target: "n2", plug: "n2", timeoutMs: 60_000 };
     return gateway.run({ device, ...order });
   };
-  return { loop, state, errors, drive, stop };
+  await vi.waitUntil(async () => (await drive("status")).kind === "done", PATIENTLY);
+  return { loop, state, errors, bootIdFile, drive, stop };
 }
 
 async function morePets({ state }: Watcher, count: number): Promise<void> {
@@ -187,6 +199,17 @@ describe.skipIf(SBD === null).each([512, 4_096])("with sectors of %i bytes", (se
 });
 
 describe.skipIf(!isRoot)("a faulty disk", () => {
+  test("that the node has not written since the gateway booted is refused", async () => {
+    const device = loopDevice({});
+    await quorate("create", device);
+    const node = await watch([device]);
+    writeFileSync(node.bootIdFile, "gateway-boot-2\n");
+    expect(await node.drive("reboot")).toEqual({
+      kind: "failed",
+      detail: expect.stringContaining(`${device} was not written by n2 since n1 joined`),
+    });
+  });
+
   test("that returns write errors fails the fencing", async () => {
     // Once the file system is full, the loop device cannot fill the holes in its file
     const directory = mount("-t", "tmpfs", "-o", "size=4m", "tmpfs");

@@ -50,7 +50,14 @@ export type { GatewayPorts } from "./gateway/gateway-loop.ts";
 export type { LedgerEntry, StoredFencing } from "./gateway/power-command-ledger.ts";
 export { canBeChecked, canConfirm } from "./gateway/power-command.ts";
 export type { FenceAction, FenceDevice, FenceReply, FenceRequest } from "./types.ts";
-export { SBD_DEFAULT_TIMEOUTS } from "./sbd/disk-format.ts";
+export {
+  SBD_DEFAULT_TIMEOUTS,
+  bootDigest,
+  decodeMessage,
+  decodeSlot,
+  encodeMessage,
+  encodeSlot,
+} from "./sbd/disk-format.ts";
 export type { SbdTimeouts } from "./sbd/disk-format.ts";
 export { runProcedure } from "./sbd/disk-procedure.ts";
 export type {
@@ -62,7 +69,7 @@ export type {
 } from "./sbd/disk-procedure.ts";
 export { createDisk, inspectContent, listDisk, testMailbox } from "./sbd/maintenance.ts";
 export type { SbdListing } from "./sbd/maintenance.ts";
-export { claimMailbox, pollMailbox } from "./sbd/own-mailbox.ts";
-export type { MailboxOwner, MailboxReading } from "./sbd/own-mailbox.ts";
+export { claimMailbox, hasBoots, pollMailbox, recordBoots } from "./sbd/own-mailbox.ts";
+export type { MailboxOwner, MailboxReading, OwnSlot } from "./sbd/own-mailbox.ts";
 export { runSbd, sbdStatusErrors } from "./sbd/sbd-driver.ts";
 export type { SbdSender } from "./sbd/sbd-driver.ts";

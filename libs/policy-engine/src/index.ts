@@ -120,6 +120,7 @@ export { fenceRequest, orderedAction, whyNotFenced } from "./state-queries/manua
 export { privateName, withoutPrivateAttributes } from "./state-queries/private-attributes.ts";
 export { pauseText, waitingRestarts } from "./state-queries/restart-pause.ts";
 export type { RestartPause } from "./state-queries/restart-pause.ts";
+export { FenceOperation } from "./dc/fencing/fence-operation.ts";
 export { SbdFencing } from "./dc/fencing/sbd-fencing.ts";
 export { watchdogNotice, watchdogView } from "./state-queries/watchdog-reset-promise.ts";
 export type { NodeBoot, WatchdogView } from "./state-queries/watchdog-reset-promise.ts";

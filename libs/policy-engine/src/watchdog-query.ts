@@ -5,6 +5,7 @@ import type { WatchdogVerdict, WatchdogNoticeRequest } from "@quorate/watchdog";
 import type { PolicyLoop } from "./policy-loop.ts";
 import {
   type NodeBoot,
+  knownBoots,
   watchdogNotice,
   watchdogView,
 } from "./state-queries/watchdog-reset-promise.ts";
@@ -49,8 +50,10 @@ export class WatchdogQueries {
     const { replica } = loop.engine;
     let isAnswered = false;
     const answer = (failure: CommandOutcome["error"]): void => {
-      if (!isAnswered) onAnswer(failure, watchdogView(replica, boot));
+      if (isAnswered) return;
       isAnswered = true;
+      const boots = noticeRequest.sbd === undefined ? {} : { bootIds: knownBoots(replica) };
+      onAnswer(failure, { ...watchdogView(replica, boot), ...boots });
     };
     // A node that is adding SBD to its notice waits for a read: the peer of a two-node cluster may
     // hold that notice already, while this node would still confirm its own lease

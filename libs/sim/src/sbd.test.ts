@@ -1,9 +1,10 @@
 /** A cluster whose only fence device is SBD. */
-import type { FenceReply } from "@quorate/fencing-gateway";
+import { type FenceReply, bootDigest, decodeSlot } from "@quorate/fencing-gateway";
 import { judgeStatusReply, planFenceTest, statusRequest } from "@quorate/policy-engine";
 import { expect, test } from "vitest";
 import type { SimNode } from "./sim-node.ts";
 import { World } from "./world.ts";
+import { findSlot, sectorOf } from "./world/sbd-disks.ts";
 
 /** Returns a running cluster with three disks, and a node that runs a group and is not the DC. */
 function start(): { readonly world: World; readonly node: SimNode; readonly dc: SimNode } {
@@ -55,6 +56,16 @@ test("a node with quorum survives a restart of its watchdog service while its di
   expect(fences.at(-1)).toMatchObject({ target: node.name, outcome: "succeeded", device: "sbd" });
 });
 
+test("a restart of the watchdog service does not withdraw the notice", () => {
+  const { world, node, dc } = start();
+  const { replica } = dc.engine!;
+  const { applied } = replica;
+  node.services.watchdog!.crash();
+  node.services.watchdog!.start();
+  runFor(world, 1_500);
+  expect(replica.applied).toBe(applied);
+});
+
 test("a fence test reports the slots, the time, and a broken disk", () => {
   const { world, node, dc } = start();
   const step = planFenceTest(dc.engine!.replica, null).steps.find(
@@ -79,4 +90,26 @@ test("a fence test reports the slots, the time, and a broken disk", () => {
     isProven: false,
     detail: expect.stringContaining("needs 2 of 3 SBD devices, got 1"),
   });
+});
+
+test("a node that cannot list a new boot in its slot reports it, and catches up later", () => {
+  const { world, node, dc } = start();
+  const { bootId } = node;
+  const other = [...world.nodes.values()].find((one) => one !== node && one !== dc)!;
+  const isListed = (path: string): boolean => {
+    const disk = world.sbd!.diskOf(node.name, path);
+    const { knownBoots = [] } = decodeSlot(sectorOf(disk, findSlot(disk, node.name)!));
+    return knownBoots.includes(bootDigest(other.bootId));
+  };
+  world.sbd!.setFault(node.name, ["/disk1"], "write errors");
+  world.sbd!.setFault(node.name, ["/disk2"], "drops writes");
+  other.powerOff();
+  other.powerOn();
+  runFor(world, 8_000);
+  expect(world.sbd!.paths.map(isListed)).toEqual([false, false, true]);
+  expect(world.notes.join("\n")).toMatch(/disk1 cannot be written: EIO, so a node that has booted/);
+  expect(world.notes.join("\n")).toMatch(/disk2 does not keep what is written to it, so a node/);
+  world.sbd!.heal();
+  runFor(world, 3_000);
+  expect([world.sbd!.paths.every(isListed), node.bootId]).toEqual([true, bootId]);
 });

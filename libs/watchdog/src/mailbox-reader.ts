@@ -3,7 +3,7 @@
  * are independent, so one that hangs delays no other. Source: docs/adr/0030-sbd.md.
  */
 import type { SbdMailbox } from "@quorate/cib";
-import type { Log, MonotonicMs } from "@quorate/core";
+import type { BootId, Log, MonotonicMs } from "@quorate/core";
 import {
   type DiskPorts,
   type MailboxOwner,
@@ -13,6 +13,7 @@ import {
   pollMailbox,
   runProcedure,
 } from "@quorate/fencing-gateway";
+import { BootList } from "./mailbox-boot-list.ts";
 
 export type MailboxEvent =
   /** `device` is the position in `watchdog.sbdDevices`. */
@@ -31,6 +32,7 @@ export interface MailboxReaderPorts extends DiskPorts {
 
 interface Device {
   readonly path: string;
+  readonly bootList: BootList;
   mailbox: SbdMailbox | null;
   /** Abandons the procedure in progress. Null if there is none. */
   abandon: (() => void) | null;
@@ -45,17 +47,23 @@ export class MailboxReader {
   readonly #owner: MailboxOwner;
   readonly #ports: MailboxReaderPorts;
   readonly #devices: readonly Device[];
+  #bootIds: readonly BootId[] = [];
 
   constructor({ paths, ...owner }: SbdConfig, ports: MailboxReaderPorts) {
     this.#owner = owner;
     this.#ports = ports;
     const idle = { mailbox: null, abandon: null, claimAtMs: -Infinity, problem: null };
-    this.#devices = paths.map((path) => ({ path, ...idle }));
+    this.#devices = paths.map((path) => ({ path, bootList: new BootList(ports), ...idle }));
   }
 
   /** Describes the devices that cannot be used now, or returns null. */
   get problem(): string | null {
     return this.#devices.flatMap(({ problem }) => problem ?? []).join("; ") || null;
+  }
+
+  /** Call with the boots of all nodes, from the cluster's newest answer. */
+  onBoots(bootIds: readonly BootId[]): void {
+    this.#bootIds = bootIds;
   }
 
   tick(): void {
@@ -102,7 +110,8 @@ export class MailboxReader {
     const { path } = device;
     switch (reading.kind) {
       case "clear":
-        this.#report(device, null);
+        device.bootList.update(reading.own, this.#bootIds);
+        this.#report(device, device.bootList.problem);
         return onEvent({ kind: "mailboxClear", mailbox, readAtMs: reading.readAtMs });
       case "fatal": {
         const { command, from } = reading.message;

@@ -16,7 +16,7 @@
  * - The device is disarmed only after the node has left the cluster and its notice is removed.
  */
 import { sbdWatchText } from "@quorate/cib";
-import type { MonotonicMs } from "@quorate/core";
+import type { BootId, MonotonicMs } from "@quorate/core";
 import { type LeaseBounds, resetsWithinMs } from "./lease-times.ts";
 import { MailboxLease } from "./mailbox-lease.ts";
 import type { MailboxEvent } from "./mailbox-reader.ts";
@@ -53,6 +53,8 @@ export interface SbdAnswer {
   readonly acceptsSbd?: boolean;
   /** The SBD part of this boot's notice according to the replicated state, if it has one. */
   readonly announcedSbd?: string;
+  /** The last known boot of each node. Absent unless the query names SBD devices. */
+  readonly bootIds?: readonly BootId[];
 }
 
 export type WatchdogInput =

@@ -139,6 +139,7 @@ export class WatchdogLoop {
       if (askedAtMs >= this.#confirmedAtMs) {
         this.#confirmedAtMs = askedAtMs;
         this.#standing = verdict.standing;
+        this.#reader?.onBoots(verdict.bootIds ?? []);
       }
       this.#feed({ kind: "answer", askedAtMs, ...verdict });
     });

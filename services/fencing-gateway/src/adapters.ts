@@ -2,13 +2,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { QuorateError } from "@quorate/core";
-import {
-  CMAPCTL,
-  CMAPCTL_REMEDY,
-  type SbdSender,
-  isSbd,
-  needsCmapctl,
-} from "@quorate/fencing-gateway";
+import { CMAPCTL, CMAPCTL_REMEDY, isSbd, needsCmapctl } from "@quorate/fencing-gateway";
 import { runProcess } from "@quorate/runtime";
 import { driveApcMenu } from "./apc/apc-pdu-ssh-driver.ts";
 import { createApcPduSnmp } from "./apc/apc-pdu-snmp.ts";
@@ -18,7 +12,7 @@ import { createExternalPlugins } from "./agents/external-plugin.ts";
 import { createFenceAgents } from "./agents/fence-agent.ts";
 import { createHybrid } from "./agents/snmp-with-ssh-fallback.ts";
 import { withHostListCache } from "./agents/host-list-cache.ts";
-import { createSbdAdapter } from "./sbd-adapter.ts";
+import { type SbdAdapterOptions, createSbdAdapter } from "./sbd-adapter.ts";
 import { withSecretFiles } from "./secrets.ts";
 import { createSshDevice } from "./ssh/ssh-device.ts";
 
@@ -32,7 +26,7 @@ export function createAdapters(options: {
   /** Path of a file with environment variables for all agents. Default: none. */
   readonly environment?: string;
   /** This node's name and SBD devices. Default: the host name, and no devices. */
-  readonly sbd?: Omit<SbdSender, "nonce">;
+  readonly sbd?: SbdAdapterOptions;
 }): DeviceAdapter {
   const { environment = "" } = options;
   const secrets = { secretScript: readSecretScript };
@@ -47,7 +41,8 @@ export function createAdapters(options: {
   const agents = createFenceAgents({ directories: options.agentDirectories, environment });
   const directories = [...options.agentDirectories, PLUGIN_DIRECTORY];
   const plugins = withHostListCache(createExternalPlugins({ directories, environment }));
-  const sbd = createSbdAdapter(options.sbd ?? { node: hostname(), paths: [] });
+  const bootIdFile = "/proc/sys/kernel/random/boot_id";
+  const sbd = createSbdAdapter(options.sbd ?? { node: hostname(), paths: [], bootIdFile });
   const adapterOf = (agent: string): DeviceAdapter => {
     if (isSbd({ agent })) return sbd;
     const isPlugin = agent.startsWith("external/");

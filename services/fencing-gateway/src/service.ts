@@ -63,7 +63,11 @@ export function createFencingGateway({
 }: ServiceOptions): FencingGateway {
   const readiness = createReadiness(["rpc", "store"], { others: ["bus"] });
   const { fenceAgents: agentDirectories, agentEnvironment: environment } = config.paths;
-  const sbd = { node: config.node, paths: config.watchdog.sbdDevices };
+  const sbd = {
+    node: config.node,
+    paths: config.watchdog.sbdDevices,
+    bootIdFile: config.paths.bootId,
+  };
   const adapters = createAdapters({ agentDirectories, environment, sbd });
   let lock: ServiceLock | null = null;
   let parts: { store: Store; gateway: Gateway; bus: Bus; rpc: RpcServer } | null = null;

@@ -65,6 +65,7 @@ await runUntilSignal({
           leastLeaseMs: answer.leastLeaseMs ?? 0,
           resetsWithinMsMax: answer.resetsWithinMsMax ?? Number.POSITIVE_INFINITY,
           acceptsSbd: answer.acceptsSbd === true,
+          bootIds: answer.bootIds,
           ...(announcedSbd === null ? {} : { announcedSbd }),
         };
       },

@@ -25,6 +25,8 @@ export interface Slot {
   readonly name: string | null;
   /** The boot that last claimed the slot. Null if Quorate has not claimed it. */
   readonly bootId: BootId | null;
+  /** The `bootDigest` of each boot that had begun before the slot was last written. */
+  readonly knownBoots?: readonly number[];
 }
 
 /** In the order of their codes on disk. */
@@ -40,6 +42,8 @@ export interface Message {
 
 export const SBD_SLOTS = 255;
 export const SBD_NAME_MAX = 63;
+/** One for each node of the largest cluster. They fill the second half of a 512-byte sector. */
+export const KNOWN_BOOTS_MAX = 64;
 export const SBD_DEFAULT_TIMEOUTS: SbdTimeouts = { watchdog: 5, allocate: 2, loop: 1, msgwait: 10 };
 export const CLEAR: Message & { readonly command: "clear" } = {
   command: "clear",
@@ -72,8 +76,11 @@ interface Field {
 const MAGIC_FIELD: Field = { at: 0, length: MAGIC.length };
 const NAME: Field = { at: 1, length: SBD_NAME_MAX };
 const TAG: Field = { at: 128, length: TAG_MAGIC.length };
-const BOOT_ID: Field = { at: 136, length: 128 };
-const NONCE: Field = { at: 264, length: 64 };
+const BOOT_ID: Field = { at: 136, length: 120 };
+/** Only in a message. */
+const NONCE: Field = { at: 256, length: 64 };
+/** Only in a slot: numbers of four bytes, up to the first zero. */
+const KNOWN_BOOTS_AT = 256;
 
 export function slotSector(slot: number): number {
   return 1 + 2 * slot;
@@ -137,19 +144,40 @@ export function encodeHeader({ uuid, slots, sectorSize, timeouts }: SbdHeader): 
 
 export function decodeSlot(sector: Uint8Array): Slot {
   if (sector[0] === 0) return { name: null, bootId: null };
-  return {
-    name: readText(sector, NAME),
-    bootId: isTagged(sector) ? readText(sector, BOOT_ID) : null,
-  };
+  const name = readText(sector, NAME);
+  if (!isTagged(sector)) return { name, bootId: null };
+  const view = new DataView(sector.buffer, sector.byteOffset + KNOWN_BOOTS_AT);
+  const knownBoots: number[] = [];
+  for (let at = 0; at < KNOWN_BOOTS_MAX && view.getUint32(4 * at) !== 0; at++) {
+    knownBoots.push(view.getUint32(4 * at));
+  }
+  return { name, bootId: readText(sector, BOOT_ID), knownBoots };
 }
 
-export function encodeSlot({ name, bootId }: Slot, sectorSize: number): Uint8Array {
+export function encodeSlot(slot: Slot, sectorSize: number): Uint8Array {
+  const { name, bootId, knownBoots = [] } = slot;
+  assert(knownBoots.length <= KNOWN_BOOTS_MAX, "the known boots fit a slot");
   const sector = new Uint8Array(sectorSize);
   if (name === null) return sector;
   sector[0] = 1;
   writeText(sector, NAME, name);
-  if (bootId !== null) writeTag(sector, bootId);
+  if (bootId === null) return sector;
+  writeTag(sector, bootId);
+  const view = new DataView(sector.buffer, KNOWN_BOOTS_AT);
+  for (const [at, digest] of knownBoots.entries()) view.setUint32(4 * at, digest);
   return sector;
+}
+
+/** Shortens a boot id to 32 bits with FNV-1a. Never returns zero. */
+export function bootDigest(bootId: BootId): number {
+  let hash = 0x81_1c_9d_c5;
+  for (const character of bootId) hash = Math.imul(hash ^ character.codePointAt(0)!, 0x01_00_01_93);
+  return hash >>> 0 || 1;
+}
+
+/** True if the slot was written after the given boot had begun. */
+export function knowsBoot({ knownBoots = [] }: Slot, bootId: BootId): boolean {
+  return knownBoots.includes(bootDigest(bootId));
 }
 
 export function decodeMessage(sector: Uint8Array): Message {

@@ -1,7 +1,18 @@
 /** Procedures with which a node claims its slot on one SBD device and reads its mailbox. */
 import type { SbdMailbox } from "@quorate/cib";
 import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
-import { CLEAR, type Message, SBD_NAME_MAX, fitsSlot, isSlotOf } from "./disk-format.ts";
+import {
+  CLEAR,
+  KNOWN_BOOTS_MAX,
+  type Message,
+  SBD_NAME_MAX,
+  bootDigest,
+  encodeSlot,
+  fitsSlot,
+  isSlotOf,
+  knowsBoot,
+  slotSector,
+} from "./disk-format.ts";
 import { DiskError, type Procedure, now, pause } from "./disk-procedure.ts";
 import {
   type SbdDisk,
@@ -18,9 +29,14 @@ export interface MailboxOwner {
   readonly bootId: BootId;
 }
 
+/** The node's own slot, as a poll has just found it. */
+export interface OwnSlot extends SlotState {
+  readonly disk: SbdDisk;
+}
+
 export type MailboxReading =
   /** No message for this boot was in the mailbox at `readAtMs` or at some later moment. */
-  | { readonly kind: "clear"; readonly readAtMs: MonotonicMs }
+  | { readonly kind: "clear"; readonly readAtMs: MonotonicMs; readonly own: OwnSlot }
   /** This boot must end. */
   | { readonly kind: "fatal"; readonly message: Message }
   /** A message that needs no action, such as `test`, was found and cleared. */
@@ -68,10 +84,28 @@ export function* pollMailbox(
   // The tag decides, even if another machine with this name has cleared the command
   if (message.tag?.bootId === owner.bootId) return { kind: "fatal", message };
   if (!isSlotOf(found, owner.node) || found.bootId !== owner.bootId) return { kind: "lost" };
-  if (message.tag !== null || message.command === "clear") return { kind: "clear", readAtMs };
+  if (message.tag !== null || message.command === "clear") {
+    return { kind: "clear", readAtMs, own: { ...found, disk } };
+  }
   if (isFatal(message)) return { kind: "fatal", message };
   yield* writeMessage(disk, slot, CLEAR);
   return { kind: "answered", message };
+}
+
+/** True if `recordBoots` would add nothing to the slot. */
+export function hasBoots(own: OwnSlot, bootIds: readonly BootId[]): boolean {
+  return bootIds.slice(0, KNOWN_BOOTS_MAX).every((bootId) => knowsBoot(own, bootId));
+}
+
+/**
+ * Lists boots in the node's slot, which lets their gateways tell this disk from a copy. The mailbox
+ * is another sector, so no message is erased. The next poll serves as the read-back.
+ */
+export function* recordBoots(own: OwnSlot, bootIds: readonly BootId[]): Procedure<void> {
+  const { disk, slot } = own;
+  const knownBoots = bootIds.slice(0, KNOWN_BOOTS_MAX).map(bootDigest);
+  const bytes = encodeSlot({ ...own, knownBoots }, disk.sectorSize);
+  yield { kind: "write", path: disk.path, sector: slotSector(slot), bytes };
 }
 
 export function isFatal({ command }: Message): boolean {

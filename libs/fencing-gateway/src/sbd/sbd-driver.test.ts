@@ -8,12 +8,13 @@ import type { FenceAction } from "../types.ts";
 import { SBD_DEFAULT_TIMEOUTS, type SbdCommand } from "./disk-format.ts";
 import { type DiskPorts, type Procedure, runProcedure } from "./disk-procedure.ts";
 import { createDisk, listDisk, testMailbox } from "./maintenance.ts";
-import { claimMailbox, pollMailbox } from "./own-mailbox.ts";
+import { claimMailbox, pollMailbox, recordBoots } from "./own-mailbox.ts";
 import { runSbd } from "./sbd-driver.ts";
 import { readDisk, writeMessage, writeSlot } from "./sectors.ts";
 
 const SECTOR = 512;
 const OWNER = { node: "n2", bootId: "boot-1" };
+const SENDER_BOOT = "sender-1";
 type Fault = "errors" | "hangs" | "write errors" | "drops writes";
 
 class Bench {
@@ -53,8 +54,16 @@ class Bench {
       const timeouts = { ...SBD_DEFAULT_TIMEOUTS, msgwait };
       this.run(createDisk(`/${at}`, { uuid: String(at).repeat(32), timeouts }));
       this.mailboxes.push(this.run(claimMailbox(`/${at}`, OWNER)));
+      this.record(at, [OWNER.bootId, SENDER_BOOT]);
     }
     this.nowMs = 0;
+  }
+
+  /** Lists boots in the slot of n2 on one disk. */
+  record(at: number, bootIds: readonly string[]): void {
+    const reading = this.run(pollMailbox(`/${at}`, OWNER, this.mailboxes[at]!));
+    if (reading.kind !== "clear") expect.unreachable("the mailbox is clear");
+    this.run(recordBoots(reading.own, bootIds));
   }
 
   after(ms: number, act: () => void): () => void {
@@ -87,7 +96,12 @@ class Bench {
     const plain = { id: "sbd", agent: "fence_sbd", parameters: {} };
     const device = withSbdTarget(plain, { notice, fenceTimeoutMs: timeoutMs });
     const run = { device, action, actionName: action, target: "n2", plug: "n2", timeoutMs };
-    const sender = { node: "n1", paths: [...this.disks.keys()], nonce: `at-${this.nowMs}` };
+    const sender = {
+      node: "n1",
+      bootId: SENDER_BOOT,
+      paths: [...this.disks.keys()],
+      nonce: `at-${this.nowMs}`,
+    };
     return this.#await((onEnd) => runSbd(run, { sender, ports: this.ports }, onEnd));
   }
 
@@ -157,6 +171,21 @@ describe("a fencing", () => {
     expect(bench.drive("off").detail).toMatch(/copy of the disk/);
     bench.run(createDisk("/0", { uuid: "f".repeat(32), timeouts: SBD_DEFAULT_TIMEOUTS }));
     expect(bench.drive("off").detail).toMatch(/not one of the devices that n2 watches/);
+  });
+
+  test("refuses a copy from before the sender's boot, and writes nothing to it", () => {
+    const bench = new Bench(1);
+    bench.record(0, [OWNER.bootId, "sender-0"]);
+    const detail = expect.stringMatching(/not written by n2 since n1 joined: it may be a copy/);
+    expect(bench.drive("status")).toEqual({ kind: "failed", detail });
+    expect(bench.drive("off")).toEqual({ kind: "failed", detail });
+    expect(bench.poll()).toBe("clear");
+  });
+
+  test("finds the sender among the boots of 64 nodes", () => {
+    const bench = new Bench(1);
+    bench.record(0, [...Array.from({ length: 63 }, (_, at) => `other-${at}`), SENDER_BOOT]);
+    expect(bench.drive("off").kind).toBe("done");
   });
 
   test("counts two paths to one disk once", () => {

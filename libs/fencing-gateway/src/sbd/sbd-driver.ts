@@ -4,11 +4,11 @@
  * off: the fencer also waits for the target's lease. Source: docs/adr/0030-sbd.md.
  */
 import { SBD_DEVICES_MAX, leastWaitMs, sbdWritesNeeded } from "@quorate/cib";
-import type { MonotonicMs, NodeName } from "@quorate/core";
+import type { BootId, MonotonicMs, NodeName } from "@quorate/core";
 import { parseDurationMs } from "../devices/duration.ts";
 import { type SbdNotice, readSbdTarget, sbdPaths } from "../devices/sbd-device.ts";
 import type { DeviceResult, DeviceRun } from "../gateway/device-adapter-interface.ts";
-import { isSlotOf } from "./disk-format.ts";
+import { isSlotOf, knowsBoot } from "./disk-format.ts";
 import {
   DiskError,
   type DiskOutcome,
@@ -30,6 +30,7 @@ import {
 
 export interface SbdSender {
   readonly node: NodeName;
+  readonly bootId: BootId;
   /** This node's `watchdog.sbdDevices`, used if the fence device names no disks. */
   readonly paths: readonly string[];
   /** A value of at most 64 characters that no other run uses. */
@@ -96,7 +97,7 @@ function* perform(run: DeviceRun, sender: SbdSender): Procedure<DeviceResult> {
   const target = { node, notice: notice.value };
   const delayMs = parseDurationMs(device.parameters["delay"] ?? "") ?? 0;
   if (action !== "status" && delayMs > 0) yield* pause(delayMs);
-  const found = yield* all(paths.map((path) => findMailbox(path, target)));
+  const found = yield* all(paths.map((path) => findMailbox(path, target, sender)));
   const mailboxes = distinct(valuesOf(found));
   if (!isEnough(mailboxes, target)) return failed(tooFewText(mailboxes, target, found));
   if (action === "status")
@@ -116,19 +117,32 @@ function* listNodes(paths: readonly string[]): Procedure<DeviceResult> {
   return { kind: "done", powered: null, targets: [...new Set(lists.flat())].toSorted(), detail };
 }
 
-/** Finds the target's mailbox, and proves that the target's boot has written to this very disk. */
-function* findMailbox(path: string, { node, notice }: Target): Procedure<Mailbox> {
+/**
+ * Finds the target's mailbox, and proves that the target's boot has written to this very disk since
+ * the sender booted. A copy that either node got before its boot fails the test.
+ */
+function* findMailbox(
+  path: string,
+  { node, notice }: Target,
+  sender: SbdSender,
+): Procedure<Mailbox> {
   const disk = yield* readDisk(path);
   const watched = notice.sbd.mailboxes.find(({ uuid }) => uuid === disk.uuid);
   if (watched === undefined) {
     throw new DiskError(path, `(${disk.uuid}) is not one of the devices that ${node} watches`);
   }
   const found = yield* readSlot(disk, watched.slot);
-  if (isSlotOf(found, node) && found.bootId === notice.bootId) return { ...found, disk };
-  throw new DiskError(
-    path,
-    `has no slot that ${node} claimed in the boot to be fenced: it may be a copy of the disk`,
-  );
+  const doubt = "it may be a copy of the disk";
+  if (!isSlotOf(found, node) || found.bootId !== notice.bootId) {
+    throw new DiskError(
+      path,
+      `has no slot that ${node} claimed in the boot to be fenced: ${doubt}`,
+    );
+  }
+  if (!knowsBoot(found, sender.bootId)) {
+    throw new DiskError(path, `was not written by ${node} since ${sender.node} joined: ${doubt}`);
+  }
+  return { ...found, disk };
 }
 
 interface Context {

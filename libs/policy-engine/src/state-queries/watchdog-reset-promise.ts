@@ -59,6 +59,11 @@ export function watchdogView(replica: Replica, { node, bootId }: NodeBoot): Watc
   };
 }
 
+/** Returns the last known boot of each node. */
+export function knownBoots({ nodes }: Replica): readonly BootId[] {
+  return [...nodes.values()].flatMap(({ bootId }) => bootId ?? []);
+}
+
 function leaseStatusOf(replica: Replica, { node, bootId }: NodeBoot): LeaseStatus {
   if (hasFenceIntent(replica, { node, bootId })) return "sentenced";
   const record = replica.nodes.get(node);
@@ -88,6 +93,10 @@ export function watchdogNotice(
   // Never record a notice without its SBD part, because the watchdog alone would then be trusted
   if (sbd !== undefined && (replica.featureLevel < SBD_LEVEL || parseSbdWatch(sbd) === null))
     return null;
+  // The first queries of a restarted service name no notice. The device is still armed, and without
+  // the notice SBD could not fence the node
+  const isRestart = noticeRequest.number === 0;
+  if (isRestart && watchdogView(replica, boot).announcedSbd !== undefined) return null;
   const state = nodeState(replica.cib, node);
   const present = state === null ? null : transientAttributes(state).get(WATCHDOG_ATTRIBUTE);
   const value = attributeValue(noticeRequest, bootId);

@@ -49,7 +49,13 @@ const USES: Readonly<Record<ServiceName, Use>> = {
     reloads: ["log", ...NETWORK],
   },
   "fencing-gateway": {
-    reads: [...COMMON, "paths.fenceAgents", "paths.agentEnvironment", "watchdog.sbdDevices"],
+    reads: [
+      ...COMMON,
+      "paths.fenceAgents",
+      "paths.agentEnvironment",
+      "paths.bootId",
+      "watchdog.sbdDevices",
+    ],
     reloads: ["log", ...NETWORK],
   },
   notifier: { reads: [...COMMON, "nodes", "notifier"], reloads: ["log", "notifier", ...NETWORK] },

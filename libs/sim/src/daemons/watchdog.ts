@@ -51,7 +51,7 @@ export class Watchdog {
     const { name: node, bootId } = this.#node;
     disks?.survival.started(node);
     const access = disks?.watcherAccess(this.#node, process);
-    const sbd = disks && access && { sbd: { node, bootId, paths: disks.paths, access } };
+    const sbd = disks && access && { sbd: { node, bootId, paths: disks.pathsOf(node), access } };
     const session = `watchdog-${this.#world.nextNumber()}`;
     const loop = new WatchdogLoop(
       { leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS },

@@ -10,11 +10,15 @@ import {
   type DiskPorts,
   type DiskResult,
   createDisk,
+  decodeMessage,
+  decodeSlot,
+  encodeMessage,
   runProcedure,
   runSbd,
 } from "@quorate/fencing-gateway";
 import type { Process } from "../daemons/process.ts";
 import { SbdSurvival } from "../checks/sbd-survival.ts";
+import { Violation } from "../checks/violation.ts";
 import type { Machine } from "../machine.ts";
 import type { EventQueue } from "./event-queue.ts";
 
@@ -55,9 +59,15 @@ export class SbdDisks {
   onMessage: (path: string, sector: number) => void = () => {};
   readonly #queue: EventQueue;
   readonly #prng: Prng;
-  readonly #shared = new Map<string, Uint8Array>();
+  /** Times the updates of boot lists, so that they do not shift the times of other requests. */
+  readonly #listPrng: Prng;
+  readonly #shared: ReadonlyMap<string, Uint8Array>;
   /** The private disks of nodes that were attached to copies by mistake. */
   readonly #copies = new Map<NodeName, ReadonlyMap<string, Uint8Array>>();
+  /** The nodes whose entry in `#copies` holds unrelated SBD disks. */
+  readonly #miswired = new Set<NodeName>();
+  /** The nodes whose `watchdog.sbdDevices` names only some of the disks. */
+  readonly #configured = new Map<NodeName, readonly string[]>();
   /** By node and path. */
   readonly #faults = new Map<string, PathFault>();
   #messages = 0;
@@ -65,18 +75,10 @@ export class SbdDisks {
   constructor(queue: EventQueue, seed: number) {
     this.#queue = queue;
     this.#prng = new Prng(seed ^ 0x5bd);
+    this.#listPrng = new Prng(seed ^ 0x5bd_115);
     this.survival = new SbdSurvival(queue);
     this.paths = Array.from({ length: 1 + this.#prng.below(3) }, (_, at) => `/disk${at + 1}`);
-    for (const [at, path] of this.paths.entries()) {
-      const disk = new Uint8Array(DISK_BYTES);
-      this.#shared.set(path, disk);
-      const ports: DiskPorts = {
-        access: (access, _timeoutMs, onResult) => onResult(apply(disk, access)),
-        timers: { nowMs: () => 0, after: () => () => {} },
-      };
-      const header = { uuid: String(at + 1).repeat(32), timeouts: TIMEOUTS };
-      runProcedure(createDisk(path, header), ports, ({ ok }) => assert(ok, "the disk is created"));
-    }
+    this.#shared = new Map(this.paths.map((path, at) => [path, newDisk(path, at + 1)]));
   }
 
   /** A null fault repairs the node's paths. */
@@ -88,7 +90,7 @@ export class SbdDisks {
   }
 
   hasFault(node: NodeName, path: string): boolean {
-    return this.#faults.has(`${node}${path}`);
+    return this.#faults.has(`${node}${path}`) || this.#miswired.has(node);
   }
 
   /**
@@ -99,6 +101,37 @@ export class SbdDisks {
     this.#copies.set(node, new Map([...this.#shared].map(([path, disk]) => [path, disk.slice()])));
   }
 
+  /** Connects a node's paths to empty SBD disks with other UUIDs, until `heal`. */
+  attachOtherDisks(node: NodeName): void {
+    this.#copies.set(node, new Map(this.paths.map((path, at) => [path, newDisk(path, at + 4)])));
+    this.#miswired.add(node);
+  }
+
+  /** Sets the disks that the node's watchdog service gets at its next starts, until `heal`. */
+  configure(node: NodeName, paths: readonly string[]): void {
+    this.#configured.set(node, paths);
+  }
+
+  pathsOf(node: NodeName): readonly string[] {
+    return this.#configured.get(node) ?? this.paths;
+  }
+
+  /**
+   * Acts like `sbd message NODE reset`, which writes no tag. Returns a function that clears the
+   * message wherever it still is.
+   */
+  sendUntagged(node: NodeName): () => void {
+    const bytes = encodeMessage({ command: "reset", from: "root", tag: null }, SBD_SECTOR_BYTES);
+    const mailboxes = [...this.#shared.values()].flatMap((disk) => {
+      const slot = findSlot(disk, node);
+      return slot === null ? [] : [sectorOf(disk, slot + 1)];
+    });
+    for (const mailbox of mailboxes) mailbox.set(bytes);
+    return () => {
+      for (const mailbox of mailboxes) if (decodeMessage(mailbox).tag === null) mailbox.fill(0);
+    };
+  }
+
   /** Zeroes a sector, as `sbd message NODE clear` does. */
   erase(path: string, sector: number): void {
     this.#shared.get(path)!.fill(0, sector * SBD_SECTOR_BYTES, (sector + 1) * SBD_SECTOR_BYTES);
@@ -107,7 +140,10 @@ export class SbdDisks {
   heal(): void {
     this.#faults.clear();
     for (const node of this.#copies.keys()) this.survival.disturbed(node);
+    for (const node of this.#miswired) this.survival.started(node);
     this.#copies.clear();
+    this.#miswired.clear();
+    this.#configured.clear();
     this.onMessage = () => {};
   }
 
@@ -119,9 +155,10 @@ export class SbdDisks {
   /** The disk port of a node's watchdog service. */
   watcherAccess(node: Machine, process: Process): DiskPorts["access"] {
     return (access, timeoutMs, onResult) => {
-      if (access.kind === "write" || this.hasFault(node.name, access.path)) {
-        this.survival.disturbed(node.name);
-      } else this.survival.reads(node.name, access.path);
+      if (access.kind === "write") this.#checkKeepsMessage(node, access);
+      const isClaim = access.kind === "write" && !isBootList(access);
+      if (isClaim || this.hasFault(node.name, access.path)) this.survival.disturbed(node.name);
+      else if (access.kind === "read") this.survival.reads(node.name, access.path);
       this.#access({ node, process, access, timeoutMs }, onResult);
     };
   }
@@ -146,10 +183,25 @@ export class SbdDisks {
     onResult: (result: DeviceResult) => void,
   ): () => void {
     this.#messages += 1;
-    const sender = { node: node.name, paths: this.paths, nonce: `message-${this.#messages}` };
+    const sender = {
+      node: node.name,
+      bootId: node.bootId,
+      paths: this.paths,
+      nonce: `message-${this.#messages}`,
+    };
     const timers = process.timers(() => node.time(), this.#prng);
     const ports = this.gatewayPorts(node, process, timers);
     return runSbd(run, { sender, ports }, (result) => process.after(0, () => onResult(result)));
+  }
+
+  /** Invariant 3: a boot that has claimed its slot never erases a message that must reset it. */
+  #checkKeepsMessage({ name, bootId }: Machine, { path, sector }: DiskAccess): void {
+    if (sector % 2 === 1) return;
+    const disk = this.diskOf(name, path);
+    const { command, tag } = decodeMessage(sectorOf(disk, sector));
+    const isForThisBoot = (tag ?? decodeSlot(sectorOf(disk, sector - 1))).bootId === bootId;
+    if (command === "clear" || !isForThisBoot) return;
+    throw new Violation(`invariant 3: ${name} erases the SBD message "${command}" on ${path}`);
   }
 
   #access(
@@ -161,8 +213,8 @@ export class SbdDisks {
     const key = `${name}${access.path}`;
     const fault = this.#faults.get(key);
     const isWrite = access.kind === "write";
-    const latencyMs = (): number =>
-      1 + this.#prng.below(fault === "slow" ? SLOW_MS_MAX : LATENCY_MS_MAX);
+    const prng = isBootList(access) ? this.#listPrng : this.#prng;
+    const latencyMs = (): number => 1 + prng.below(fault === "slow" ? SLOW_MS_MAX : LATENCY_MS_MAX);
     const isRunning = (): boolean => node.powered && node.bootId === bootId;
     const answer = (result: DiskResult): void => process.after(latencyMs(), () => onResult(result));
     const writeLate = (): void => {
@@ -183,6 +235,37 @@ export class SbdDisks {
       });
     }
   }
+}
+
+/** True for a write with which a node lists boots in its slot. Slots are the odd sectors. */
+export function isBootList(access: DiskAccess): boolean {
+  if (access.kind !== "write" || access.sector % 2 === 0) return false;
+  return (decodeSlot(access.bytes).knownBoots ?? []).length > 0;
+}
+
+/** Returns the sector of the node's slot, or null. */
+export function findSlot(disk: Uint8Array, node: NodeName): number | null {
+  for (let sector = 1; sector * SBD_SECTOR_BYTES < disk.length; sector += 2) {
+    if (decodeSlot(sectorOf(disk, sector)).name === node) return sector;
+  }
+  return null;
+}
+
+/** The result shares the disk's memory. */
+export function sectorOf(disk: Uint8Array, sector: number): Uint8Array {
+  return disk.subarray(sector * SBD_SECTOR_BYTES, (sector + 1) * SBD_SECTOR_BYTES);
+}
+
+/** The UUID consists of the one `digit`. */
+function newDisk(path: string, digit: number): Uint8Array {
+  const disk = new Uint8Array(DISK_BYTES);
+  const ports: DiskPorts = {
+    access: (access, _timeoutMs, onResult) => onResult(apply(disk, access)),
+    timers: { nowMs: () => 0, after: () => () => {} },
+  };
+  const header = { uuid: String(digit).repeat(32), timeouts: TIMEOUTS };
+  runProcedure(createDisk(path, header), ports, ({ ok }) => assert(ok, "the disk is created"));
+  return disk;
 }
 
 function apply(disk: Uint8Array, access: DiskAccess): DiskResult {

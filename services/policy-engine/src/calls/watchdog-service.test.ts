@@ -87,4 +87,5 @@ test.each([
   expect([values, problems]).toEqual([given.want, ["/a cannot be read"]]);
   const wanted = given.featureLevel === 5 ? [true, "12000ms/1"] : [undefined, undefined];
   expect([answer?.acceptsSbd, answer?.announcedSbd]).toEqual(wanted);
+  expect(answer?.bootIds).toEqual(["a1"]);
 });

@@ -45,12 +45,13 @@ export function createWatchdogService({ node, loop, clock, log, onSbdProblem }: 
       wallMs: () => clock.wallMs(),
     };
     return new Promise((resolve, reject) => {
-      queries.answer(question, (failure, { standing, announcedMs, ...bounds }) => {
+      queries.answer(question, (failure, { standing, announcedMs, bootIds = [], ...bounds }) => {
         if (failure !== null) reject(refusalError(failure));
         else
           resolve({
             standing: standingToProto(standing),
             announcedMs: announcedMs ?? undefined,
+            bootIds: [...bootIds],
             ...bounds,
           });
       });
