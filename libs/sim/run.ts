@@ -2,9 +2,9 @@
  * The simulator's command line.
  *
  * `npm run sim -- --seeds N --start S [--jobs J] [--profile NAME] [--device FAULT] [--mutation
- * NAME] [--pause-tolerance MS] [--two-nodes] [--verbose]` runs one simulation per seed. Exits with
- * 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects a
- * deliberate bug that a seed is expected to detect, so the exit codes are reversed.
+ * NAME] [--pause-tolerance MS] [--two-nodes] [--sbd] [--verbose]` runs one simulation per seed.
+ * Exits with 0 if all seeds pass, or prints each failing seed and exits with 1. --mutation injects
+ * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
  *
  * `npm run sim -- --mutations` tries every mutation, and exits with 0 if all are detected.
  */
@@ -43,6 +43,7 @@ const values = readToolOptions({
   mutation: { type: "string" },
   mutations: { type: "boolean", default: false },
   "two-nodes": { type: "boolean", default: false },
+  sbd: { type: "boolean", default: false },
   verbose: { type: "boolean", default: false },
 });
 const seeds = whole("--seeds", values.seeds ?? (values.mutations ? "2000" : "300"), 1);
@@ -58,6 +59,7 @@ const fencing = device === null ? wished : { ...wished, fault: device };
 const tolerance = values["pause-tolerance"];
 const pauseToleranceMs = tolerance === undefined ? null : whole("--pause-tolerance", tolerance, 0);
 const isPair = values["two-nodes"] || (mutation !== null && faultOf(mutation).twoNodes === true);
+const hasSbd = values.sbd || (mutation !== null && faultOf(mutation).sbd === true);
 const startedMs = performance.now();
 process.exit(values.mutations ? await findAll() : await replay());
 
@@ -74,6 +76,7 @@ async function replay(): Promise<number> {
         fencing,
         pauseToleranceMs,
         ...(isPair ? { twoNodes: true } : {}),
+        ...(hasSbd ? { sbd: true } : {}),
       };
     return undefined;
   }
@@ -109,9 +112,10 @@ function close(failed: readonly number[], slowest: ScenarioResult | null): numbe
       `slowest convergence after the faults: ${(slowest.restMs / 1000).toFixed(1)} s, seed ${slowest.seed}\n`,
     );
   process.stdout.write(`${seeds} seeds, ${failed.length} with a violation, ${seconds()} s\n`);
+  const flags = `${isPair ? " --two-nodes" : ""}${hasSbd ? " --sbd" : ""}`;
   if (failed.length > 0)
     process.stdout.write(
-      `to replay one: npm run sim -- --seeds 1 --start ${Math.min(...failed)}${isPair ? " --two-nodes" : ""} --verbose\n`,
+      `to replay one: npm run sim -- --seeds 1 --start ${Math.min(...failed)}${flags} --verbose\n`,
     );
   return failed.length === 0 ? 0 : 1;
 }

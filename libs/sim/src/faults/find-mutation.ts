@@ -17,10 +17,11 @@ export interface FoundMutation {
 
 /** Searches for a seed that fails with the mutation (deliberate bug) and passes without it. */
 export function findMutation({ mutation, start, seeds }: MutationSearch): FoundMutation {
-  const { profile, fencing = {}, twoNodes = false } = faultOf(mutation);
+  const { profile, fencing = {}, twoNodes = false, sbd = false } = faultOf(mutation);
+  const options = { profile, fencing, twoNodes, ...(sbd ? { sbd } : {}) };
   for (let seed = start; seed < start + seeds; seed++) {
-    const { violation } = runScenario({ seed, profile, fencing, twoNodes, mutation });
-    if (violation !== null && runScenario({ seed, profile, fencing, twoNodes }).violation === null)
+    const { violation } = runScenario({ ...options, seed, mutation });
+    if (violation !== null && runScenario({ ...options, seed }).violation === null)
       return { mutation, seed, violation };
   }
   return { mutation, seed: null, violation: `not found in ${seeds} seeds` };

@@ -14,6 +14,8 @@ interface Fault {
   readonly fencing?: FencingOptions;
   /** True if the bug shows only in a cluster of two. */
   readonly twoNodes?: true;
+  /** True if the bug needs SBD in a profile other than `sbd`. */
+  readonly sbd?: true;
   /** Injects the bug, unless method-mutations.ts or the simulated world does. */
   readonly patch?: () => Undo;
 }

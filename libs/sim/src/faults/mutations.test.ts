@@ -187,6 +187,37 @@ const FOUND = [
   { mutation: "sbd-needs-quorum", seed: 41, want: /^invariant 8: .* its SBD mailbox is clear/ },
   { mutation: "sbd-needs-disks", seed: 288, want: /^invariant 8: .* it had been healthy/ },
   {
+    mutation: "sbd-newer-copy-trusted",
+    seed: 431000611,
+    want: /^invariant 3: .* but it still runs/,
+  },
+  {
+    mutation: "sbd-boots-listed-once",
+    seed: 1591,
+    want: /^invariant 12: .* does not run everything/,
+  },
+  {
+    mutation: "sbd-uncommitted-notice-counts",
+    seed: 2264,
+    want: /^invariant 3: .* but it still runs/,
+  },
+  {
+    mutation: "sbd-pending-notice-ignored",
+    seed: 8404,
+    want: /^invariant 3: .* but it still runs/,
+  },
+  {
+    mutation: "sbd-restart-clears-message",
+    seed: 46,
+    want: /^invariant 3: n\d erases the SBD message/,
+  },
+  { mutation: "sbd-old-message-obeyed", seed: 1591, want: /^invariant 12: / },
+  {
+    mutation: "sbd-wait-outlasts-reboot",
+    seed: 432000368,
+    want: /^invariant 8: .* it had been healthy/,
+  },
+  {
     mutation: "unmarked-node-takes-over",
     seed: 12,
     want: /^invariant 12: .* no leader since it booted/,
@@ -217,8 +248,8 @@ const passed = new Set<string>();
 test.each(FOUND)(
   "$mutation: seed $seed fails as expected, and passes without the mutation",
   ({ mutation, seed, want }) => {
-    const { profile, fencing = {}, twoNodes = false } = faultOf(mutation);
-    const options = { seed, profile, fencing, twoNodes };
+    const { profile, fencing = {}, twoNodes = false, sbd = false } = faultOf(mutation);
+    const options = { seed, profile, fencing, twoNodes, ...(sbd ? { sbd } : {}) };
     expect(runScenario({ ...options, mutation }).violation).toMatch(want);
     const scenario = JSON.stringify(options);
     if (passed.has(scenario)) return;

@@ -18,6 +18,10 @@ export function injectSbdFaults(
   times(prng.below(3), lastsMs, () => faults.breakAnyPath());
   times(prng.below(4) === 0 ? 1 : 0, lastsMs / 2, () => faults.loseAllDisks());
   world.queue.after(lastsMs, () => faults.end());
+  const operatorPrng = new Prng(seed ^ 0x5bd_002);
+  if (operatorPrng.below(4) !== 0) return;
+  const operator = new SbdFaults(world, world.sbd, operatorPrng);
+  world.queue.after(2_000 + operatorPrng.below(lastsMs / 4), () => operator.changeByHand());
 }
 
 class SbdFaults {
@@ -81,10 +85,55 @@ class SbdFaults {
       case 5:
         return this.#bootWithCopies(target, lastsMs);
       case 6:
-        world.queue.after(prng.below(3_000), () => this.#stopWatcher(target, lastsMs));
+        world.queue.after(prng.below(3_000), () =>
+          this.#stopWatcher(target, () => this.#pick([200, lastsMs])),
+        );
         break;
     }
     this.#cutOff(target, lastsMs);
+  }
+
+  /** An administrator changes a node's disks, or sends it a message with the sbd tool. */
+  changeByHand(): void {
+    const name = this.#pick(this.#world.names);
+    const lastsMs = 10_000 + this.#prng.below(8_000);
+    const change = this.#pick([
+      () => this.#attachOtherDisks(name, lastsMs),
+      () => this.#dropFirstDisk(name, lastsMs),
+      () => this.#resetDuringRestart(name),
+    ]);
+    change();
+  }
+
+  /** The node claims the new disks, but cannot commit a notice that names them. */
+  #attachOtherDisks(name: NodeName, lastsMs: number): void {
+    this.#world.note(`the paths of ${name} now lead to other SBD disks`);
+    this.#disks.attachOtherDisks(name);
+    this.#cutOff(name, lastsMs);
+  }
+
+  /** The node is cut off at about the time when its new notice is committed. */
+  #dropFirstDisk(name: NodeName, lastsMs: number): void {
+    const paths = this.#disks.paths.slice(1);
+    if (paths.length === 0) return;
+    this.#world.note(`${name} is configured with only ${paths.join(" ")}`);
+    this.#disks.configure(name, paths);
+    this.#break([name], paths, "errors", 700);
+    this.#stopWatcher(name, () => 0);
+    this.#world.queue.after(350 + this.#prng.below(300), () => this.#cutOff(name, lastsMs));
+  }
+
+  #resetDuringRestart(name: NodeName): void {
+    const world = this.#world;
+    world.note(`an administrator runs: sbd message ${name} reset`);
+    this.#stopWatcher(name, () => 200);
+    world.expectFencing(name);
+    const clear = this.#disks.sendUntagged(name);
+    // A node that cannot read its disks now would otherwise be reset at any later time
+    world.queue.after(2_000, () => {
+      world.expectFencing(name);
+      clear();
+    });
   }
 
   #bootWithCopies(name: NodeName, lastsMs: number): void {
@@ -97,13 +146,13 @@ class SbdFaults {
     world.queue.after(7_000, () => this.#cutOff(name, lastsMs));
   }
 
-  #stopWatcher(name: NodeName, lastsMs: number): void {
+  #stopWatcher(name: NodeName, drawDownMs: () => number): void {
     const node = this.#world.nodes.get(name)!;
     const { watchdog } = node.services;
     if (this.#hasEnded || watchdog === null || watchdog.process === null) return;
     this.#world.note(`the watchdog service of ${name} is stopped`);
     watchdog.crash();
-    this.#world.queue.after(this.#pick([200, lastsMs]), () => {
+    this.#world.queue.after(drawDownMs(), () => {
       if (node.up && watchdog.process === null) watchdog.start();
     });
   }

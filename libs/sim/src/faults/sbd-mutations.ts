@@ -1,4 +1,5 @@
 /** The mutations (deliberate bugs) of SBD: each drops one rule of ADR 0030. See sbd-patches.ts. */
+import type { Profile } from "./profile.ts";
 
 export type SbdMutation =
   | "sbd-lease-not-awaited"
@@ -13,9 +14,23 @@ export type SbdMutation =
   | "sbd-message-ignored"
   | "sbd-stop-disarms"
   | "sbd-needs-quorum"
-  | "sbd-needs-disks";
+  | "sbd-needs-disks"
+  | "sbd-newer-copy-trusted"
+  | "sbd-boots-listed-once"
+  | "sbd-uncommitted-notice-counts"
+  | "sbd-pending-notice-ignored"
+  | "sbd-restart-clears-message"
+  | "sbd-old-message-obeyed"
+  | "sbd-wait-outlasts-reboot";
 
-export const SBD_FAULTS: Readonly<Record<SbdMutation, { fault: string; profile: "sbd" }>> = {
+interface SbdFault {
+  readonly fault: string;
+  readonly profile: Profile;
+  readonly twoNodes?: true;
+  readonly sbd?: true;
+}
+
+export const SBD_FAULTS: Readonly<Record<SbdMutation, SbdFault>> = {
   "sbd-lease-not-awaited": {
     fault: "the gateway's success counts while the target has a lease",
     profile: "sbd",
@@ -56,4 +71,40 @@ export const SBD_FAULTS: Readonly<Record<SbdMutation, { fault: string; profile: 
     profile: "sbd",
   },
   "sbd-needs-disks": { fault: "a lease does not keep a node without disks alive", profile: "sbd" },
+  "sbd-newer-copy-trusted": {
+    fault: "the gateway does not check that the slot lists its own boot",
+    profile: "outage",
+    twoNodes: true,
+    sbd: true,
+  },
+  "sbd-boots-listed-once": {
+    fault: "a node does not add later boots to its slot",
+    profile: "failover",
+    twoNodes: true,
+    sbd: true,
+  },
+  "sbd-uncommitted-notice-counts": {
+    fault: "a node lives on disks that no committed notice names",
+    profile: "sbd",
+  },
+  "sbd-pending-notice-ignored": {
+    fault: "a node ignores the notice that it is publishing",
+    profile: "sbd",
+  },
+  "sbd-restart-clears-message": {
+    fault: "a restart of the watchdog service clears the mailbox",
+    profile: "sbd",
+  },
+  "sbd-old-message-obeyed": {
+    fault: "a node obeys a message for another boot",
+    profile: "failover",
+    twoNodes: true,
+    sbd: true,
+  },
+  "sbd-wait-outlasts-reboot": {
+    fault: "one of two nodes keeps waiting for SBD when its peer is back",
+    profile: "stalls",
+    twoNodes: true,
+    sbd: true,
+  },
 };

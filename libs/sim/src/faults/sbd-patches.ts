@@ -2,12 +2,21 @@
  * Injects the mutations of sbd-mutations.ts. A rule inside a disk procedure is dropped by
  * falsifying what the procedure reads.
  */
-import type { DiskPorts } from "@quorate/fencing-gateway";
-import { SbdFencing, WatchdogQueries } from "@quorate/policy-engine";
+import {
+  type DiskAccess,
+  type DiskPorts,
+  bootDigest,
+  decodeMessage,
+  decodeSlot,
+  encodeMessage,
+  encodeSlot,
+} from "@quorate/fencing-gateway";
+import { FenceOperation, SbdFencing, WatchdogQueries } from "@quorate/policy-engine";
 import { MailboxLease, WatchdogCore } from "@quorate/watchdog";
 import { Watchdog } from "../daemons/watchdog.ts";
-import { SBD_SECTOR_BYTES, SbdDisks } from "../world/sbd-disks.ts";
-import { type Undo, replace } from "./patch-methods.ts";
+import type { Machine } from "../machine.ts";
+import { SBD_SECTOR_BYTES, SbdDisks, findSlot, isBootList, sectorOf } from "../world/sbd-disks.ts";
+import { type Undo, pin, replace } from "./patch-methods.ts";
 import type { SbdMutation } from "./sbd-mutations.ts";
 
 export const SBD_PATCHES: Readonly<Record<SbdMutation, () => Undo>> = {
@@ -70,16 +79,8 @@ export const SBD_PATCHES: Readonly<Record<SbdMutation, () => Undo>> = {
       };
     }),
   "sbd-message-ignored": () =>
-    replace(SbdDisks, "watcherAccess", (original) => {
-      return function (this: SbdDisks, node, process) {
-        const access = original.call(this, node, process);
-        return (request, timeoutMs, onResult) =>
-          access(request, timeoutMs, (result) => {
-            const isPoll = request.kind === "read" && request.count === 2;
-            if (isPoll && result.kind === "done") result.bytes.fill(0, SBD_SECTOR_BYTES);
-            onResult(result);
-          });
-      };
+    spoilReads((bytes, request) => {
+      if (isPoll(request)) bytes.fill(0, SBD_SECTOR_BYTES);
     }),
   "sbd-stop-disarms": () =>
     replace(Watchdog, "crash", (original) => {
@@ -98,7 +99,98 @@ export const SBD_PATCHES: Readonly<Record<SbdMutation, () => Undo>> = {
         return original.call(this, input, nowMs).filter(({ kind }) => hasDisks || kind !== "pet");
       };
     }),
+  "sbd-newer-copy-trusted": () =>
+    replace(SbdDisks, "drive", (original) => {
+      return function (this: SbdDisks, run, gateway, onResult) {
+        const knownBoots = [bootDigest(gateway.node.bootId)];
+        for (const path of this.paths) {
+          const disk = this.diskOf(gateway.node.name, path);
+          const at = findSlot(disk, run.target ?? "");
+          if (at === null) continue;
+          const slot = sectorOf(disk, at);
+          slot.set(encodeSlot({ ...decodeSlot(slot), knownBoots }, SBD_SECTOR_BYTES));
+        }
+        return original.call(this, run, gateway, onResult);
+      };
+    }),
+  "sbd-boots-listed-once": () =>
+    replace(SbdDisks, "watcherAccess", (original) => {
+      return function (this: SbdDisks, node, process) {
+        const access = original.call(this, node, process);
+        const listed = new Set<string>();
+        return (request, timeoutMs, onResult) => {
+          if (isBootList(request) && listed.has(request.path)) return;
+          if (isBootList(request)) listed.add(request.path);
+          access(request, timeoutMs, onResult);
+        };
+      };
+    }),
+  "sbd-uncommitted-notice-counts": () =>
+    replace(MailboxLease, "holds", (original) => {
+      return function (this: MailboxLease, nowMs, about) {
+        const { requested: announcedSbd } = about;
+        if (announcedSbd !== undefined) this.onAnswer({ askedAtMs: nowMs, announcedSbd });
+        return original.call(this, nowMs, about);
+      };
+    }),
+  "sbd-pending-notice-ignored": () => {
+    const announced = new WeakMap<MailboxLease, string | undefined>();
+    const undos = [
+      replace(MailboxLease, "onAnswer", (original) => {
+        return function (this: MailboxLease, answer) {
+          announced.set(this, answer.announcedSbd);
+          original.call(this, answer);
+        };
+      }),
+      replace(MailboxLease, "holds", (original) => {
+        return function (this: MailboxLease, nowMs, about) {
+          return original.call(this, nowMs, { ...about, requested: announced.get(this) });
+        };
+      }),
+    ];
+    return () => undos.forEach((undo) => undo());
+  },
+  "sbd-restart-clears-message": () =>
+    spoilReads((bytes, request, { name }) => {
+      // Only a claim reads all slots. It sees its own without a tag
+      if (request.count <= 2) return;
+      for (let at = 0; at < request.count; at += 2) {
+        const slot = sectorOf(bytes, at);
+        if (decodeSlot(slot).name !== name) continue;
+        slot.set(encodeSlot({ name, bootId: null }, SBD_SECTOR_BYTES));
+      }
+    }),
+  "sbd-old-message-obeyed": () =>
+    spoilReads((bytes, request, { bootId }) => {
+      if (!isPoll(request)) return;
+      const { from, tag } = decodeMessage(sectorOf(bytes, 1));
+      if (tag === null) return;
+      const message = { command: "reset", from, tag: { ...tag, bootId } } as const;
+      bytes.set(encodeMessage(message, SBD_SECTOR_BYTES), SBD_SECTOR_BYTES);
+    }),
+  "sbd-wait-outlasts-reboot": () => pin(FenceOperation, "awaitsOnlySbd", false),
 };
+
+type DiskRead = Extract<DiskAccess, { kind: "read" }>;
+
+/** Lets `spoil` change the bytes that a watchdog service has read. */
+function spoilReads(spoil: (bytes: Uint8Array, request: DiskRead, node: Machine) => void): Undo {
+  return replace(SbdDisks, "watcherAccess", (original) => {
+    return function (this: SbdDisks, node, process) {
+      const access = original.call(this, node, process);
+      return (request, timeoutMs, onResult) =>
+        access(request, timeoutMs, (result) => {
+          if (request.kind === "read" && result.kind === "done") spoil(result.bytes, request, node);
+          onResult(result);
+        });
+    };
+  });
+}
+
+/** True for a read of one slot and its mailbox. */
+function isPoll({ count }: DiskRead): boolean {
+  return count === 2;
+}
 
 function spoilGateway(spoil: (ports: DiskPorts) => DiskPorts): Undo {
   return replace(SbdDisks, "gatewayPorts", (original) => {
