@@ -29,7 +29,7 @@ export { parsePowerFile, withPlug } from "./devices/power-switch-config.ts";
 export type { PowerFile } from "./devices/power-switch-config.ts";
 export { devicesFor, hasDynamicHosts, plugFor, sameName } from "./devices/devices-for-node.ts";
 export type { DeviceTarget } from "./devices/devices-for-node.ts";
-export { hasRaceDelays, takeoverPlan } from "./devices/takeover-plan.ts";
+export { hasRaceDelays, raceDelayRangeMs, takeoverPlan } from "./devices/takeover-plan.ts";
 export { CMAPCTL, CMAPCTL_REMEDY, needsCmapctl } from "./devices/scsi-device.ts";
 export { isSbd, sbdNoticeOf, sbdPaths, withSbdTarget } from "./devices/sbd-device.ts";
 export type { SbdNotice } from "./devices/sbd-device.ts";

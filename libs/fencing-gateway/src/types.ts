@@ -36,6 +36,12 @@ export interface FenceRequest {
    * An advisory request with an empty device list aborts all such checks.
    */
   readonly isAdvisory?: true;
+  /**
+   * Marks a power command that must reach a device itself: it neither takes the result of a request
+   * with another id, nor lends its own. One of two nodes fences without a fence intent, so the
+   * target's boot may be a member again after an earlier, false result.
+   */
+  readonly isUnshared?: true;
 }
 
 /**

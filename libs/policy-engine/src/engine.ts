@@ -60,7 +60,7 @@ import { ReplicaMaintenance } from "./consensus/replica-maintenance.ts";
 import { StepOutput } from "./io/step-output.ts";
 import { NoQuorumController } from "./local/no-quorum-controller.ts";
 import { QuorumOutages } from "./local/quorum-outages.ts";
-import { PauseAllowances } from "./liveness/pause-allowances.ts";
+import { PauseAllowances, type Suspect } from "./liveness/pause-allowances.ts";
 import { EXPECTED_PAUSE_ATTRIBUTE } from "./state-queries/expected-pause.ts";
 import { RecentContacts } from "./liveness/fence-confirmation-guard.ts";
 import type { TwoNodeStatus } from "./two-node/two-node-status.ts";
@@ -230,8 +230,14 @@ export class Engine {
   get outlook(): Outlook {
     const { replica, report } = this;
     const own = this.#ownResults.values();
-    const suspects = this.allowances.suspects.map(({ node }) => node);
+    const suspects = this.suspects.map(({ node }) => node);
     return outlookOf({ replica, node: this.#config.node, report, own, suspects });
+  }
+
+  /** The silent members for which this node is still waiting. */
+  get suspects(): readonly Suspect[] {
+    const peer = this.#twoNode.takeover.awaitedPeer;
+    return peer === null ? this.allowances.suspects : [peer];
   }
 
   /** The state of two-node mode, or null if the mode is not active. */
@@ -423,7 +429,7 @@ export class Engine {
     this.#consensus.tick(mayCampaign);
     for (const alarm of this.#staleStore.announce(time, this.#twoNode.peer))
       this.#intake.add(alarm.requestId, alarm, nowMs);
-    this.#reportOutages(nowMs);
+    this.#reportOutages(time);
     this.#consensus.proposeAgain(this.#observations.leads);
     this.#consensus.campaignIfDue(nowMs, () => mayCampaign);
     this.#store.persistPeerCounts(nowMs);
@@ -445,10 +451,12 @@ export class Engine {
     return this.#staleStore.whyNotCampaign(nowMs) === null && this.#twoNode.mayCampaign(nowMs);
   }
 
-  #reportOutages(nowMs: number): void {
+  /** Commits what this node observed while it had no quorum. */
+  #reportOutages(time: Time): void {
+    const { nowMs } = time;
     if (!this.connectedQuorum || this.raftStatus.leader === null || !this.#store.isMember) return;
-    for (const alarm of this.#outages.due(this.replica, nowMs))
-      this.#intake.add(alarm.requestId, alarm, nowMs);
+    const reports = [...this.#outages.due(this.replica, nowMs), ...this.#twoNode.unreported(time)];
+    for (const report of reports) this.#intake.add(report.requestId, report, nowMs);
   }
 
   #warnOfList(): void {

@@ -142,6 +142,8 @@ export { twoNodeDefault } from "./requests/two-node-default.ts";
 export { twoNodePeer } from "./state-queries/two-node-mode.ts";
 export { RACE_DELAY_MS, raceDelayMs } from "./two-node/fence-race.ts";
 export { PeerVote } from "./two-node/peer-vote.ts";
+export { DeviceWatch } from "./two-node/device-watch.ts";
+export { DistrustedDevices } from "./two-node/distrusted-devices.ts";
 export { PeerWait } from "./two-node/peer-wait.ts";
 export { SoleVoterStart } from "./two-node/sole-voter-start.ts";
 export { Takeover } from "./two-node/takeover.ts";

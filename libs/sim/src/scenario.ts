@@ -13,6 +13,7 @@ import { applyPatch } from "./faults/method-mutations.ts";
 import { PROFILES, type Profile } from "./faults/profile.ts";
 import { injectFaults } from "./faults/inject-faults.ts";
 import { injectTwoNodeFailures } from "./faults/two-node-failures.ts";
+import { injectTwoNodeRace, withLongFenceTimeout } from "./faults/two-node-races.ts";
 import { injectSbdFaults } from "./faults/sbd-faults.ts";
 import { World } from "./world.ts";
 import { withUnfencing } from "./world/cluster-cib.ts";
@@ -55,7 +56,7 @@ export interface ScenarioOptions {
   readonly backgroundTasks?: boolean;
   /**
    * Starts with two nodes in two-node mode. A quarter of the runs whose profile is chosen at random
-   * then use the profile `failover`. Default: no.
+   * then use the profile `failover`, and an eighth `takeover`. Default: no.
    */
   readonly twoNodes?: boolean;
   /**
@@ -90,14 +91,17 @@ function play({
   fencing = {},
   pauseToleranceMs = null,
   backgroundTasks: tasksWanted,
-  twoNodes = wanted === "failover",
+  twoNodes = wanted === "failover" || wanted === "takeover",
   sbd: sbdWanted,
 }: ScenarioOptions): ScenarioResult {
   const shape = new Prng(seed ^ 0x5eed);
   const drawn = PROFILES[shape.below(PROFILES.length)]!;
   const pairPrng = new Prng(seed ^ 0x2_0de5);
-  const profile = wanted ?? (twoNodes && pairPrng.below(4) === 0 ? "failover" : drawn);
   const drawsSbd = wanted === null && twoNodes && new Prng(seed ^ 0x2_5bd).below(5) === 0;
+  const other =
+    twoNodes && !drawsSbd && new Prng(seed ^ 0x2_7a4e).below(5) === 0 ? "takeover" : drawn;
+  const profile = wanted ?? (twoNodes && pairPrng.below(4) === 0 ? "failover" : other);
+  const isDirected = profile === "failover" || profile === "takeover";
   const sbd = sbdWanted ?? (wanted === "sbd" || drawsSbd);
   const size = 3 + 2 * shape.below(2);
   const nodes = twoNodes ? 2 : size;
@@ -116,8 +120,9 @@ function play({
     nodes,
     groups: 1 + shape.below(3),
     mutation,
+    ...(profile === "takeover" && seed % 2 === 0 ? { edit: withLongFenceTimeout } : {}),
     ...(unfencing ? { edit: withUnfencing } : {}),
-    watchdogs: profile === "watchdog" || (profile === "failover" && pairPrng.below(4) === 0),
+    watchdogs: profile === "watchdog" || (isDirected && pairPrng.below(4) === 0),
     fenceDevice: !sbd && (profile !== "watchdog" || new Prng(seed ^ 0xd06).below(3) === 0),
     plan: drawPlan(seed, nodes, unfencing ? "one" : fencing.layout),
     pauseToleranceMs: toleranceMs,
@@ -153,6 +158,7 @@ function play({
     let administrator: Administrator | null = null;
     if (isCalm) injectToleratedFaults(world, daemonPrng);
     else if (profile === "failover") injectTwoNodeFailures(world, pairPrng);
+    else if (profile === "takeover") injectTwoNodeRace(world, pairPrng);
     else {
       editOneList(world, seed);
       breakOneConfig(world, seed);

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { runScenario } from "./scenario.ts";
 import { World, type WorldOptions } from "./world.ts";
+import { drawPlan } from "./world/fence-device-wiring.ts";
 
 /** Covers `RACE_DELAY_MS`, and a failover after it. */
 const SPLIT_MS = 14_000;
@@ -98,6 +99,72 @@ test("while the fence device is unreachable, only the node with more at stake tr
   world.power.heal("pdu");
   run(40_000);
   expect([n1, n2].filter(({ powered }) => powered)).toHaveLength(1);
+});
+
+test.each([
+  { name: "a power switch", edit: (cib: string) => cib, outageMs: 75_000, survivor: "n1" },
+  {
+    name: "a device without a power status",
+    edit: (cib: string) => cib.replace("fence_simulated", "external/simulated"),
+    outageMs: 12_000,
+    survivor: "n1",
+  },
+  {
+    name: "a device whose delay protects n2",
+    edit: withParameter("pcmk_delay_base", "n2:2s"),
+    outageMs: 4_000,
+    survivor: "n2",
+  },
+])("$survivor survives when $name returns in a split", ({ edit, outageMs, survivor }) => {
+  const { world, n1, n2, run, split } = cluster({ edit });
+  world.power.stall();
+  split();
+  run(outageMs);
+  world.power.healAll();
+  run(SPLIT_MS);
+  expect([n1, n2].filter(({ powered }) => powered).map(({ name }) => name)).toEqual([survivor]);
+});
+
+test("the node with less at stake skips a dead fencing level", () => {
+  const { world, n1, n2, run } = cluster({ plan: drawPlan(1, 2, "levels") });
+  world.power.fail("left", "unreachable");
+  n1.powerOff();
+  // One query and one fencing attempt time out, and then the race delay runs
+  run(5_000 + 10_000 + SPLIT_MS);
+  expect(n2.engine!.twoNodes).toMatchObject({ phase: "sole-voter" });
+  expect(new Set(world.power.commands.map(({ device }) => device))).toEqual(new Set(["board"]));
+});
+
+test("a silent peer is a suspect until fencing it fails", () => {
+  const { world, n1, n2, run } = cluster();
+  const seen = () => [
+    n2.engine!.suspects.map(({ node }) => node),
+    [...n2.engine!.outlook.missing.keys()],
+  ];
+  n1.powerOff();
+  run(2_000);
+  expect(seen()).toEqual([["n1"], []]);
+  world.power.fail("pdu", "login");
+  run(4_000);
+  expect(seen()).toEqual([[], ["n1"]]);
+  expect(n2.engine!.twoNodes!.message).toMatch(/no fence device answers.*fence confirm n1/);
+});
+
+test("a device that reported the running peer as off is announced, and no DC uses it", () => {
+  const { world, n1, n2, run, split, ask } = cluster();
+  world.power.miswired.add("n2");
+  world.power.fail("pdu", "slow");
+  world.power.onCommand = () => world.network.heal();
+  split();
+  run(SPLIT_MS);
+  expect(world.notes.filter((note) => /No longer trusted to fence it: pdu/.test(note))).not.toEqual(
+    [],
+  );
+  const commands = world.power.commands.length;
+  world.expectFencing("n2");
+  ask(n1, { kind: "attribute", node: "n2", name: "terminate", value: "true" });
+  run(2_000);
+  expect([n2.powered, world.power.commands.length]).toEqual([true, commands]);
 });
 
 test("nothing is fenced or stopped in maintenance mode", () => {

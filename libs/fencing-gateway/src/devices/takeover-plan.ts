@@ -44,11 +44,13 @@ export function takeoverPlan(
  * the first devices of their plans wait for different times, or for a random time.
  */
 export function hasRaceDelays(cib: Cib, nodes: readonly [NodeName, NodeName]): boolean {
-  const delays = nodes.flatMap((target) => {
-    const device = takeoverPlan(cib, target)[0]?.[0]?.[0];
-    if (device === undefined) return [];
-    const ownMs = parseDurationMs(device.parameters["delay"] ?? "") ?? 0;
-    return [0, 1].map((chance) => ownMs + fencingDelayMs(device, target, chance));
-  });
-  return new Set(delays).size > 1;
+  return new Set(nodes.flatMap((target) => raceDelayRangeMs(cib, target))).size > 1;
+}
+
+/** Returns the shortest and longest wait of the target's first device; empty if it has none. */
+export function raceDelayRangeMs(cib: Cib, target: NodeName): readonly number[] {
+  const device = takeoverPlan(cib, target)[0]?.[0]?.[0];
+  if (device === undefined) return [];
+  const ownMs = parseDurationMs(device.parameters["delay"] ?? "") ?? 0;
+  return [0, 1].map((chance) => ownMs + fencingDelayMs(device, target, chance));
 }

@@ -456,6 +456,29 @@ test.each([
   expect(world.trace.filter((one) => !one.startsWith("save")).join(" ")).toBe(want);
 });
 
+test.each([
+  { unshared: "a", atMs: 20 },
+  { unshared: "a", atMs: 500 },
+  { unshared: "b", atMs: 20 },
+  { unshared: "b", atMs: 500 },
+])("a result is not shared if the request $unshared forbids it: $atMs ms", ({ unshared, atMs }) => {
+  let powered = "=on";
+  const answers = ({ action }: DeviceRun): string => {
+    if (action === "status") return powered;
+    powered = `=${action}`;
+    return "ok@100";
+  };
+  const reboot = (id: string, term: number): FenceRequest =>
+    request(id, "reboot", {
+      authority: { term, view: 9 },
+      targetBootId: "boot1",
+      ...(id === unshared ? { isUnshared: true } : {}),
+    });
+  const inputs = [asked(1, reboot("a", 1)), asked(2, reboot("b", 2), atMs)];
+  const { trace } = play(fresh(), { inputs, answers });
+  expect(trace.filter((one) => one === "pdu.off(2)")).toHaveLength(2);
+});
+
 test("answers a repeat of a merged request from the ledger", () => {
   const core = fresh();
   const newer = { authority: { term: 2, view: 9 }, targetBootId: "boot1" };

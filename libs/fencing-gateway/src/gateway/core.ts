@@ -260,7 +260,8 @@ class Core {
    * request was merged into a running job or answered from the ledger.
    */
   #deduplicate(request: FenceRequest, token: ReplyToken): boolean {
-    const { fenceId } = request;
+    const { fenceId, isUnshared } = request;
+    if (isUnshared === true) return false;
     const job = this.#jobs.find(
       (one) =>
         one.attempt !== null && one.rebootId === null && isRepeatByLaterDc(one.request, request),
@@ -283,7 +284,8 @@ class Core {
     this.#sequence += 1;
     const devices = request.devices.map((device) => device.id);
     const order = { fenceId, sequence: this.#sequence, authority, action, target: target! };
-    return { ...order, targetBootId, devices, reply, powerOn: null };
+    const sharing = request.isUnshared === true ? { isUnshared: request.isUnshared } : {};
+    return { ...order, ...sharing, targetBootId, devices, reply, powerOn: null };
   }
 
   #refusal(request: FenceRequest): string | null {
@@ -531,6 +533,7 @@ function isRepeatByLaterDc(one: FenceRequest, other: FenceRequest): boolean {
   const devices = ({ devices: all }: FenceRequest): string => all.map(({ id }) => id).join(" ");
   return (
     isPower(one) &&
+    one.isUnshared !== true &&
     one.authority.term < other.authority.term &&
     one.action === other.action &&
     one.target === other.target &&
@@ -553,6 +556,7 @@ function isRebooted(
   return (
     action === "reboot" &&
     entry.action === "reboot" &&
+    entry.isUnshared !== true &&
     reply?.outcome === "succeeded" &&
     entry.target === target &&
     targetBootId !== null &&

@@ -14,6 +14,8 @@ export interface LedgerEntry {
   readonly action: FenceAction;
   readonly target: NodeName;
   readonly targetBootId: BootId | null;
+  /** Set if the result must not answer a request with another id. */
+  readonly isUnshared?: true;
   /** Device ids, in the order in which to try them. */
   readonly devices: readonly string[];
   /** The outcome of the attempt, or null while the attempt runs. */

@@ -5,7 +5,7 @@
 import { FEATURE_LEVEL, type MonotonicMs, type NodeName } from "@quorate/core";
 import type { HardState, Ready } from "@quorate/raft";
 import type { EngineConfig } from "../io/engine-config.ts";
-import type { EngineStored, PersistEffect } from "../io/engine-io.ts";
+import type { EngineStored, PersistEffect, StoredDistrust } from "../io/engine-io.ts";
 import type { LeasePacket, Packet } from "../io/packet.ts";
 import type { StepOutput } from "../io/step-output.ts";
 import { Bootstrap } from "./bootstrap.ts";
@@ -49,6 +49,7 @@ export class LocalStore {
   #saved: HardState;
   /** The Raft hard state that is not persisted yet. Only its commit index differs from `#saved`. */
   #unsaved: HardState | null = null;
+  #distrusted: StoredDistrust | null;
 
   constructor({ config, stored, hash, out }: LocalStoreOptions) {
     const { node, cluster, voters, configHash } = config;
@@ -61,6 +62,7 @@ export class LocalStore {
     this.bootstrap = new Bootstrap({ node, voters, configHash, identity, hash });
     this.#writeCounter = new WriteCounter(promises);
     this.#saved = hardState;
+    this.#distrusted = stored.distrusted ?? null;
   }
 
   get identity(): StoredIdentity {
@@ -91,6 +93,15 @@ export class LocalStore {
   persist(change: Change): void {
     const promises = this.#writeCounter.withOneMore();
     this.#out.effect({ kind: "persist", ...NOTHING_TO_STORE, ...change, promises });
+  }
+
+  get distrusted(): StoredDistrust | null {
+    return this.#distrusted;
+  }
+
+  distrust(distrusted: StoredDistrust): void {
+    this.#distrusted = distrusted;
+    this.persist({ distrusted });
   }
 
   /** Periodically persists the write counts received from peers. */

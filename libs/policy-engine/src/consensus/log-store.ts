@@ -10,7 +10,7 @@
 import { type LogIndex, QuorateError, type Written } from "@quorate/core";
 import type { Entry, HardState, Snapshot } from "@quorate/raft";
 import type { StoredIdentity, StoredPromises } from "../io/store-identity.ts";
-import type { EngineStored, PersistEffect } from "../io/engine-io.ts";
+import type { EngineStored, PersistEffect, StoredDistrust } from "../io/engine-io.ts";
 
 export type RecordChange =
   | { readonly put: string; readonly value: Uint8Array }
@@ -55,6 +55,7 @@ interface SnapshotHead {
 const HARD_STATE = "raft/hard-state";
 const IDENTITY = "raft/identity";
 const PROMISES = "raft/promises";
+const DISTRUSTED = "two-node/distrusted";
 const PLACE = "raft/place";
 const LOG_PREFIX = "raft/log/";
 const SNAPSHOT = "raft/snapshot";
@@ -98,6 +99,7 @@ export class LogStore {
     this.#isPlaced = isPlaceKnown;
     if (!isPlaceKnown) changes.push(...this.#placeRecord());
     const promises = this.#text(PROMISES);
+    const distrusted = this.#text(DISTRUSTED);
     const snapshot = this.#snapshot();
     if (snapshot !== null) this.#head = headOf(snapshot);
     changes.push(...this.#strayParts());
@@ -108,6 +110,7 @@ export class LogStore {
       entries,
       ...(snapshot === null ? {} : { snapshot }),
       ...(promises === null ? {} : { promises: JSON.parse(promises) as StoredPromises }),
+      ...(distrusted === null ? {} : { distrusted: JSON.parse(distrusted) as StoredDistrust }),
       isCopy,
     };
     if (changes.length === 0) return onLoaded(null, stored);
@@ -115,7 +118,7 @@ export class LogStore {
   }
 
   save(change: Omit<PersistEffect, "kind">, written: Written): void {
-    const { hardState, install, append, forget, identity, promises } = change;
+    const { hardState, install, append, forget, identity, promises, distrusted } = change;
     const { encodeEntry, encodeHardState } = this.#options.codec;
     const batch: RecordChange[] = [];
     if (install !== null) {
@@ -135,6 +138,7 @@ export class LogStore {
     }
     if (hardState !== null) batch.push({ put: HARD_STATE, value: encodeHardState(hardState) });
     if (identity !== null) batch.push(this.#json(IDENTITY, identity));
+    if (distrusted !== undefined) batch.push(this.#json(DISTRUSTED, distrusted));
     batch.push(this.#json(PROMISES, promises));
     // A copied store keeps its old file fingerprint until the hard state records that the store is
     // stale
@@ -249,7 +253,10 @@ export class LogStore {
     return this.#json(SNAPSHOT, head);
   }
 
-  #json(key: string, value: StoredIdentity | StoredPromises | SnapshotHead): RecordChange {
+  #json(
+    key: string,
+    value: StoredIdentity | StoredPromises | StoredDistrust | SnapshotHead,
+  ): RecordChange {
     return { put: key, value: this.#options.codec.encodeText(JSON.stringify(value)) };
   }
 

@@ -151,7 +151,17 @@ test.each([
 ])("two nodes: the total includes the race delay: $name", ({ given, want }) => {
   const [usual, two] = [budget(given), budget({ ...given, isTwoNode: true })];
   expect([usual.raceDelayMs, two.raceDelayMs]).toEqual([undefined, want]);
-  expect(two.groups[0]?.maxMs).toBe(usual.groups[0]!.maxMs! + want);
+  expect(two.groups[0]?.maxMs).toBe(usual.groups[0]!.maxMs! + want + two.deviceWaitMs!);
+});
+
+test.each([
+  { parameters: "pcmk_host_list=a,b", options: "", want: 40_000 },
+  { parameters: "pcmk_host_list=a,b", options: "stonith-timeout=5s", want: 10_000 },
+  { parameters: "pcmk_host_list=a,b pcmk_status_timeout=45s", options: "", want: 90_000 },
+])("two nodes wait for two answers of the device: $want ms", ({ parameters, options, want }) => {
+  const given = { resources: GROUP + device("pdu", parameters), options };
+  const waits = [budget(given), budget({ ...given, isTwoNode: true })];
+  expect(waits.map(({ deviceWaitMs }) => deviceWaitMs)).toEqual([undefined, want]);
 });
 
 test.each([

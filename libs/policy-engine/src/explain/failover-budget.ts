@@ -14,8 +14,14 @@ import {
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
 import { startDelayMs } from "@quorate/executor";
-import { allFenceDevices, hasRaceDelays } from "@quorate/fencing-gateway";
+import {
+  allFenceDevices,
+  hasRaceDelays,
+  requestTimes,
+  takeoverPlan,
+} from "@quorate/fencing-gateway";
 import type { Action, ActionId, Graph } from "@quorate/transition";
+import { deviceQueryTimeoutMs } from "../state-queries/device-query-timeout.ts";
 import { type BudgetWarning, type FenceBudget, fencingBudgets } from "./fence-budget.ts";
 
 /** The failure detection settings from quorate.yaml. */
@@ -57,6 +63,11 @@ export interface FailoverBudget {
    * cluster is in two-node mode.
    */
   readonly raceDelayMs?: number;
+  /**
+   * The longest time for which that node waits for answers of the fence devices, before and after
+   * its delay. Absent unless the cluster is in two-node mode.
+   */
+  readonly deviceWaitMs?: number;
   /** The fencing time of each node, or null if fencing is disabled. */
   readonly fencing: readonly FenceBudget[] | null;
   readonly groups: readonly GroupBudget[];
@@ -86,7 +97,8 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
   const ways = fencing.nodes?.filter(({ steps }) => steps.length > 0) ?? [];
   const fenceMs = Math.max(0, ...ways.map(({ maxMs }) => maxMs));
   const isStuck = (fencing.nodes !== null || isTakeover) && ways.length === 0;
-  const untilFencedMs = noticeMs + (raceDelayMs ?? 0) + fenceMs;
+  const deviceWaitMs = isTakeover && fencing.nodes !== null ? longestDeviceWaitMs(source) : 0;
+  const untilFencedMs = noticeMs + (raceDelayMs ?? 0) + deviceWaitMs + fenceMs;
   const chains = new Chains(graph);
   const groups = topResources(cib).map((element): GroupBudget => {
     const id = attribute(element, "id") ?? "";
@@ -96,7 +108,11 @@ export function failoverBudget(source: BudgetSource): FailoverBudget {
     const maxMs = starts.length === 0 || isStuck ? null : untilFencedMs + startMs;
     return { id, kind: element.name === "group" ? "group" : "primitive", starts, maxMs };
   });
-  const waits = { noticeMs, pauseToleranceMs, ...(isTakeover ? { raceDelayMs } : {}) };
+  const waits = {
+    noticeMs,
+    pauseToleranceMs,
+    ...(isTakeover ? { raceDelayMs, deviceWaitMs } : {}),
+  };
   return { ...waits, fencing: fencing.nodes, groups, warnings: fencing.warnings };
 }
 
@@ -106,6 +122,17 @@ function longestRaceDelayMs({ cib, nodes: [one, other], twoNodes }: BudgetSource
   // Delays of the devices are part of the fencing time
   const defaultMs = hasRaceDelays(cib, [one, other]) ? 0 : twoNodes.raceDelayMs;
   return Math.max(defaultMs, clusterValue(cib, "priority-fencing-delay"));
+}
+
+/** Two rounds of the queries of two-node/device-watch.ts: one starts the delay, one ends it. */
+function longestDeviceWaitMs({ cib, nodes }: BudgetSource): number {
+  const deviceTimeoutMs = deviceQueryTimeoutMs(cib);
+  const roundMs = (target: NodeName): number =>
+    takeoverPlan(cib, target)
+      .flat()
+      .map((devices) => requestTimes(devices, { action: "status", target, deviceTimeoutMs }))
+      .reduce((sum, { timeoutMs }) => sum + timeoutMs, 0);
+  return 2 * Math.max(...nodes.map(roundMs));
 }
 
 /**

@@ -1,5 +1,5 @@
 /** The stored state, inputs and effects of the engine (engine.ts). */
-import type { ClusterEvent, LogIndex, NodeName } from "@quorate/core";
+import type { BootId, ClusterEvent, LogIndex, NodeName } from "@quorate/core";
 import type { ExecutorReply, ExecutorReport, OperationResult } from "@quorate/executor";
 import type { FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport } from "@quorate/membership";
@@ -29,6 +29,12 @@ export interface CommandCodec {
   decodeState(data: Uint8Array): ReplicaState;
 }
 
+/** The fence devices that reported a boot of the peer as off while it kept running. */
+export interface StoredDistrust {
+  readonly bootId: BootId | null;
+  readonly devices: readonly string[];
+}
+
 export interface EngineStored extends StoredState {
   readonly identity: StoredIdentity;
   readonly snapshot?: Snapshot;
@@ -37,6 +43,8 @@ export interface EngineStored extends StoredState {
    * written by a version that keeps no write counts.
    */
   readonly promises?: StoredPromises;
+  /** Absent unless a device has misled this node in two-node mode. */
+  readonly distrusted?: StoredDistrust;
   /** True if the store's file is a copy, which may be stale. */
   readonly isCopy?: boolean;
 }
@@ -99,6 +107,8 @@ export interface PersistEffect {
   readonly forget: LogIndex | null;
   readonly identity: StoredIdentity | null;
   readonly promises: StoredPromises;
+  /** Replaces the stored record. Absent: no change. */
+  readonly distrusted?: StoredDistrust;
 }
 
 export type EngineEffect =

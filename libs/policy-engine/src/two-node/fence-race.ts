@@ -12,7 +12,7 @@ import {
   readNvpairs,
 } from "@quorate/cib";
 import type { NodeName, ResourceId } from "@quorate/core";
-import { hasRaceDelays } from "@quorate/fencing-gateway";
+import { hasRaceDelays, raceDelayRangeMs } from "@quorate/fencing-gateway";
 import {
   type Replica,
   configuredId,
@@ -24,18 +24,40 @@ import {
 
 /** The head start of the node with more at stake. Power switches and BMCs act within seconds. */
 export const RACE_DELAY_MS = 10_000;
+/**
+ * The pauses after consecutive failed fencings. The last value repeats, and is short because the
+ * node that yields must allow for it.
+ */
+export const RETRY_PAUSES_MS: readonly number[] = [500, 1_000, 2_000, 4_000, 5_000];
 const RC_PROMOTED = "8";
+
+export interface RaceRole {
+  /** True for the node that must lose a split. */
+  readonly yields: boolean;
+  /** How long the node waits after `pause-tolerance`. 0 if the devices have their own delays. */
+  readonly delayMs: number;
+}
+
+/** How failed fence devices may have held up the peer's fencing. */
+export interface Setback {
+  /** How long the peer may spend on the devices that have failed. */
+  readonly stuckMs: number;
+  /** True if the peer's attempt may fail altogether. */
+  readonly needsRetry: boolean;
+}
+
+export const FIRST: RaceRole = { yields: false, delayMs: 0 };
 
 interface ActiveResource {
   readonly id: ResourceId;
   readonly isPromoted: boolean;
 }
 
-/** Returns how long `node` waits, after `pause-tolerance`, before it fences `peer`. */
-export function raceDelayMs(
+/** Returns the role of `node` in a race with `peer`. Exactly one of the two yields. */
+export function raceRole(
   replica: Replica,
   { node, peer }: { readonly node: NodeName; readonly peer: NodeName },
-): number {
+): RaceRole {
   const leadOver = (weigh: (resource: ActiveResource) => number): number => {
     const total = (name: NodeName): number =>
       activeResources(replica, name).reduce((sum, resource) => sum + weigh(resource), 0);
@@ -44,11 +66,27 @@ export function raceDelayMs(
   const priorityDelayMs = clusterValue(replica.cib, "priority-fencing-delay");
   if (priorityDelayMs > 0) {
     const lead = leadOver((resource) => priorityOf(replica, resource));
-    if (lead !== 0) return lead > 0 ? 0 : priorityDelayMs;
+    if (lead !== 0) return lead > 0 ? FIRST : { yields: true, delayMs: priorityDelayMs };
   }
-  if (hasRaceDelays(replica.cib, [node, peer])) return 0;
-  const lead = leadOver(({ isPromoted }) => (isPromoted ? 2 : 1));
-  return lead > 0 || (lead === 0 && node < peer) ? 0 : RACE_DELAY_MS;
+  const protectionMs = (target: NodeName): number =>
+    raceDelayRangeMs(replica.cib, target).reduce((sum, ms) => sum + ms, 0);
+  const hasDelays = hasRaceDelays(replica.cib, [node, peer]);
+  const lead =
+    (hasDelays ? protectionMs(node) - protectionMs(peer) : 0) ||
+    leadOver(({ isPromoted }) => (isPromoted ? 2 : 1));
+  if (lead > 0 || (lead === 0 && node < peer)) return FIRST;
+  return { yields: true, delayMs: hasDelays ? 0 : RACE_DELAY_MS };
+}
+
+/**
+ * Returns the delay of a node in this role. Failed devices lengthen it, so that the peer has its
+ * full head start after it has given up on them.
+ */
+export function raceDelayMs({ yields, delayMs }: RaceRole, setback: Setback): number {
+  if (!yields) return 0;
+  if (!setback.needsRetry) return setback.stuckMs + delayMs;
+  // The devices' own delays precede only the first try of a command, and may have run out
+  return setback.stuckMs + RETRY_PAUSES_MS.at(-1)! + (delayMs === 0 ? RACE_DELAY_MS : delayMs);
 }
 
 function activeResources({ cib }: Replica, node: NodeName): readonly ActiveResource[] {

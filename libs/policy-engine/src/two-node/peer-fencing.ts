@@ -12,13 +12,13 @@ import {
   takeoverPlan,
 } from "@quorate/fencing-gateway";
 import type { Command, Replica } from "@quorate/replica";
-import { disprovedDevices } from "../dc/fencing/dc-fencing.ts";
 import { type DcFencingContext, FenceOperation } from "../dc/fencing/fence-operation.ts";
 import { GatewaySelection } from "../dc/fencing/gateway-selection.ts";
 import { withoutUnwatchedSbd } from "../dc/fencing/sbd-fencing.ts";
 import type { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import type { DcEffect } from "../io/effects.ts";
 import type { StepOutput } from "../io/step-output.ts";
+import { disprovedDevices } from "../state-queries/disproved-devices.ts";
 import { orderedAction } from "../state-queries/manual-fencing.ts";
 
 type Started = Extract<Command, { kind: "fenceStarted" }>;
@@ -97,7 +97,9 @@ export class PeerFencing {
 
   #perform(effects: readonly DcEffect[]): void {
     for (const effect of effects) {
-      if (effect.kind === "fenceRequest" || effect.kind === "log") this.#out.effect(effect);
+      if (effect.kind === "fenceRequest")
+        this.#out.effect({ ...effect, request: { ...effect.request, isUnshared: true } });
+      else if (effect.kind === "log") this.#out.effect(effect);
       else if (effect.kind === "propose" && effect.command.kind === "fenceEnded")
         this.ended = effect.command;
     }

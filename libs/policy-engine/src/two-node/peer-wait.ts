@@ -16,21 +16,13 @@ import type { TwoNodeContext } from "./context.ts";
  */
 type Cause = "silent" | "unseen" | "leaderless";
 
-/**
- * The longest time for which the race delay waits for a fence device to answer. While the whole
- * network is down, both nodes would otherwise keep trying, and succeed together when it returns.
- */
-const DEVICE_WAIT_MS = 60_000;
-
 interface Episode {
   readonly id: number;
   readonly cause: Cause;
   /** On the `RunningClock`, like the other times. */
   readonly sinceMs: number;
-  /** The earliest time from which the race delay counts. A failed fencing moves it. */
+  /** The earliest time from which the race delay counts. Failures move it. */
   delayFromMs: number;
-  /** True once a fence device has answered a status query. */
-  hasDeviceAnswered: boolean;
   /** Why the wait was ended early, or null if it was not. */
   endedBy: string | null;
 }
@@ -55,6 +47,22 @@ export class PeerWait {
     return this.#episode !== null && this.#episode.cause !== "leaderless";
   }
 
+  /** The number of the current wait. Call only while `isOpen`. */
+  get episode(): number {
+    return this.#episode!.id;
+  }
+
+  /** True if the wait was ended early, so that there is no race. */
+  get isEnded(): boolean {
+    return this.#episode !== null && this.#episode.endedBy !== null;
+  }
+
+  /** True if only the race delay, or a pause after a failure, is left. Call only while `isOpen`. */
+  get isPeerOverdue(): boolean {
+    const { cause, sinceMs } = this.#episode!;
+    return this.#clock.runningMs >= sinceMs + this.#allowanceMs(cause);
+  }
+
   /** Call in every step. `peer` is undefined if there is no peer to wait for. */
   update(peer: PeerReport | undefined, nowMs: MonotonicMs): void {
     const { config, observations } = this.#context;
@@ -64,8 +72,7 @@ export class PeerWait {
     this.#episodes += 1;
     const sinceMs = this.#clock.runningMs - (cause === "silent" ? (config.deadTimeMs ?? 600) : 0);
     const start = { id: this.#episodes, sinceMs, delayFromMs: this.#clock.runningMs };
-    this.#episode =
-      cause === null ? null : { ...start, cause, hasDeviceAnswered: false, endedBy: null };
+    this.#episode = cause === null ? null : { ...start, cause, endedBy: null };
   }
 
   /** Returns the state of the wait. `delayMs` is this node's delay in a fence race. */
@@ -79,23 +86,15 @@ export class PeerWait {
     return { node, episode: episode.id, silentMs: runningMs - episode.sinceMs, leftMs };
   }
 
-  /** Call when a fence device has reported the peer's power status. */
-  onDeviceAnswer(): void {
-    if (this.#episode !== null) this.#episode.hasDeviceAnswered = true;
+  /** Keeps the race delay from running. Call in every step in which no fence device answers. */
+  holdDelay(): void {
+    const episode = this.#episode!;
+    episode.delayFromMs = Math.max(episode.delayFromMs, this.#clock.runningMs);
   }
 
-  /** Keeps the race delay from running until a fence device has answered. Call in every step. */
-  awaitDevice(): void {
-    const episode = this.#episode;
-    const { runningMs } = this.#clock;
-    if (episode === null || !this.isSilent || episode.hasDeviceAnswered) return;
-    if (runningMs - episode.sinceMs > DEVICE_WAIT_MS) return;
-    episode.delayFromMs = Math.max(episode.delayFromMs, runningMs);
-  }
-
-  /** Ends the wait, because the fence device reports that the peer is off. */
+  /** Ends the wait for a silent peer, because the fence device reports that the peer is off. */
   end(episode: number, why: string): void {
-    if (this.#episode?.id === episode) this.#episode.endedBy ??= why;
+    if (this.isSilent && this.#episode?.id === episode) this.#episode.endedBy ??= why;
   }
 
   /** Ends the wait if the peer is silent. */

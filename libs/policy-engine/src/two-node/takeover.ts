@@ -3,18 +3,19 @@
  * the sole voter. Source: docs/adr/0029-two-nodes.md, rules 1 to 5.
  */
 import type { Authority, BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
-import { type FenceLevel, type FenceReply, canConfirm } from "@quorate/fencing-gateway";
+import type { FenceLevel, FenceReply } from "@quorate/fencing-gateway";
 import type { MembershipReport, PeerReport } from "@quorate/membership";
 import type { LogPosition } from "@quorate/raft";
 import { type Command, hasFenceIntent } from "@quorate/replica";
 import { membersOf } from "../consensus/member-identity.ts";
-import { PowerChecks } from "../dc/fencing/query-suspect-power-state.ts";
 import { LastHeartbeats } from "../dc/fencing/watchdog-countdown.ts";
 import { StaleReports } from "../dc/view/stale-reports.ts";
 import type { Suspect } from "../liveness/pause-allowances.ts";
 import { isCaughtUpMember } from "../state-queries/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
-import { raceDelayMs } from "./fence-race.ts";
+import { DeviceWatch } from "./device-watch.ts";
+import type { DistrustedDevices } from "./distrusted-devices.ts";
+import { FIRST, RETRY_PAUSES_MS, type RaceRole, raceDelayMs, raceRole } from "./fence-race.ts";
 import { LogEnd } from "./log-end.ts";
 import { type FenceEnded, PeerFencing, peerFencePlan } from "./peer-fencing.ts";
 import { PeerWait } from "./peer-wait.ts";
@@ -22,11 +23,8 @@ import { type Loss, takeoverEntries } from "./takeover-entries.ts";
 
 /** The membership service reports every second. An older report shows that it hangs or is down. */
 const REPORT_AGE_MS_MAX = 1_500;
-/** The pauses after consecutive failed fencings. The last value repeats. */
-const RETRY_PAUSES_MS: readonly number[] = [500, 1_000, 2_000, 4_000, 8_000, 15_000];
 /** After a successful fencing, heartbeats of the fenced boot must stop within this time. */
 const LAST_HEARTBEAT_MS = 3_000;
-const NO_DEVICES: ReadonlySet<string> = new Set();
 
 /** In the phases `fencing` and `fenced`, this node ignores the peer's policy-engine. */
 type Phase =
@@ -45,7 +43,7 @@ type Phase =
 interface Tactics {
   readonly position: LogPosition;
   readonly plan: readonly FenceLevel[];
-  readonly delayMs: number;
+  readonly role: RaceRole;
   /** True if a DC has already decided to fence the peer. */
   readonly hasIntent: boolean;
 }
@@ -54,7 +52,7 @@ export interface TakeoverProgress {
   readonly isFencing: boolean;
   /** The wait for the peer, or null if this node is not going to fence it. */
   readonly suspect: Suspect | null;
-  /** The last failed fencing since the peer became unresponsive. */
+  /** Why the peer, which is overdue, could not be fenced so far. */
   readonly failure: string | null;
 }
 
@@ -62,24 +60,23 @@ export class Takeover {
   readonly #context: TwoNodeContext;
   readonly #logEnd: LogEnd;
   readonly #wait: PeerWait;
-  readonly #checks: PowerChecks;
+  readonly #devices: DeviceWatch;
+  readonly #distrusted: DistrustedDevices;
   readonly #heartbeats = new LastHeartbeats();
   readonly #staleReports = new StaleReports();
   #phase: Phase = { kind: "idle" };
   #tactics: Tactics | null = null;
   #suspect: Suspect | null = null;
   #failure: { readonly count: number; readonly detail: string } | null = null;
-  /** The devices that reported a boot of the peer as off while it kept sending heartbeats. */
-  #distrusted: { readonly bootId: BootId | null; readonly ids: readonly string[] } | null = null;
-  #fencings = 0;
+  /** Why no fence device answers, once that alone keeps this node from fencing. */
+  #outage: string | null = null;
 
-  constructor(context: TwoNodeContext) {
-    const { config, replica } = context;
+  constructor(context: TwoNodeContext, distrusted: DistrustedDevices) {
     this.#context = context;
     this.#logEnd = new LogEnd(context);
     this.#wait = new PeerWait(context);
-    const name = `${config.session}/peer`;
-    this.#checks = new PowerChecks({ node: config.node, name, replica, recentChecks: new Map() });
+    this.#devices = new DeviceWatch(`${context.config.session}/peer`);
+    this.#distrusted = distrusted;
   }
 
   /**
@@ -91,8 +88,14 @@ export class Takeover {
   }
 
   get progress(): TakeoverProgress {
-    const failure = this.#failure?.detail ?? null;
+    const failure = this.#outage ?? this.#failure?.detail ?? null;
     return { isFencing: this.ignoresPeer, suspect: this.#suspect, failure };
+  }
+
+  /** The wait for a silent peer that this node has not yet tried to fence, or null. */
+  get awaitedPeer(): Suspect | null {
+    const { isFencing, suspect, failure } = this.progress;
+    return this.#wait.isSilent && !isFencing && failure === null ? suspect : null;
   }
 
   /** True if this node may continue alone once its peer is off (rules 1 and 2). */
@@ -116,8 +119,7 @@ export class Takeover {
 
   onFenceReply(reply: FenceReply, time: Time): void {
     if (this.#phase.kind === "fencing") this.#phase.fencing.onReply(reply, time);
-    if (reply.outcome === "succeeded" && reply.powered !== null) this.#wait.onDeviceAnswer();
-    const off = this.#checks.onReply(reply, time);
+    const off = this.#devices.onReply(reply, time.nowMs);
     if (off !== null) this.#wait.end(off.episode, `powered off according to ${off.devices}`);
   }
 
@@ -148,21 +150,41 @@ export class Takeover {
     if (peer === null || !this.#wait.isOpen) {
       this.#failure = null;
       this.#logEnd.forget();
+      this.#devices.forgetFailures();
     }
-    const isWaiting = peer !== null && this.#wait.isOpen && this.canFence(peer);
-    const tactics = isWaiting ? this.#tacticsFor(peer) : null;
-    if (tactics?.hasIntent === true && this.#failure === null)
-      this.#wait.endSilence("it was being fenced");
-    if (tactics !== null && tactics.delayMs > 0 && hasStatus(tactics.plan))
-      this.#wait.awaitDevice();
-    const before = this.#suspect;
-    const suspect =
-      tactics === null ? null : this.#wait.suspect(peer!, tactics.delayMs, time.nowMs);
+    if (peer !== null && this.#wait.isOpen && this.canFence(peer))
+      return this.#countDown(peer, time);
+    this.#suspect = null;
+    this.#outage = null;
+    this.#devices.stop();
+  }
+
+  #countDown(peer: NodeName, time: Time): void {
+    const { nowMs } = time;
+    const [wait, devices] = [this.#wait, this.#devices];
+    const { plan, role, hasIntent } = this.#tacticsFor(peer);
+    if (hasIntent && this.#failure === null) wait.endSilence("it was being fenced");
+    devices.follow({ node: peer, episode: wait.episode }, plan, this.#logEnd.state);
+    const yields = role.yields && !wait.isEnded;
+    if (yields && !devices.isAnswering) wait.holdDelay();
+    const suspect = wait.suspect(peer, raceDelayMs(role, devices.setback), nowMs);
     this.#suspect = suspect;
-    if (suspect === null && before === null) return;
-    const isDue = suspect?.leftMs === 0 && this.#isReportCurrent(suspect.node, time.nowMs);
-    this.#checkPower(suspect !== null && this.#wait.isSilent && !isDue ? [suspect] : [], time);
-    if (isDue) this.#fence(suspect, tactics!.plan, time);
+    this.#noteOutage(peer, yields && wait.isPeerOverdue ? devices.failure : null);
+    const isDue = suspect.leftMs === 0 && (!yields || devices.isCurrent(nowMs));
+    if (isDue && this.#isReportCurrent(peer, nowMs))
+      return this.#fence(suspect, role.yields ? devices.usableLevels : plan, time);
+    // Every election opens a wait for a peer that sends heartbeats, and needs no query
+    if (!wait.isSilent && !(yields && wait.isPeerOverdue)) return;
+    const round = { suspect, yields, replica: this.#logEnd.state, authority: this.#authority };
+    const request = devices.nextQuery(round, nowMs);
+    const { config, out } = this.#context;
+    if (request !== null) out.effect({ kind: "fenceRequest", gateway: config.node, request });
+  }
+
+  #noteOutage(peer: NodeName, detail: string | null): void {
+    const outage = detail === null ? null : `no fence device answers (${detail})`;
+    if (outage !== null && this.#outage === null) this.#logFailure(peer, outage);
+    this.#outage = outage;
   }
 
   /** False if the peer may have resumed since the last membership report. */
@@ -172,13 +194,6 @@ export class Takeover {
     return !this.#context.stores.hasSentSince(peer, reportedAtMs);
   }
 
-  #checkPower(suspects: readonly Suspect[], time: Time): void {
-    const { config, out } = this.#context;
-    const query = { suspects, members: [config.node], devicesInUse: NO_DEVICES };
-    for (const effect of this.#checks.advance({ ...query, authority: this.#authority }, time))
-      if (effect.kind === "fenceRequest") out.effect(effect);
-  }
-
   #fence({ node: target }: Suspect, plan: readonly FenceLevel[], time: Time): void {
     const { config, out } = this.#context;
     const { node, session } = config;
@@ -186,8 +201,9 @@ export class Takeover {
     if (out.hasRaftMessages) return;
     const loss = { ...this.#lossOf(target, time), reason: this.#wait.reason };
     const { reason } = loss;
-    this.#fencings += 1;
-    const fenceId = `takeover.${session}.${this.#fencings}.${target}`;
+    // The gateway answers a known id from its ledger. A counter would restart with this object
+    const fenceId = `takeover.${session}.${Math.round(time.nowMs)}.${target}`;
+    this.#devices.stop();
     out.log("warn", "fencing the peer in order to continue alone", { node: target, reason });
     // An entry appended from now on could reach the peer's next boot without the takeover
     out.raft({ kind: "stepDown" });
@@ -210,8 +226,7 @@ export class Takeover {
     }
     phase.succeededAtMs ??= time.nowMs;
     if (time.nowMs - phase.succeededAtMs < LAST_HEARTBEAT_MS) return;
-    const ids = [...this.#distrustedFor(started.bootId), ...(ended.device?.split(",") ?? [])];
-    this.#distrusted = { bootId: started.bootId, ids };
+    this.#distrusted.add(started.bootId, ended.device?.split(",") ?? []);
     this.#tactics = null;
     const device = ended.device ?? "the fence device";
     this.#fail(
@@ -236,10 +251,6 @@ export class Takeover {
     return this.#context.observations.report?.peers.find(({ node }) => node === peer);
   }
 
-  #distrustedFor(bootId: BootId | null): readonly string[] {
-    return this.#distrusted?.bootId === bootId ? this.#distrusted.ids : [];
-  }
-
   /** True if heartbeats still arrive from the boot that was fenced. */
   #isHeard({ target, bootId }: Pick<PeerFencing["started"], "target" | "bootId">): boolean {
     const seen = this.#seen(target);
@@ -257,6 +268,10 @@ export class Takeover {
     this.#failure = { count: count + 1, detail };
     this.#phase = { kind: "idle" };
     this.#wait.restartDelay(RETRY_PAUSES_MS[Math.min(count, RETRY_PAUSES_MS.length - 1)]!);
+    this.#logFailure(peer, detail);
+  }
+
+  #logFailure(peer: NodeName, detail: string): void {
     const message = `cannot fence the peer. Power it off, then run: quorate fence confirm ${peer}`;
     this.#context.out.log("error", message, { node: peer, why: detail });
   }
@@ -294,14 +309,9 @@ export class Takeover {
     const boot = { node: peer, bootId: state.nodes.get(peer)?.bootId ?? "" };
     const { node } = this.#context.config;
     // There is no race with a peer that may not take over
-    const delayMs = isCaughtUpMember(state, boot) ? raceDelayMs(state, { node, peer }) : 0;
-    const plan = peerFencePlan(state, peer, this.#distrustedFor(boot.bootId));
-    this.#tactics = { position, plan, delayMs, hasIntent: hasFenceIntent(state, boot) };
+    const role = isCaughtUpMember(state, boot) ? raceRole(state, { node, peer }) : FIRST;
+    const plan = peerFencePlan(state, peer, this.#distrusted.of(boot.bootId));
+    this.#tactics = { position, plan, role, hasIntent: hasFenceIntent(state, boot) };
     return this.#tactics;
   }
-}
-
-/** True if the power status can be read through some level of the plan. */
-function hasStatus(plan: readonly FenceLevel[]): boolean {
-  return plan.some((level) => level.every((part) => part.some(canConfirm)));
 }

@@ -12,6 +12,7 @@ import type { Hello } from "../io/store-identity.ts";
 import { RecentContacts } from "../liveness/fence-confirmation-guard.ts";
 import { isCaughtUpMember, twoNodePeer } from "../state-queries/two-node-mode.ts";
 import type { TwoNodeContext } from "./context.ts";
+import { DistrustedDevices } from "./distrusted-devices.ts";
 import { PeerVote } from "./peer-vote.ts";
 import { SoleVoterStart } from "./sole-voter-start.ts";
 import { Takeover } from "./takeover.ts";
@@ -20,6 +21,7 @@ import { type TwoNodeStatus, describeTwoNodes } from "./two-node-status.ts";
 export class TwoNodeMode {
   readonly takeover: Takeover;
   readonly #context: TwoNodeContext;
+  readonly #distrusted: DistrustedDevices;
   readonly #vote: PeerVote;
   readonly #start: SoleVoterStart;
   readonly #rivals = new RecentContacts();
@@ -29,7 +31,8 @@ export class TwoNodeMode {
 
   constructor(context: TwoNodeContext) {
     this.#context = context;
-    this.takeover = new Takeover(context);
+    this.#distrusted = new DistrustedDevices(context);
+    this.takeover = new Takeover(context, this.#distrusted);
     this.#vote = new PeerVote(context);
     this.#start = new SoleVoterStart(context);
   }
@@ -163,6 +166,11 @@ export class TwoNodeMode {
   /** Returns the commands that the DC must propose. Call between changes of the member list. */
   dcCommands(time: Time): readonly Command[] {
     return this.#peer === null ? [] : this.#vote.due(this.#peer, time);
+  }
+
+  /** Returns the commands that report distrusted devices. Call only while a leader is known. */
+  unreported(time: Time): ReturnType<DistrustedDevices["unreported"]> {
+    return this.#peer === null ? [] : this.#distrusted.unreported(this.#peer, time);
   }
 
   mayPromote(learner: NodeName): boolean {

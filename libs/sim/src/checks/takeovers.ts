@@ -46,6 +46,8 @@ export class Takeovers {
       throw new Violation(
         `invariant 12: ${from} fences ${target}, and has had no leader since it booted`,
       );
+    if (nodes.get(from)!.engine!.raftStatus.role === "leader")
+      throw new Violation(`invariant 12: ${from} fences ${target}, and still leads`);
     const silentMs = Math.round(queue.nowMs - this.#connectedAtMs);
     const isShownOff = power.shownOffAtMs(target!) >= this.#connectedAtMs;
     const boot = { node: target!, bootId: targetBootId ?? "" };

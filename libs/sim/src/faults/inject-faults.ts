@@ -106,6 +106,7 @@ function begin(
       world.heldUp = prng.below(2) * 3;
       return times(prng.below(3), () => injectRandomFault(context));
     case "failover":
+    case "takeover":
       return;
     case "path":
       times(1, () => breakPath(context));

@@ -233,6 +233,14 @@ const FOUND = [
   { mutation: "absent-learner-promoted", seed: 2, want: /^invariant 12: n\d left cleanly/ },
   { mutation: "sole-voter-does-not-listen", seed: 11, want: /^invariant 1: .* both lead term/ },
   { mutation: "stale-sole-voter-leads", seed: 5, want: /^invariant 1: .* both lead term/ },
+  { mutation: "unapplied-entries-ignored", seed: 27, want: /^invariant 12: n\d should survive/ },
+  { mutation: "leads-while-fencing", seed: 1, want: /^invariant 12: .* and still leads/ },
+  { mutation: "mark-not-cleared", seed: 1, want: /^invariant 12: n\d should survive/ },
+  { mutation: "delay-runs-in-outage", seed: 18, want: /^invariant 12: n\d should survive/ },
+  { mutation: "old-answer-counts", seed: 18, want: /^invariant 12: n\d should survive/ },
+  { mutation: "no-time-to-retry", seed: 16, want: /^invariant 12: n\d should survive/ },
+  { mutation: "old-result-counts", seed: 46, want: /^invariant 3: .* but it still runs/ },
+  { mutation: "distrust-not-stored", seed: 3, want: /^invariant 3: .* but it still runs/ },
 ] as const;
 
 test("every mutation has a seed here", () => {

@@ -7,13 +7,7 @@ import { RACE_DELAY_MS } from "@quorate/policy-engine";
 import { Violation } from "../checks/violation.ts";
 import type { SimNode } from "../sim-node.ts";
 import type { World } from "../world.ts";
-
-const POLL_MS = 50;
-/** Covers the dead time, the fencing, and the starts of all resources. */
-const FAILOVER_MS = 3_000;
-/** Covers a boot, a sole voter's wait for its peer, and a cold start. */
-const RECOVERY_MS = 30_000;
-const SETTLE_MS = 2_500;
+import { FAILOVER_MS, RECOVERY_MS, SETTLE_MS, TwoNodeScript, groupsOn } from "./two-node-script.ts";
 
 type Failure = (victim: SimNode, survivor: SimNode) => void;
 
@@ -25,11 +19,13 @@ export function injectTwoNodeFailures(world: World, prng: Prng): void {
 class TwoNodeFailures {
   readonly #world: World;
   readonly #prng: Prng;
+  readonly #script: TwoNodeScript;
   readonly #nodes: readonly SimNode[];
 
   constructor(world: World, prng: Prng) {
     this.#world = world;
     this.#prng = prng;
+    this.#script = new TwoNodeScript(world);
     this.#nodes = [...world.nodes.values()];
   }
 
@@ -44,7 +40,7 @@ class TwoNodeFailures {
       (victim, survivor) => this.#restoreSoleVoter(victim, survivor),
       () => this.#split(),
     ];
-    this.#awaitReady();
+    this.#script.awaitReady();
     const first = this.#prng.below(2);
     failures[this.#prng.below(failures.length)]!(this.#nodes[first]!, this.#nodes[1 - first]!);
     this.#world.network.heal();
@@ -55,44 +51,48 @@ class TwoNodeFailures {
   #cutPower(victim: SimNode, survivor: SimNode): void {
     const world = this.#world;
     world.note(`${victim.name} loses power at its outlets`);
-    const keeps = this.#keepsRunning(survivor);
+    const keeps = this.#script.keepsRunning(survivor);
     // Status queries are rate-limited, and a failing device has used them up
     const isImmediate = !world.hasSbd && !world.power.hasEverFailed;
     world.power.unplug(victim.name);
     victim.unplugged = true;
     victim.powerOff();
-    this.#awaitAllOn(survivor, isImmediate ? FAILOVER_MS : this.#longestWaitMs, keeps);
+    this.#script.awaitAllOn(
+      survivor,
+      isImmediate ? FAILOVER_MS : this.#script.longestWaitMs,
+      keeps,
+    );
     victim.unplugged = false;
   }
 
   #pauseBriefly(victim: SimNode, survivor: SimNode): void {
     const lastsMs = Math.max(this.#world.pauseToleranceMs - 600, 200);
-    const checks = [this.#keepsRunning(victim), this.#keepsRunning(survivor)];
+    const checks = [this.#script.keepsRunning(victim), this.#script.keepsRunning(survivor)];
     // A watchdog would reset the paused machine
     if (this.#world.watchdogs) return;
     victim.pause({ lastsMs, stopsClock: false, buffered: 2_000, readsFirst: true });
-    this.#run(lastsMs + SETTLE_MS, () => checks.forEach((check) => check()));
+    this.#script.run(lastsMs + SETTLE_MS, () => checks.forEach((check) => check()));
   }
 
   /** The node with more resources survives, and the loser does not fence back after its boot. */
   #split(): void {
     const world = this.#world;
-    const [winner, loser] = this.#nodes.toSorted((a, b) => groupsOn(b) - groupsOn(a));
+    const [winner, loser] = this.#script.byStake;
     world.note("the link is cut");
-    const keeps = this.#keepsRunning(winner!);
-    world.network.part(new Set([winner!.name]), world.names);
-    this.#awaitAllOn(winner!, this.#longestWaitMs - RACE_DELAY_MS, keeps);
-    loser!.powerOn();
-    this.#run(this.#longestWaitMs, keeps);
+    const keeps = this.#script.keepsRunning(winner);
+    world.network.part(new Set([winner.name]), world.names);
+    this.#script.awaitAllOn(winner, this.#script.longestWaitMs - RACE_DELAY_MS, keeps);
+    loser.powerOn();
+    this.#script.run(this.#script.longestWaitMs, keeps);
   }
 
   #rebootCleanly(victim: SimNode, survivor: SimNode): void {
-    const keeps = this.#keepsRunning(survivor);
+    const keeps = this.#script.keepsRunning(survivor);
     const fences = survivor.engine!.replica.fences.length;
-    this.#leave(victim);
+    this.#script.leave(victim);
     victim.powerOff();
-    this.#awaitAllOn(survivor, FAILOVER_MS, keeps);
-    this.#run(SETTLE_MS, keeps);
+    this.#script.awaitAllOn(survivor, FAILOVER_MS, keeps);
+    this.#script.run(SETTLE_MS, keeps);
     const isFenced = survivor.engine!.replica.fences.length > fences;
     if (isFenced) throw new Violation(`invariant 12: ${victim.name} left cleanly, and was fenced`);
   }
@@ -104,10 +104,10 @@ class TwoNodeFailures {
     world.note(`${survivor.name} loses power too, and ${victim.name} boots first`);
     survivor.powerOff();
     victim.powerOn();
-    this.#run(RECOVERY_MS, () => this.#runsNothing(victim));
+    this.#script.run(RECOVERY_MS, () => this.#script.runsNothing(victim));
     victim.powerOff();
     survivor.powerOn();
-    this.#awaitAllOn(survivor, RECOVERY_MS);
+    this.#script.awaitAllOn(survivor, RECOVERY_MS);
   }
 
   /** Nothing moves until a device works again, or an administrator confirms the fencing. */
@@ -115,26 +115,26 @@ class TwoNodeFailures {
     const world = this.#world;
     if (world.hasSbd) return;
     world.note(`all fence devices refuse logins, and ${victim.name} dies`);
-    const keeps = this.#keepsRunning(survivor);
+    const keeps = this.#script.keepsRunning(survivor);
     const before = groupsOn(survivor);
     for (const { id } of world.power.plan.devices) world.power.fail(id, "login");
     victim.unplugged = true;
     victim.powerOff();
-    this.#run(this.#longestWaitMs, keeps);
+    this.#script.run(this.#script.longestWaitMs, keeps);
     if (groupsOn(survivor) > before)
       throw new Violation(`invariant 3: resources moved although ${victim.name} was not fenced`);
     const isConfirmed = this.#prng.below(2) === 0;
     if (isConfirmed)
-      this.#send(survivor, { kind: "fenceConfirmed", target: victim.name, by: "root" });
+      this.#script.send(survivor, { kind: "fenceConfirmed", target: victim.name, by: "root" });
     else world.power.healAll();
-    this.#awaitAllOn(survivor, isConfirmed ? FAILOVER_MS : 2 * RECOVERY_MS, keeps);
+    this.#script.awaitAllOn(survivor, isConfirmed ? FAILOVER_MS : 2 * RECOVERY_MS, keeps);
     world.power.healAll();
     victim.unplugged = false;
   }
 
   /** `quorate fence NODE` takes no longer than a failover, even if the node is the DC. */
   #fenceOnRequest(victim: SimNode, survivor: SimNode): void {
-    const keeps = this.#keepsRunning(survivor);
+    const keeps = this.#script.keepsRunning(survivor);
     const { bootId } = victim;
     const isFenced = (): boolean => {
       const record = survivor.engine!.replica.nodes.get(victim.name)!;
@@ -145,13 +145,13 @@ class TwoNodeFailures {
     const { statusFaults, plan } = this.#world.power;
     if (plan.layout === "one") statusFaults.set("pdu", "false-on");
     this.#world.expectFencing(victim.name);
-    this.#send(survivor, {
+    this.#script.send(survivor, {
       kind: "attribute",
       node: victim.name,
       name: "terminate",
       value: "true",
     });
-    this.#await(
+    this.#script.await(
       `${victim.name} is not fenced`,
       this.#world.hasSbd ? 2 * RECOVERY_MS : FAILOVER_MS,
       isFenced,
@@ -171,93 +171,12 @@ class TwoNodeFailures {
     this.#rebootCleanly(survivor, victim);
     const copy = victim.disk.copy(isBackup);
     survivor.powerOn();
-    this.#awaitReady();
+    this.#script.awaitReady();
     this.#rebootCleanly(victim, survivor);
     world.note(`${victim.name} is restored from a ${isBackup ? "backup" : "snapshot"}`);
     victim.swapDisk(copy);
     world.network.part(new Set([victim.name]), world.names);
     victim.powerOn();
-    this.#run(isBackup ? 15_000 : 3_000, () => this.#runsNothing(victim));
+    this.#script.run(isBackup ? 15_000 : 3_000, () => this.#script.runsNothing(victim));
   }
-
-  /** Acts like `quorate node stop`. */
-  #leave(node: SimNode): void {
-    this.#world.note(`${node.name} is stopped`);
-    this.#send(node, { kind: "attribute", node: node.name, name: "shutdown", value: "1" });
-    const hasNoVote = (): boolean => node.engine?.twoNodes?.phase === "learner";
-    this.#await(`${node.name} has not given up its vote`, RECOVERY_MS, hasNoVote);
-  }
-
-  #send(
-    node: SimNode,
-    order:
-      | { kind: "attribute"; node: string; name: string; value: string }
-      | { kind: "fenceConfirmed"; target: string; by: string },
-  ): void {
-    const requestId = `order-${this.#world.nextNumber()}`;
-    node.request(requestId, { ...order, atMs: node.time().wallMs, requestId }, ({ error }) =>
-      this.#world.note(`${order.kind}: ${error?.message ?? "done"}`),
-    );
-  }
-
-  get #longestWaitMs(): number {
-    const sbdMs = !this.#world.hasSbd ? 0 : RECOVERY_MS;
-    return this.#world.pauseToleranceMs + RACE_DELAY_MS + FAILOVER_MS + sbdMs;
-  }
-
-  #awaitReady(): void {
-    const { groups } = this.#world;
-    const isReady = (): boolean =>
-      this.#nodes.every(({ engine }) => engine?.twoNodes?.phase === "ready") &&
-      this.#nodes.reduce((sum, node) => sum + groupsOn(node), 0) === groups;
-    this.#await("the cluster is not ready for a failover", RECOVERY_MS, isReady);
-    this.#run(SETTLE_MS, () => {});
-  }
-
-  #awaitAllOn(node: SimNode, withinMs: number, check?: () => void): void {
-    const isDone = (): boolean =>
-      groupsOn(node) === this.#world.groups &&
-      Object.keys(node.disk.log.identity.roster ?? {}).join() === node.name &&
-      node.engine?.twoNodes?.phase === "sole-voter";
-    this.#await(`${node.name} does not run everything alone`, withinMs, isDone, check);
-  }
-
-  /** Returns a check that the node neither reboots nor stops a resource that it runs now. */
-  #keepsRunning(node: SimNode): () => void {
-    const { name, bootId } = node;
-    const resources = [...node.active].filter(isGroupMember);
-    return () => {
-      if (!node.powered || node.bootId !== bootId)
-        throw new Violation(`invariant 12: ${name} should survive, and was powered off`);
-      const stopped = resources.find((resource) => !node.active.has(resource));
-      if (stopped !== undefined) throw new Violation(`invariant 12: ${name} stopped ${stopped}`);
-    };
-  }
-
-  #runsNothing({ name, active, engine }: SimNode): void {
-    if (active.size > 0 || engine?.raftStatus.role === "leader")
-      throw new Violation(`invariant 12: ${name} has outdated data, and continues alone`);
-  }
-
-  #await(failure: string, withinMs: number, isDone: () => boolean, check?: () => void): void {
-    const { queue } = this.#world;
-    for (const endMs = queue.nowMs + withinMs; !isDone(); this.#run(POLL_MS, check ?? (() => {})))
-      if (queue.nowMs > endMs)
-        throw new Violation(`invariant 12: after ${withinMs} ms, ${failure}`);
-  }
-
-  #run(lastsMs: number, check: () => void): void {
-    const { queue } = this.#world;
-    for (const endMs = queue.nowMs + lastsMs; queue.nowMs < endMs; check())
-      this.#world.run(queue.nowMs + POLL_MS);
-  }
-}
-
-function isGroupMember(resource: string): boolean {
-  return /^g\d/.test(resource);
-}
-
-/** Returns the number of groups whose last member runs on the node. */
-function groupsOn({ active }: SimNode): number {
-  return [...active].filter((resource) => /^g\d-fs$/.test(resource)).length;
 }

@@ -1,5 +1,8 @@
 /** The mutations (deliberate bugs) of two-node mode: each drops one rule of ADR 0029. */
 import {
+  DeviceWatch,
+  DistrustedDevices,
+  Engine,
   LeaseQuorum,
   PeerVote,
   PeerWait,
@@ -8,6 +11,8 @@ import {
   Takeover,
   TwoNodeMode,
 } from "@quorate/policy-engine";
+import { GatewayLoop } from "@quorate/fencing-gateway";
+import { hasCaughtUpMark, hasFenceIntent } from "@quorate/replica";
 import type { FencingOptions } from "../world/fence-devices.ts";
 import { type Undo, pin, replace } from "./patch-methods.ts";
 import type { Profile } from "./profile.ts";
@@ -24,7 +29,15 @@ export type TwoNodeMutation =
   | "decided-fencing-waits"
   | "absent-learner-promoted"
   | "sole-voter-does-not-listen"
-  | "stale-sole-voter-leads";
+  | "stale-sole-voter-leads"
+  | "unapplied-entries-ignored"
+  | "leads-while-fencing"
+  | "mark-not-cleared"
+  | "delay-runs-in-outage"
+  | "old-answer-counts"
+  | "no-time-to-retry"
+  | "old-result-counts"
+  | "distrust-not-stored";
 
 interface TwoNodeFault {
   readonly fault: string;
@@ -138,17 +151,153 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     fault: "a sole voter that was restored from a backup needs no vote of its peer",
     profile: "failover",
     twoNodes: true,
+    patch: () => dropRaftInputs("doubt"),
+  },
+  "unapplied-entries-ignored": {
+    fault: "one of two nodes judges by its applied entries whether it may take over",
+    profile: "takeover",
+    twoNodes: true,
     patch: () =>
       replace(
         RaftDriver,
-        "step",
+        "entry",
         (original) =>
-          function (this: RaftDriver, inputs) {
-            return original.call(
-              this,
-              inputs.filter(({ kind }) => kind !== "doubt"),
-            );
+          function (this: RaftDriver, index) {
+            const entry = original.call(this, index);
+            return entry === null ? null : { ...entry, data: new Uint8Array(0) };
           },
       ),
   },
+  "leads-while-fencing": {
+    fault: "one of two nodes keeps leading while it fences its peer",
+    profile: "failover",
+    twoNodes: true,
+    patch: () => dropRaftInputs("stepDown"),
+  },
+  "mark-not-cleared": {
+    fault: "a node that has lost and regained its vote still counts as caught up",
+    profile: "takeover",
+    twoNodes: true,
+    patch: keepMarks,
+  },
+  "delay-runs-in-outage": {
+    fault: "the node with less at stake fences although no device has answered",
+    profile: "takeover",
+    twoNodes: true,
+    patch: () =>
+      together(
+        replace(PeerWait, "holdDelay", () => () => {}),
+        replace(DeviceWatch, "isCurrent", () => () => true),
+      ),
+  },
+  "old-answer-counts": {
+    fault: "the node with less at stake fences without a current answer of the device",
+    profile: "takeover",
+    twoNodes: true,
+    patch: () => replace(DeviceWatch, "isCurrent", () => () => true),
+  },
+  "no-time-to-retry": {
+    fault: "after an outage of the devices, the peer gets no time to end its stuck attempt",
+    profile: "takeover",
+    twoNodes: true,
+    patch: () => pin(DeviceWatch, "setback", { stuckMs: 0, needsRetry: false }),
+  },
+  "old-result-counts": {
+    fault: "the gateway answers a takeover with the result of an earlier fencing",
+    profile: "takeover",
+    twoNodes: true,
+    patch: () =>
+      replace(
+        GatewayLoop,
+        "ask",
+        (original) =>
+          function (this: GatewayLoop, request, answer) {
+            const { isUnshared: _, ...shared } = request;
+            return original.call(this, shared, answer);
+          },
+      ),
+  },
+  "distrust-not-stored": {
+    fault: "a restarted policy-engine trusts a device that reported the running peer as off",
+    profile: "takeover",
+    twoNodes: true,
+    patch: keepDistrustInMemory,
+  },
 };
+
+function together(...undos: readonly Undo[]): Undo {
+  return () => undos.forEach((undo) => undo());
+}
+
+function dropRaftInputs(dropped: "doubt" | "stepDown"): Undo {
+  return replace(
+    RaftDriver,
+    "step",
+    (original) =>
+      function (this: RaftDriver, inputs) {
+        return original.call(
+          this,
+          inputs.filter(({ kind }) => kind !== dropped),
+        );
+      },
+  );
+}
+
+/** Lets a member take over if its engine has ever applied a mark. The replicas stay unchanged. */
+function keepMarks(): Undo {
+  const marked = new WeakSet<Engine>();
+  let stepping: Engine | null = null;
+  const isMarkedMember = (engine: Engine): boolean => {
+    const { replica, report } = engine;
+    if (report === null || !marked.has(engine) || hasFenceIntent(replica, report)) return false;
+    return replica.nodes.get(report.node)?.condition === "member";
+  };
+  const step = (engine: Engine, original: Engine["step"], ...input: Parameters<Engine["step"]>) => {
+    if (engine.report !== null && hasCaughtUpMark(engine.replica, engine.report))
+      marked.add(engine);
+    stepping = engine;
+    const effects = original.apply(engine, input);
+    stepping = null;
+    return effects;
+  };
+  return together(
+    replace(
+      Engine,
+      "step",
+      (original) =>
+        function (this: Engine, ...input) {
+          return step(this, original, ...input);
+        },
+    ),
+    replace(
+      Takeover,
+      "isEligible",
+      (original) =>
+        function (this: Takeover) {
+          return original.call(this) || (stepping !== null && isMarkedMember(stepping));
+        },
+    ),
+  );
+}
+
+function keepDistrustInMemory(): Undo {
+  const lists = new WeakMap<DistrustedDevices, readonly string[]>();
+  return together(
+    replace(
+      DistrustedDevices,
+      "add",
+      () =>
+        function (this: DistrustedDevices, _bootId, devices) {
+          lists.set(this, [...(lists.get(this) ?? []), ...devices]);
+        },
+    ),
+    replace(
+      DistrustedDevices,
+      "of",
+      () =>
+        function (this: DistrustedDevices) {
+          return lists.get(this) ?? [];
+        },
+    ),
+  );
+}

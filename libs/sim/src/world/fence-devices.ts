@@ -102,6 +102,8 @@ export class FenceDevices {
   /** Null if the devices allow concurrent logins. */
   #logins: Logins | null = null;
   #hasEverFailed = false;
+  /** The calls that wait for the network to return, or null if it works. */
+  #stalled: (() => void)[] | null = null;
   readonly #shownOffAtMs = new Map<NodeName, number>();
   readonly #inService: () => readonly NodeName[];
   readonly #isFencing: (gateway: NodeName, target: NodeName) => boolean;
@@ -179,7 +181,23 @@ export class FenceDevices {
     this.#faults.delete(device);
   }
 
+  /**
+   * Makes all devices unreachable until `healAll`. Unlike with `unreachable`, a call that has not
+   * timed out by then is retransmitted, and succeeds.
+   */
+  stall(): void {
+    this.#hasEverFailed = true;
+    this.#stalled ??= [];
+  }
+
+  /** The machines whose outlets can be switched and read, but do not power them. */
+  get miswired(): Set<NodeName> {
+    return this.#outlets.miswired;
+  }
+
   healAll(): void {
+    for (const resume of this.#stalled ?? []) this.#queue.after(0, resume);
+    this.#stalled = null;
     this.#faults.clear();
     this.statusFaults.clear();
   }
@@ -243,6 +261,7 @@ export class FenceDevices {
   }
 
   #serve(gateway: NodeName, run: DeviceRun, reply: Answer): void {
+    if (this.#stalled !== null) return this.#stall(this.#stalled, { gateway, run }, reply);
     const answer = this.#noted(gateway, run, reply);
     const isHung = run.target !== null && this.hung.has(run.target);
     const isReached = this.isReachedFrom(gateway, run.device.id);
@@ -277,6 +296,23 @@ export class FenceDevices {
         if (isDone()) after(soonMs, () => this.#act(run));
         return after(soonMs, () => answer(isDone() ? done(null) : unknown("%$&#")));
     }
+  }
+
+  #stall(
+    calls: (() => void)[],
+    { gateway, run }: { readonly gateway: NodeName; readonly run: DeviceRun },
+    reply: Answer,
+  ): void {
+    let isOver = false;
+    const once = (act: () => void) => (): void => {
+      if (!isOver) act();
+      isOver = true;
+    };
+    calls.push(once(() => this.#serve(gateway, run, reply)));
+    this.#queue.after(
+      run.timeoutMs,
+      once(() => reply(unknown("no answer"))),
+    );
   }
 
   #noted(gateway: NodeName, { device, target, action }: DeviceRun, reply: Answer): Answer {

@@ -24,6 +24,8 @@ interface Change {
 const CHANGES_MAX = 16;
 
 export class Outlets {
+  /** The machines that are plugged into outlets other than the configured ones. */
+  readonly miswired: Set<NodeName> = new Set();
   readonly #plan: DevicePlan;
   readonly #now: () => number;
   readonly #machines: PowerSwitch;
@@ -53,7 +55,7 @@ export class Outlets {
   set(device: string, node: NodeName, isOn: boolean): void {
     this.#note(device, node, isOn);
     const life = this.#machines.life(node);
-    const isFed = this.#isFed(node);
+    const isFed = this.miswired.has(node) || this.#isFed(node);
     if (life !== null && !isFed) this.#machines.off(node);
     if (life === null && isFed && isOn) this.#machines.on(node);
   }

@@ -97,6 +97,7 @@ export function fenceRequestToProto(request: FenceRequest): FenceRequestProto {
         ? null
         : milliseconds(request.deviceTimeoutMs, at("device_timeout_ms")),
     advisory: request.isAdvisory === true,
+    unshared: request.isUnshared === true,
   };
 }
 
@@ -114,6 +115,7 @@ export function fenceRequestFromProto(proto: FenceRequestProto): FenceRequest {
       ? { deviceTimeoutMs: proto.deviceTimeoutMs }
       : {}),
     ...(proto.advisory ? { isAdvisory: true } : {}),
+    ...(proto.unshared ? { isUnshared: true } : {}),
   };
 }
 

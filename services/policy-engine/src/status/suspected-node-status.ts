@@ -10,7 +10,10 @@ import { type Engine, secondsText } from "@quorate/policy-engine";
 import type { NodeStatus } from "@quorate/wire";
 import { isTakingOver } from "./two-nodes-status.ts";
 
-export type WaitingSource = Pick<Engine, "allowances" | "replica" | "report" | "twoNodes">;
+export type WaitingSource = Pick<
+  Engine,
+  "allowances" | "replica" | "report" | "suspects" | "twoNodes"
+>;
 
 /**
  * Extends the status of a node with details that are not replicated, such as the time left until
@@ -20,7 +23,7 @@ export function withWaiting(status: NodeStatus, engine: WaitingSource, nowMs: nu
   const { allowances } = engine;
   const announcedMs = Math.round(allowances.expectedPauses.leftMs(status.name, nowMs));
   const known = announcedMs > 0 ? { ...status, expectedPauseLeftMs: announcedMs } : status;
-  const suspect = allowances.suspects.find(({ node }) => node === status.name);
+  const suspect = engine.suspects.find(({ node }) => node === status.name);
   if (suspect !== undefined) {
     const { silentMs, leftMs } = suspect;
     const reason = `silent for ${secondsText(silentMs)}; ${secondsText(leftMs)} left until it is declared lost`;

@@ -1,7 +1,7 @@
 /** Tests what the commands do and print in a cluster of two nodes. */
 import type { QuorateClient } from "@quorate/client";
 import type { ClusterStatus, NodeStatus } from "@quorate/wire";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { fakeCliEnvironment } from "../../../../integration-tests/peers/cli-environment.ts";
 import { fakeClusterStatus } from "../../../../integration-tests/peers/cluster-status.ts";
 import { twoNodesAdvice } from "../bootstrap/two-nodes-advice.ts";
@@ -122,6 +122,19 @@ test("node stop lets a takeover finish before it requests the shutdown", async (
   ];
   expect(await run("node stop")).toBe(0);
   expect(calls.slice(0, 4)).toEqual(["suspecting", "fencing", "sole-voter", "request"]);
+});
+
+test("node stop waits for a takeover as long as --wait allows", async () => {
+  const waiting = statusIn("suspecting", { haveQuorum: false });
+  answers = [waiting, waiting, waiting, statusIn("sole-voter", { peer: LEFT })];
+  // Every status call takes 100 s
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => calls.length * 100_000);
+  onTestFinished(() => clock.mockRestore());
+  expect(await run("node stop")).toBe(0);
+  expect(calls.slice(2, 5)).toEqual(["suspecting", "sole-voter", "request"]);
+  [answers, calls] = [[waiting], []];
+  expect(await run("node stop --wait 50")).toBe(124);
+  expect([calls.includes("request"), errors]).toEqual([false, expect.stringMatching(/no quorum/)]);
 });
 
 test("wait healthy waits for the phase ready, unless the mode is off", async () => {

@@ -18,12 +18,13 @@ type Row = readonly [label: string, text: string];
 const LABEL_MAX = 48;
 
 export function renderBudget(
-  { noticeMs, pauseToleranceMs, raceDelayMs = 0, fencing, groups, warnings }: FailoverBudget,
+  budget: FailoverBudget,
   measured: ReadonlyMap<string, MeasuredFailover>,
   timeText: TimeText,
 ): string {
+  const { noticeMs, pauseToleranceMs, fencing, groups, warnings } = budget;
   const blocks: readonly (readonly Row[])[] = [
-    [...noticeRows(noticeMs, pauseToleranceMs), ...raceRows(raceDelayMs)],
+    [...noticeRows(noticeMs, pauseToleranceMs), ...raceRows(budget)],
     fencingRows(fencing),
     ...groups.map((group) => groupRows(group, measured.get(group.id) ?? null, timeText)),
   ];
@@ -50,10 +51,14 @@ function noticeRows(noticeMs: number, pauseToleranceMs: number): readonly Row[] 
   return [lost, [`  ${tolerance}; less if its fence device reports it off`, ""]];
 }
 
-function raceRows(raceDelayMs: number): readonly Row[] {
-  if (raceDelayMs === 0) return [];
+function raceRows({ raceDelayMs = 0, deviceWaitMs = 0 }: FailoverBudget): readonly Row[] {
+  const waits = [
+    { label: "Until its fence devices have answered", ms: deviceWaitMs },
+    { label: "Until the other node fences it", ms: raceDelayMs },
+  ].filter(({ ms }) => ms > 0);
+  if (waits.length === 0) return [];
   return [
-    ["Until the other node fences it", spanText(raceDelayMs)],
+    ...waits.map(({ label, ms }): Row => [label, spanText(ms)]),
     ["  two nodes: only the node with less at stake waits this long", ""],
   ];
 }

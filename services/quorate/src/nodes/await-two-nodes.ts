@@ -7,13 +7,13 @@ import type { ClusterStatus } from "@quorate/wire";
 
 /** The DC takes the vote with one log entry. The remaining time allows for a leader election. */
 const HANDOVER_SECONDS_MAX = 30;
-/** Covers the default `pause-tolerance` of every platform, the race delay and one fencing. */
-const TAKEOVER_SECONDS_MAX = 120;
 const TAKING_OVER: ReadonlySet<string> = new Set(["listening", "suspecting", "fencing"]);
 
 /**
  * Waits while the connected node is about to continue alone, because it can commit no request until
- * then. Returns the latest status.
+ * then. `pause-tolerance` and the devices' timeouts decide how long that takes, so the only limit
+ * is `seconds`. Returns the latest status.
+ * @throws CommandFailure if the node still has no quorum after that time.
  */
 export async function awaitTakeover(
   cli: Cli,
@@ -31,7 +31,12 @@ export async function awaitTakeover(
     const isElecting = !now.haveQuorum && now.votes.expected === 1;
     return isTakingOver(now) || isElecting ? null : now;
   };
-  return (await pollUntil(poll, { seconds: Math.min(seconds, TAKEOVER_SECONDS_MAX) })) ?? status;
+  const latest = await pollUntil(poll, { seconds });
+  if (latest !== null) return latest;
+  const message =
+    `${status.node} has no quorum after ${seconds} s, so nothing was stopped. ` +
+    "See `quorate status`, and try again when it continues alone";
+  throw new CommandFailure(EXIT.timeout, message);
 }
 
 export interface Handover {

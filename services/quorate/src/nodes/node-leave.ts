@@ -53,7 +53,10 @@ export function addLeaveCommands(node: Command, cli: Cli): void {
 
 async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Promise<number> {
   const client = await cli.client();
+  const startedMs = performance.now();
   const before = await awaitTakeover(cli, await client.status(), wait);
+  // Both waits share one limit, which the timeout of quorate-leave.service exceeds
+  const leftSeconds = Math.max(wait - (performance.now() - startedMs) / 1000, Math.min(wait, 1));
   if (isAwaitingBootstrap(before, wanted)) {
     cli.printText("there is no cluster yet, so there is nothing to stop");
     return EXIT.ok;
@@ -82,7 +85,7 @@ async function stop(cli: Cli, wanted: string | undefined, { wait }: Waiting): Pr
   let printedCount = -1;
   let offlinePolls = 0;
   let latest = before;
-  const outcome = await until(cli, wait, (status) => {
+  const outcome = await until(cli, leftSeconds, (status) => {
     latest = status;
     const node = nodeOf(status, name);
     const isOut = !node.online && !node.pending;

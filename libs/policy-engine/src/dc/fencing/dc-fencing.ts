@@ -14,6 +14,7 @@ import {
 } from "@quorate/fencing-gateway";
 import type { Command, FenceRecord, Replica } from "@quorate/replica";
 import type { DcEffect } from "../../io/effects.ts";
+import { disprovedDevices } from "../../state-queries/disproved-devices.ts";
 import { orderedAction } from "../../state-queries/manual-fencing.ts";
 import { type DcFencingContext, FenceOperation, type TargetStatus } from "./fence-operation.ts";
 import { GatewaySelection } from "./gateway-selection.ts";
@@ -259,16 +260,4 @@ function noDeviceText(replica: Replica, waiting: Waiting): string {
     disabledDevicesGap(replica.cib, waiting.target) ??
     `no fence device can switch ${waiting.target}${watchdogGap(replica, waiting)}`
   );
-}
-
-/**
- * Returns the fence devices that reported the target as off while its current boot kept running.
- * Such a device must be controlling some other machine (decision D5).
- */
-export function disprovedDevices(replica: Replica, target: NodeName): ReadonlySet<string> {
-  const bootId = replica.nodes.get(target)?.bootId ?? null;
-  const wrong = replica.fences.filter(
-    (fence) => fence.target === target && fence.bootId === bootId && fence.contradicted === true,
-  );
-  return new Set(wrong.flatMap(({ device }) => device?.split(",") ?? []));
 }
