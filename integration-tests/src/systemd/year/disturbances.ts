@@ -33,8 +33,8 @@ export interface Impact {
   readonly outageMs: number;
   /** True if the resource group is allowed to restart as a result of the disturbance. */
   readonly mayRestart: boolean;
-  /** True if one running machine may be fenced. Default: false. */
-  readonly mayFence?: boolean;
+  /** The running machine that may be fenced once. Default: none. */
+  readonly mayFence?: string;
   /** Fencings, restarts and other reactions that should not have happened. */
   readonly harm: readonly string[];
 }
@@ -52,7 +52,7 @@ export const DISTURBANCES: Readonly<
     return rideOut(cluster, isServing ? ms : 0, () => machine.pauseDuring(() => sleep(ms)));
   },
 
-  async "switch outage"({ cluster, prng }) {
+  async "switch outage"({ cluster, machine, other, prng, isServing }) {
     const nodes = [...cluster.machines.keys()];
     const isLong = prng.below(3) === 0;
     const ms = draw(prng, isLong ? LONG_MS : SHORT_MS);
@@ -61,10 +61,11 @@ export const DISTURBANCES: Readonly<
     );
     if (!isLong) return rideOut(cluster, ms, () => blockPortsFor(ports));
     await blockPortsFor(ports);
-    // One of two nodes fences the other if it reaches the power switch first: it cannot tell a port
-    // that is still down from a dead peer
-    const mayFence = nodes.length === 2;
-    return { outageMs: Math.max(...Object.values(ports)), mayRestart: true, mayFence, harm: [] };
+    const impact = { outageMs: Math.max(...Object.values(ports)), mayRestart: true, harm: [] };
+    // One of two nodes cannot tell a port that is still down from a dead peer. The node that runs
+    // the group must win
+    const idle = isServing ? other : machine;
+    return nodes.length === 2 ? { ...impact, mayFence: idle.name } : impact;
   },
 
   "disk stall": ({ cluster, machine, other, prng }) =>

@@ -1,6 +1,7 @@
 /**
  * Runs one step of the simulated year, waits for the cluster to settle, and reports any violations.
  */
+import { monitorEventLoopDelay } from "node:perf_hooks";
 import { Prng, reasonOf } from "@quorate/core";
 import type { SystemdCluster } from "../machines/cluster.ts";
 import type { SystemdMachine } from "../machines/machine.ts";
@@ -50,6 +51,8 @@ export async function perform(year: Year, { kind, target, seed }: Step): Promise
   const [fencings, problems] = [cluster.fencings().length, cluster.events.problems().length];
   const startedMs = performance.now();
   cluster.pollingClient.forget();
+  const stalls = monitorEventLoopDelay({ resolution: 100 });
+  stalls.enable();
   let impact = ADMINISTRATION;
   let settleError: string | null = null;
   try {
@@ -58,6 +61,9 @@ export async function perform(year: Year, { kind, target, seed }: Step): Promise
   } catch (error) {
     settleError = reasonOf(error);
   }
+  stalls.disable();
+  const fenced = cluster.fencings().slice(fencings);
+  const allowedAt = fenced.findIndex((line) => line.includes(` ${impact.mayFence}, by `));
   const allowedMs = impact.outageMs + (impact.mayRestart ? gapMsMax : RECONNECT_MS);
   if (kind === "new disk") backups.delete(machine.name);
   const gap = cluster.pollingClient.longest();
@@ -68,13 +74,12 @@ export async function perform(year: Year, { kind, target, seed }: Step): Promise
     gapMs,
     reasons: gap === null || gapMs < NOTICED_MS ? [] : reasonsOf(cluster, gap),
     faults: [
-      ...cluster
-        .fencings()
-        .slice(fencings + (impact.mayFence === true ? 1 : 0))
+      ...fenced
+        .filter((_, at) => at !== allowedAt)
         .map((line) => `switched off while it ran: ${line}`),
       ...cluster.events.problems().slice(problems),
       ...impact.harm,
-      ...(gapMs > allowedMs ? [`no answer for the client for ${Math.round(gapMs / 1000)} s`] : []),
+      ...(gapMs > allowedMs ? [gapText(gapMs, stalls.max / 1e6)] : []),
       ...(settleError === null ? [] : [settleError]),
     ],
     isWhole: settleError === null,
@@ -85,6 +90,13 @@ async function act(kind: StepKind, context: DisturbanceContext): Promise<Impact>
   if (isDisturbance(kind)) return DISTURBANCES[kind](context);
   await ACTIONS[kind](context);
   return ADMINISTRATION;
+}
+
+/** The client runs in this process, so it also gets no answer while the process is starved. */
+function gapText(gapMs: number, stallMs: number): string {
+  const text = `no answer for the client for ${Math.round(gapMs / 1000)} s`;
+  if (stallMs < NOTICED_MS) return text;
+  return `${text}; the test process itself stalled for ${(stallMs / 1000).toFixed(1)} s`;
 }
 
 function reasonsOf({ events }: SystemdCluster, { fromMs, ms }: Gap): readonly string[] {

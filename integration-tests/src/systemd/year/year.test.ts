@@ -44,7 +44,8 @@ test.runIf(HAS_MACHINES && STEPS > 0)(
         const done = await perform(year, step);
         const what = `${String(index + 1).padStart(3)} ${step.kind}, ${done.node}`;
         say(`${what.padEnd(36)} ${seconds(done.tookMs)} s, client waited ${seconds(done.gapMs)} s`);
-        if (done.gapMs > GAP_MS_SHOWN) for (const reason of done.reasons) say(`    ${reason}`);
+        const isShown = done.gapMs > GAP_MS_SHOWN || done.faults.length > 0;
+        if (isShown) for (const reason of done.reasons) say(`    ${reason}`);
         for (const fault of done.faults) say(`    WRONG: ${fault}`);
         faults.push(...done.faults.map((fault) => `${what.trim()}: ${fault}`));
         if (!done.isWhole) break;
