@@ -214,7 +214,7 @@ const FOUND = [
   { mutation: "sbd-old-message-obeyed", seed: 1591, want: /^invariant 12: / },
   {
     mutation: "sbd-wait-outlasts-reboot",
-    seed: 432000368,
+    seed: 311,
     want: /^invariant 8: .* it had been healthy/,
   },
   {

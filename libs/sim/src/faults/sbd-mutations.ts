@@ -103,7 +103,7 @@ export const SBD_FAULTS: Readonly<Record<SbdMutation, SbdFault>> = {
   },
   "sbd-wait-outlasts-reboot": {
     fault: "one of two nodes keeps waiting for SBD when its peer is back",
-    profile: "stalls",
+    profile: "fence",
     twoNodes: true,
     sbd: true,
   },
