@@ -28,7 +28,8 @@ export async function agentsMissingHere(
   const { resourceAgents } = await agentDirectoriesOf(environment);
   const ofOcf = uses.filter(({ standard }) => standard === "ocf");
   const messages: string[] = [];
-  for (const [name, users] of Map.groupBy(ofOcf, (use) => use.name)) {
+  for (const name of new Set(ofOcf.map((use) => use.name))) {
+    const users = ofOcf.filter((use) => use.name === name);
     const agent = { provider: users[0]?.provider ?? "heartbeat", type: users[0]?.type ?? "" };
     if ((await findOcfAgent(agent, resourceAgents)) !== null) continue;
     const resources = users.map(({ resource }) => resource).join(", ");
