@@ -29,17 +29,17 @@ function role(value: string): Subcommand {
 function moving(flag: string): Subcommand {
   return {
     usage: "RESOURCE [NODE] [LIFETIME] [force]",
-    make(args) {
+    make(args, flags) {
       const [resource, ...rest] = args;
       if (resource === undefined) return null;
       const isSpan = (word: string): boolean => /^P[T\d]/.test(word);
       const nodes = rest.filter((word) => !isSpan(word) && word !== "force");
       const span = rest.find(isSpan);
-      if (nodes.length > 1) return null;
+      if (nodes.length > 1 || rest.filter(isSpan).length > 1) return null;
       const [node] = nodes;
       const where = node === undefined ? [] : ["-N", node];
       const lifetime = span === undefined ? [] : ["-u", span];
-      const force = rest.includes("force") ? ["--force"] : [];
+      const force = flags.force || rest.includes("force") ? ["--force"] : [];
       return calls(tool("crm_resource", flag, "-r", resource, ...where, ...lifetime, ...force));
     },
   };
@@ -74,6 +74,7 @@ function attributes(kind: string | null): Subcommand {
 
 function failCount([resource, verb, node, value, ...more]: readonly string[]): Meaning | null {
   if (resource === undefined || node === undefined || more.length > 0) return null;
+  if ((verb === "set") !== (value !== undefined)) return null;
   const target = ["-r", resource, "-N", node];
   if (verb === "show") return calls(tool("crm_failcount", "-G", ...target));
   if (verb === "delete" || (verb === "set" && value === "0")) {

@@ -7,7 +7,14 @@ export interface Subcommand {
   /** The arguments, as shown in the usage line. */
   readonly usage: string;
   /** Translates the subcommand's arguments. Returns null if the arguments are invalid. */
-  readonly make: (args: readonly string[]) => Meaning | null;
+  readonly make: (args: readonly string[], flags: GlobalFlags) => Meaning | null;
+}
+
+/** The flags between `crm` and the command. */
+export interface GlobalFlags {
+  readonly force: boolean;
+  /** True if the command returns only when the cluster has carried out the change. */
+  readonly wait: boolean;
 }
 
 export type Meaning =

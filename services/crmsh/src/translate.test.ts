@@ -26,6 +26,25 @@ test("lists the skipped steps after a failure", async () => {
   ]);
 });
 
+test.each([
+  "resource stop web --help",
+  "node fence -h",
+  "node attribute n1 set a --help",
+  "node -h",
+])("crm %s only prints help", async (line) => {
+  let out = "";
+  const environment = fakeCliEnvironment({ write: (text: string) => void (out += text) });
+  const code = await runCrmsh(translate(line.split(" "))!, environment, async () => 99);
+  expect([code, out]).toEqual([0, expect.stringMatching(/^(?:usage: )?crm /)]);
+});
+
+test("crm -w does not wait for a CIB file", async () => {
+  const environment = fakeCliEnvironment({ env: { CIB_file: "cib.xml" } });
+  const run = async (args: readonly string[]): Promise<number> =>
+    args.includes("--wait") ? 124 : 0;
+  expect(await runCrmsh(translate(["-w", "node", "standby"])!, environment, run)).toBe(0);
+});
+
 describe("crm", () => {
   test.each([
     ["status", "crm crm_mon -1"],
@@ -57,6 +76,12 @@ describe("crm", () => {
     ["cib new test", "crm crm_shadow -c test"],
     ["cib new test empty", "crm crm_shadow -e test"],
     ["cib commit test", "crm crm_shadow -C test --force"],
+    ["-w node standby", "crm crm_standby -v on; crm crm_resource --wait"],
+    ["-Fw configure delete a", "configure delete a; crm crm_resource --wait"],
+    ["-w configure --dry-run delete a", "configure --dry-run delete a"],
+    ["-w resource status", "crm crm_resource -L"],
+    ["-F resource move web n2", "crm crm_resource -M -r web -N n2 --force"],
+    ["resource meta web set priority -5", "crm crm_resource -r web -m -p priority -v -5"],
     ["crm_mon -1", "not a crmsh command"],
     ["cibadmin -Q", "not a crmsh command"],
   ])("%s", (line, want) => expect(meaningOf(line)).toBe(want));
@@ -66,6 +91,14 @@ describe("crm", () => {
     ["resource move", "usage: crm resource move RESOURCE [NODE] [LIFETIME] [force]"],
     ["node standby n1 n2", "usage: crm node standby [NODE] [reboot|forever]"],
     ["cib list", "crm cib takes one of new, reset, use, commit"],
+    ["resource stop web --dry-run", "unknown option --dry-run; usage: crm resource stop"],
+    ["resource stop web -f draft.xml", "unknown option -f"],
+    ["resource move web n2 PT1H P2D", "usage: crm resource move"],
+    ["resource failcount web delete n1 monitor", "usage: crm resource failcount"],
+    ["cib commit test withstatus", "usage: crm cib commit"],
+    ["cib reset test empty", "usage: crm cib reset"],
+    ["cib diff test", "usage: crm cib diff"],
+    ["verify scores", "usage: crm verify"],
     ["ra list", "usage: crm ra list CLASS"],
     ["status nix", "usage: crm status ["],
   ])("%s prints usage help", (line, want) => expect(meaningOf(line).startsWith(want)).toBe(true));

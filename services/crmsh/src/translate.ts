@@ -4,9 +4,19 @@
  */
 import { NODE_COMMANDS } from "./node-commands.ts";
 import { RESOURCE_COMMANDS } from "./resource-commands.ts";
-import { type Meaning, type Subcommand, calls, refused, tool } from "./subcommand.ts";
+import {
+  type GlobalFlags,
+  type Meaning,
+  type Subcommand,
+  calls,
+  refused,
+  tool,
+} from "./subcommand.ts";
 
-export type Translation = Meaning | { readonly kind: "usage"; readonly problem: string };
+export type Translation =
+  | Meaning
+  /** `isAsked` is true if the user asked for the usage with `--help`. */
+  | { readonly kind: "usage"; readonly problem: string; readonly isAsked?: true };
 
 /** Maps the arguments of `crm status` to crm_mon flags. */
 const STATUS_FLAGS: Readonly<Record<string, string>> = {
@@ -55,8 +65,7 @@ const IN_YAML = "nodes, addresses and keys are in quorate.yaml: see deploy/READM
 const TOP_COMMANDS: Readonly<Record<string, Subcommand>> = {
   status: STATUS,
   st: STATUS,
-  configure: { usage: "...", make: (args) => calls(["configure", ...args]) },
-  verify: { usage: "", make: () => calls(["configure", "verify"]) },
+  verify: withoutArguments(["configure", "verify"]),
   ra: AGENTS,
   cluster: refused(
     "use systemctl to start or stop the cluster on a node; " +
@@ -72,30 +81,40 @@ const TOP_COMMANDS: Readonly<Record<string, Subcommand>> = {
 };
 
 const CIB_COMMANDS: Readonly<Record<string, Subcommand>> = {
-  new: ofShadow("-c"),
-  reset: ofShadow("-r"),
-  use: ofShadow("-s"),
-  commit: ofShadow("-C", "--force"),
-  delete: ofShadow("-D", "--force"),
-  diff: { usage: "", make: () => calls(tool("crm_shadow", "-d")) },
+  new: {
+    usage: "NAME [withstatus] [force] [empty]",
+    make([name, ...rest], flags) {
+      // A shadow CIB always has the status
+      const isKnown = rest.every((word) => ["withstatus", "force", "empty"].includes(word));
+      if (name === undefined || !isKnown) return null;
+      const force = flags.force || rest.includes("force") ? "-f" : null;
+      return calls(tool("crm_shadow", rest.includes("empty") ? "-e" : "-c", name, force));
+    },
+  },
+  reset: ofShadow("-r", ["withstatus", "force"]),
+  use: ofShadow("-s", ["withstatus"]),
+  commit: ofShadow("-C", ["force"], "--force"),
+  delete: ofShadow("-D", ["force"], "--force"),
+  diff: withoutArguments(tool("crm_shadow", "-d")),
 };
 
-function ofShadow(flag: string, ...more: readonly string[]): Subcommand {
+/** `implied` lists the optional words that ask for what the command does anyway. */
+function ofShadow(
+  flag: string,
+  implied: readonly string[],
+  ...more: readonly string[]
+): Subcommand {
   return {
     usage: "NAME",
     make: ([name, ...rest]) =>
-      name === undefined || rest.some((word) => !["withstatus", "force", "empty"].includes(word))
+      name === undefined || rest.some((word) => !implied.includes(word))
         ? null
-        : calls(
-            tool(
-              "crm_shadow",
-              flag === "-c" && rest.includes("empty") ? "-e" : flag,
-              name,
-              ...more,
-              ...rest.filter((word) => word === "force").map(() => "-f"),
-            ),
-          ),
+        : calls(tool("crm_shadow", flag, name, ...more)),
   };
+}
+
+function withoutArguments(call: readonly string[]): Subcommand {
+  return { usage: "", make: (args) => (args.length > 0 ? null : calls(call)) };
 }
 
 const LEVELS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
@@ -104,32 +123,59 @@ const LEVELS: Readonly<Record<string, Readonly<Record<string, Subcommand>>>> = {
   cib: CIB_COMMANDS,
 };
 
-/**
- * Matches the global crm flags that Quorate ignores. They are not needed, because translated
- * commands never prompt and always wait.
- */
-const IGNORED = /^(?:-[Fdw]|--(?:force|wait|debug))$/;
+/** Matches the flags that may precede the command. There is no debug output for `-d` to turn on. */
+const GLOBAL_FLAG = /^(?:-[Fdw]+|--(?:force|wait|debug))$/;
+const HELP: ReadonlySet<string> = new Set(["--help", "-h"]);
+const QUERIES = /^(?:status|show|list|locate|operations|constraints|scores)$/;
+/** With `crm -w`, this call follows those of a change. */
+export const WAIT_CALL: readonly string[] = tool("crm_resource", "--wait");
 
 /**
  * Translates one crmsh command line. `args` are the arguments after `crm`. Returns null if `args`
  * are not a crmsh command.
  */
 export function translate(args: readonly string[]): Translation | null {
-  const from = args.findIndex((arg) => !IGNORED.test(arg));
-  const [first = "", ...rest] = from < 0 ? [] : args.slice(from);
-  const name = first.startsWith("conf") && "configure".startsWith(first) ? "configure" : first;
-  if (Object.hasOwn(TOP_COMMANDS, name)) return meaningOf(TOP_COMMANDS[name]!, `crm ${name}`, rest);
+  const from = args.findIndex((arg) => !GLOBAL_FLAG.test(arg));
+  if (from < 0) return null;
+  const has = (flag: RegExp): boolean => args.slice(0, from).some((arg) => flag.test(arg));
+  const flags = { force: has(/^-\w*F|^--force/), wait: has(/^-\w*w|^--wait/) };
+  const [name = "", ...rest] = args.slice(from);
+  if (name.startsWith("conf") && "configure".startsWith(name)) {
+    const isLive = !rest.some((word) => HELP.has(word) || /^--(?:dry-run|file)/.test(word));
+    const isChange = isLive && rest[0] !== "show" && rest[0] !== "verify";
+    return calls(["configure", ...rest], ...(flags.wait && isChange ? [WAIT_CALL] : []));
+  }
+  if (Object.hasOwn(TOP_COMMANDS, name)) {
+    return meaningOf(TOP_COMMANDS[name]!, { command: `crm ${name}`, args: rest, flags });
+  }
   const words = Object.hasOwn(LEVELS, name) ? LEVELS[name]! : null;
   if (words === null) return null;
   const [verb = "", ...behind] = rest;
-  if (Object.hasOwn(words, verb)) return meaningOf(words[verb]!, `crm ${name} ${verb}`, behind);
-  const known = Object.keys(words).join(", ");
-  const found = verb === "" ? "" : `, not ${verb}`;
-  return { kind: "usage", problem: `crm ${name} takes one of ${known}${found}` };
+  if (Object.hasOwn(words, verb)) {
+    const meant = meaningOf(words[verb]!, { command: `crm ${name} ${verb}`, args: behind, flags });
+    const isQuery = name === "cib" || QUERIES.test(verb) || behind[1] === "show";
+    return meant.kind === "calls" && flags.wait && !isQuery
+      ? calls(...meant.calls, WAIT_CALL)
+      : meant;
+  }
+  const problem = `crm ${name} takes one of ${Object.keys(words).join(", ")}`;
+  if (HELP.has(verb)) return { kind: "usage", problem, isAsked: true };
+  return { kind: "usage", problem: verb === "" ? problem : `${problem}, not ${verb}` };
 }
 
-function meaningOf(word: Subcommand, command: string, args: readonly string[]): Translation {
-  const meaning = word.make(args);
-  if (meaning !== null) return meaning;
-  return { kind: "usage", problem: `usage: ${command} ${word.usage}`.trimEnd() };
+interface Line {
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly flags: GlobalFlags;
+}
+
+function meaningOf(word: Subcommand, { command, args, flags }: Line): Translation {
+  const meaning = word.make(args, flags);
+  if (meaning?.kind === "refused") return meaning;
+  const problem = `usage: ${command} ${word.usage}`.trimEnd();
+  if (args.some((arg) => HELP.has(arg))) return { kind: "usage", problem, isAsked: true };
+  // No name starts with a dash, but the value in `ID set NAME VALUE` may
+  const flag = args.find((arg, at) => arg.startsWith("-") && !(at === 3 && args[1] === "set"));
+  if (flag !== undefined) return { kind: "usage", problem: `unknown option ${flag}; ${problem}` };
+  return meaning ?? { kind: "usage", problem };
 }

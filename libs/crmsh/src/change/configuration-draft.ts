@@ -117,7 +117,8 @@ export class ConfigurationDraft {
    */
   delete(ids: readonly Word[]): void {
     const gone = new Set<string>();
-    const isTopology = ({ text }: Word): boolean => /^fencing[_-]topology$/i.test(text);
+    const isTopology = ({ text }: Word): boolean =>
+      /^fencing[_-]topology$/i.test(text) && this.#sectionOf(text) === null;
     if (ids.some(isTopology)) this.#sections.set("fencing-topology", []);
     for (const { text: id, place } of ids.filter((word) => !isTopology(word))) {
       const home = this.#sectionOf(id);

@@ -32,7 +32,8 @@ export function withoutReferences(sections: Sections, ids: ReadonlySet<string>):
   const isGone = (element: XmlElement): boolean => gone.has(attribute(element, "id") ?? "");
   const result = new Map<string, readonly XmlElement[]>();
   for (const [name, entries] of sections) {
-    const left = entries.filter((entry) => !isGone(entry));
+    // Node ids are not XML ids, so a node can have the same id as a deleted element
+    const left = name === "nodes" ? entries : entries.filter((entry) => !isGone(entry));
     if (name === "resources") {
       result.set(
         name,

@@ -155,7 +155,10 @@ function readStatement(words: WordReader): Statement | null {
   const word = words.take("a statement");
   const name = word.text.toLowerCase();
   if (name === "configure" && words.peek() !== null) return readStatement(words);
-  if (SESSION_WORDS.test(name)) return null;
+  if (SESSION_WORDS.test(name)) {
+    skipSessionArguments(name, words);
+    return null;
+  }
   const define = (element: XmlElement): Statement => {
     words.end("the end of the statement");
     return { kind: "define", element, word };
@@ -217,6 +220,14 @@ function readStatement(words: WordReader): Statement | null {
         word.place,
       );
   }
+}
+
+/** Accepts only the arguments that crmsh has, so that no statement on the same line is dropped. */
+function skipSessionArguments(name: string, words: WordReader): void {
+  if (name === "show") words.takeAll();
+  if (name === "cd") words.takeMatch(/./);
+  if (name === "commit") for (const word of ["force", "replace", "force"]) words.takeWord(word);
+  words.end(`the end of the line after ${name}`);
 }
 
 function readMonitorStatement(words: WordReader): Statement {

@@ -86,3 +86,10 @@ test.each([
 ])("uncommitted statements on exit: $name", async ({ typed, changes }) => {
   expect((await type("primitive a Dummy", ...typed)).changes).toEqual(changes);
 });
+
+test("commit with an unknown argument commits nothing", async () => {
+  const { changes, stderr } = await type("primitive a Dummy", "commit --dry-run", "^C");
+  expect(changes).toEqual([]);
+  expect(stderr).toContain("commit does not take --dry-run");
+  expect((await type("primitive a Dummy", "commit force", "^C")).changes).toEqual(["a"]);
+});

@@ -23,6 +23,8 @@ property ...), one per line, then:
 const PROMPT = "configure# ";
 const MORE = "> ";
 const LEAVING = /^(?:quit|exit|bye|end|up|cd)$/;
+/** The arguments of crmsh that change nothing here. */
+const WITH_ARGUMENT = /^(?:commit(?: force| replace)+|cd \S+)$/;
 
 /**
  * Runs the interactive prompt, and returns the exit code of the last command. Ctrl-D commits the
@@ -75,6 +77,12 @@ class Session {
   /** Runs one line of input. Returns true if the session should end. */
   async #execute(text: string): Promise<boolean> {
     const [word = "", ...others] = text.trim().split(/\s+/);
+    const isBare = LEAVING.test(word) || ["commit", "verify", "refresh"].includes(word);
+    if (isBare && others.length > 0 && !WITH_ARGUMENT.test([word, ...others].join(" "))) {
+      this.#print(`${word} does not take ${others.join(" ")}; nothing was done`);
+      this.#exit = EXIT.usage;
+      return false;
+    }
     if (LEAVING.test(word)) {
       if (this.#pending.length > 0 && (await this.#confirmCommit()))
         await this.#commit({ dryRun: false });

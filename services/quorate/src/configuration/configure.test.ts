@@ -292,3 +292,36 @@ describe("a file", () => {
     expect(errors).toContain("quorate cib replace cib.xml");
   });
 });
+
+describe("no word is dropped", () => {
+  test.each([
+    [["verify", "cib.xml"], 64],
+    [["delete", "web", "-f", "draft.xml"], 64],
+    [["commit", "delete", "web"], 65],
+  ])("configure %j is refused", async (args, exit) => {
+    expect([await run(args), operations]).toEqual([exit, []]);
+  });
+
+  test("a statement behind commit on the same line is an error", async () => {
+    expect(await run([], typed(`${VIP}\ncommit delete web\n`))).toBe(65);
+    expect(errors).toContain('expected the end of the line after commit, found "delete"');
+    expect(operations).toEqual([]);
+  });
+
+  test("--dry-run holds for a commit at the prompt", async () => {
+    const lines = ["delete web", "commit", "quit"];
+    const prompt = { ask: async () => ({ line: lines.shift() ?? "quit" }), close: () => {} };
+    expect(await run(["--dry-run"], { isTyped: true, openTypedLines: () => prompt })).toBe(0);
+    expect(out).toContain("Dry run: nothing was changed");
+    expect(operations).toEqual([]);
+  });
+
+  test("deleting a resource named fencing_topology keeps the fencing levels", async () => {
+    const device = "primitive pdu stonith:apc-pdu-snmp params ip=a pcmk_host_list=node1";
+    const text = `${device}\nfencing_topology node1: pdu\nprimitive fencing_topology Dummy\n`;
+    expect(await run([], typed(text))).toBe(0);
+    expect(await run(["delete", "fencing_topology"])).toBe(0);
+    expect(findById(cib.root, "fencing_topology")).toBeNull();
+    expect(serializeCib(cib)).toContain("<fencing-level");
+  });
+});

@@ -79,7 +79,7 @@ async function configure(
   words: readonly string[],
   { file, dryRun = false, outputAs = "text" }: ConfigureOptions,
 ): Promise<number> {
-  const unknown = words.find((word) => word.startsWith("--"));
+  const unknown = words.find((word) => /^--|^-[A-Za-z]$/.test(word));
   if (unknown !== undefined) {
     throw new CommandFailure(EXIT.usage, `unknown option ${unknown} (see configure --help)`);
   }
@@ -95,7 +95,12 @@ async function configure(
         return runSession(cli, typed, {
           show: (ids) => show(cli, target, ids),
           change: (read, how) =>
-            changeCib(cli, target, { read, mode: "create", name: "input", ...how }),
+            changeCib(cli, target, {
+              read,
+              mode: "create",
+              name: "input",
+              dryRun: dryRun || how.dryRun,
+            }),
         });
       }
       const text = await readInputFile("-", cli.environment);
@@ -104,6 +109,9 @@ async function configure(
     case "show":
       return show(cli, target, rest);
     case "verify":
+      if (rest.length > 0) {
+        throw new CommandFailure(EXIT.usage, `verify takes no arguments, found ${rest.join(" ")}`);
+      }
       return verifyCib(cli, target.file ?? undefined, { live: target.file === null });
     case "load": {
       const { mode, from } = loadOf(rest);
