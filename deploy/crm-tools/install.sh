@@ -1,11 +1,13 @@
 #!/bin/sh
 # Installs crm, crm_mon, cibadmin and the other Pacemaker-compatible tools as symlinks to quorate.
-# Never replaces a tool of an installed Pacemaker.
-# usage: install.sh [--remove] [DIR]     (default: /usr/sbin)
+# Without --divert, it never replaces a tool of an installed Pacemaker. With --divert, it moves
+# Pacemaker's tools aside with dpkg-divert, so that pcs and crmsh work on Quorate.
+# usage: install.sh [--divert | --remove] [DIR]     (default: /usr/sbin)
 set -eu
 
 tools="crm crm_mon cibadmin crm_resource crm_standby crm_verify crm_node crm_attribute crm_failcount
-stonith_admin crmadmin crm_simulate crm_diff crm_shadow crm_ticket pacemakerd attrd_updater crm_master"
+stonith_admin crmadmin crm_simulate crm_diff crm_shadow crm_ticket crm_rule pacemakerd attrd_updater
+crm_master"
 self=$(readlink -f "$0")
 home=${self%/deploy/crm-tools/*}
 # Link through /usr/lib/quorate if possible, because an upgrade removes the versioned directory.
@@ -20,24 +22,24 @@ program_of() {
   esac
 }
 
-remove=no
-if [ "${1:-}" = --remove ]; then
-  remove=yes
-  shift
+usage="usage: $0 [--divert | --remove] [DIR]"
+mode=install
+folder=
+for word; do
+  case $mode:$folder:$word in
+  *:--help) echo "$usage" && exit 0 ;;
+  install:*:--remove | install:*:--divert) mode=${word#--} ;;
+  *::[!-]*) folder=$word ;;
+  *) echo "unexpected argument $word; $usage" >&2 && exit 64 ;;
+  esac
+done
+# Also remove links from the previous default directory.
+if [ "$mode" = remove ] && [ -z "$folder" ] && [ -d /usr/local/sbin ]; then
+  "$0" --remove /usr/local/sbin
 fi
 # Default to /usr/sbin, because the kernel runs DRBD's handlers with only system directories in
 # PATH.
-folder=${1:-/usr/sbin}
-case $folder in
--*)
-  echo "usage: $0 [--remove] [DIR]" >&2
-  exit 64
-  ;;
-esac
-# Also remove links from the previous default directory.
-if [ "$remove" = yes ] && [ $# -eq 0 ] && [ -d /usr/local/sbin ]; then
-  "$0" --remove /usr/local/sbin
-fi
+folder=${folder:-/usr/sbin}
 if [ ! -d "$folder" ]; then
   echo "$folder: there is no such directory" >&2
   exit 66
@@ -62,13 +64,52 @@ hidden_by() {
   done
 }
 
+# pcs and crmsh ask this daemon for the parameters of fence devices.
+fencer=/usr/lib/pacemaker/pacemaker-fenced
+# While Pacemaker is not running, crmsh refuses to show the configuration unless this file exists.
+old_cib=/var/lib/pacemaker/cib/cib.xml
+
+if [ "$mode" = divert ]; then
+  if [ "$folder" != /usr/sbin ] || ! command -v dpkg-divert >/dev/null; then
+    echo "--divert needs dpkg-divert, and applies only to /usr/sbin" >&2
+    exit 64
+  fi
+  if grep -Eq ' (@|/run/)(lrmd|crmd)@*$' /proc/self/net/unix; then
+    echo "Pacemaker is running and needs its tools. First run: systemctl mask --now pacemaker" >&2
+    exit 107
+  fi
+  mkdir -p "${fencer%/*}" "${old_cib%/*}"
+  [ -e "$fencer" ] || ln -sf "$home/deploy/crm-tools/pacemaker-fenced" "$fencer"
+  [ -e "$old_cib" ] || (umask 077 && : >"$old_cib")
+elif [ "$mode" = remove ] && [ "$folder" = /usr/sbin ]; then
+  case $(readlink "$fencer" || true) in */deploy/crm-tools/*) rm "$fencer" ;; esac
+  [ -s "$old_cib" ] || rm -f "$old_cib"
+fi
+
+is_diverted() {
+  command -v dpkg-divert >/dev/null && [ "$(dpkg-divert --truename "$1")" = "$1.pacemaker" ]
+}
+
 left=0
 for tool in $tools; do
   link=$folder/$tool
-  if [ "$remove" = yes ]; then
+  if [ "$mode" = divert ]; then
+    case $tool in
+    # Keep crmsh itself, and the program of pacemaker.service.
+    crm | pacemakerd) [ ! -e "$link" ] || continue ;;
+    *) is_diverted "$link" || {
+      ! is_ours "$link" || rm "$link"
+      dpkg-divert --quiet --local --rename --divert "$link.pacemaker" --add "$link"
+    } ;;
+    esac
+  fi
+  if [ "$mode" = remove ]; then
     if is_ours "$link"; then
       rm "$link"
       echo "$link: removed"
+    fi
+    if [ "$folder" = /usr/sbin ] && is_diverted "$link"; then
+      dpkg-divert --quiet --local --rename --remove "$link"
     fi
   elif is_ours "$link"; then
     echo "$link: already installed"

@@ -24,6 +24,7 @@ const AGENT = `#!/bin/sh
 state=$HA_RSCTMP/$OCF_RESOURCE_INSTANCE
 case $1 in
   start | demote) echo unpromoted > $state; crm_master -v 5;;
+  meta-data) echo '<resource-agent name="Thing"><actions><action name="validate-all"/></actions></resource-agent>';;
   promote) echo promoted > $state;;
   stop) rm -f $state;;
   monitor) [ -e $state ] || exit 7; grep -q unpromoted $state || exit 8;;
@@ -75,6 +76,7 @@ async function run(words: readonly string[], stdin = "", own = {}): Promise<RunR
     OCF_RESOURCE_INSTANCE: "db",
     QUORATE_ATTRIBUTES: join(place, "attributes.sock"),
     QUORATE_SOCKET: `unix:${join(place, "policy-engine.sock")}`,
+    QUORATE_CONFIG: join(cluster.machine("node1").place.dir, "quorate.yaml"),
     QUORATE_NODE: process.execPath,
     QUORATE_CLI: installation.program("quorate"),
     ...own,

@@ -35,7 +35,6 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "-D, --delete",
   ],
   crm_report: ["-f, --from=TIME", "-t, --to=TIME"],
-  crm_rule: ["-r, --rule=ID", "-X, --xml-text=XML", "-d, --date=TIME"],
   iso8601: ["-d, --date=TIME"],
 };
 

@@ -18,6 +18,15 @@ const WORDS: Readonly<Record<string, string>> = {
   TIMESPEC: "10s",
   VALUE: "5",
 };
+/** An agent that only the test cluster has, named in each way that crm_resource knows. */
+const AGENT: Readonly<Record<string, string>> = {
+  AGENT: "Thing",
+  CLASS: "ocf",
+  PARAM: "colour=red",
+  PROVIDER: "test",
+  SPEC: "ocf:test:Thing",
+  STD: "ocf:test",
+};
 const CONSTRAINT = '<rsc_location id="tried" rsc="thing" node="node3" score="-INFINITY"/>';
 /** Options whose FILE argument is an output file. */
 const SAVED: ReadonlySet<string> = new Set(["-D", "-I", "--save-output", "--save-graph"]);
@@ -39,8 +48,9 @@ export function expandCall(
 function wordsOf(tool: string, words: readonly string[]): Readonly<Record<string, string>> {
   if (tool === "crm_resource") {
     const isPromoted = words.includes("--master");
-    return { NAME: "priority", ...(isPromoted ? { ID: "db-clone" } : {}) };
+    return { ...AGENT, NAME: "priority", ...(isPromoted ? { ID: "db-clone" } : {}) };
   }
+  if (tool === "stonith_admin") return { AGENT: "apc-pdu-snmp", PARAM: "ip=127.0.0.1" };
   if (tool !== "cibadmin")
     return { NAME: "tried", ...(tool === "crm_attribute" ? { ID: "tried-set" } : {}) };
   const isRemoval = words.some((word) => /^(?:-D|--delete-all)$/.test(word));

@@ -53,8 +53,11 @@ async function configuredPlaces(file: string, env: CliEnvironment["env"]): Promi
   const { loadConfig } = await import("@quorate/runtime");
   // Nodes that share a configuration file set their name and paths in QUORATE_NODE and
   // QUORATE_PATHS_*. Other QUORATE_ variables may be meant for the CLI, so the configuration parser
-  // does not get them.
-  const own = Object.entries(env).filter(([name]) => /^QUORATE_(NODE$|PATHS_)/.test(name));
+  // does not get them. In an agent's environment, QUORATE_NODE is the path of Node.js instead.
+  const own = Object.entries(env).filter(
+    ([name, value = ""]) =>
+      name.startsWith("QUORATE_PATHS_") || (name === "QUORATE_NODE" && !value.startsWith("/")),
+  );
   try {
     const { node, paths } = loadConfig({ file, env: Object.fromEntries(own) });
     return {

@@ -1,8 +1,15 @@
 export { askAgents } from "./agent-metadata.ts";
+export { type AgentQuestion, runAgent } from "./run-agent.ts";
 export { alertAgentWarnings } from "./alert-agents.ts";
 export { changeWarnings } from "./change-warnings.ts";
 export { askFenceAgents } from "./fence-agents.ts";
-export { AGENT_CLASSES, findAgent, installedAgents, metaDataOf } from "./installed-agents.ts";
+export {
+  AGENT_CLASSES,
+  definitionOf,
+  findAgent,
+  installedAgents,
+  metaDataOf,
+} from "./installed-agents.ts";
 export type { AgentClass } from "./installed-agents.ts";
 export { agentsMissingHere } from "./missing-agents.ts";
 export { programWarnings, programsMissingHere } from "./required-programs.ts";

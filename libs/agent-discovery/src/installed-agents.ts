@@ -18,7 +18,7 @@ export const AGENT_CLASSES = ["ocf", "stonith", "systemd", "lsb"] as const;
 export type AgentClass = (typeof AGENT_CLASSES)[number];
 
 /** The directory in which cluster-glue installs plugins such as `external/ipmi`. */
-const PLUGINS = "/usr/lib/stonith/plugins/external";
+export const PLUGINS = "/usr/lib/stonith/plugins/external";
 /** The agent classes to search, in this order, if an agent name is given without a class. */
 const SHORT_CLASSES: readonly AgentClass[] = ["ocf", "stonith"];
 /** The agent classes that the init system manages. Agents of these classes take no parameters. */

@@ -2,6 +2,7 @@ export { injectOperation } from "./inject-operation.ts";
 export type { Injected, PretendedResult } from "./inject-operation.ts";
 export { moveOutlook, moveSubject } from "./move-progress.ts";
 export type { MoveOutlook } from "./move-progress.ts";
+export { dateExpressionPasses, parseDate } from "./read/dates.ts";
 export { FENCING_DISABLED_WARNING } from "./report/warnings.ts";
 export { readState, schedule } from "./schedule.ts";
 export { simulateGraph } from "./simulate.ts";

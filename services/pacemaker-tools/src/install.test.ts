@@ -76,6 +76,14 @@ test("tools of an installed Pacemaker are neither overwritten nor hidden", async
   expect(readdirSync(links)).toStrictEqual(["crm_mon"]);
 });
 
+test("reads the whole command line before it links anything", async () => {
+  expect((await install(links, "--help")).code).toBe(0);
+  expect((await install(links, "--remove")).code).toBe(0);
+  expect((await install(links, "--dry-run")).code).toBe(64);
+  expect((await install(links, peers)).code).toBe(64);
+  expect(readdirSync(links)).toStrictEqual([]);
+});
+
 test("reports a missing directory", async () => {
   const { code, errors } = await install(join(directory, "none"));
   expect(code).toBe(66);

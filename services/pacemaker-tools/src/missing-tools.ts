@@ -8,7 +8,6 @@ export const MISSING_TOOLS: Readonly<Record<string, string>> = {
   crm_error: "docs/errors.md explains the exit codes",
   crm_master: "it is a separate program: deploy/ocf/tools/crm_master",
   crm_report: "quorate report writes one archive of the log, the events and the configuration",
-  crm_rule: "crm_simulate -t DATETIME shows what the cluster would do at that time",
   crm_uuid: "crm_node -i prints the id of this node",
   iso8601: "date -d parses ISO 8601 dates",
   ptest: "use its successor, crm_simulate",

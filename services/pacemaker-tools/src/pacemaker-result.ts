@@ -13,9 +13,12 @@ export const API_VERSION = "2.25";
 const MESSAGES: Readonly<Record<number, string>> = {
   0: "OK",
   1: "Error occurred",
+  3: "Unimplemented",
   64: "Incorrect usage",
   78: "Invalid configuration",
   105: "No such object",
+  110: "Requested item has expired",
+  111: "Requested item is not yet in effect",
 };
 
 export function pacemakerResult(request: string, content: readonly XmlElement[], exit = 0): string {
@@ -25,6 +28,24 @@ export function pacemakerResult(request: string, content: readonly XmlElement[],
     makeElement("status", status),
   ]);
   return serializeXml(result, { indent: true });
+}
+
+/**
+ * Builds a result from XML that is already serialised. Use this for nested elements with text,
+ * which `XmlElement` cannot hold.
+ */
+export function pacemakerRaw(request: string, lines: readonly string[], exit = 0): string {
+  const content = lines.map((line) => `  ${line}\n`).join("");
+  return pacemakerResult(request, [], exit).replace("\n", () => `\n${content}`);
+}
+
+/** Returns the start tag of an element. */
+export function startTag(name: string, attributes: Readonly<Record<string, string>> = {}): string {
+  return `${serializeXml(makeElement(name, attributes)).slice(0, -2)}>`;
+}
+
+export function textElement({ name, attributes = {}, text }: TextElement): string {
+  return `${startTag(name, attributes)}${escapeText(text)}</${name}>`;
 }
 
 export interface TextElement {
@@ -42,10 +63,7 @@ export function pacemakerTexts(
   list: XmlElement,
   items: readonly TextElement[],
 ): string {
-  const inner = items.map(({ name, attributes = {}, text }) => {
-    const tag = serializeXml(makeElement(name, attributes)).slice(0, -2);
-    return `    ${tag}>${escapeText(text)}</${name}>`;
-  });
+  const inner = items.map((item) => `    ${textElement(item)}`);
   const empty = `  ${serializeXml(list)}`;
   const full = [`${empty.slice(0, -2)}>`, ...inner, `  </${list.name}>`].join("\n");
   return pacemakerResult(request, [list]).replace(empty, () => (items.length === 0 ? empty : full));

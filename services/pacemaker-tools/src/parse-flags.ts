@@ -117,13 +117,13 @@ function readShort(arg: string, left: string[], spellings: Spellings): GivenFlag
 
 /**
  * Consumes the next argument as the flag's value. If the value is optional, the next argument is
- * consumed only if it does not start with a dash.
+ * consumed only if it does not start with a dash. `--help` is never a value, so it never acts.
  */
 function valueFrom(word: string, takes: Taking, left: string[]): string | null {
   if (takes === "nothing") return null;
   const [next] = left;
   if (takes === "perhaps" && (next === undefined || next.startsWith("-"))) return null;
-  if (next === undefined) throw new FlagError(`Missing argument for ${word}`);
+  if (next === undefined || next === "--help") throw new FlagError(`Missing argument for ${word}`);
   left.shift();
   return next;
 }

@@ -14,9 +14,11 @@ import {
 } from "@quorate/cli";
 import { visibleText } from "@quorate/terminal";
 import { isQuorateError } from "@quorate/core";
+import { checkUsage } from "./check-usage.ts";
 import { cibFileClient } from "./cib-file/cib-file-client.ts";
-import { HELP_GROUP } from "./common-flags.ts";
+import { HELP_GROUP, OUTPUT_FLAGS } from "./common-flags.ts";
 import { MISSING_TOOLS } from "./missing-tools.ts";
+import { wantsXml } from "./output.ts";
 import { FlagError, parseFlags } from "./parse-flags.ts";
 import { cibFileOf } from "./cib-file/shadow-file.ts";
 import type { CrmTool, GivenFlags, ToolContext } from "./tool.ts";
@@ -98,7 +100,8 @@ async function runTool(
     },
   };
   try {
-    const { given, words } = parse(tool, args);
+    const line = args.map((arg) => (HELP_GROUP.test(arg) ? "--help" : arg));
+    const { given, words } = asUsageError(tool, () => parseFlags(tool.flags, line));
     if (given.has("help")) {
       environment.write(helpText(tool));
       return EXIT.ok;
@@ -108,6 +111,9 @@ async function runTool(
       return EXIT.ok;
     }
     refuseFlags(tool, given, words);
+    asUsageError(tool, () => checkUsage(tool, given));
+    // Refuse an unknown format now, and not after a change has been made
+    if (tool.flags["outputAs"] === OUTPUT_FLAGS.outputAs) wantsXml(given);
     refuseSources(environment.env);
     return await tool.run(given, context);
   } catch (error) {
@@ -157,12 +163,9 @@ function refuseFlags(tool: CrmTool, given: GivenFlags, words: readonly string[])
   }
 }
 
-function parse(tool: CrmTool, args: readonly string[]): ReturnType<typeof parseFlags> {
+function asUsageError<Value>(tool: CrmTool, read: () => Value): Value {
   try {
-    return parseFlags(
-      tool.flags,
-      args.map((arg) => (HELP_GROUP.test(arg) ? "--help" : arg)),
-    );
+    return read();
   } catch (error) {
     if (!(error instanceof FlagError)) throw error;
     throw new CommandFailure(EXIT.usage, `${error.message} (see ${tool.name} --help)`);

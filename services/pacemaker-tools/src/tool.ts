@@ -72,10 +72,25 @@ export interface ToolContext {
   actsAs(command: string): void;
 }
 
+/** The combinations of flags that a tool accepts. check-usage.ts refuses all others. */
+export interface Usage<Name extends string = string> {
+  /** The flags that select what the tool does. At most one may be given. */
+  readonly commands?: readonly Name[];
+  /** The command that runs if none is given. */
+  readonly byDefault?: Name;
+  /** For each flag that only some commands use, those commands. */
+  readonly only?: Readonly<Partial<Record<Name, readonly Name[]>>>;
+  /** Groups of flags of which at most one may be given. */
+  readonly exclusive?: readonly (readonly Name[])[];
+  /** The flags that may be given several times with different values. */
+  readonly repeatable?: readonly Name[];
+}
+
 export interface CrmTool<Name extends string = string> {
   readonly name: string;
   readonly about: string;
   readonly flags: FlagTable<Name>;
+  readonly usage?: Usage<Name>;
   /** If true, the tool connects to the live cluster even when `CIB_shadow` is set. */
   readonly meansCluster?: true;
   /** Runs the tool and returns its exit code. */

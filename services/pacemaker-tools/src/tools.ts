@@ -6,6 +6,7 @@ import { CRM_FAILCOUNT } from "./tools/crm-failcount.ts";
 import { CRM_MON } from "./tools/crm-mon.ts";
 import { CRM_NODE } from "./tools/crm-node.ts";
 import { CRM_RESOURCE } from "./tools/crm-resource.ts";
+import { CRM_RULE } from "./tools/crm-rule.ts";
 import { CRM_SHADOW } from "./tools/crm-shadow.ts";
 import { CRM_SIMULATE } from "./tools/crm-simulate.ts";
 import { CRM_STANDBY } from "./tools/crm-standby.ts";
@@ -31,6 +32,7 @@ export const TOOLS: readonly CrmTool[] = [
   CRM_DIFF,
   CRM_SHADOW,
   CRM_TICKET,
+  CRM_RULE,
   PACEMAKERD,
 ];
 

@@ -23,6 +23,7 @@ import { type CliEnvironment, CommandFailure, EXIT, readInputFile } from "@quora
 import { issueLine } from "@quorate/terminal";
 import { type Issue, QuorateError } from "@quorate/core";
 import type { CibSection } from "@quorate/wire";
+import { isOpenInParent } from "./is-open-in-parent.ts";
 import { keepComments } from "./keep-comments.ts";
 import { transientAttributeXml } from "./transient-attribute.ts";
 
@@ -180,7 +181,8 @@ function contentOf({ root }: Cib, before: string, staysNew: boolean): string {
 async function write(file: string, content: string, environment: CliEnvironment): Promise<void> {
   const path = resolve(environment.env["INIT_CWD"] ?? environment.cwd, file);
   try {
-    await environment.replaceFile(path, content, { keepsOwner: true });
+    if (await isOpenInParent(path)) await environment.writeFile(path, content);
+    else await environment.replaceFile(path, content, { keepsOwner: true });
   } catch (error) {
     const why = (error as NodeJS.ErrnoException).code ?? String(error);
     throw new CommandFailure(EXIT.cannotCreate, `${file} cannot be written: ${why}`);

@@ -2,16 +2,19 @@
  * Implements `crm_resource --cleanup` and `--refresh`, which clear a resource's operation history
  * and probe the resource again.
  */
-import { EXIT } from "@quorate/cli";
+import { EXIT, fetchCib } from "@quorate/cli";
 import type { ResourceGiven } from "./parsed-flags.ts";
+import { knownNode } from "./resolve-resource-and-node.ts";
 import type { ToolContext } from "../tool.ts";
 
 /** Cleans up the given resource or, by default, all failed resources. */
 export async function cleanUp(given: ResourceGiven, context: ToolContext): Promise<number> {
   const id = given.value("resource");
   if (id !== null) return forget([id], given, context);
-  const { failCounts, failedOperations } = await (await context.cli.client()).status();
+  const client = await context.cli.client();
+  const { failCounts, failedOperations } = await client.status();
   const node = given.value("node");
+  if (node !== null) knownNode((await fetchCib(client)).root, node);
   const failed = [...failCounts, ...failedOperations]
     .filter((one) => node === null || one.node === node)
     .map(({ resource }) => resource.replace(/:\d+$/, ""));

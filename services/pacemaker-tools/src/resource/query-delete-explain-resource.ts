@@ -14,19 +14,11 @@ import { CommandFailure, EXIT } from "@quorate/cli";
 import { renderResources } from "@quorate/status-view";
 import type { ResourceGiven } from "./parsed-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
-import { wantsXml } from "../output.ts";
 import type { ToolContext } from "../tool.ts";
 import { resourceId, resourcePath } from "./resolve-resource-and-node.ts";
 
 export async function printXml(given: ResourceGiven, context: ToolContext): Promise<number> {
   const id = resourceId(given);
-  if (wantsXml(given)) {
-    const instead = `cibadmin -Q -A "//*[@id='${id}']"`;
-    throw new CommandFailure(
-      EXIT.usage,
-      `--query-xml does not support --output-as=xml. Use ${instead}`,
-    );
-  }
   const { cib, resources, nodes } = await readMonView(context);
   const owner = resourcePath(cib.root, id).at(-1)!;
   const own = resources.filter((one) => one.id === attribute(owner, "id"));

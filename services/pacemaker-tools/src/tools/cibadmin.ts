@@ -34,6 +34,7 @@ import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
@@ -76,7 +77,7 @@ const FLAGS = {
   ),
   xpath: differs(
     "-A, --xpath=PATH",
-    "select elements by XPath instead of a section",
+    "select elements by XPath; with --scope, only those in that section",
     "only paths with attribute conditions, `and`, `or`, `not`, `contains` and `starts-with` are supported",
   ),
   nodePath: works(
@@ -164,10 +165,29 @@ const SECTIONS: readonly CibSection[] = [
   "status",
 ];
 
+const SCOPED: readonly Command[] = ["query", "create", "modify", "replace", "delete", "deleteAll"];
+const WITH_INPUT: readonly Command[] = ["create", "modify", "replace", "delete", "patch", "md5"];
+
+const USAGE: Usage<keyof typeof FLAGS> = {
+  commands: [...COMMANDS, "features"],
+  only: {
+    section: SCOPED,
+    xpath: SCOPED,
+    nodePath: ["query"],
+    noChildren: ["query"],
+    file: WITH_INPUT,
+    text: WITH_INPUT,
+    pipe: WITH_INPUT,
+    allowCreate: ["modify", "create", "replace"],
+  },
+  exclusive: [["file", "text", "pipe"]],
+};
+
 export const CIBADMIN: CrmTool = {
   name: "cibadmin",
   about: "Reads and changes the configuration of the cluster, the CIB.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     if (given.has("features")) {
       context.cli.print(featureText(context.version));
@@ -240,7 +260,7 @@ async function query(given: Given, { cli }: ToolContext): Promise<number> {
   const path = given.value("xpath");
   const { xml } = await (await cli.client()).cibQuery(path === null ? (section ?? "all") : "all");
   const root = parseText(xml, "the CIB");
-  const found = path === null ? [{ element: root, parent: null }] : matches(root, path);
+  const found = path === null ? [{ element: root, parent: null }] : matches(root, path, section);
   if (found.length === 0) throw nothing(`nothing matches ${path}`);
   if (given.has("nodePath")) {
     for (const match of found) cli.print(pathOf(match));
@@ -268,9 +288,16 @@ function sectionOf(given: Given): CibSection | null {
   );
 }
 
-function matches(root: XmlElement, path: string): readonly XpathMatch[] {
+function matches(
+  root: XmlElement,
+  path: string,
+  section: CibSection | null,
+): readonly XpathMatch[] {
   try {
-    return findByXpath(root, withNodeIds(path, nodeIds({ root }).values()));
+    const found = findByXpath(root, withNodeIds(path, nodeIds({ root }).values()));
+    if (section === null) return found;
+    const inside = new Set(elementsIn(root, section));
+    return found.filter(({ element }) => inside.has(element));
   } catch (error) {
     if (!(error instanceof XpathError)) throw error;
     throw new CommandFailure(EXIT.usage, `--xpath=${path}: ${error.message}`);
@@ -386,14 +413,17 @@ async function remove(given: Given, context: ToolContext, isAll: boolean): Promi
     if (path === null) throw new CommandFailure(EXIT.usage, "--delete-all needs --xpath");
     refuseUnforced(given, "this removes everything that matches");
   }
+  if (path !== null && (given.has("text") || given.has("file") || given.has("pipe"))) {
+    throw new CommandFailure(EXIT.usage, "name what to delete with --xpath or with XML, not both");
+  }
+  const scope = sectionOf(given);
   const pattern = path === null ? parseInput(await inputOf(given, context)) : null;
   const { xml } = await (await cli.client()).cibQuery("all");
   const root = parseText(xml, "the CIB");
-  const scope = scopeOf(root, sectionOf(given));
   const found = (
     pattern === null
-      ? matches(root, path ?? "").map(({ element }) => element)
-      : [...descendants(scope ?? root)].filter((element) => isLike(element, pattern))
+      ? matches(root, path ?? "", scope).map(({ element }) => element)
+      : elementsIn(root, scope).filter((element) => isLike(element, pattern))
   ).slice(0, isAll ? undefined : 1);
   if (found.length === 0) {
     cli.environment.writeError("cibadmin: no matching element: nothing was removed\n");
@@ -489,9 +519,10 @@ function scopeOf(root: XmlElement, section: CibSection | null): XmlElement | nul
   return child(child(root, "configuration") ?? root, section);
 }
 
-function isBelow(root: XmlElement, section: CibSection, element: XmlElement): boolean {
+/** Returns the section's element and all elements in it. A missing section has none. */
+function elementsIn(root: XmlElement, section: CibSection | null): readonly XmlElement[] {
   const scope = scopeOf(root, section);
-  return scope !== null && [...descendants(scope)].includes(element);
+  return scope === null ? [] : [...descendants(scope)];
 }
 
 async function change(
@@ -502,14 +533,15 @@ async function change(
   const input = partOf(await inputOf(given, context), sectionOf(given));
   const xml = parseInput(input);
   const force = given.has("force");
-  if (kind === "replace" && xml.name === "cib") {
+  const path = given.value("xpath");
+  if (kind === "replace" && xml.name === "cib" && (path === null || /^\/\/?cib$/.test(path))) {
     const operation: CibOperation = { kind, section: "all", xml: input.text, force };
     return send(operation, context, input.name);
   }
   const present = await (await context.cli.client()).cibQuery("all");
   const root = parseText(present.xml, "the CIB");
-  const path = given.value("xpath");
-  const target = path === null ? null : (matches(root, path)[0]?.element ?? null);
+  const [match] = path === null ? [] : matches(root, path, sectionOf(given));
+  const target = match?.element ?? null;
   if (path !== null && target === null) throw nothing(`nothing matches ${path}`);
   const expanded = kind === "modify" ? expandCounters(root, xml) : xml;
   const text = expanded === xml || serializeXml(expanded) === serializeXml(xml);
@@ -554,7 +586,10 @@ function operationOf(kind: "create" | "modify" | "replace", change: Change): Cib
       throw new CommandFailure(EXIT.usage, message);
     }
     const named = serializeXml(withAttribute(xml, "id", id));
-    return { kind: "modify", section: homeOf(root, target), xml: named, allowCreate };
+    const where = { section: homeOf(root, target), xml: named };
+    return kind === "modify"
+      ? { kind, ...where, allowCreate }
+      : { kind, ...where, force: given.has("force") };
   }
   if (kind === "modify") {
     const home =
@@ -585,7 +620,10 @@ function creation(section: CibSection | null, { root, target, text }: Change): C
 /** Returns the innermost CIB section that contains the element. */
 function homeOf(root: XmlElement, element: XmlElement): CibSection {
   const inner = SECTIONS.filter((name) => name !== "configuration");
-  return [...inner, "configuration" as const].find((name) => isBelow(root, name, element)) ?? "all";
+  return (
+    [...inner, "configuration" as const].find((name) => elementsIn(root, name).includes(element)) ??
+    "all"
+  );
 }
 
 function homeOfLike(root: XmlElement, xml: XmlElement): CibSection | null {

@@ -16,12 +16,14 @@ import {
 } from "./attribute-store.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { currentOption } from "./option-names.ts";
-import { wantsXml, writeResult } from "../output.ts";
+import { listOptions } from "../options/list-options.ts";
+import { reportingChange, wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult } from "../pacemaker-result.ts";
 import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
@@ -69,20 +71,38 @@ const FLAGS = {
     "-p, --promotion[=RESOURCE]",
     "use this resource's transient promotion score; its own agent may omit the name",
   ),
+  listOptions: differs(
+    "--list-options=TYPE",
+    "describe the cluster options; TYPE is cluster",
+    "as in Pacemaker 3, with Quorate's options",
+  ),
+  all: differs("--all", "with --list-options: list all options", "this is always the case"),
   ...OUTPUT_FLAGS,
   ...generalFlags("-h, --help"),
 } as const;
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
+const USAGE: Usage<keyof typeof FLAGS> = {
+  commands: ["query", "update", "delete", "listOptions"],
+  byDefault: "query",
+  only: { all: ["listOptions"] },
+  exclusive: [["name", "pattern", "promotion", "listOptions"]],
+  // Agents keep a command with default flags in a variable, and override them by appending others
+  repeatable: ["node", "lifetime"],
+};
+
 export const CRM_ATTRIBUTE: CrmTool = {
   name: "crm_attribute",
   about: "Reads and changes cluster options and attributes of nodes.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
+    if (given.has("listOptions")) return listOptions(["cluster"], given, context);
     const command = given.all.findLast(({ name }) => COMMANDS.has(name))?.name ?? "query";
     const value = command === "update" ? given.value("update") : null;
     const asked = { scope: scopeOf(given), name: nameOf(given, context) };
+    refuseOtherScope(given, asked.scope);
     const wanted = withCurrentName(context, { ...asked, value });
     const { scope, name } = wanted;
     const { root } = await fetchCib(await context.cli.client());
@@ -91,11 +111,12 @@ export const CRM_ATTRIBUTE: CrmTool = {
     const target = { root, scope, node };
     if (command === "query") return query(given, context, { ...target, name });
     context.actsAs("cib modify");
-    if (name !== null) return change(given, context, { ...target, name, value: wanted.value });
-    for (const one of matchingNames(given, target)) {
-      await change(given, context, { ...target, name: one, value });
-    }
-    return EXIT.ok;
+    return reportingChange(given, context, async (own) => {
+      for (const one of name === null ? matchingNames(given, target) : [name]) {
+        await change(given, own, { ...target, name: one, value: wanted.value });
+      }
+      return EXIT.ok;
+    });
   },
 };
 
@@ -182,6 +203,21 @@ function scopeOf(given: Given): Scope {
       throw new CommandFailure(EXIT.usage, `--type=${type}: expected ${known}`);
     }
   }
+}
+
+/** Refuses flags that describe another kind of attribute than the scope holds. */
+function refuseOtherScope(given: Given, scope: Scope): void {
+  const refuse = (flag: string, holders: string): never => {
+    const message = `${flag} applies only to ${holders}, but the other flags select ${scope}`;
+    throw new CommandFailure(EXIT.usage, message);
+  };
+  const isOfNode = scope === "nodes" || scope === "status";
+  if (given.has("node") && !isOfNode) refuse("--node", "the types nodes and status");
+  if (given.has("promotion") && !isOfNode) refuse("--promotion", "the types nodes and status");
+  if (given.has("utilization") && scope !== "nodes") refuse("--utilization", "the type nodes");
+  const lifetime = given.value("lifetime");
+  if (lifetime === "reboot" && scope !== "status") refuse("--lifetime=reboot", "the type status");
+  if (lifetime === "forever" && scope === "status") refuse("--lifetime=forever", "the type nodes");
 }
 
 interface AttributeTarget {

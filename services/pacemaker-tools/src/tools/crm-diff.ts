@@ -5,7 +5,14 @@ import { issueLine } from "@quorate/terminal";
 import { generalFlags } from "../common-flags.ts";
 import { applyPatch } from "../diff/apply-patch.ts";
 import { makePatch } from "../diff/make-patch.ts";
-import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from "../tool.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  type Usage,
+  differs,
+  works,
+} from "../tool.ts";
 
 const FLAGS = {
   original: works("-o, --original=FILE", "the first document"),
@@ -28,10 +35,19 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 /** The exit code if the documents differ, as with `diff`. */
 const DIFFERENT = 1;
 
+const USAGE: Usage<keyof typeof FLAGS> = {
+  exclusive: [
+    ["original", "originalText", "stdin"],
+    ["new", "newText", "patch"],
+    ["cib", "noVersion"],
+  ],
+};
+
 export const CRM_DIFF: CrmTool = {
   name: "crm_diff",
   about: "Compares two CIBs. The exit code is 1 when they differ.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     const before = await documentOf(context, {
       text: given.value("originalText"),

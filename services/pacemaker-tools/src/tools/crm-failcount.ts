@@ -4,7 +4,14 @@ import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { nodePlace, transientPairs } from "./attribute-store.ts";
 import { generalFlags } from "../common-flags.ts";
 import { noNode, pairLine } from "./crm-attribute.ts";
-import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from "../tool.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  type Usage,
+  differs,
+  works,
+} from "../tool.ts";
 
 const FLAGS = {
   query: works("-G, --query", "print the fail count", "--get-value"),
@@ -23,10 +30,13 @@ const FLAGS = {
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
+const USAGE: Usage<keyof typeof FLAGS> = { commands: ["query", "delete"] };
+
 export const CRM_FAILCOUNT: CrmTool = {
   name: "crm_failcount",
   about: "Shows or clears the fail count of a resource on a node.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     const resource = given.value("resource");
     if (resource === null)
@@ -61,6 +71,9 @@ async function query(
   const { root } = await fetchCib(await cli.client());
   if (nodePlace(root, node) === null) throw noNode(node);
   const operation = given.value("operation");
+  if (operation === null && given.has("interval")) {
+    throw new CommandFailure(EXIT.usage, "--interval needs --operation");
+  }
   const interval = parseIntervalMs(given.value("interval"));
   const name = `fail-count-${resource}${operation === null ? "" : `#${operation}_${interval}`}`;
   const count = transientPairs(root, node)

@@ -18,6 +18,7 @@ import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
@@ -97,10 +98,19 @@ type Format = "text" | "xml" | "html" | "json";
 const INTERVAL_MS = 5_000;
 const INTERVAL_MS_MIN = 200;
 
+const USAGE: Usage<keyof typeof FLAGS> = {
+  exclusive: [
+    ["simple", "asXml", "asHtml"],
+    ["simple", "outputTo", "asHtml"],
+  ],
+  repeatable: ["include", "exclude", "fencing", "bans"],
+};
+
 export const CRM_MON: CrmTool = {
   name: "crm_mon",
   about: "Shows the cluster status. On a terminal it keeps updating until Ctrl-C.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     if (isList(given)) {
       context.cli.print(`sections: ${SECTION_NAMES.join(", ")}`);

@@ -4,7 +4,14 @@ import { nodeNumber } from "@quorate/ocf";
 import { generalFlags } from "../common-flags.ts";
 import { readMonView } from "../mon/read-view.ts";
 import type { MonNode } from "../mon/view.ts";
-import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from "../tool.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  type Usage,
+  differs,
+  works,
+} from "../tool.ts";
 
 const FLAGS = {
   list: works("-l, --list", "id, name and state of every node"),
@@ -25,10 +32,19 @@ const FLAGS = {
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
+const USAGE: Usage<keyof typeof FLAGS> = {
+  // Of several queries the last one is answered, because an agent calls `crm_node -l -p`
+  exclusive: (["list", "partition", "quorum", "name", "id", "nameForId"] as const).map((query) => [
+    query,
+    "remove",
+  ]),
+};
+
 export const CRM_NODE: CrmTool = {
   name: "crm_node",
   about: "Shows the nodes of the cluster, or of the CIB in CIB_file.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     const command = given.all.findLast(({ name }) => !["force", "quiet", "verbose"].includes(name));
     if (command === undefined) {

@@ -1,8 +1,11 @@
 /** `crm_resource`: locates, configures and moves resources. The subcommands are in resource/. */
-import { CommandFailure, EXIT } from "@quorate/cli";
+import { listAgents, listProviders, listStandards } from "../agents/list-agents.ts";
+import { printMetadata } from "../agents/print-metadata.ts";
+import { validateResource } from "../agents/validate.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
+import { listOptions } from "../options/list-options.ts";
+import { reportingChange, reportingText } from "../output.ts";
 import { cleanUp, refresh } from "../resource/cleanup.ts";
-import type { ResourceGiven } from "../resource/parsed-flags.ts";
 import { listIds, listOperations, listResources, locate } from "../resource/list.ts";
 import { ban, clear, move } from "../resource/move.ts";
 import { deleteParameter, getParameter, setParameter } from "../resource/parameter.ts";
@@ -12,12 +15,12 @@ import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
 } from "../tool.ts";
 
-const AGENTS = "look in /usr/lib/ocf/resource.d, and call the agent with `meta-data`";
 const ADVANCED = "ids are generated automatically; use cibadmin to change an element by id";
 const BYPASS = "set is-managed=false with -p and -m, and call the agent yourself";
 const COLOCATED =
@@ -80,8 +83,8 @@ const RESOURCE_FLAGS = {
   value: works("-v, --parameter-value=VALUE", "the value for -p", "--property-value=VALUE"),
   meta: works("-m, --meta", "use a meta attribute"),
   utilization: works("-z, --utilization", "use a utilization attribute"),
-  type: works("-t, --resource-type=ELEMENT", "with -D: primitive, group, clone ..."),
-  timeout: works("-T, --timeout=TIME", "with --wait: give up after this time"),
+  type: works("-t, --resource-type=ELEMENT", "primitive, group, clone ...; only -D needs it"),
+  timeout: works("-T, --timeout=TIME", "with --wait and --validate: give up after this time"),
   force: works("-f, --force", "override safety checks"),
   quiet: works("-Q, --quiet", "print only names"),
   constraints: refused("-a, --constraints", "constraints of a resource", COLOCATED),
@@ -107,20 +110,26 @@ const RESOURCE_FLAGS = {
   forceStart: refused("--force-start", "start locally, bypassing the cluster", BYPASS),
   forcePromote: refused("--force-promote", "promote locally, bypassing the cluster", BYPASS),
   forceCheck: refused("--force-check[=LEVEL]", "check locally, bypassing the cluster", BYPASS),
-  standards: refused("--list-standards", "kinds of agents", AGENTS),
-  providers: refused("--list-ocf-providers", "providers of agents", AGENTS),
-  agents: refused("--list-agents=STD:PROV", "agents", AGENTS),
-  alternatives: refused("--list-ocf-alternatives=AGENT", "providers of an agent", AGENTS),
-  metadata: refused("--show-metadata=SPEC", "meta-data of an agent", AGENTS),
-  validate: refused(
-    "--validate[=LEVEL]",
-    "let the agent check its parameters",
-    "call the agent with `validate-all`; crm_verify checks the CIB",
+  standards: works("--list-standards", "list the classes of agents"),
+  providers: works("--list-ocf-providers", "list the providers of OCF agents"),
+  agents: works("--list-agents=STD:PROV", "list the agents of a class, or of an OCF provider"),
+  alternatives: works("--list-ocf-alternatives=AGENT", "list the providers of an OCF agent"),
+  metadata: works("--show-metadata=SPEC", "print the meta-data of an agent"),
+  listOptions: differs(
+    "--list-options=TYPE",
+    "describe the meta attributes (primitive) or common device parameters (fencing)",
+    "as in Pacemaker 3, with Quorate's options",
   ),
-  agentClass: refused("--class=CLASS", "for --validate", "see --validate"),
-  agent: refused("--agent=AGENT", "for --validate", "see --validate"),
-  provider: refused("--provider=PROVIDER", "for --validate", "see --validate"),
-  option: refused("--option=PARAM", "for --validate", "see --validate"),
+  all: differs("--all", "with --list-options: list all options", "this is always the case"),
+  validate: differs(
+    "--validate[=LEVEL]",
+    "let an OCF agent check the parameters of -r, or of --option",
+    "parameters that depend on a rule are left out",
+  ),
+  agentClass: works("--class=CLASS", "with --validate: the class of the agent"),
+  agent: works("--agent=AGENT", "with --validate: the agent"),
+  provider: works("--provider=PROVIDER", "with --validate: the provider of the agent"),
+  option: works("--option=PARAM", "with --validate: a parameter, as NAME=VALUE"),
   operation: refused(
     "-n, --operation=OPERATION",
     "with -C: one operation only",
@@ -137,46 +146,97 @@ const RESOURCE_FLAGS = {
   ...generalFlags("-h, --help"),
 } as const;
 
-type Work = (given: ResourceGiven, context: ToolContext) => Promise<number>;
+type Work = (given: GivenFlags, context: ToolContext) => Promise<number>;
+
+function change(work: Work): Work {
+  return (given, context) => reportingChange(given, context, (own) => work(given, own));
+}
+
+function text(work: Work): Work {
+  return (given, context) => reportingText(given, context, (own) => work(given, own));
+}
 
 const COMMANDS: Readonly<Record<string, Work>> = {
   list: listResources,
   listRaw: listIds,
   operations: (given, context) => listOperations(given, context, "there"),
   allOperations: (given, context) => listOperations(given, context, "all"),
-  queryXml: printXml,
-  queryXmlRaw: printXml,
+  queryXml: text(printXml),
+  queryXmlRaw: text(printXml),
   get: getParameter,
   locate,
-  why: explain,
-  cleanup: cleanUp,
-  refresh,
+  why: text(explain),
+  cleanup: change(cleanUp),
+  refresh: change(refresh),
   set: setParameter,
   deleteParameter,
-  move,
-  ban,
-  clear,
-  delete: removeResource,
-  wait: waitUntilSettled,
+  move: change(move),
+  ban: change(ban),
+  clear: change(clear),
+  delete: change(removeResource),
+  wait: change(waitUntilSettled),
+  standards: listStandards,
+  providers: (given, context) => listProviders(null, given, context),
+  alternatives: (given, context) => listProviders(given.value("alternatives"), given, context),
+  agents: (given, context) => listAgents(given.value("agents") ?? "", given, context),
+  metadata: (given, context) => printMetadata(given.value("metadata") ?? "", given, context),
+  validate: validateResource,
+  listOptions: (given, context) => listOptions(["primitive", "fencing"], given, context),
+};
+
+const PARAMETER_COMMANDS = ["get", "set", "deleteParameter"] as const;
+
+const USAGE: Usage<keyof typeof RESOURCE_FLAGS> = {
+  commands: Object.keys(COMMANDS) as (keyof typeof RESOURCE_FLAGS)[],
+  byDefault: "list",
+  only: {
+    expired: ["clear"],
+    lifetime: ["move", "ban"],
+    promoted: ["move", "ban", "clear"],
+    node: ["cleanup", "refresh", "move", "ban", "clear", "operations", "allOperations", "why"],
+    resource: [
+      ...PARAMETER_COMMANDS,
+      "operations",
+      "allOperations",
+      "queryXml",
+      "queryXmlRaw",
+      "locate",
+      "why",
+      "cleanup",
+      "refresh",
+      "move",
+      "ban",
+      "clear",
+      "delete",
+      "wait",
+      "validate",
+    ],
+    value: ["set"],
+    meta: PARAMETER_COMMANDS,
+    utilization: PARAMETER_COMMANDS,
+    timeout: ["wait", "validate"],
+    agentClass: ["validate"],
+    agent: ["validate"],
+    provider: ["validate"],
+    option: ["validate"],
+    all: ["listOptions"],
+  },
+  exclusive: [
+    ["meta", "utilization"],
+    ["resource", "agent"],
+    ["resource", "agentClass"],
+    ["resource", "provider"],
+  ],
+  repeatable: ["option"],
 };
 
 export const CRM_RESOURCE: CrmTool = {
   name: "crm_resource",
   about: "Shows where resources run, changes their settings, and moves them.",
   flags: RESOURCE_FLAGS,
+  usage: USAGE,
   run(given: GivenFlags, context) {
-    const commands = given.all.filter(({ name }) => Object.hasOwn(COMMANDS, name));
-    const names = new Set(commands.map(({ name }) => name));
-    if (names.size > 1) {
-      const spellings = [...names].map(
-        (name) => RESOURCE_FLAGS[name as "list"].spelling.split("=")[0],
-      );
-      throw new CommandFailure(EXIT.usage, `${spellings.join(" and ")} exclude each other`);
-    }
-    const [name = "list"] = names;
-    if (name !== "set" && given.has("value")) {
-      throw new CommandFailure(EXIT.usage, "-v needs -p NAME to name the parameter");
-    }
+    const name = Object.keys(COMMANDS).find((one) => given.has(one)) ?? "list";
     return COMMANDS[name]!(given, context);
   },
 };

@@ -21,6 +21,7 @@ import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
@@ -59,10 +60,15 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 
 const NAMED_COMMANDS = ["create", "createEmpty", "reset", "switch", "commit", "delete"] as const;
 
+const USAGE: Usage<keyof typeof FLAGS> = {
+  commands: [...NAMED_COMMANDS, "which", "display", "diff", "file"],
+};
+
 export const CRM_SHADOW: CrmTool = {
   name: "crm_shadow",
   about: "Stages changes in a copy of the configuration, and commits them to the cluster.",
   flags: FLAGS,
+  usage: USAGE,
   meansCluster: true,
   async run(given: Given, context) {
     const command = NAMED_COMMANDS.find((name) => given.has(name));

@@ -10,6 +10,7 @@ import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
@@ -91,8 +92,7 @@ const WORK: readonly (keyof typeof FLAGS)[] = [
   "nodeFail",
   "inject",
   "fail",
-  "scores",
-  "utilization",
+  "date",
   "quorum",
   "grant",
   "revoke",
@@ -105,10 +105,26 @@ const WORK: readonly (keyof typeof FLAGS)[] = [
   "outputAs",
 ];
 
+const USAGE: Usage<keyof typeof FLAGS> = {
+  exclusive: [["live", "file", "pipe"]],
+  repeatable: [
+    "nodeUp",
+    "nodeDown",
+    "nodeFail",
+    "inject",
+    "fail",
+    "grant",
+    "revoke",
+    "standby",
+    "activate",
+  ],
+};
+
 export const CRM_SIMULATE: CrmTool = {
   name: "crm_simulate",
   about: "Shows what the cluster would do now or after a hypothetical event. Nothing is changed.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     const { cli } = context;
     context.actsAs("simulate");

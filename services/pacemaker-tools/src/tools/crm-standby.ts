@@ -8,6 +8,7 @@ import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
@@ -33,10 +34,13 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 
 const NAME = "standby";
 
+const USAGE: Usage<keyof typeof FLAGS> = { commands: ["query", "update", "delete"] };
+
 export const CRM_STANDBY: CrmTool = {
   name: "crm_standby",
   about: "Puts a node in standby, where it runs no resources, or brings it back.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     const lifetime = given.value("lifetime");
     if (lifetime !== null && !["forever", "reboot"].includes(lifetime)) {

@@ -7,7 +7,15 @@ import { CommandFailure, EXIT, fetchCib } from "@quorate/cli";
 import { localTimeText } from "@quorate/terminal";
 import { generalFlags } from "../common-flags.ts";
 import { type Ticket, ticketsOf } from "../mon/tickets.ts";
-import { type CrmTool, type GivenFlags, type ToolFlag, differs, refused, works } from "../tool.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolFlag,
+  type Usage,
+  differs,
+  refused,
+  works,
+} from "../tool.ts";
 
 const NOT_GRANTED =
   "tickets are not granted in a running cluster; crm_simulate -g, -r, -b and -e show what would happen";
@@ -48,10 +56,15 @@ const FLAGS = {
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
+const USAGE: Usage<keyof typeof FLAGS> = {
+  commands: ["info", "details", "raw", "xml", "constraints"],
+};
+
 export const CRM_TICKET: CrmTool = {
   name: "crm_ticket",
   about: "Lists the tickets of a CIB.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, { cli }) {
     const cib = await fetchCib(await cli.client());
     const name = given.value("ticket");

@@ -6,7 +6,14 @@ import { checkCib, checkRunningCib } from "../check/check-cib.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { wantsXml, writeResult } from "../output.ts";
 import { pacemakerResult } from "../pacemaker-result.ts";
-import { type CrmTool, type GivenFlags, type ToolContext, differs, works } from "../tool.ts";
+import {
+  type CrmTool,
+  type GivenFlags,
+  type ToolContext,
+  type Usage,
+  differs,
+  works,
+} from "../tool.ts";
 
 const FLAGS = {
   live: differs("-L, --live-check", "check the live CIB", "this is also the default"),
@@ -29,10 +36,13 @@ const FLAGS = {
 
 type Given = GivenFlags<keyof typeof FLAGS>;
 
+const USAGE: Usage<keyof typeof FLAGS> = { exclusive: [["live", "file", "pipe", "text"]] };
+
 export const CRM_VERIFY: CrmTool = {
   name: "crm_verify",
   about: "Checks a CIB. The exit code is 78 when it is not valid.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     const { cli } = context;
     context.actsAs("cib verify");

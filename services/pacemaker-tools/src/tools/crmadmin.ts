@@ -10,6 +10,7 @@ import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
@@ -43,10 +44,16 @@ type Given = GivenFlags<keyof typeof FLAGS>;
 
 const COMMANDS: ReadonlySet<string> = new Set(["status", "dc", "nodes"]);
 
+const USAGE: Usage<keyof typeof FLAGS> = {
+  commands: ["status", "dc", "nodes"],
+  only: { bash: ["nodes"] },
+};
+
 export const CRMADMIN: CrmTool = {
   name: "crmadmin",
   about: "Shows the state of a node's controller, and which node is the DC.",
   flags: FLAGS,
+  usage: USAGE,
   async run(given: Given, context) {
     const command = given.all.findLast(({ name }) => COMMANDS.has(name));
     if (command === undefined) {

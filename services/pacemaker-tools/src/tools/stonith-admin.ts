@@ -5,15 +5,19 @@ import { localTimeText } from "@quorate/terminal";
 import { renderFenceRecords } from "@quorate/status-view";
 import { fenceDevices, hasDynamicHosts, plugFor } from "@quorate/fencing-gateway";
 import type { FenceRecord } from "@quorate/wire";
+import { listFenceAgents } from "../agents/list-agents.ts";
+import { printMetadata } from "../agents/print-metadata.ts";
+import { validateDevice } from "../agents/validate.ts";
 import { OUTPUT_FLAGS, generalFlags } from "../common-flags.ts";
 import { plural } from "../mon/text.ts";
 import { nodeIds } from "../mon/view.ts";
-import { wantsXml, writeResult } from "../output.ts";
+import { reportingChange, reportingText, wantsXml, writeResult } from "../output.ts";
 import { pacemakerTexts } from "../pacemaker-result.ts";
 import {
   type CrmTool,
   type GivenFlags,
   type ToolContext,
+  type Usage,
   differs,
   refused,
   works,
@@ -21,7 +25,6 @@ import {
 
 const IN_CIB = "fence devices are resources of class stonith: cibadmin -C -o resources";
 const TOPOLOGY = "fencing levels are configured in the CIB: cibadmin -M -c -o fencing-topology";
-const AGENT = "call the agent itself: AGENT -o metadata, or with its parameters -o monitor";
 
 const FLAGS = {
   reboot: works("-B, --reboot=HOST", "switch a node off and on again"),
@@ -65,21 +68,21 @@ const FLAGS = {
     "unfence a node",
     "a node is unfenced automatically when it joins",
   ),
-  installed: refused(
-    "-I, --list-installed",
-    "fence agents",
-    "see docs/fence-devices.md; ls /usr/sbin/fence_*",
+  installed: works("-I, --list-installed", "list the installed and built-in fence agents"),
+  metadata: works("-M, --metadata", "print the meta-data of --agent"),
+  validate: differs(
+    "-K, --validate",
+    "let --agent check the parameters of --option",
+    "for a built-in device, only the names of the parameters are checked",
   ),
-  metadata: refused("-M, --metadata", "meta-data of an agent", AGENT),
-  validate: refused("-K, --validate", "let an agent check parameters", AGENT),
-  agent: refused("-a, --agent=AGENT", "for --register, --metadata and --validate", AGENT),
+  agent: works("-a, --agent=AGENT", "with --metadata and --validate: the fence agent"),
   register: refused("-R, --register=DEVICE", "add a device", IN_CIB),
   deregister: refused("-D, --deregister=DEVICE", "remove a device", IN_CIB),
   registerLevel: refused("-r, --register-level=TARGET", "add a level", TOPOLOGY),
   deregisterLevel: refused("-d, --deregister-level=TARGET", "remove a level", TOPOLOGY),
   index: refused("-i, --index=LEVEL", "number of the level", TOPOLOGY),
   device: refused("-v, --device=DEVICE", "device of the level", TOPOLOGY),
-  option: refused("-o, --option=PARAM", "parameter of a device", IN_CIB),
+  option: works("-o, --option=PARAM", "with --validate: a parameter, as NAME=VALUE"),
   envOption: refused("-e, --env-option=PARAM", "parameter of a device", IN_CIB),
   cleanup: refused(
     "-c, --cleanup",
@@ -117,33 +120,62 @@ const FLAGS = {
 type Given = GivenFlags<keyof typeof FLAGS>;
 type Work = (value: string, given: Given, context: ToolContext) => Promise<number>;
 
+function change(work: Work): Work {
+  return (value, given, context) =>
+    reportingChange(given, context, (own) => work(value, given, own));
+}
+
+function text(work: Work): Work {
+  return (value, given, context) => reportingText(given, context, (own) => work(value, given, own));
+}
+
 const COMMANDS: Readonly<Record<string, Work>> = {
-  reboot: (node, given, context) => fence(node, "reboot", given, context),
-  fence: (node, given, context) => fence(node, "off", given, context),
-  confirm,
+  reboot: change((node, given, context) => fence(node, "reboot", given, context)),
+  fence: change((node, given, context) => fence(node, "off", given, context)),
+  confirm: change(confirm),
   registered: (_, given, context) => listDevices(null, given, context),
   list: listDevices,
-  targets: listTargets,
-  query: queryDevice,
-  history: printHistory,
-  last: printLast,
+  targets: text(listTargets),
+  query: text(queryDevice),
+  history: text(printHistory),
+  last: text(printLast),
+  installed: (_, given, context) => listFenceAgents(given, context),
+  metadata: (_, given, context) => printMetadata(`stonith:${agentOf(given)}`, given, context),
+  validate: (_, given, context) => validateDevice(agentOf(given), given, context),
+};
+
+function agentOf(given: Given): string {
+  const agent = given.value("agent");
+  if (agent !== null) return agent;
+  throw new CommandFailure(EXIT.usage, "no agent given. Name it with --agent");
+}
+
+const USAGE: Usage<keyof typeof FLAGS> = {
+  commands: Object.keys(COMMANDS) as (keyof typeof FLAGS)[],
+  only: {
+    checked: ["confirm"],
+    tolerance: ["fence", "reboot"],
+    broadcast: ["history"],
+    agent: ["metadata", "validate"],
+    option: ["validate"],
+  },
+  repeatable: ["option"],
 };
 
 export const STONITH_ADMIN: CrmTool = {
   name: "stonith_admin",
   about: "Fences nodes, and shows fence devices and the fencing history.",
   flags: FLAGS,
+  usage: USAGE,
   run(given: Given, context) {
     if (given.has("timeout")) {
       const message =
         "--timeout is not supported: set pcmk_reboot_timeout or pcmk_off_timeout of the device";
       throw new CommandFailure(EXIT.usage, message);
     }
-    const commands = given.all.filter(({ name }) => Object.hasOwn(COMMANDS, name));
-    const [command] = commands;
-    if (command === undefined || commands.length > 1) {
-      const what = command === undefined ? "no command given." : "only one command at a time.";
-      throw new CommandFailure(EXIT.usage, `${what} See stonith_admin --help`);
+    const command = given.all.find(({ name }) => Object.hasOwn(COMMANDS, name));
+    if (command === undefined) {
+      throw new CommandFailure(EXIT.usage, "no command given. See stonith_admin --help");
     }
     return COMMANDS[command.name]!(command.value ?? "", given, context);
   },
@@ -158,9 +190,7 @@ async function fence(
   const { cli } = context;
   context.actsAs("fence");
   const isTolerant = toleranceOf(given) > 0;
-  const tag = given.value("tag") ?? "";
-  const { user } = cli.environment;
-  const order = { node, action, by: tag === "" ? user : `${user} (${tag})` };
+  const order = { node, action, by: callerOf(given, context) };
   const request = isTolerant ? { ...order, unlessFenced: true } : order;
   const { outcome, detail, action: done } = await (await cli.client()).fenceNode(request);
   const addition = detail === "" ? "" : `: ${detail}`;
@@ -185,6 +215,11 @@ async function fence(
         `whether ${node} was fenced is NOT KNOWN${addition}. It counts as not fenced`,
       );
   }
+}
+
+function callerOf(given: Given, { cli }: ToolContext): string {
+  const tag = given.value("tag") ?? "";
+  return tag === "" ? cli.environment.user : `${cli.environment.user} (${tag})`;
 }
 
 /** Returns the --tolerance value in milliseconds, or 0 if it is absent. */
@@ -214,7 +249,7 @@ async function confirm(node: string, given: Given, context: ToolContext): Promis
       `then add --yes-i-have-checked-that-it-is-off`;
     throw new CommandFailure(EXIT.unsafe, message);
   }
-  await (await cli.client()).confirmFence({ node, by: cli.environment.user });
+  await (await cli.client()).confirmFence({ node, by: callerOf(given, context) });
   cli.printLine(`Confirmed manually: ${node} counts as off`);
   return EXIT.ok;
 }

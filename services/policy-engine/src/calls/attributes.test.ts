@@ -218,6 +218,21 @@ test.each([
     calls: ["attrd_updater -n x -U 1 -N node9"],
     want: "exit 105: attrd_updater: no node node9",
   },
+  ...[
+    ["attrd_updater -n x -U --help", "-U needs a value"],
+    ["attrd_updater -n x --delete=no", "one of these options is not known: -n x --delete=no"],
+    ["attrd_updater -n x -A -D", "--all applies only to --query"],
+    [
+      "attrd_updater -n x -U 1 -l forever",
+      "these attributes last until the node restarts: use crm_attribute -l forever",
+    ],
+    ["crm_master -n x -v 1", "--name does not apply to a promotion score"],
+    ["crm_master -t nodes -l reboot -v 1", "--type=nodes contradicts --lifetime=reboot"],
+  ].map(([line = "", why]) => ({
+    name: `refuses ${line}`,
+    calls: [line],
+    want: `exit 64: ${line.split(" ")[0]}: ${why}`,
+  })),
   {
     name: "rejects an invalid delay",
     calls: ["attrd_updater -n x -U 1 -d soon"],

@@ -1,0 +1,48 @@
+/** Runs a read-only action of a resource or fence agent, and returns its unparsed output. */
+import { type XmlElement, attribute } from "@quorate/cib";
+import type { CliEnvironment } from "@quorate/cli";
+import { AGENT_FILE, fenceEnvironment, findExecutable } from "@quorate/machine/agents";
+import { type RunResult, runProcess } from "@quorate/runtime/agents";
+import { agentDirectoriesOf } from "./agent-directories.ts";
+import { FENCE_AGENT_NAME } from "./fence-agents.ts";
+import { PLUGINS } from "./installed-agents.ts";
+import { runOcfAgent } from "./ocf-agents.ts";
+
+export interface AgentQuestion {
+  readonly task: "meta-data" | "validate-all";
+  readonly timeoutMs: number;
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+/**
+ * Returns null if this machine has no program that answers the question. A cluster-glue plugin has
+ * no `validate-all`, and its meta-data is only the `parameters` element.
+ */
+export async function runAgent(
+  environment: CliEnvironment,
+  definition: XmlElement,
+  question: AgentQuestion,
+): Promise<RunResult | null> {
+  const standard = attribute(definition, "class");
+  if (standard === "ocf") return runOcfAgent(environment, definition, question);
+  if (standard !== "stonith") return null;
+  const { task, timeoutMs, parameters } = question;
+  const type = attribute(definition, "type") ?? "";
+  const places = await agentDirectoriesOf(environment);
+  const usual = { env: fenceEnvironment(places), timeoutMs };
+  const [, plugin = ""] = /^external\/(.*)$/.exec(type) ?? [];
+  if (AGENT_FILE.test(plugin) && task === "meta-data") {
+    const command = await findExecutable(plugin, [PLUGINS]);
+    return command === null
+      ? null
+      : runProcess({ command, args: ["getinfo-xml"], ...usual }).result;
+  }
+  if (!FENCE_AGENT_NAME.test(type)) return null;
+  const command = await findExecutable(type, places.fenceAgents);
+  if (command === null) return null;
+  const lines = Object.entries(parameters).map(([name, value]) => `${name}=${value}`);
+  // Never let a parameter choose the action: `action=off` would switch a node off.
+  const safe = lines.filter((line) => !/[\r\n]|^\s*(?:action|option|operation)\s*=/i.test(line));
+  const stdin = [...safe, `action=${task === "meta-data" ? "metadata" : task}`, ""].join("\n");
+  return runProcess({ command, args: [], stdin, ...usual }).result;
+}

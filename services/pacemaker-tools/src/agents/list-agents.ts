@@ -1,0 +1,94 @@
+/** Lists the classes, providers and agents of this machine, for `crm_resource` and `stonith_admin`. */
+import { AGENT_CLASSES, type AgentClass, installedAgents } from "@quorate/agent-discovery";
+import { type XmlElement, makeElement } from "@quorate/cib";
+import { CommandFailure, EXIT } from "@quorate/cli";
+import { type OutputGiven, wantsXml, writeResult } from "../output.ts";
+import { type TextElement, pacemakerTexts } from "../pacemaker-result.ts";
+import type { ToolContext } from "../tool.ts";
+
+const STANDARDS: readonly string[] = ["ocf", "lsb", "service", "systemd", "stonith"];
+
+export function listStandards(given: OutputGiven, context: ToolContext): Promise<number> {
+  const list = makeElement("list", { name: "standards", count: String(STANDARDS.length) });
+  return print({ list, item: { name: "item" }, names: STANDARDS }, given, context);
+}
+
+/** Lists the OCF providers that have the agent `type`, or all providers if `type` is null. */
+export async function listProviders(
+  type: string | null,
+  given: OutputGiven,
+  context: ToolContext,
+): Promise<number> {
+  const agents = (await installedAgents(context.cli.environment, "ocf")).map((one) =>
+    one.split(":"),
+  );
+  const names = agents.flatMap(([, provider = "", own]) =>
+    type === null || own === type ? [provider] : [],
+  );
+  if (names.length === 0) {
+    throw new CommandFailure(EXIT.notFound, `no OCF provider has ${type ?? "any agent"}`);
+  }
+  const list = makeElement("providers", type === null ? { standard: "ocf" } : { for: type });
+  return print({ list, item: { name: "provider" }, names }, given, context);
+}
+
+/** `spec` is a class, or `ocf:PROVIDER`. */
+export async function listAgents(
+  spec: string,
+  given: OutputGiven,
+  context: ToolContext,
+): Promise<number> {
+  const [standard = "", provider, ...more] = spec.split(":");
+  const isValid = STANDARDS.includes(standard) && (standard === "ocf" || provider === undefined);
+  if (!isValid || more.length > 0) {
+    const expected = `expected ocf:PROVIDER, or one of ${STANDARDS.join(", ")}`;
+    throw new CommandFailure(EXIT.usage, `--list-agents=${spec}: ${expected}`);
+  }
+  const names = await typesOf(context, standard, provider);
+  if (names.length === 0) throw new CommandFailure(EXIT.error, `no agent of ${spec} is installed`);
+  const list = makeElement("agents", { standard, ...(provider === undefined ? {} : { provider }) });
+  return print({ list, item: { name: "agent" }, names }, given, context);
+}
+
+export async function listFenceAgents(given: OutputGiven, context: ToolContext): Promise<number> {
+  const names = await typesOf(context, "stonith");
+  const list = makeElement("list", { name: "fence devices", count: String(names.length) });
+  const item = { name: "item", attributes: { name: "device" } };
+  return print({ list, item, names }, given, context);
+}
+
+async function typesOf(
+  { cli }: ToolContext,
+  standard: string,
+  provider?: string,
+): Promise<readonly string[]> {
+  const classes: readonly AgentClass[] =
+    standard === "service" ? ["systemd", "lsb"] : AGENT_CLASSES.filter((one) => one === standard);
+  const all = await Promise.all(classes.map((one) => installedAgents(cli.environment, one)));
+  const agents = all.flat().map((name) => name.split(":"));
+  const own = agents.filter(([, second]) => provider === undefined || second === provider);
+  return own.map((parts) => parts.at(-1) ?? "").toSorted();
+}
+
+interface Listing {
+  readonly list: XmlElement;
+  /** The XML element of each name. */
+  readonly item: Omit<TextElement, "text">;
+  readonly names: readonly string[];
+}
+
+async function print(
+  { list, item, names }: Listing,
+  given: OutputGiven,
+  context: ToolContext,
+): Promise<number> {
+  const distinct = [...new Set(names)];
+  const items = distinct.map((text) => ({ ...item, text }));
+  const text = distinct.map((name) => `${name}\n`).join("");
+  await writeResult(
+    given,
+    context,
+    wantsXml(given) ? pacemakerTexts(context.request, list, items) : text,
+  );
+  return EXIT.ok;
+}
