@@ -8,8 +8,10 @@ const STEP_TIMEOUT_MS = 60_000;
 const INSTALL = "/opt/quorate/deploy/crm-tools/install.sh";
 const OLD_CIB = "/var/lib/pacemaker/cib/cib.xml";
 const NODE_LOG = "/tmp/node.log";
-const CIB = `<cib crm_feature_set="3.16.2" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">
-<configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes><resources/><constraints/></configuration><status/></cib>`;
+const CIB = `<cib crm_feature_set="3.16.2" validate-with="pacemaker-3.9"
+epoch="1" num_updates="0" admin_epoch="0">
+<configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes>
+<resources/><constraints/></configuration><status/></cib>`;
 const CONFIG = `cluster: shells
 node: n1
 nodes: [{ name: n1, address: 127.0.0.1 }]
@@ -19,10 +21,13 @@ policyEngine: { initialCib: /tmp/cib.xml }
 /** A fence agent without a device: it reports every node as on, and switches nothing. */
 const FENCE_AGENT = `#!/bin/sh
 case $(cat) in *action=metadata*) cat <<END ;; *action=off* | *action=reboot*) exit 1 ;; esac
-<resource-agent name="fence_toy" shortdesc="Toy"><longdesc>Toy</longdesc><vendor-url/><parameters>
-<parameter name="ip" unique="0" required="1"><content type="string"/><shortdesc lang="en">Address</shortdesc></parameter>
-</parameters><actions><action name="off"/><action name="on"/><action name="reboot"/><action name="status"/>
-<action name="monitor"/><action name="metadata"/><action name="validate-all"/></actions></resource-agent>
+<resource-agent name="fence_toy" shortdesc="Toy">
+<longdesc>Toy</longdesc><vendor-url/><parameters>
+<parameter name="ip" unique="0" required="1"><content type="string"/>
+<shortdesc lang="en">Address</shortdesc></parameter>
+</parameters><actions><action name="off"/><action name="on"/>
+<action name="reboot"/><action name="status"/><action name="monitor"/>
+<action name="metadata"/><action name="validate-all"/></actions></resource-agent>
 END
 `;
 

@@ -1,4 +1,4 @@
-/** The commands of the real pcs and crmsh that are tried, in order. docs/pcs-and-crmsh.md lists them. */
+/** The commands that are tried, in order. docs/pcs-and-crmsh.md lists those of pcs and crmsh. */
 
 export interface Step {
   readonly command: string;

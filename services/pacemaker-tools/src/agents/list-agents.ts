@@ -1,4 +1,4 @@
-/** Lists the classes, providers and agents of this machine, for `crm_resource` and `stonith_admin`. */
+/** Lists this machine's agents and their providers, for `crm_resource` and `stonith_admin`. */
 import { AGENT_CLASSES, type AgentClass, installedAgents } from "@quorate/agent-discovery";
 import { type XmlElement, makeElement } from "@quorate/cib";
 import { CommandFailure, EXIT } from "@quorate/cli";

@@ -89,7 +89,7 @@ function actionsOf(seconds: number): readonly AdvertisedAction[] {
 }
 
 export function notInstalled(agent: string): CommandFailure {
-  const message = `${agent} is not installed on this machine. \`quorate agent list\` shows the agents`;
+  const message = `${agent} is not installed here. \`quorate agent list\` shows the agents`;
   return new CommandFailure(EXIT.notFound, message);
 }
 

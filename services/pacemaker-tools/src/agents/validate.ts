@@ -1,4 +1,4 @@
-/** Implements `--validate` of `crm_resource` and `stonith_admin`: an agent checks its parameters. */
+/** Implements `--validate` of `crm_resource` and `stonith_admin`: an agent checks parameters. */
 import { definitionOf, findAgent, metaDataOf, runAgent } from "@quorate/agent-discovery";
 import {
   type XmlElement,

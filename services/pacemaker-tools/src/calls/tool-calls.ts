@@ -36,11 +36,11 @@ const TOOLS: ReadonlySet<string> = new Set([
   "pacemakerd",
 ]);
 /**
- * Matches the flags that access a file, run an agent or take long, as they are written in the help text (such as
- * `--xml-file=FILE`). A call with such a flag needs a separate process.
+ * Matches the flags that access a file, run an agent or take long, as they are written in the help
+ * text (such as `--xml-file=FILE`). A call with such a flag needs a separate process.
  */
 const OWN_PROCESS =
-  /=(?:FILE|DEST)$|--xml-pipe|--interval=TIMESPEC|--wait|--validate|--show-metadata|--list-(?:agents|ocf)/;
+  /=(?:FILE|DEST)$|--xml-pipe|--interval=TIMESPEC|--(?:wait|validate|show-meta|list-ag|list-ocf)/;
 
 export async function answerToolCall(line: string, parts: ToolCallParts): Promise<string> {
   const words = wordsOf(line);

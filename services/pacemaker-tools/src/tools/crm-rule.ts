@@ -43,7 +43,8 @@ const UNSUPPORTED = 3;
 export const CRM_RULE: CrmTool = {
   name: "crm_rule",
   about:
-    "Checks a rule with a date. The exit code is 110 if it has expired, and 111 if it is still to come.",
+    "Checks a rule with a date. The exit code is 110 if it has expired, " +
+    "and 111 if it is still to come.",
   flags: FLAGS,
   usage: { repeatable: ["rule"] },
   async run(given: Given, context) {
