@@ -43,6 +43,11 @@ export class SbdSurvival {
     watcher.deviceCount = deviceCount;
   }
 
+  /** True once the node's watchdog service knows that its notice names all its mailboxes. */
+  isProtected(node: NodeName): boolean {
+    return (this.#watchers.get(node)?.deviceCount ?? null) !== null;
+  }
+
   /** Call when the node reads a disk through a working path. */
   reads(node: NodeName, path: string): void {
     const { readAtMs } = this.#watchers.get(node)!;

@@ -58,6 +58,11 @@ export class TwoNodeScript {
       this.#nodes.reduce((sum, node) => sum + groupsOn(node), 0) === groups;
     this.await("the cluster is not ready for a failover", RECOVERY_MS, isReady);
     this.run(SETTLE_MS, () => {});
+    const isProtected = ({ name }: SimNode): boolean =>
+      this.#world.sbd?.survival.isProtected(name) ?? true;
+    this.await("a node does not watch its SBD mailboxes", SETTLE_MS, () =>
+      this.#nodes.every(isProtected),
+    );
   }
 
   awaitAllOn(node: SimNode, withinMs: number, check?: () => void): void {
