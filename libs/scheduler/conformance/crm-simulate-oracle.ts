@@ -3,15 +3,11 @@
  * decision to the format of the conformance kit. Throws if crm_simulate is not installed, and
  * returns null if crm_simulate rejects the CIB.
  */
-// oxlint-disable-next-line no-restricted-imports -- this test tool must run crm_simulate
-import { execFile, execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import type { XmlElement } from "@quorate/cib";
 import { child, children, descendants, parseXml } from "@quorate/cib";
 import type { KitDecision, KitStatus } from "./conformance-format.ts";
 import { reduceOrder, sortActions } from "./conformance-format.ts";
+import { simulate, whyNoPacemaker } from "./pacemaker-shell.ts";
 
 export interface OracleAnswer {
   readonly decision: KitDecision;
@@ -23,72 +19,22 @@ export interface OracleAnswer {
   readonly graphProblem: "circle" | "stuck" | "failed" | null;
 }
 
-const TIMEOUT_MS = 60_000;
 const ERRORS = /<errors>.*?<\/errors>/s;
-const OUTPUT_MAX = 64 * 1024 * 1024;
 
-/** True if crm_simulate is installed. */
+/** True if crm_simulate of Pacemaker 3 is installed. */
 export function oracleIsInstalled(): boolean {
-  try {
-    execFileSync("crm_simulate", ["--version"], { stdio: "ignore" });
-    return true;
-  } catch {
-    return false;
-  }
+  return whyNoPacemaker() === null;
 }
 
 /** Runs crm_simulate on the CIB, which must have an `execution-date`. */
 export async function askOracle(cibXml: string): Promise<OracleAnswer | null> {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-oracle-"));
-  try {
-    const [input, graph, after] = [
-      join(folder, "cib.xml"),
-      join(folder, "graph.xml"),
-      join(folder, "after.xml"),
-    ];
-    writeFileSync(input, cibXml);
-    const text = await runSimulate(
-      ["-x", input, "-S", "--output-as=xml", "-G", graph, "-O", after],
-      folder,
-    );
-    // Strip the errors: they contain text nodes, which the CIB parser does not accept.
-    const output = parse(text.replace(ERRORS, "")),
-      graphRoot = parse(readOr(graph));
-    return output === null || graphRoot === null
-      ? null
-      : readAnswer(output, graphRoot, { cibAfter: readOr(after), failed: ERRORS.test(text) });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-function runSimulate(args: readonly string[], folder: string): Promise<string> {
-  const environment = { ...process.env, LC_ALL: "C", TZ: "UTC", CIB_shadow_dir: folder };
-  return new Promise((resolve, reject) => {
-    execFile(
-      "crm_simulate",
-      [...args],
-      { env: environment, maxBuffer: OUTPUT_MAX, timeout: TIMEOUT_MS },
-      (error, stdout) => {
-        if (error !== null && "code" in error && error.code === "ENOENT")
-          reject(
-            new Error(
-              "crm_simulate is not installed. Install the Debian package pacemaker-cli-utils.",
-            ),
-          );
-        // Ignore the exit code: it is non-zero for an incomplete graph, but the output is valid.
-        else resolve(stdout);
-      },
-    );
-  });
-}
-
-function readOr(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
-  }
+  const { output: text, graph, cibAfter } = await simulate(cibXml);
+  // Strip the errors: they contain text nodes, which the CIB parser does not accept.
+  const output = parse(text.replace(ERRORS, "")),
+    graphRoot = parse(graph);
+  return output === null || graphRoot === null
+    ? null
+    : readAnswer(output, graphRoot, { cibAfter, failed: ERRORS.test(text) });
 }
 
 function parse(text: string): XmlElement | null {

@@ -1,5 +1,6 @@
 /**
- * Compares the scheduler with Pacemaker's crm_simulate on random CIBs.
+ * Compares the scheduler with crm_simulate of Pacemaker 3 on random CIBs. `pacemaker-shell.ts`
+ * says how to use one in a container.
  *
  * - npm run differential -- [--seeds N] [--start S] [--features all|a,b,c] [--rounds R] [--out DIR]
  *   [--shrink]
@@ -19,6 +20,7 @@ import {
   filesIn,
   orUsage,
   readToolOptions,
+  usage,
   whole,
 } from "../../../scripts/parse-dev-script-options.ts";
 import type { Level } from "./compare.ts";
@@ -26,10 +28,9 @@ import { injectFaults } from "./inject-faults.ts";
 import { generateCib, parseFeatures } from "./generate.ts";
 import { compareWithPacemaker } from "./compare-with-pacemaker.ts";
 import type { Verdict } from "./compare-with-pacemaker.ts";
+import { whyNoPacemaker } from "./pacemaker-shell.ts";
 import { shrink } from "./shrink.ts";
 
-/** Number of crm_simulate processes that run concurrently. */
-const PARALLEL = 2;
 const STEPS = ["L0", "L1", "L2", "L3"] as const;
 const STEP_LEVELS: Readonly<Record<(typeof STEPS)[number], readonly Level[]>> = {
   L0: ["before"],
@@ -171,8 +172,9 @@ function count(same: Readonly<Record<Level, boolean>>): void {
   }
 }
 
-const open = cases();
-await Promise.all(Array.from({ length: PARALLEL }, () => work(open)));
+const missing = whyNoPacemaker();
+if (missing !== null) usage(missing);
+await work(cases());
 
 const percent = (count: number): string =>
   tally.compared === 0 ? "-" : `${((100 * count) / tally.compared).toFixed(2)} %`;

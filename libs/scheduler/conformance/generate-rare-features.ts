@@ -21,7 +21,6 @@ export function rareOptions({ dice, features }: Draft): Record<string, string> {
     maybe("no-quorum-policy", 10, ["suicide"]);
     maybe("priority-fencing-delay", 10, ["15s", "60s"]);
     maybe("stop-orphan-actions", 10, ["false"]);
-    maybe("remove-after-stop", 5, ["true"]);
     maybe("start-failure-is-fatal", 5, ["false"]);
     maybe("node-health-base", 10, ["10", "-5"]);
     maybe("node-health-red", 10, ["-200"]);

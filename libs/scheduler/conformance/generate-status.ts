@@ -3,6 +3,7 @@
  * history.
  */
 import type { XmlElement } from "@quorate/cib";
+import { withAttribute, withChildren } from "@quorate/cib";
 import type { Draft, NodeDraft, PrimitiveDraft, TopDraft } from "./generator-state.ts";
 import { NOW, pairs, xml } from "./generator-state.ts";
 import { history } from "./generate-history.ts";
@@ -184,7 +185,14 @@ const PRESENCE: Readonly<
 
 function nodeState(draft: Draft, node: NodeDraft, placements: readonly Placement[]): XmlElement {
   const attributes = rareAttributes(draft);
-  const entries = placements.flatMap((placement) => historyOf(draft, placement, attributes) ?? []);
+  const entries = placements
+    .flatMap((placement) => historyOf(draft, placement, attributes) ?? [])
+    .map((history) =>
+      withChildren(
+        history,
+        history.children.map((entry) => withAttribute(entry, "on_node", node.name)),
+      ),
+    );
   promotionScores(draft, placements, attributes);
   if (node.condition === "shutdown") attributes["shutdown"] = String(NOW - 30);
   if (node.condition === "standby-transient") attributes["standby"] = "on";

@@ -1,15 +1,31 @@
 /** Runs one conformance case: schedules the CIB at the case's time and simulates the result. */
 import type { XmlElement } from "@quorate/cib";
-import { child, children, descendants, isTrue, makeCib, parseXml, upgradeCib } from "@quorate/cib";
+import {
+  child,
+  children,
+  descendants,
+  isTrue,
+  makeCib,
+  parseXml,
+  upgradeCib,
+  withPacemaker3Defaults,
+} from "@quorate/cib";
 import { readState, schedule, simulateGraph } from "@quorate/scheduler";
 import { parseDate } from "../src/read/dates.ts";
 import type { KitDecision } from "./conformance-format.ts";
 import { toKitDecision } from "./conformance-format.ts";
 
-export function decideCase(xml: string, { now }: { readonly now: string }): KitDecision {
+export interface CaseOptions {
+  readonly now: string;
+  /** Pacemaker 3 applies its own defaults to a CIB of any schema. */
+  readonly isOfPacemaker3?: boolean;
+}
+
+export function decideCase(xml: string, { now, isOfPacemaker3 = false }: CaseOptions): KitDecision {
   const parsed = parseXml(xml);
   if (!parsed.ok) throw new Error(parsed.error.map((issue) => issue.message).join("; "));
-  const cib = makeCib(upgradeCib(parsed.value).root);
+  const { root } = upgradeCib(parsed.value);
+  const cib = makeCib(isOfPacemaker3 ? withPacemaker3Defaults(root).root : root);
   const nowMs = caseTime(now);
   const decision = schedule(cib, nowMs);
   const { after } = simulateGraph(cib, decision, nowMs);

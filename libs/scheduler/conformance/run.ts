@@ -1,135 +1,87 @@
 /**
  * Runs the scheduler on the conformance kit and counts the cases that match Pacemaker.
  *
- * npm run --silent conformance -- --xml DIR --expected DIR [--out DIR] [--tier N] [--case ID]
- * [--verbose]
+ * npm run --silent conformance -- [--kit DIR] [--set 3.0.0|2.1.5] [--out DIR] [--tier N]
+ * [--case ID] [--verbose]
  *
- * `--out` receives one JSON file per case, for the kit's own compare.py. Exits with 0 if exactly
- * the cases in known-differences.ts fail. A listed case that passes must be removed from that file.
+ * `--out` receives a folder for each set, with one JSON file per case, for the kit's own compare.py.
+ * Exits with 0 if exactly the cases in contradicted-cases.ts differ.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  filesIn,
-  readToolOptions,
-  usage,
-  whole,
-} from "../../../scripts/parse-dev-script-options.ts";
+import { readToolOptions, usage, whole } from "../../../scripts/parse-dev-script-options.ts";
+import { CASE_SETS, KIT, casesIn, unpack } from "./case-sets.ts";
+import type { CaseSet } from "./case-sets.ts";
 import { compareCase, differences, LEVELS } from "./compare.ts";
-import type { ExpectedCase, Level } from "./compare.ts";
+import type { ExpectedCase } from "./compare.ts";
 import { decideCase } from "./run-one-case.ts";
-import { KNOWN_DIFFERENCES } from "./known-differences.ts";
 
 const values = readToolOptions({
-  xml: { type: "string" },
-  expected: { type: "string" },
+  kit: { type: "string" },
+  set: { type: "string" },
   out: { type: "string" },
   tier: { type: "string" },
   case: { type: "string" },
   verbose: { type: "boolean", default: false },
 });
-if (values.xml === undefined || values.expected === undefined)
-  usage("--xml DIR (the test cases) and --expected DIR (Pacemaker's decisions) are required");
-const xmlDir = values.xml,
-  expectedDir = values.expected;
+const kit = values.kit ?? KIT;
 const onlyTier = values.tier === undefined ? null : whole("--tier", values.tier, 1);
-if (values.out !== undefined) mkdirSync(values.out, { recursive: true });
-
-/**
- * The kit's comparison levels: L0 is the initial state, L1 the decision, L2 the actions of the
- * graph, and L3 their order.
- */
-const KIT_LEVELS = {
-  L0: ["before"],
-  L1: ["fencing", "plan", "after"],
-  L2: ["acts"],
-  L3: ["order"],
-} as const satisfies Record<string, readonly Level[]>;
-type KitLevel = keyof typeof KIT_LEVELS;
-
-interface Score {
-  cases: number;
-  passed: number;
-  readonly levels: Record<KitLevel, number>;
-  readonly failed: string[];
-  readonly ids: string[];
+const sets = CASE_SETS.filter(({ version }) => (values.set ?? version) === version);
+if (sets.length === 0)
+  usage(`--set must be ${CASE_SETS.map(({ version }) => version).join(" or ")}`);
+for (const { folder } of sets) {
+  if (!existsSync(join(kit, folder, "xml.tar.xz")))
+    usage(`no xml.tar.xz in ${join(kit, folder)}; name the conformance kit with --kit DIR`);
 }
 
-const scores = new Map<number, Score>();
-let decideMs = 0;
-for (const file of filesIn("--expected", expectedDir, ".json")) {
-  const expected = JSON.parse(readFileSync(join(expectedDir, file), "utf8")) as ExpectedCase;
-  const tier = expected.tier ?? 0;
-  if (
-    expected.error !== undefined ||
-    (onlyTier !== null && tier !== onlyTier) ||
-    (values.case !== undefined && expected.id !== values.case)
-  )
-    continue;
-  runCase(expected, tier, file);
+const work = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
+const total = { cases: 0, unexpected: 0 };
+try {
+  for (const set of sets) runSet(set);
+} finally {
+  rmSync(work, { recursive: true, force: true });
+}
+if (total.cases === 0) usage(`no matching case in ${kit}`);
+process.exitCode = total.unexpected > 0 ? 1 : 0;
+
+function runSet(set: CaseSet): void {
+  const count = { cases: 0, passed: 0, contradicted: 0 };
+  for (const { expected, xml } of casesIn(unpack(kit, set, work))) {
+    const { id, tier } = expected;
+    if ((onlyTier !== null && tier !== onlyTier) || (values.case ?? id) !== id) continue;
+    const failure = runCase(set, expected, xml);
+    const isListed = set.contradicted.includes(id);
+    count.cases++;
+    if (failure === null) count.passed++;
+    if (failure !== null && isListed && !failure.startsWith("crash")) {
+      count.contradicted++;
+    } else if (failure !== null || isListed) {
+      total.unexpected++;
+      console.log(`  ${id}: ${failure ?? "passes; remove it from contradicted-cases.ts"}`);
+    }
+  }
+  total.cases += count.cases;
+  const rest = count.contradicted === 0 ? "" : `; Pacemaker 3 contradicts ${count.contradicted}`;
+  console.log(`Pacemaker ${set.version}: ${count.passed} of ${count.cases} pass${rest}`);
 }
 
-function runCase(expected: ExpectedCase, tier: number, file: string): void {
-  const score = scores.get(tier) ?? {
-    cases: 0,
-    passed: 0,
-    levels: { L0: 0, L1: 0, L2: 0, L3: 0 },
-    failed: [],
-    ids: [],
-  };
-  scores.set(tier, score);
-  score.cases++;
-  score.ids.push(expected.id);
-  const started = performance.now();
-  let failure: string;
+/** Returns the parts of the decision that differ, or null if the case passes. */
+function runCase(set: CaseSet, expected: ExpectedCase, xml: string): string | null {
+  const { id, tier, now } = expected;
   try {
-    const actual = decideCase(readFileSync(join(xmlDir, `${expected.id}.xml`), "utf8"), expected);
-    decideMs += performance.now() - started;
-    if (values.out !== undefined)
-      writeFileSync(
-        join(values.out, file),
-        `${JSON.stringify({ ...actual, id: expected.id, tier })}\n`,
-      );
+    const actual = decideCase(xml, { now, isOfPacemaker3: set.isOfPacemaker3 });
+    if (values.out !== undefined) {
+      const folder = join(values.out, set.version);
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, `${id}.json`), `${JSON.stringify({ ...actual, id, tier })}\n`);
+    }
     const same = compareCase(expected, actual);
-    for (const level of Object.keys(KIT_LEVELS) as KitLevel[])
-      if (KIT_LEVELS[level].every((part) => same[part])) score.levels[level]++;
-    failure = LEVELS.filter((level) => !same[level]).join(" ");
-    if (values.verbose && failure !== "")
-      for (const line of differences(expected, actual)) console.log(`  ${line}`);
+    if (values.verbose)
+      for (const line of differences(expected, actual)) console.log(`  ${id}: ${line}`);
+    return LEVELS.filter((level) => !same[level]).join(" ") || null;
   } catch (error) {
-    failure = `crash: ${error instanceof Error ? (values.verbose ? error.stack : error.message) : String(error)}`;
-  }
-  if (failure === "") score.passed++;
-  else score.failed.push(`${expected.id}: ${failure}`);
-}
-
-if (scores.size === 0) usage(`no matching case in ${expectedDir}`);
-let unexpected = 0;
-console.log("tier  cases  pass   L0   L1   L2   L3");
-for (const [tier, score] of [...scores].toSorted(([a], [b]) => a - b)) {
-  const counts = [score.cases, score.passed, ...Object.values(score.levels)].map((count, column) =>
-    String(count).padStart([6, 5][column] ?? 4),
-  );
-  console.log(`${String(tier).padStart(4)} ${counts.join(" ")}`);
-  for (const line of score.failed) {
-    const cause = KNOWN_DIFFERENCES.get(line.split(":")[0] ?? "");
-    if (cause === undefined) unexpected++;
-    if (cause === undefined || values.tier !== undefined || values.case !== undefined)
-      console.log(`  ${line}${cause === undefined ? "" : ` (known: ${cause})`}`);
+    if (!(error instanceof Error)) return `crash: ${String(error)}`;
+    return `crash: ${(values.verbose ? error.stack : null) ?? error.message}`;
   }
 }
-const all = [...scores.values()];
-console.log(
-  `${all.reduce((sum, { passed }) => sum + passed, 0)} of ${all.reduce((sum, { cases }) => sum + cases, 0)} pass; decided in ${Math.round(decideMs)} ms`,
-);
-const decided = new Set(all.flatMap(({ ids }) => ids));
-const nowPassing = [...KNOWN_DIFFERENCES.keys()].filter(
-  (id) =>
-    decided.has(id) && !all.some(({ failed }) => failed.some((line) => line.startsWith(`${id}:`))),
-);
-if (nowPassing.length > 0)
-  console.log(
-    `These cases now pass; remove them from known-differences.ts: ${nowPassing.join(", ")}`,
-  );
-if (unexpected > 0) console.log(`${unexpected} cases differ unexpectedly`);
-process.exit(unexpected > 0 || nowPassing.length > 0 ? 1 : 0);

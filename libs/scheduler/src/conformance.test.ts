@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,46 +5,30 @@ import { parseCib, parseXml } from "@quorate/cib";
 import { Prng } from "@quorate/core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { compareCase, LEVELS } from "../conformance/compare.ts";
-import type { ExpectedCase } from "../conformance/compare.ts";
+import { CASE_SETS, KIT, casesIn, unpack } from "../conformance/case-sets.ts";
 import { decideCase } from "../conformance/run-one-case.ts";
-import { KNOWN_DIFFERENCES } from "../conformance/known-differences.ts";
 import { rearrange, writeLoosely } from "../conformance/shuffle-cib.ts";
 import { schedule } from "./schedule.ts";
-
-const KIT = join(import.meta.dirname, "../../../../shared/conformance");
 
 describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
   let work = "";
   beforeAll(() => {
     work = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
-    for (const archive of ["xml", "expected"])
-      execFileSync("tar", ["-xJf", join(KIT, `${archive}.tar.xz`), "-C", work]);
+    for (const set of CASE_SETS) unpack(KIT, set, work);
   });
   afterAll(() => rmSync(work, { recursive: true, force: true }));
 
-  test.each([1, 2, 3, 4, 5, 6, 7])(
-    "tier %i: every case matches Pacemaker, except for the known differences",
-    (tier) => {
-      const cases = readdirSync(join(work, "expected")).map(
-        (file) => JSON.parse(readFileSync(join(work, "expected", file), "utf8")) as ExpectedCase,
-      );
-      const mine = cases.filter(
-        (expected) => expected.tier === tier && expected.error === undefined,
-      );
-      const failed = mine.filter((expected) => {
-        const same = compareCase(
-          expected,
-          decideCase(readFileSync(join(work, "xml", `${expected.id}.xml`), "utf8"), expected),
-        );
-        return LEVELS.some((level) => !same[level]);
-      });
-      expect(failed.map(({ id }) => id).toSorted()).toEqual(
-        mine
-          .map(({ id }) => id)
-          .filter((id) => KNOWN_DIFFERENCES.has(id))
-          .toSorted(),
-      );
+  test.each(CASE_SETS)(
+    "every case of Pacemaker $version matches, unless a newer version contradicts it",
+    ({ version, isOfPacemaker3, contradicted }) => {
+      const failed: string[] = [];
+      for (const { expected, xml } of casesIn(join(work, version))) {
+        const same = compareCase(expected, decideCase(xml, { now: expected.now, isOfPacemaker3 }));
+        if (LEVELS.some((level) => !same[level])) failed.push(expected.id);
+      }
+      expect(failed.toSorted()).toEqual(contradicted);
     },
+    120_000,
   );
 
   test("shuffling unordered elements and varying the XML syntax changes no decision", () => {
@@ -53,9 +36,10 @@ describe.runIf(existsSync(join(KIT, "xml.tar.xz")))("conformance kit", () => {
       const loaded = parseCib(text);
       return loaded.ok ? JSON.stringify(schedule(loaded.value.cib, 1_700_000_000_000)) : "refused";
     };
-    const files = readdirSync(join(work, "xml")).filter((_, at) => at % 4 === 0);
+    const folder = join(work, "2.1.5", "xml");
+    const files = readdirSync(folder).filter((_, at) => at % 4 === 0);
     const differing = files.filter((file, seed) => {
-      const text = readFileSync(join(work, "xml", file), "utf8"),
+      const text = readFileSync(join(folder, file), "utf8"),
         parsed = parseXml(text);
       return (
         parsed.ok &&

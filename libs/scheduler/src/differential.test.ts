@@ -1,11 +1,12 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { decideCase } from "../conformance/run-one-case.ts";
 import { injectFaults } from "../conformance/inject-faults.ts";
 import { NOW } from "../conformance/generator-state.ts";
 import { FEATURES, generateCib, parseFeatures } from "../conformance/generate.ts";
 import type { Feature } from "../conformance/generate.ts";
 import { compareWithPacemaker } from "../conformance/compare-with-pacemaker.ts";
-import { askOracle, oracleIsInstalled } from "../conformance/crm-simulate-oracle.ts";
+import { oracleIsInstalled } from "../conformance/crm-simulate-oracle.ts";
+import { whyNoPacemaker } from "../conformance/pacemaker-shell.ts";
 import { shrink } from "../conformance/shrink.ts";
 
 const SEEDS = Array.from({ length: 25 }, (_, seed) => seed + 1);
@@ -72,7 +73,6 @@ test("shrinking removes elements and attributes that do not affect the differenc
 });
 
 describe.runIf(oracleIsInstalled())("comparison with Pacemaker", () => {
-  // Skip seed 6: crm_simulate aborts on it with a failed assertion.
   test.each(SEEDS.slice(6, 14))("seed %i matches, also after fault injection", async (seed) => {
     let xml = generateCib(seed, all);
     for (let round = 0; round < 2; round++) {
@@ -82,16 +82,15 @@ describe.runIf(oracleIsInstalled())("comparison with Pacemaker", () => {
       xml = injectFaults(verdict.cibAfter, seed);
     }
   });
+});
 
-  test("names the package to install if crm_simulate is missing", async () => {
-    const path = process.env["PATH"];
-    process.env["PATH"] = "/nonexistent";
-    try {
-      await expect(askOracle(generateCib(1, all))).rejects.toThrow(
-        "crm_simulate is not installed. Install the Debian package pacemaker-cli-utils.",
-      );
-    } finally {
-      process.env["PATH"] = path;
-    }
-  });
+test("names the package to install if crm_simulate is missing", () => {
+  vi.stubEnv("QUORATE_PACEMAKER_SHELL", "/nonexistent");
+  try {
+    expect(whyNoPacemaker()).toMatch(
+      /^crm_simulate is not installed\. Install pacemaker-cli-utils/,
+    );
+  } finally {
+    vi.unstubAllEnvs();
+  }
 });

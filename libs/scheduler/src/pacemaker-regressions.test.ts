@@ -24,7 +24,9 @@ test.each(NAMES)("%s", async (name) => {
 });
 
 describe.runIf(oracleIsInstalled())("Pacemaker gives the same result", () => {
-  test.each(NAMES)("%s", async (name) =>
+  // Pacemaker 3 breaks the anti-colocation of this case: see "Deliberate differences" in
+  // docs/conformance.md.
+  test.each(NAMES.filter((name) => name !== "pairs-by-what-is-written"))("%s", async (name) =>
     expect((await compareWithPacemaker(read(name)))?.lines).toEqual([]),
   );
 });

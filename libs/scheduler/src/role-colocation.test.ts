@@ -56,7 +56,7 @@ function placesOfP(constraints: string): string {
     .join(" ");
 }
 
-// d is always promoted on n2. The expected results come from crm_simulate 2.1.5 on the same CIBs.
+// d is always promoted on n2. The expected results come from crm_simulate 3.0.0 on the same CIBs.
 describe("colocation of a role of c with a role of d", () => {
   test.each<{
     readonly score: string;
@@ -68,12 +68,12 @@ describe("colocation of a role of c with a role of d", () => {
     { score: "INFINITY", role: "Unpromoted", withRole: "Promoted", want: "n2*" },
     { score: "INFINITY", role: "Promoted", withRole: "Unpromoted", want: "n1 n2 n3*" },
     { score: "INFINITY", role: "Promoted", withRole: "Promoted", want: "n1 n2* n3" },
-    { score: "INFINITY", role: "Promoted", withRole: "", want: "n1 n2* n3" },
-    { score: "100", role: "Promoted", withRole: "Promoted", want: "n1* n2 n3" },
+    { score: "INFINITY", role: "Promoted", withRole: "", want: "n1* n2 n3" },
+    { score: "100", role: "Promoted", withRole: "Promoted", want: "n1 n2* n3" },
     { score: "-100", role: "Unpromoted", withRole: "Promoted", want: "n1 n2* n3" },
     { score: "-100", role: "Promoted", withRole: "", want: "n1 n2 n3" },
     { score: "-INFINITY", role: "Promoted", withRole: "Promoted", want: "n1* n2 n3" },
-    { score: "-INFINITY", role: "Promoted", withRole: "Unpromoted", want: "n1 n2 n3" },
+    { score: "-INFINITY", role: "Promoted", withRole: "Unpromoted", want: "n1 n2* n3" },
     { score: "-INFINITY", role: "", withRole: "Promoted", want: "n1* n3" },
     { score: "-INFINITY", role: "", withRole: "", want: "" },
   ])("$score, $role with $withRole: $want", ({ score, role, withRole, want }) => {

@@ -2,16 +2,14 @@
  * Plans the pseudo actions of groups, clones and bundles. A pseudo action is an ordering point that
  * represents all members of the resource (see docs/scheduler-rules/3-actions.md I25, I26).
  */
-import { ORDER } from "../model/action.ts";
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
-import type { BundleSettings, PlannedAction, Resource } from "../model/working-types.ts";
+import type { BundleSettings, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 import { INFINITY } from "../model/score.ts";
-import { attach } from "../order/add-ordering.ts";
 import { isPromotableGroup } from "../order/role-orderings.ts";
 import { orderNotificationRounds, planNotificationPoints } from "./notification-pseudo-actions.ts";
-import { findAction, requestPseudo } from "./find-or-create-action.ts";
+import { requestPseudo } from "./find-or-create-action.ts";
 import { planPrimitive } from "./role-changes.ts";
 
 export function planActions(cluster: Cluster, resource: Resource): void {
@@ -51,7 +49,6 @@ interface Activity {
 
 function planClone(cluster: Cluster, clone: Resource): void {
   planStartAndStop(cluster, clone);
-  if (clone.clone?.ordered === true) orderInstances(clone);
   if (clone.clone?.promotable === true) {
     planPair(cluster, clone, ["promote", "promoted"], anyRequired(clone, "promote"));
     planPair(cluster, clone, ["demote", "demoted"], anyRequired(clone, "demote"));
@@ -132,22 +129,4 @@ function activityOf(instance: Resource): Activity {
     active: instance.runningOn.length > 0,
     restarting: starting && stopping,
   };
-}
-
-/** Orders the instances of an ordered clone: they start one by one and stop in reverse order. */
-function orderInstances(clone: Resource): void {
-  let previousStart: PlannedAction | null = null,
-    previousStop: PlannedAction | null = null;
-  for (const instance of clone.children.sort((a, b) => (a.instance ?? 0) - (b.instance ?? 0))) {
-    const start = findAction(instance, "start", null),
-      stop = findAction(instance, "stop", null);
-    if (start !== null && !start.optional) {
-      if (previousStart !== null) attach(previousStart, start, ORDER.optional);
-      previousStart = start;
-    }
-    if (stop !== null && !stop.optional) {
-      if (previousStop !== null) attach(stop, previousStop, ORDER.optional);
-      previousStop = stop;
-    }
-  }
 }

@@ -2,9 +2,8 @@
  * Plans probes: a resource's state on a node must be known before it is started (see
  * docs/scheduler-rules/3-actions.md B).
  */
-import { isTrue } from "@quorate/cib";
 import { singleAssignedNode } from "../assign/colocation-scores.ts";
-import { ORDER, setExtraMeta } from "../model/action.ts";
+import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { markForFencing } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
@@ -13,18 +12,13 @@ import { guestOf, isFenceDevice, leavesOf, topOf } from "../model/resource.ts";
 import { DISCOVERY } from "../model/score-table.ts";
 import { connectionState } from "../order/remote-orderings.ts";
 import { storeOrdering } from "../order/stored-orderings.ts";
-import { blankAction, requestAction } from "./find-or-create-action.ts";
+import { requestAction } from "./find-or-create-action.ts";
 import { orderAfterUnfencing } from "./unfencing.ts";
 
 export function planProbes(cluster: Cluster): void {
   if (!cluster.options.startupProbes) return;
   for (const node of cluster.nodes) {
     if (!isProbed(node)) continue;
-    const complete = node.attributes.get("probe_complete");
-    if (complete !== undefined && !isTrue(complete)) {
-      planReprobe(cluster, node);
-      continue;
-    }
     for (const resource of cluster.resources)
       if (!node.inBundle || resource.kind === "bundle") planProbesOf(cluster, resource, node);
   }
@@ -44,20 +38,6 @@ function isProbed(node: Node): boolean {
     markForFencing(node, "the connection is unrecoverable");
   }
   return node.online && !node.unclean && node.kind !== "ping" && node.probesAllowed;
-}
-
-/** Plans a reprobe of the whole node, which old CIBs request with probe_complete=false. */
-function planReprobe(cluster: Cluster, node: Node): void {
-  const action = cluster.actions.add(
-    blankAction(cluster, {
-      resource: null,
-      node,
-      task: "probe_again",
-      key: `probe_again-${node.name}`,
-      optional: false,
-    }),
-  );
-  setExtraMeta(action, "op_no_wait", "true");
 }
 
 function planProbesOf(cluster: Cluster, resource: Resource, node: Node): void {
@@ -119,9 +99,8 @@ function probePrimitive(cluster: Cluster, resource: Resource, node: Node): Plann
   if (!resource.runningOn.includes(node)) action.targetRc = 7;
   else if (resource.role === "Promoted") action.targetRc = 8;
   orderAfterUnfencing(cluster, action);
-  const isStandalone = cluster.unfencing && isFenceDevice(resource);
-  const starter = top.kind === "clone" && !isStandalone ? top : resource;
-  const blocks = !action.runnable && resource.runningOn.length === 0 ? ORDER.runnableLeft : 0;
+  const starter = top.kind === "clone" ? top : resource;
+  const blocks = !action.runnable && starter.runningOn.length === 0 ? ORDER.runnableLeft : 0;
   storeOrdering(cluster, action, [starter, "start"], ORDER.optional | blocks);
   // As in Pacemaker, the reload of a clone instance does not wait for the probe.
   if (starter === resource)

@@ -2,7 +2,7 @@
  * Assigns the replicas of a bundle, and the resources inside them, to nodes (see
  * docs/scheduler-rules/2-assignment.md H5).
  */
-import { addThisWith, addWithThis } from "../constraints/colocation.ts";
+import { addColocation } from "../constraints/colocation.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isRemote } from "../model/node.ts";
 import type { Colocation, Node, Replica, Resource } from "../model/working-types.ts";
@@ -46,7 +46,7 @@ function assignReplica(
   if (address !== null) assign(cluster, address, null);
   if (connection !== null) {
     if (container.assigned !== null && isRemote(container.assigned))
-      colocateWithHostConnection(connection, container.assigned);
+      colocateWithHostConnection(cluster, connection, container.assigned);
     assign(cluster, connection, null);
   }
   if (inside === null || inside.parent === null || node === null) return;
@@ -65,7 +65,7 @@ function assignReplica(
  * the remote node's connection resource. The cluster node that reaches the remote node can also
  * reach the container.
  */
-function colocateWithHostConnection(connection: Resource, host: Node): void {
+function colocateWithHostConnection(cluster: Cluster, connection: Resource, host: Node): void {
   if (host.connection === null) return;
   const colocation: Colocation = {
     id: connection.id,
@@ -76,9 +76,9 @@ function colocateWithHostConnection(connection: Resource, host: Node): void {
     primaryRole: "Unknown",
     attribute: "#uname",
     influence: true,
+    explicit: false,
   };
-  addThisWith(connection, colocation);
-  addWithThis(host.connection, colocation);
+  addColocation(cluster, colocation);
 }
 
 function assignInner(

@@ -1,14 +1,13 @@
 /**
  * Assigns the instances of a clone to nodes (see docs/scheduler-rules/2-assignment.md E3 to E9).
  */
-import { addThisWith, addWithThis } from "../constraints/colocation.ts";
+import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Colocation, Node, Resource } from "../model/working-types.ts";
+import type { Node, Resource } from "../model/working-types.ts";
 import type { ScoreTable } from "../model/score-table.ts";
-import { INFINITY, scoreFactor } from "../model/score.ts";
 import { addNodeScore, ban } from "../read/resources.ts";
-import { hasInfluence, mergePreferences } from "./colocation-scores.ts";
+import { considerDependent } from "./dependent-preferences.ts";
 import { instanceNode, sortInstances } from "./instance-order.ts";
 import { addPromotionScores } from "./promotion-scores.ts";
 import { chooseRoles } from "./promotion.ts";
@@ -17,20 +16,22 @@ import { undoAssignment } from "./finalize-assignment.ts";
 /**
  * Assigns one resource. Passed as a callback because resource and clone assignment call each other.
  */
-export type Assign = (cluster: Cluster, resource: Resource, preferred: Node | null) => Node | null;
+export type Assign = (
+  cluster: Cluster,
+  resource: Resource,
+  preferred: Node | null,
+  tentative?: boolean,
+) => Node | null;
 
 interface Distribution {
   readonly assign: Assign;
   readonly clone: Resource;
   readonly max: number;
   readonly perNode: number;
-  /**
-   * True if there are fewer instances than usable nodes. Otherwise every node gets an instance, so
-   * optional (finite, positive) colocations cannot affect the placement.
-   */
-  readonly selective: boolean;
   /** Number of instances assigned to each node so far, by `Node.index`. */
   readonly counters: Map<number, number>;
+  /** Places on each node that are kept free for other instances while one tries to stay. */
+  readonly reserved: Map<number, number>;
   assigned: number;
 }
 
@@ -38,15 +39,8 @@ export function assignClone(cluster: Cluster, clone: Resource, assign: Assign): 
   if (!clone.provisional || clone.assigning || clone.clone === null) return null;
   clone.assigning = true;
   if (clone.clone.promotable) addPromotionScores(cluster, clone);
-  for (const colocation of clone.thisWith) assign(cluster, colocation.primary, null);
-  for (const colocation of clone.withThis) {
-    if (!hasInfluence(colocation, clone)) continue;
-    clone.scores = mergePreferences(cluster, colocation.dependent, clone.scores, {
-      attribute: colocation.attribute,
-      factor: scoreFactor(colocation.score),
-      flags: { active: true, nonnegative: true, thisWith: false },
-    });
-  }
+  for (const { primary } of asDependent(clone)) assign(cluster, primary, null);
+  for (const colocation of asPrimary(clone)) considerDependent(cluster, clone, colocation);
   clone.children = sortInstances(cluster, clone, clone.children);
   distribute(cluster, clone, {
     instances: clone.children,
@@ -81,8 +75,8 @@ export function distribute(
     clone,
     max,
     perNode,
-    selective: max < available,
     counters: new Map(),
+    reserved: new Map(),
     assigned: 0,
   };
   for (const instance of instances) {
@@ -99,8 +93,9 @@ export function distribute(
           node.index,
           ban("clone", "the clone already has clone-max instances", "clone-max"),
         );
-    } else if (tryInstance(cluster, plan, instance, null)) {
-      plan.assigned++;
+    } else if (!instance.assigning) {
+      limitNodes(cluster, plan, instance);
+      count(plan, assign(cluster, instance, null));
     }
   }
 }
@@ -124,64 +119,55 @@ function keepInPlace(
   if (node === null || !instance.provisional || instance.failed) return;
   if (!isAvailable(node) || node.baseScore < 0) return;
   if (plan.clone.scores.has(node.index) && (plan.counters.get(node.index) ?? 0) >= optimal) return;
-  if (tryInstance(cluster, plan, instance, node)) plan.assigned++;
+  if (!instance.scores.has(node.index) || instance.scores.get(node.index) < 0) return;
+  if (!instance.assigning && staysOn(cluster, plan, instance, node)) count(plan, node);
+  plan.reserved.clear();
 }
 
 /**
- * Tries to assign a clone instance to a node, and returns true on success. If the instance ends up
- * on a node other than `preferred`, returns false, and also undoes the assignment if the instance
- * is a primitive.
+ * Assigns the instance to its current node if that node gets an instance at all. A better node is
+ * left to another instance, as long as there is one. Returns false, with the instance unassigned,
+ * if all remaining instances are needed on better nodes.
  */
-function tryInstance(
-  cluster: Cluster,
-  plan: Distribution,
-  instance: Resource,
-  preferred: Node | null,
-): boolean {
-  addCloneColocations(plan, instance);
-  if (
-    preferred !== null &&
-    (!instance.scores.has(preferred.index) || instance.scores.get(preferred.index) < 0)
-  )
-    return false;
-  limitNodes(cluster, plan, instance);
-  const saved = saveTables(instance);
-  const node = plan.assign(cluster, instance, preferred);
-  if (preferred !== null && node !== null && node !== preferred) {
-    if (instance.kind === "primitive") {
-      restoreTables(saved);
-      undoAssignment(instance);
+function staysOn(cluster: Cluster, plan: Distribution, instance: Resource, current: Node): boolean {
+  for (let left = plan.max - plan.assigned; left > 0;) {
+    const saved = saveTables(instance);
+    limitNodes(cluster, plan, instance);
+    const node = plan.assign(cluster, instance, current, true);
+    if (node === current) return true;
+    const better = nodesBefore(cluster, instance, current);
+    // As in Pacemaker, the members of a group get no second attempt if there was no node at all.
+    // They keep the scores that explain this.
+    restoreTables(node === null ? saved.slice(0, 1) : saved);
+    if (node === null) {
+      instance.provisional = true;
+      return false;
     }
-    return false;
+    undoAssignment(instance);
+    for (const { index } of better.length > 0 ? better : [node]) {
+      plan.reserved.set(index, (plan.reserved.get(index) ?? 0) + 1);
+      left--;
+    }
   }
-  if (node === null) return false;
+  return false;
+}
+
+/**
+ * Returns the nodes that outranked `current` in the instance's last attempt, so that one more
+ * attempt is enough for all of them. Returns none if a further attempt could rank the nodes
+ * differently: when capacity counts, or when `current` was unusable.
+ */
+function nodesBefore(cluster: Cluster, instance: Resource, current: Node): readonly Node[] {
+  const { scores, ranking } = instance.children[0] ?? instance;
+  const own = scores.get(current.index);
+  if (cluster.options.placement !== "default" || own < 0) return [];
+  return ranking?.filter((node) => isAvailable(node) && scores.get(node.index) > own) ?? [];
+}
+
+function count(plan: Distribution, node: Node | null): void {
+  if (node === null) return;
+  plan.assigned++;
   plan.counters.set(node.index, (plan.counters.get(node.index) ?? 0) + 1);
-  return true;
-}
-
-/**
- * Copies the clone's colocations to an instance. Colocations with a finite positive score are
- * copied only if the clone has fewer instances than usable nodes, because otherwise they cannot
- * affect the placement.
- */
-function addCloneColocations(plan: Distribution, instance: Resource): void {
-  for (const colocation of plan.clone.thisWith) {
-    if (plan.selective || colocation.score < 0 || colocation.score >= INFINITY)
-      append(instance, colocation, "thisWith");
-  }
-  for (const colocation of plan.clone.withThis) {
-    if (hasInfluence(colocation, instance) && (plan.selective || colocation.score < 0))
-      append(instance, colocation, "withThis");
-  }
-}
-
-/**
- * Adds a copy of the colocation to the instance. As in Pacemaker, a second attempt to assign the
- * instance adds another copy, so the colocation then counts twice.
- */
-function append(instance: Resource, colocation: Colocation, list: "thisWith" | "withThis"): void {
-  if (list === "thisWith") addThisWith(instance, { ...colocation });
-  else addWithThis(instance, { ...colocation });
 }
 
 function limitNodes(cluster: Cluster, plan: Distribution, instance: Resource): void {
@@ -193,7 +179,7 @@ function limitNodes(cluster: Cluster, plan: Distribution, instance: Resource): v
 
 function limitReason(
   cluster: Cluster,
-  { clone, counters, perNode }: Distribution,
+  { clone, counters, reserved, perNode }: Distribution,
   instance: Resource,
   index: number,
 ): string | null {
@@ -202,7 +188,9 @@ function limitReason(
   if (!clone.scores.has(index)) return `${clone.id} is not allowed there`;
   if (clone.scores.get(index) < 0)
     return `${clone.id} must not run there${whyAgainst(clone, index)}`;
-  if ((counters.get(index) ?? 0) < perNode) return null;
+  const there = counters.get(index) ?? 0;
+  if (there + (reserved.get(index) ?? 0) < perNode) return null;
+  if (there < perNode) return "the node is left to another instance";
   // Anonymous instances never share a node.
   if (!instance.unique) return "an instance is there already";
   return `${perNode === 1 ? "an instance is" : `${perNode} instances are`} there already (clone-node-max is ${perNode})`;

@@ -4,28 +4,22 @@
  * before the dependent. The order matches Pacemaker's, because later choices depend on earlier
  * choices.
  */
-import { addThisWith, addWithThis } from "../constraints/colocation.ts";
+import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, Resource } from "../model/working-types.ts";
-import { currentNode, displayId } from "../model/resource.ts";
+import type { Colocation, Node, Resource } from "../model/working-types.ts";
+import { currentNode } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
-import { INFINITY, scoreFactor } from "../model/score.ts";
+import { INFINITY } from "../model/score.ts";
 import { ban } from "../read/resources.ts";
 import { assignBundle } from "./assign-bundle.ts";
 import { assignClone } from "./assign-clone.ts";
-import {
-  applyPrimary,
-  hasInfluence,
-  hasUsableNode,
-  mergePreferences,
-  noteDifference,
-  sortNodes,
-} from "./colocation-scores.ts";
+import { applyPrimary, hasUsableNode, sortNodes } from "./colocation-scores.ts";
+import { considerDependent } from "./dependent-preferences.ts";
 import { explainChoice } from "./explain-choice.ts";
 import { sortByPlacement } from "./placement-order.ts";
 import { connectionsFirst, mayBeChosen, applyConnectionAssignment } from "./remote-assignment.ts";
-import { finalizeAssignment } from "./finalize-assignment.ts";
+import { finalizeAssignment, leaveUnassigned } from "./finalize-assignment.ts";
 import { banFullNodes } from "./utilization.ts";
 
 export function assignAll(cluster: Cluster): void {
@@ -39,14 +33,20 @@ export function assignAll(cluster: Cluster): void {
 }
 
 /**
- * Assigns a resource and returns its node, or null. An already assigned resource keeps its node.
+ * Assigns a resource and returns its node, or null. An already assigned resource keeps its node. If
+ * the assignment is `tentative` and finds no node, the resource is not yet marked to be stopped.
  */
-export function assign(cluster: Cluster, resource: Resource, preferred: Node | null): Node | null {
+export function assign(
+  cluster: Cluster,
+  resource: Resource,
+  preferred: Node | null,
+  tentative = false,
+): Node | null {
   switch (resource.kind) {
     case "primitive":
-      return assignPrimitive(cluster, resource, preferred);
+      return assignPrimitive(cluster, resource, preferred, tentative);
     case "group":
-      return assignGroup(cluster, resource, preferred);
+      return assignGroup(cluster, resource, preferred, tentative);
     case "clone":
       return assignClone(cluster, resource, assign);
     case "bundle":
@@ -58,15 +58,15 @@ function assignPrimitive(
   cluster: Cluster,
   resource: Resource,
   preferred: Node | null,
+  tentative: boolean,
 ): Node | null {
   const { parent } = resource;
   if (parent !== null && !parent.assigning && parent.provisional)
-    assign(cluster, parent, preferred);
+    assign(cluster, parent, preferred, tentative);
   if (!resource.provisional) return resource.assigned;
   if (resource.assigning) return null;
   resource.assigning = true;
-  followPrimaries(cluster, resource);
-  considerDependents(cluster, resource);
+  applyColocations(cluster, resource);
   if (resource.nextRole === "Stopped") {
     for (const node of cluster.nodes) {
       resource.scores.add(node.index, -INFINITY, node.baseScore);
@@ -82,67 +82,68 @@ function assignPrimitive(
   if (cluster.options.fencingEnabled && !cluster.haveFenceDevice) resource.managed = false;
   // An unmanaged resource stays on its current node, even if a colocation has just cancelled the
   // resource's assignment.
-  if (resource.provisional || !resource.managed) choose(cluster, resource, preferred);
+  if (resource.provisional || !resource.managed) {
+    const { node, reason } = choose(cluster, resource, preferred);
+    if (node === null && tentative) leaveUnassigned(resource, reason);
+    else finalizeAssignment(resource, node, reason);
+  }
   applyConnectionAssignment(resource);
   resource.assigning = false;
   return resource.assigned;
 }
 
 /**
- * Assigns the resource's colocation primaries (the `with-rsc` resources), then adjusts the
- * resource's node scores according to where the primaries were placed.
+ * Applies the mandatory colocations before the optional ones, so that a mere preference never rules
+ * out the last node that would satisfy a mandatory colocation.
  */
-function followPrimaries(cluster: Cluster, resource: Resource): void {
-  for (const colocation of resource.thisWith.slice()) {
-    const revocable =
-      colocation.dependentRole === "Promoted" ||
-      (colocation.score < 0 && colocation.score > -INFINITY);
-    const saved = revocable
-      ? { scores: resource.scores.copy(), terms: resource.terms.length }
-      : null;
-    assign(cluster, colocation.primary, null);
-    applyPrimary(cluster, resource, colocation.primary, colocation);
-    if (saved !== null && !hasUsableNode(cluster, resource.scores)) {
-      resource.scores = saved.scores;
-      resource.terms.length = saved.terms;
-    }
+function applyColocations(cluster: Cluster, resource: Resource): void {
+  const followed = asDependent(resource),
+    following = asPrimary(resource);
+  for (const mandatory of MANDATORY_FIRST) {
+    for (const colocation of followed)
+      if (isMandatory(colocation) === mandatory) followPrimary(cluster, resource, colocation);
+    for (const colocation of following)
+      if (isMandatory(colocation) === mandatory) considerDependent(cluster, resource, colocation);
   }
+}
+
+const MANDATORY_FIRST = [true, false] as const;
+
+function isMandatory({ score }: Colocation): boolean {
+  return Math.abs(score) >= INFINITY;
 }
 
 /**
- * Adds the node scores of the resource's colocation dependents to the resource's own node scores.
+ * Assigns the colocation's primary (the `with-rsc` resource), then adjusts the resource's node
+ * scores according to where the primary was placed.
  */
-function considerDependents(cluster: Cluster, resource: Resource): void {
-  for (const colocation of resource.withThis) {
-    if (!hasInfluence(colocation, resource)) continue;
-    const before = resource.scores;
-    resource.scores = mergePreferences(cluster, colocation.dependent, before, {
-      attribute: colocation.attribute,
-      factor: scoreFactor(colocation.score),
-      flags: { active: true, nonnegative: false, thisWith: false },
-    });
-    noteDifference(resource, before, {
-      id: colocation.id,
-      text: `follows the preferences of ${displayId(colocation.dependent)}, which is colocated with it`,
-    });
+function followPrimary(cluster: Cluster, resource: Resource, colocation: Colocation): void {
+  const revocable =
+    colocation.dependentRole === "Promoted" ||
+    (colocation.score < 0 && colocation.score > -INFINITY);
+  const saved = revocable ? { scores: resource.scores.copy(), terms: resource.terms.length } : null;
+  if (colocation.primary.provisional) assign(cluster, colocation.primary, null);
+  applyPrimary(cluster, resource, colocation.primary, colocation);
+  if (saved !== null && !hasUsableNode(cluster, resource.scores)) {
+    resource.scores = saved.scores;
+    resource.terms.length = saved.terms;
   }
 }
 
-function choose(cluster: Cluster, resource: Resource, preferred: Node | null): void {
+function choose(
+  cluster: Cluster,
+  resource: Resource,
+  preferred: Node | null,
+): { readonly node: Node | null; readonly reason: string } {
   if (!resource.managed) {
     resource.nextRole = resource.role;
     const node = currentNode(resource);
-    finalizeAssignment(
-      resource,
-      node,
-      node === null ? "it is not managed and does not run" : `it runs there and is not managed`,
-    );
-    return;
+    const reason =
+      node === null ? "it is not managed and does not run" : "it runs there and is not managed";
+    return { node, reason };
   }
-  if (cluster.options.stopAllResources) {
-    finalizeAssignment(resource, null, "all resources are disabled (stop-all-resources=true)");
-    return;
-  }
+  if (cluster.options.stopAllResources)
+    return { node: null, reason: "all resources are disabled (stop-all-resources=true)" };
   const roomiest = cluster.options.placement === "default" ? null : banFullNodes(cluster, resource);
   const sorted = sortNodes(cluster, resource.scores, currentNode(resource));
   resource.ranking = sorted;
@@ -150,11 +151,8 @@ function choose(cluster: Cluster, resource: Resource, preferred: Node | null): v
   const usable = best !== null && mayBeChosen(resource, best, isAvailable(best));
   const chosen = usable ? best : null;
   const isRoomiest = preferred === null && roomiest !== null && chosen === roomiest;
-  finalizeAssignment(
-    resource,
-    chosen,
-    explainChoice(cluster, resource, { sorted, chosen, roomiest: isRoomiest }),
-  );
+  const reason = explainChoice(cluster, resource, { sorted, chosen, roomiest: isRoomiest });
+  return { node: chosen, reason };
 }
 
 /**
@@ -186,41 +184,23 @@ function pick(resource: Resource, sorted: readonly Node[], preferred: Node | nul
   return sorted.find((node) => node === current && score(node) === score(best)) ?? best;
 }
 
-/**
- * Assigns a group's members in order. The group's colocations are moved to the first and the last
- * member.
- */
-function assignGroup(cluster: Cluster, group: Resource, preferred: Node | null): Node | null {
+/** Assigns a group's members in order. Returns the node of the first member that has one. */
+function assignGroup(
+  cluster: Cluster,
+  group: Resource,
+  preferred: Node | null,
+  tentative: boolean,
+): Node | null {
   if (!group.provisional) return group.assigned;
   if (group.assigning) return null;
   group.assigning = true;
-  const first = group.children[0],
-    last = group.children.at(-1);
-  if (first !== undefined && last !== undefined) {
-    for (const colocation of group.thisWith) {
-      addThisWith(first, colocation);
-      if (colocation.score >= INFINITY) addBehindUnmanaged(group, colocation);
-    }
-    for (const colocation of group.withThis) addWithThis(last, colocation);
-    group.thisWith.length = 0;
-    group.withThis.length = 0;
-  }
+  group.assigned = null;
   for (const member of group.children) {
-    const node = assign(cluster, member, preferred);
+    const node = assign(cluster, member, preferred, tentative);
     if (group.group?.colocated === true) group.assigned ??= node;
   }
-  group.nextRole = first?.nextRole ?? group.nextRole;
+  group.nextRole = group.children[0]?.nextRole ?? group.nextRole;
   group.provisional = false;
   group.assigning = false;
   return group.assigned;
-}
-
-/**
- * Adds the group's colocation directly to each member that comes after an unmanaged member. The
- * colocation normally passes from member to member, but an unmanaged member breaks that chain.
- */
-function addBehindUnmanaged(group: Resource, colocation: Resource["thisWith"][number]): void {
-  const unmanaged = group.children.findIndex((member) => !member.managed);
-  if (unmanaged === -1) return;
-  for (const member of group.children.slice(unmanaged + 1)) addThisWith(member, colocation);
 }

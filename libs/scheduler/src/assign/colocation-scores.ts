@@ -1,9 +1,15 @@
 /**
- * Applies colocations to node scores in both directions: the scores of dependents influence where
- * the primary goes, and the primary's assigned node changes the scores of its dependents (see
- * docs/scheduler-rules/2-assignment.md D4 to D10).
+ * Applies a colocation to the node scores of its dependent, once the primary has a node (see
+ * docs/scheduler-rules/2-assignment.md D4 to D6).
  */
-import { isInterleaved, partsOf, perNodeMax } from "../model/bundle.ts";
+import {
+  insideOrSelf,
+  isInterleaved,
+  partsOf,
+  perNodeMax,
+  runsInBundle,
+  targetsHost,
+} from "../model/bundle.ts";
 import { compareCapacity } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
@@ -11,42 +17,48 @@ import { compareBytes, isAvailable, isRemote } from "../model/node.ts";
 import type { BundleSettings, Colocation, Node, Resource } from "../model/working-types.ts";
 import { displayId, leavesOf } from "../model/resource.ts";
 import type { ScoreTable } from "../model/score-table.ts";
-import { INFINITY, addScores, scoreFactor } from "../model/score.ts";
-import type { ScoreTerm } from "../types.ts";
+import { INFINITY } from "../model/score.ts";
+import type { Role, ScoreTerm } from "../types.ts";
 import { inHashOrder } from "./pacemaker-hash-order.ts";
 import { applyRoleLocation } from "./role-location-scores.ts";
 import { finalizeAssignment } from "./finalize-assignment.ts";
 
-export interface MergeFlags {
-  /** If true, the merged scores are discarded when they would leave no usable node. */
-  readonly active: boolean;
-  /** If true, merging never turns a non-negative score into a negative score. */
-  readonly nonnegative: boolean;
-  /**
-   * If true, merges the scores of the resource's colocation primaries instead of its dependents.
-   */
-  readonly thisWith: boolean;
-}
-
-/** The score that marks a node as unusable because of the node scores of a colocation dependent. */
-const UNUSABLE = -100 * INFINITY;
-
 /**
- * Returns the node's value of a colocation's `node-attribute`, in lower case. For `#uname` (the
- * default) and `#id`, the value is the node id. Returns undefined if the node lacks the attribute,
- * so all such nodes compare as equal.
+ * Returns the node's value of a colocation's `node-attribute` as `resource` sees it, in lower case.
+ * For `#uname` (the default) and `#id`, the value is the node id. Returns undefined if the node
+ * lacks the attribute, so all such nodes compare as equal.
  */
-export function colocationValue(node: Node, attribute: string): string | undefined {
+export function colocationValue(
+  resource: Resource,
+  given: Node | null,
+  attribute: string,
+): string | undefined {
+  const node = given !== null && seesHost(resource, given) ? hostOf(given) : given;
+  if (node === null) return undefined;
   if (attribute !== "#uname" && attribute !== "#id")
     return node.attributes.get(attribute)?.toLowerCase();
   return hasName(node) ? node.id.toLowerCase() : undefined;
 }
 
 /**
+ * True if the guest node's host stands for it. Nothing else can run inside a bundle's container, so
+ * to be with the resource inside means to be on the container's host.
+ */
+export function seesHost(resource: Resource, node: Node): boolean {
+  if (node.kind !== "guest") return false;
+  const isInside = runsInBundle(resource) || resource.parent?.bundle?.inner === resource;
+  return (node.inBundle && isInside) || targetsHost(resource);
+}
+
+function hostOf(guest: Node): Node | null {
+  return guest.connection?.container?.assigned ?? null;
+}
+
+/**
  * True if the node has a name that colocations can compare. A remote node has a name only once its
  * status entry provides the `#uname` attribute.
  */
-function hasName(node: Node): boolean {
+export function hasName(node: Node): boolean {
   return !isRemote(node) || node.attributes.has("#uname");
 }
 
@@ -59,160 +71,6 @@ export function hasUsableNode(cluster: Cluster, table: ScoreTable): boolean {
 }
 
 /**
- * Returns `table` plus the node preferences of `resource` and, transitively, of the resources
- * colocated with it. Does not modify `table`.
- */
-export function mergePreferences(
-  cluster: Cluster,
-  resource: Resource,
-  table: ScoreTable,
-  {
-    attribute,
-    factor,
-    flags,
-  }: { readonly attribute: string; readonly factor: number; readonly flags: MergeFlags },
-): ScoreTable {
-  if (resource.merging || !cluster.preferenceBudget.enter()) return table;
-  resource.merging = true;
-  try {
-    let work = table.copy();
-    const first = resource.kind === "group" ? resource.children[0] : undefined;
-    if (first !== undefined)
-      work = mergePreferences(cluster, first, work, { attribute, factor, flags });
-    else addPreferences(cluster, resource, work, { attribute, factor, flags });
-    if (hasUsableNode(cluster, work))
-      work = mergeFurther(cluster, resource, work, { factor, flags });
-    else if (flags.active) return table;
-    if (flags.nonnegative)
-      for (const index of work.listed()) if (work.get(index) === UNUSABLE) work.set(index, 1);
-    return work;
-  } finally {
-    resource.merging = false;
-    cluster.preferenceBudget.leave();
-  }
-}
-
-interface MergeOptions {
-  readonly factor: number;
-  readonly flags: MergeFlags;
-}
-
-/**
- * Merges the node scores of the next resources in a colocation chain into `table`. Each
- * colocation's weight (`factor`) applies on its own instead of being multiplied along the chain.
- * Roles are ignored.
- */
-export function mergeFurther(
-  cluster: Cluster,
-  resource: Resource,
-  table: ScoreTable,
-  { factor, flags }: MergeOptions,
-): ScoreTable {
-  const last = resource.kind === "group" ? resource.children.at(-1) : undefined;
-  const list = flags.thisWith ? resource.thisWith : (last ?? resource).withThis;
-  let work = table;
-  for (const colocation of list) {
-    if (!flags.thisWith && !hasInfluence(colocation, resource)) continue;
-    const next = flags.thisWith ? colocation.primary : colocation.dependent;
-    const sign = factor < 0 ? -1 : 1;
-    work = mergePreferences(cluster, next, work, {
-      attribute: colocation.attribute,
-      factor: Math.fround(sign * scoreFactor(colocation.score)),
-      flags: { ...flags, active: true },
-    });
-  }
-  return work;
-}
-
-function addPreferences(
-  cluster: Cluster,
-  resource: Resource,
-  work: ScoreTable,
-  { attribute, factor, flags }: MergeOptions & { readonly attribute: string },
-): void {
-  const preferenceFor = preferenceFunction(cluster, resource, attribute);
-  for (const index of work.listed()) {
-    const node = cluster.nodeByIndex[index];
-    if (node === undefined) continue;
-    const preference = preferenceFor(node);
-    const own = work.get(index);
-    if ((factor < 0 && preference < 0) || own === UNUSABLE) continue;
-    const sum = addScores(weigh(preference, factor), own);
-    if (flags.nonnegative && sum < 0 && own > 0) work.set(index, UNUSABLE);
-    else if (!(flags.nonnegative && sum < 0 && own === 0)) work.set(index, sum);
-  }
-}
-
-/**
- * Returns a function that computes the resource's preference for a node. The preference is the
- * resource's best score among the usable nodes that share the node's value of `attribute`. Usually
- * no other node has that value.
- */
-function preferenceFunction(
-  cluster: Cluster,
-  resource: Resource,
-  attribute: string,
-): (node: Node) => number {
-  const { scores } = resource;
-  if ((attribute === "#uname" || attribute === "#id") && cluster.nodes.every(hasName))
-    return (node) =>
-      scores.has(node.index) && isAvailable(node) ? scores.get(node.index) : -INFINITY;
-  const bestOf = bestScores(cluster, resource, attribute);
-  return (node) => bestOf.get(colocationValue(node, attribute)) ?? -INFINITY;
-}
-
-/** Returns the resource's best score on usable nodes, for each value of the attribute. */
-function bestScores(
-  cluster: Cluster,
-  resource: Resource,
-  attribute: string,
-): Map<string | undefined, number> {
-  const best = new Map<string | undefined, number>();
-  for (const index of resource.scores.listed()) {
-    const node = cluster.nodeByIndex[index];
-    if (node === undefined || !isAvailable(node)) continue;
-    const value = colocationValue(node, attribute);
-    best.set(value, Math.max(best.get(value) ?? -INFINITY, resource.scores.get(index)));
-  }
-  return best;
-}
-
-/**
- * Multiplies a score by a factor, rounding half away from zero. A non-zero score never becomes 0.
- */
-function weigh(preference: number, factor: number): number {
-  const exact = Math.fround(factor * preference);
-  const rounded = exact < 0 ? Math.trunc(exact - 0.5) : Math.trunc(exact + 0.5);
-  if (rounded !== 0 || preference === 0) return rounded;
-  return factor > 0 ? 1 : -1;
-}
-
-/**
- * True if the node scores of the colocation's dependent affect where the primary is placed. With
- * influence=false, the scores have an effect only while the primary is inactive.
- */
-export function hasInfluence(colocation: Colocation, primary: Resource): boolean {
-  if (
-    isConnectionOf(colocation.dependent, primary) &&
-    !primary.failed &&
-    primary.runningOn.length === 1
-  )
-    return false;
-  return (
-    colocation.influence ||
-    (primary.runningOn.length === 0 && colocation.primary.runningOn.length === 0)
-  );
-}
-
-/**
- * True if `dependent` is the connection resource of the bundle container `container`. A healthy
- * container must not move to follow its connection.
- */
-function isConnectionOf(dependent: Resource, container: Resource): boolean {
-  return dependent.remoteNode?.inBundle === true && dependent.container === container;
-}
-
-/**
  * Adjusts the node scores of a colocation's dependent according to the node that the primary was
  * assigned to.
  */
@@ -222,25 +80,10 @@ export function applyPrimary(
   primary: Resource,
   colocation: Colocation,
 ): void {
-  if (dependent.kind === "group") {
-    applyToGroup(cluster, dependent, primary, colocation);
-    return;
-  }
   if (primary.kind === "group") applyGroupPrimary(cluster, dependent, primary, colocation);
   else if (primary.kind === "clone") applyClonePrimary(cluster, dependent, primary, colocation);
   else if (primary.kind === "bundle") applyBundlePrimary(cluster, dependent, primary, colocation);
   else applyLeafPrimary(cluster, dependent, primary, colocation);
-}
-
-function applyToGroup(
-  cluster: Cluster,
-  group: Resource,
-  primary: Resource,
-  colocation: Colocation,
-): void {
-  if (group.group?.colocated === false) return;
-  const first = group.children[0];
-  if (first !== undefined) applyPrimary(cluster, first, primary, colocation);
 }
 
 function applyGroupPrimary(
@@ -249,6 +92,7 @@ function applyGroupPrimary(
   group: Resource,
   colocation: Colocation,
 ): void {
+  if (group.provisional) return;
   if (group.group?.colocated === true) {
     const member = colocation.score >= INFINITY ? group.children.at(-1) : group.children[0];
     if (member !== undefined) applyPrimary(cluster, dependent, member, colocation);
@@ -268,14 +112,16 @@ function applyLeafPrimary(
     return;
   const { attribute, score } = colocation;
   const place =
-    primary.assigned === null ? null : { value: colocationValue(primary.assigned, attribute) };
+    primary.assigned === null
+      ? null
+      : { value: colocationValue(primary, primary.assigned, attribute) };
   const before = dependent.scores.copy();
   for (const index of dependent.scores.listed()) {
     const node = cluster.nodeByIndex[index];
     if (node === undefined) continue;
     if (place === null) {
       if (score > 0) dependent.scores.add(index, -score, 0);
-    } else if (colocationValue(node, attribute) === place.value) {
+    } else if (colocationValue(dependent, node, attribute) === place.value) {
       if (score < INFINITY) dependent.scores.add(index, score, 0);
     } else if (score >= INFINITY) {
       dependent.scores.add(index, -INFINITY, 0);
@@ -297,26 +143,18 @@ function placeText(primary: Resource, score: number): string {
     : `${score >= INFINITY ? "must" : "should"} run with ${place}`;
 }
 
-/**
- * True if both resources have the roles that the colocation requires. As in Pacemaker, the test is
- * inverted for negative scores (see docs/scheduler-rules/2-assignment.md D6).
- */
+/** True if both resources will have the roles that the colocation names. */
 export function roleApplies(
   dependent: Resource,
   primary: Resource,
-  { score, dependentRole, primaryRole }: Colocation,
+  { dependentRole, primaryRole }: Colocation,
 ): boolean {
-  if (score > 0)
-    return (
-      (dependentRole === "Unknown" || dependentRole === dependent.nextRole) &&
-      (primaryRole === "Unknown" || primaryRole === primary.nextRole)
-    );
-  if (score < 0)
-    return (
-      (dependentRole === "Unknown" || dependentRole !== dependent.nextRole) &&
-      (primaryRole === "Unknown" || primaryRole !== primary.nextRole)
-    );
-  return true;
+  return willHaveRole(dependent, dependentRole) && willHaveRole(primary, primaryRole);
+}
+
+/** True if `role` is Unknown or the next role. A bundle's container has that of its resource. */
+export function willHaveRole(resource: Resource, role: Role): boolean {
+  return role === "Unknown" || role === insideOrSelf(resource).nextRole;
 }
 
 function applyClonePrimary(
@@ -329,7 +167,7 @@ function applyClonePrimary(
   if (clone.clone?.promotable === true && colocation.primaryRole !== "Unknown") {
     const before = dependent.scores.copy();
     applyRoleLocation(cluster, dependent, clone, colocation, {
-      valueOf: (node) => colocationValue(node, colocation.attribute),
+      valueOf: (resource, node) => colocationValue(resource, node, colocation.attribute),
       placeOf: (instance) => assignedNodes(instance)[0],
     });
     noteDifference(dependent, before, {

@@ -27,6 +27,12 @@ export function finalizeAssignment(resource: Resource, node: Node | null, choice
   }
 }
 
+/** Ends a tentative assignment that found no node. The resource may still get one later. */
+export function leaveUnassigned(resource: Resource, choice: string): void {
+  resource.provisional = false;
+  resource.choice = choice;
+}
+
 function place(resource: Resource, node: Node | null): void {
   resource.assigned = node;
   for (let above = resource.parent; above !== null; above = above.parent) above.partOn = null;

@@ -136,6 +136,7 @@ export function addInternalColocations(cluster: Cluster, resource: Resource): vo
         primaryRole: "Unknown",
         attribute: "#uname",
         influence: member.settings.critical,
+        explicit: false,
       });
     });
   }
@@ -161,6 +162,7 @@ function colocateReplicas(cluster: Cluster, bundle: Resource): void {
       primaryRole: "Unknown",
       attribute: "#uname",
       influence: true,
+      explicit: false,
     });
   };
   for (const { container, address, connection } of bundle.bundle?.replicas ?? []) {

@@ -2,6 +2,7 @@
  * The order in which clone instances are assigned (see docs/scheduler-rules/2-assignment.md E4,
  * E5).
  */
+import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { mergeSort } from "../model/merge-sort.ts";
 import { isAvailable } from "../model/node.ts";
@@ -9,7 +10,7 @@ import type { Node, Resource } from "../model/working-types.ts";
 import { currentNode } from "../model/resource.ts";
 import { ScoreTable } from "../model/score-table.ts";
 import { INFINITY, scoreFactor } from "../model/score.ts";
-import { hasInfluence, mergePreferences } from "./colocation-scores.ts";
+import { hasInfluence, mergePreferences } from "./dependent-preferences.ts";
 
 /**
  * Returns the instance's current node. For a cloned group, returns the first node on which the
@@ -28,14 +29,28 @@ export function sortInstances(
   clone: Resource,
   instances: readonly Resource[],
 ): Resource[] {
-  return mergeSort(instances, (a, b) => compareInstances(cluster, clone, a, b));
+  return mergeSort(instances, instanceComparison(cluster, clone));
 }
 
-export function compareInstances(
+/** Returns the comparison for one sort. It is valid only while no score changes. */
+export function instanceComparison(
   cluster: Cluster,
+  clone: Resource,
+): (a: Resource, b: Resource) => number {
+  const known = new Map<Resource, number>();
+  const scoreOf = (instance: Resource, place: Node): number => {
+    const score = known.get(instance) ?? colocationScore(cluster, instance, place);
+    known.set(instance, score);
+    return score;
+  };
+  return (a, b) => compareInstances(clone, a, b, scoreOf);
+}
+
+function compareInstances(
   clone: Resource,
   a: Resource,
   b: Resource,
+  scoreOf: (instance: Resource, place: Node) => number,
 ): number {
   if (a.runningOn.length > 0 && b.runningOn.length > 0 && a.runningOn.length !== b.runningOn.length)
     return a.runningOn.length - b.runningOn.length;
@@ -60,8 +75,7 @@ export function compareInstances(
   if (listedA !== listedB) return listedA ? -1 : 1;
   const failed = Number(anyFailed(a)) - Number(anyFailed(b));
   if (failed !== 0) return failed;
-  const preference =
-    colocationScore(cluster, clone, b, placeB) - colocationScore(cluster, clone, a, placeA);
+  const preference = scoreOf(b, placeB) - scoreOf(a, placeA);
   return preference !== 0 ? preference : numberOf(a) - numberOf(b);
 }
 
@@ -95,25 +109,22 @@ function anyFailed(resource: Resource): boolean {
 }
 
 /** Returns the score that the clone's colocations give to the instance's node. */
-function colocationScore(
-  cluster: Cluster,
-  clone: Resource,
-  instance: Resource,
-  place: Node,
-): number {
+function colocationScore(cluster: Cluster, instance: Resource, place: Node): number {
   let table = new ScoreTable();
   table.set(place.index, place.baseScore);
-  for (const colocation of clone.thisWith) {
+  for (const colocation of asDependent(instance)) {
     table = mergePreferences(cluster, colocation.primary, table, {
-      attribute: colocation.attribute,
+      target: instance,
+      colocation,
       factor: scoreFactor(colocation.score),
       flags: { active: false, nonnegative: false, thisWith: false },
     });
   }
-  for (const colocation of clone.withThis) {
+  for (const colocation of asPrimary(instance)) {
     if (!hasInfluence(colocation, instance)) continue;
     table = mergePreferences(cluster, colocation.dependent, table, {
-      attribute: colocation.attribute,
+      target: instance,
+      colocation,
       factor: scoreFactor(colocation.score),
       flags: { active: false, nonnegative: true, thisWith: false },
     });

@@ -10,7 +10,8 @@ import type { Node, Resource } from "../model/working-types.ts";
 import { currentNode } from "../model/resource.ts";
 import type { ScoreTable } from "../model/score-table.ts";
 import { INFINITY } from "../model/score.ts";
-import { hasUsableNode, mergeFurther } from "./colocation-scores.ts";
+import { hasUsableNode } from "./colocation-scores.ts";
+import { mergeFurther } from "./dependent-preferences.ts";
 
 /**
  * Sorts the resources for assignment. With placement-strategy=default, the configured order is
@@ -74,13 +75,13 @@ function compareByPreferences(a: Resource, b: Resource, { preferences, nodes }: 
 function totalPreferences(cluster: Cluster, resource: Resource): ScoreTable {
   const last = resource.kind === "group" ? resource.children.at(-1) : undefined;
   resource.merging = true;
-  const table = last === undefined ? resource.scores : totalPreferences(cluster, last);
-  const total = hasUsableNode(cluster, table)
-    ? mergeFurther(cluster, resource, table, {
-        factor: 1,
-        flags: { active: false, nonnegative: false, thisWith: true },
-      })
-    : table;
+  let total = last === undefined ? resource.scores : totalPreferences(cluster, last);
+  if (last === undefined && hasUsableNode(cluster, total))
+    total = mergeFurther(cluster, resource, total, {
+      target: resource,
+      factor: 1,
+      flags: { active: false, nonnegative: false, thisWith: true },
+    });
   resource.merging = false;
   return total;
 }

@@ -5,7 +5,7 @@
 import { attributesFor } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
-import type { Node, Resource } from "../model/working-types.ts";
+import type { Node, PromotionState, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 import { parseScore } from "@quorate/cib";
 
@@ -16,7 +16,7 @@ import { parseScore } from "@quorate/cib";
  */
 export function addPromotionScores(cluster: Cluster, clone: Resource): void {
   for (const instance of clone.children) {
-    const promotion = { priority: instance.settings.priority, index: 0, terms: [], choice: null };
+    const promotion = unranked(instance);
     instance.promotion = promotion;
     for (const index of instance.scores.listed()) {
       const node = cluster.nodeByIndex[index];
@@ -36,6 +36,10 @@ export function addPromotionScores(cluster: Cluster, clone: Resource): void {
       promotion.priority = Math.max(promotion.priority, score);
     }
   }
+}
+
+export function unranked(instance: Resource): PromotionState {
+  return { priority: instance.settings.priority, index: 0, colocated: 0, terms: [], choice: null };
 }
 
 /**
@@ -64,7 +68,7 @@ function leafScore(cluster: Cluster, clone: Resource, leaf: Resource, node: Node
     leaf.scores.get(node.index) < 0
   )
     return null;
-  const attributes = attributesFor(leaf, node);
+  const attributes = attributesFor(leaf, node, leaf.provisional ? "current" : "assigned");
   const value =
     attributes.get(`master-${leaf.historyName ?? leaf.id}`) ??
     (leaf.unique ? undefined : attributes.get(`master-${leaf.configId}`));

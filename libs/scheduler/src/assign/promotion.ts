@@ -2,6 +2,7 @@
  * Chooses which instances of a promotable clone to promote, after they have been assigned to nodes
  * (see docs/scheduler-rules/2-assignment.md E12, E13, E17, E18).
  */
+import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster, LocationConstraint } from "../model/cluster.ts";
 import type { CloneSettings } from "../model/resource-definition-types.ts";
 import { mergeSort } from "../model/merge-sort.ts";
@@ -9,18 +10,14 @@ import { isAvailable } from "../model/node.ts";
 import type { Node, PromotionState, Resource } from "../model/working-types.ts";
 import { leavesOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
-import { INFINITY, addScores, scoreFactor, scoreText } from "../model/score.ts";
+import { INFINITY, addScores, scoreText } from "../model/score.ts";
 import { banEverywhere } from "../read/resources.ts";
 import type { Role, ScoreTerm } from "../types.ts";
-import {
-  hasInfluence,
-  mergePreferences,
-  noteDifference,
-  singleAssignedNode,
-} from "./colocation-scores.ts";
-import { compareInstances } from "./instance-order.ts";
-import { attributeName, promotionScore } from "./promotion-scores.ts";
-import { applyRoleColocation } from "./role-colocation.ts";
+import { singleAssignedNode } from "./colocation-scores.ts";
+import { considerDependent } from "./dependent-preferences.ts";
+import { instanceComparison } from "./instance-order.ts";
+import { attributeName, promotionScore, unranked } from "./promotion-scores.ts";
+import { colocateRole } from "./role-colocation.ts";
 
 /**
  * A clone instance that is a candidate for promotion. If the instance is a group, its role is
@@ -45,13 +42,15 @@ export function chooseRoles(cluster: Cluster, clone: Resource): void {
   // The `merging` flag keeps colocation chains from looping back into this clone while roles are
   // chosen. During node assignment such loops are allowed.
   clone.merging = true;
+  clone.choosesRoles = true;
   addClonePreferences(cluster, clone, contenders);
+  const compareInstances = instanceComparison(cluster, clone);
   const sorted = mergeSort(
     contenders,
     (a, b) =>
       b.promotion.index - a.promotion.index ||
       rank(roleOf(b.instance)) - rank(roleOf(a.instance)) ||
-      compareInstances(cluster, clone, a.instance, b.instance),
+      compareInstances(a.instance, b.instance),
   );
   clone.merging = false;
   clone.children = sorted.map(({ instance }) => instance);
@@ -90,12 +89,7 @@ function rateInstance(
   // than Started.
   if (roleOf(instance) === "Started")
     for (const leaf of leavesOf(instance)) if (leaf.role === "Started") leaf.role = "Unpromoted";
-  const promotion = instance.promotion ?? {
-    priority: instance.settings.priority,
-    index: 0,
-    terms: [],
-    choice: null,
-  };
+  const promotion = instance.promotion ?? unranked(instance);
   instance.promotion = promotion;
   const node = singleAssignedNode(instance);
   const contender = { instance, promotion, node };
@@ -118,8 +112,7 @@ function rateInstance(
         text: constraint.text,
       });
   }
-  for (const colocation of instance.thisWith.slice())
-    applyRoleColocation(cluster, instance, colocation.primary, colocation);
+  for (const colocation of asDependent(instance)) colocateRole(cluster, instance, colocation);
   promotion.index = nextRole === "Promoted" ? INFINITY : promotion.priority;
   return contender;
 }
@@ -151,7 +144,7 @@ function setStart({ instance, promotion }: Contender, nextRole: Role, score: num
 
 /**
  * Adds the clone's own node scores to the promotion ranking. These scores come from location
- * constraints without a role and from colocations that involve the Promoted role.
+ * constraints without a role and from the resources colocated with the Promoted role.
  */
 function addClonePreferences(
   cluster: Cluster,
@@ -162,34 +155,8 @@ function addClonePreferences(
     if (promotion.index >= 0 && node !== null)
       clone.scores.add(node.index, promotion.index, node.baseScore);
   }
-  for (const colocation of clone.thisWith) {
-    if (colocation.dependentRole !== "Promoted") continue;
-    const before = clone.scores;
-    clone.scores = mergePreferences(cluster, colocation.primary, before, {
-      attribute: colocation.attribute,
-      factor: scoreFactor(colocation.score),
-      flags: { active: colocation.score < INFINITY, nonnegative: false, thisWith: false },
-    });
-    noteDifference(clone, before, {
-      id: colocation.id,
-      text: `follows the preferences of ${colocation.primary.id}, its colocation primary`,
-    });
-  }
-  for (const colocation of clone.withThis) {
-    if (colocation.primaryRole !== "Promoted" || !hasInfluence(colocation, clone)) continue;
-    const before = clone.scores;
-    clone.scores = mergePreferences(cluster, colocation.dependent, before, {
-      attribute: colocation.attribute,
-      factor: scoreFactor(colocation.score),
-      flags: { active: true, nonnegative: true, thisWith: false },
-    });
-    noteDifference(clone, before, {
-      id: colocation.id,
-      text:
-        `follows the preferences of ${colocation.dependent.id}, ` +
-        "which is colocated with the promoted instance",
-    });
-  }
+  for (const colocation of asPrimary(clone))
+    if (colocation.primaryRole === "Promoted") considerDependent(cluster, clone, colocation);
   const ticket = cluster.promotionTickets.get(clone);
   if (ticket !== undefined) banEverywhere(cluster, clone, ticket);
   for (const { instance, promotion, node } of contenders) {
@@ -277,9 +244,11 @@ function obstacleTo(
   there: number,
 ): string | null {
   for (const member of instance.children) {
+    // The colocations of a group's role count for its first member too.
+    const follows = member === instance.children[0] || instance.group?.colocated === false;
     const obstacle = obstacleOf(cluster, clone, member, {
       node: member.assigned,
-      priority: member.settings.priority,
+      priority: addScores(member.settings.priority, follows ? promotion.colocated : 0),
       there,
     });
     if (obstacle !== null) return `${member.id} cannot be promoted: ${obstacle}`;

@@ -52,6 +52,7 @@ function stayWithContainer(cluster: Cluster, resource: Resource, container: Reso
     primaryRole: "Unknown",
     attribute: "#uname",
     influence: true,
+    explicit: false,
   });
 }
 

@@ -5,6 +5,7 @@
 import { partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Colocation, Resource } from "../model/working-types.ts";
+import { promotionOf } from "../model/resource.ts";
 import { rank } from "../model/role.ts";
 import { INFINITY, addScores } from "../model/score.ts";
 import {
@@ -13,14 +14,25 @@ import {
   instanceOn,
   isPairedWith,
   restrictToInstances,
+  willHaveRole,
 } from "./colocation-scores.ts";
 import { loseNode } from "./finalize-assignment.ts";
 
-/**
- * Applies one colocation. `dependent` is an instance of a promotable clone, and `primary` is the
- * colocation's primary or one of its members.
- */
-export function applyRoleColocation(
+/** Applies one colocation to an instance of a promotable clone. */
+export function colocateRole(cluster: Cluster, instance: Resource, colocation: Colocation): void {
+  for (const dependent of followersOf(instance, colocation))
+    applyRoleColocation(cluster, dependent, colocation.primary, colocation);
+}
+
+/** A group follows with its first member, or with all members if they may run apart. */
+function followersOf(instance: Resource, { score }: Colocation): readonly Resource[] {
+  if (instance.group === null) return [instance];
+  if (instance.group.colocated) return instance.children.slice(0, 1);
+  return score >= INFINITY ? [] : instance.children;
+}
+
+/** `dependent` is a primitive, and `primary` is the colocation's primary or one of its members. */
+function applyRoleColocation(
   cluster: Cluster,
   dependent: Resource,
   primary: Resource,
@@ -34,6 +46,7 @@ export function applyRoleColocation(
       compareWithGroup(cluster, dependent, primary, colocation);
       return;
     case "clone":
+      if (primary.provisional) return;
       if (
         primary.clone?.promotable === true &&
         colocation.primaryRole !== "Unknown" &&
@@ -50,14 +63,15 @@ export function applyRoleColocation(
 function compareWithLeaf(dependent: Resource, primary: Resource, colocation: Colocation): void {
   const [place] = assignedNodes(dependent);
   const { score, attribute, dependentRole, primaryRole } = colocation;
-  if (place === undefined || primary.assigned === null || rank(dependentRole) < rank("Unpromoted"))
+  if (place === undefined || primary.provisional || rank(dependentRole) < rank("Unpromoted"))
     return;
-  if (colocationValue(place, attribute) !== colocationValue(primary.assigned, attribute)) {
+  if (primary.assigned !== null && !willHaveRole(primary, primaryRole)) return;
+  const wanted = colocationValue(primary, primary.assigned, attribute);
+  if (colocationValue(dependent, place, attribute) !== wanted) {
     if (score >= INFINITY && dependentRole === "Promoted")
       adjust(dependent, colocation, -INFINITY, `${primary.id} does not run on that node`);
     return;
   }
-  if (primaryRole !== "Unknown" && primaryRole !== primary.nextRole) return;
   adjust(
     dependent,
     colocation,
@@ -72,6 +86,7 @@ function compareWithGroup(
   group: Resource,
   colocation: Colocation,
 ): void {
+  if (group.provisional) return;
   if (group.group?.colocated === true) {
     const member = colocation.score >= INFINITY ? group.children.at(-1) : group.children[0];
     if (member !== undefined) applyRoleColocation(cluster, dependent, member, colocation);
@@ -121,7 +136,11 @@ function compareWithClone(
   if (clone.provisional) return;
   if (clone.kind === "bundle" || isPairedWith(clone, colocation)) {
     const [place] = assignedNodes(dependent);
-    const instance = place === undefined ? null : instanceOn(clone, place);
+    const host =
+      clone.kind === "bundle" && place?.inBundle === true
+        ? place.connection?.container?.assigned
+        : place;
+    const instance = host == null ? null : instanceOn(clone, host);
     if (instance !== null) applyRoleColocation(cluster, dependent, instance, colocation);
     else if (colocation.score >= INFINITY)
       loseNode(dependent, `there is no instance of ${clone.id} to pair it with`);
@@ -134,8 +153,9 @@ function compareWithClone(
 }
 
 function adjust(dependent: Resource, { id }: Colocation, score: number, text: string): void {
-  const { promotion } = dependent;
+  const promotion = promotionOf(dependent);
   if (promotion === null) return;
   promotion.priority = addScores(promotion.priority, score);
+  promotion.colocated = addScores(promotion.colocated, score);
   promotion.terms.push({ source: "colocation", id, score, text });
 }

@@ -9,7 +9,7 @@ import { INFINITY, addScores } from "../model/score.ts";
 
 export interface RoleLookup {
   /** Returns the node's value of the colocation attribute. */
-  readonly valueOf: (node: Node) => string | undefined;
+  readonly valueOf: (resource: Resource, node: Node) => string | undefined;
   readonly placeOf: (instance: Resource) => Node | undefined;
 }
 
@@ -43,7 +43,7 @@ export function applyRoleLocation(
     }
     for (const index of dependent.scores.listed()) {
       const node = cluster.nodeByIndex[index];
-      if (node !== undefined && valueOf(node) === valueOf(place))
+      if (node !== undefined && valueOf(dependent, node) === valueOf(clone, place))
         reached.set(index, addScores(reached.get(index) ?? 0, score));
     }
   }

@@ -2,6 +2,7 @@
  * Utilization-based placement: bans nodes that lack the capacity for a resource, or for the
  * resources that must be colocated with it (see docs/scheduler-rules/2-assignment.md F4, F5).
  */
+import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Capacity, Shortage } from "../model/capacity.ts";
 import { addNeeds, compareCapacity, shortageOf } from "../model/capacity.ts";
 import type { Cluster } from "../model/cluster.ts";
@@ -82,22 +83,19 @@ function companionsOf(resource: Resource): Resource[] {
 
 /** Follows mandatory colocations in both directions, depth first. */
 function collect(resource: Resource, origin: Resource, found: Set<Resource>): void {
-  for (const colocation of resource.thisWith) {
-    if (colocation.primary !== origin && binds(colocation))
+  for (const colocation of asDependent(resource)) {
+    if (colocation.primary !== origin && binds(resource, colocation.primary, colocation))
       include(colocation.primary, origin, found);
   }
-  for (const colocation of resource.withThis) {
+  for (const colocation of asPrimary(resource)) {
     if (resource.kind === "clone" && colocation.dependent.kind !== "clone") continue;
-    if (colocation.dependent !== origin && binds(colocation))
+    if (colocation.dependent !== origin && binds(colocation.dependent, resource, colocation))
       include(colocation.dependent, origin, found);
   }
 }
 
-function binds(colocation: Colocation): boolean {
-  return (
-    colocation.score >= INFINITY &&
-    roleApplies(colocation.dependent, colocation.primary, colocation)
-  );
+function binds(dependent: Resource, primary: Resource, colocation: Colocation): boolean {
+  return colocation.score >= INFINITY && roleApplies(dependent, primary, colocation);
 }
 
 function include(resource: Resource, origin: Resource, found: Set<Resource>): void {

@@ -34,29 +34,23 @@ function compareImportance(a: Resource, b: Resource): number {
   );
 }
 
+export type ColocationSide = "thisWith" | "withThis";
+
 /** Inserts a colocation in sorted order, before any entries that compare as equal. */
-function insertSorted(
+export function insertColocation(
   list: Colocation[],
   colocation: Colocation,
-  key: (one: Colocation) => Resource,
+  side: ColocationSide,
 ): void {
-  if (list.includes(colocation)) return;
-  const at = list.findIndex((one) => compareImportance(key(colocation), key(one)) <= 0);
+  const other = side === "thisWith" ? "primary" : "dependent";
+  const at = list.findIndex((one) => compareImportance(colocation[other], one[other]) <= 0);
   list.splice(at === -1 ? list.length : at, 0, colocation);
-}
-
-export function addThisWith(resource: Resource, colocation: Colocation): void {
-  insertSorted(resource.thisWith, colocation, (one) => one.primary);
-}
-
-export function addWithThis(resource: Resource, colocation: Colocation): void {
-  insertSorted(resource.withThis, colocation, (one) => one.dependent);
 }
 
 export function addColocation(cluster: Cluster, colocation: Colocation): void {
   if (colocation.score === 0) return;
-  addThisWith(colocation.dependent, colocation);
-  addWithThis(colocation.primary, colocation);
+  insertColocation(colocation.dependent.thisWith, colocation, "thisWith");
+  insertColocation(colocation.primary.withThis, colocation, "withThis");
   orderAntiColocated(cluster, colocation);
 }
 
@@ -96,6 +90,7 @@ export function readColocation(cluster: Cluster, element: XmlElement): void {
         primary,
         attribute,
         influence: influenceOf(element, dependent),
+        explicit: true,
         dependentRole: roleOf(element.attributes["rsc-role"]),
         primaryRole: roleOf(element.attributes["with-rsc-role"]),
       });
@@ -130,6 +125,7 @@ function readColocationSets(
       primary,
       attribute: "#uname",
       influence: influenceOf(element, dependent),
+      explicit: true,
       dependentRole: options.roles[0],
       primaryRole: options.roles[1],
     });

@@ -12,8 +12,8 @@ import { inNameOrder } from "../model/sort-by-name.ts";
 import type { Node, Resource } from "../model/working-types.ts";
 import { parseRole } from "../model/role.ts";
 import { DISCOVERY } from "../model/score-table.ts";
-import type { Discovery } from "../model/score-table.ts";
-import { INFINITY, addScores } from "../model/score.ts";
+import type { Discovery, ScoreTable } from "../model/score-table.ts";
+import { addScores } from "../model/score.ts";
 import { resourceParameters } from "../read/operations.ts";
 import { anyRulePasses, expand, rulePasses } from "../read/rules.ts";
 import type { RuleContext } from "../read/rules.ts";
@@ -188,16 +188,14 @@ function addRuleLocation(
   { id, rule, resource, role: given, discovery, submatches }: RuleLocation,
 ): void {
   const roleText = rule.attributes["role"];
-  const ruleRole = roleText === undefined ? given : parseRole(roleText);
-  if (ruleRole === null) return;
+  const role = roleText === undefined ? given : readRoleFilter(roleText);
+  if (role === null) return;
   noteExclusive(resource, discovery);
-  const role = ruleRole === "Unpromoted" ? "Unknown" : ruleRole;
-  const disjunction = rule.attributes["boolean-op"]?.toLowerCase() === "or";
   const scores: { node: Node; score: number }[] = [];
   for (const node of cluster.nodes) {
     if (!rulePasses(rule, locationContext(cluster, node, resource, submatches))) continue;
     const score = ruleScore(rule, attributesFor(resource, node), submatches);
-    scores.push({ node, score: disjunction ? addScores(node.baseScore, score) : score });
+    if (score !== null) scores.push({ node, score });
   }
   if (scores.length > 0)
     cluster.locations.push({
@@ -210,16 +208,17 @@ function addRuleLocation(
     });
 }
 
+/** Returns null if the node lacks the `score-attribute`, so that the rule has no effect there. */
 function ruleScore(
   rule: XmlElement,
   attributes: ReadonlyMap<string, string>,
   submatches: readonly string[],
-): number {
+): number | null {
   const { score, "score-attribute": attribute } = rule.attributes;
   if (score !== undefined) return parseScore(score);
   if (attribute === undefined) return 0;
   const value = attributes.get(expand(attribute, submatches));
-  return value === undefined ? -INFINITY : parseScore(value);
+  return value === undefined || value === "" ? null : parseScore(value);
 }
 
 function locationContext(
@@ -241,6 +240,16 @@ function locationContext(
 export function applyLocations(cluster: Cluster): void {
   for (const constraint of cluster.locations.toReversed())
     applyLocation(constraint, constraint.resource);
+}
+
+/** Returns the scores that a later group member would have if it got its group's constraints. */
+export function withGroupLocations(cluster: Cluster, member: Resource): ScoreTable {
+  const scores = member.scores.copy();
+  for (const { resource, role, scores: given } of cluster.locations.toReversed()) {
+    if (resource !== member.parent || (role !== "Unknown" && role !== member.nextRole)) continue;
+    for (const { node, score } of given) scores.add(node.index, score, 0);
+  }
+  return scores;
 }
 
 function applyLocation(constraint: LocationConstraint, resource: Resource): void {

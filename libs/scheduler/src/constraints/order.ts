@@ -103,7 +103,7 @@ function orderPair(
 }
 
 function forwardFlags(kind: Kind, symmetrical: boolean, decidingTask: string): number {
-  if (kind === "Serialize") return ORDER.optional | ORDER.serialize;
+  if (kind === "Serialize") return ORDER.serialize;
   if (kind === "Optional") return ORDER.optional;
   if (!symmetrical) return ORDER.optional | ORDER.asymmetrical;
   const needsFirst = decidingTask === "start" || decidingTask === "promote";

@@ -21,6 +21,11 @@ export function replicaOn(bundle: Resource, node: Node): Replica | null {
   return bundle.bundle?.replicas.find((replica) => replica.node === node) ?? null;
 }
 
+/** Returns the replica whose container the resource is, or null. */
+export function replicaOfContainer(resource: Resource): Replica | null {
+  return resource.parent?.bundle?.replicas.find(({ container }) => container === resource) ?? null;
+}
+
 /**
  * Returns the bundle's containers and IP addresses, the parts that location constraints apply to.
  */
@@ -64,18 +69,9 @@ export function hasParts(resource: Resource): boolean {
   return resource.kind === "clone" || resource.kind === "bundle";
 }
 
-/**
- * Returns the resource that performs `task` for `part`. For a bundle container and a task in
- * `tasks`, this is the replica's inner resource. Otherwise it is `part` itself.
- */
-export function actorOf(
-  whole: Resource,
-  part: Resource,
-  tasks: readonly string[],
-  task: string,
-): Resource {
-  if (!tasks.includes(task)) return part;
-  return whole.bundle?.replicas.find(({ container }) => container === part)?.inside ?? part;
+/** Returns the resource inside a bundle's container. Returns any other resource itself. */
+export function insideOrSelf(resource: Resource): Resource {
+  return replicaOfContainer(resource)?.inside ?? resource;
 }
 
 /**
@@ -98,11 +94,18 @@ const NO_ATTRIBUTES: ReadonlyMap<string, string> = new Map();
  * container-attribute-target=host uses the attributes of the guest's host (see
  * docs/scheduler-rules/1-state.md D4).
  */
-export function attributesFor(resource: Resource, node: Node): ReadonlyMap<string, string> {
-  if (
-    node.kind !== "guest" ||
-    resource.meta.get("container-attribute-target")?.toLowerCase() !== "host"
-  )
-    return node.attributes;
-  return node.connection?.container?.runningOn[0]?.attributes ?? NO_ATTRIBUTES;
+export function attributesFor(
+  resource: Resource,
+  node: Node,
+  host: "current" | "assigned" = "current",
+): ReadonlyMap<string, string> {
+  if (node.kind !== "guest" || !targetsHost(resource)) return node.attributes;
+  const container = node.connection?.container;
+  const place = host === "current" ? container?.runningOn[0] : container?.assigned;
+  return place?.attributes ?? NO_ATTRIBUTES;
+}
+
+/** True if the resource has container-attribute-target=host. */
+export function targetsHost(resource: Resource): boolean {
+  return resource.meta.get("container-attribute-target")?.toLowerCase() === "host";
 }

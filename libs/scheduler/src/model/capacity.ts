@@ -40,10 +40,9 @@ export function shortageOf(free: Capacity, needed: ReadonlyMap<string, number>):
   return null;
 }
 
-/** Subtracts `needed` from `free`. An attribute that the node does not provide stays at 0. */
+/** Subtracts `needed` from `free`. The result may be negative. */
 export function takeCapacity(free: Capacity, needed: ReadonlyMap<string, number>): void {
-  for (const [name, amount] of needed)
-    free.set(name, free.has(name) ? ((free.get(name) ?? 0) - amount) | 0 : 0);
+  for (const [name, amount] of needed) free.set(name, ((free.get(name) ?? 0) - amount) | 0);
 }
 
 export function giveCapacityBack(free: Capacity, needed: ReadonlyMap<string, number>): void {

@@ -42,7 +42,7 @@ export interface Cluster {
   readonly options: Options;
   readonly haveQuorum: boolean;
   /**
-   * True if the names of fail count attributes omit the operation, as in CIBs with a
+   * True if the names of fail count attributes may omit the operation, as in CIBs with a
    * `crm_feature_set` older than 3.0.13.
    */
   readonly plainFailCounts: boolean;

@@ -89,6 +89,8 @@ export interface PromotionState {
    * highest sum is promoted first.
    */
   index: number;
+  /** The part of `priority` that comes from colocations. */
+  colocated: number;
   /** The score contributions that make up `priority` and `index`, in the order they were added. */
   readonly terms: ScoreTerm[];
   /** Explanation of the chosen role; null until roles are chosen. */
@@ -105,6 +107,8 @@ export interface Colocation {
   readonly primaryRole: Role;
   readonly attribute: string;
   readonly influence: boolean;
+  /** True for a configured constraint; false for one that a group or container implies. */
+  readonly explicit: boolean;
 }
 
 /** A primitive, group, clone or bundle during scheduling. */
@@ -192,6 +196,7 @@ export interface Resource {
   /** The score contributions that make up `scores`, in the order they were added. */
   terms: NodeTerm[];
   exclusiveDiscovery: boolean;
+  /** The resource's own colocations. `effective-colocations.ts` adds the inherited ones. */
   readonly thisWith: Colocation[];
   readonly withThis: Colocation[];
   assigned: Node | null;
@@ -205,6 +210,8 @@ export interface Resource {
   provisional: boolean;
   assigning: boolean;
   merging: boolean;
+  /** For a promotable clone, true once its instances have nodes and are ranked for promotion. */
+  choosesRoles: boolean;
   /** The candidate nodes at the time of assignment, best first; null if nodes were not ranked. */
   ranking: readonly Node[] | null;
   /** Explanation of the assignment; null until the resource is assigned. */

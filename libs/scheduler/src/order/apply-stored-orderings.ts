@@ -6,6 +6,7 @@ import { actionsOf, requestAction } from "../actions/find-or-create-action.ts";
 import type { StoredOrdering } from "../model/action.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
+import { topOf } from "../model/resource.ts";
 import type { Ordering, PlannedAction, Resource } from "../model/working-types.ts";
 import { attach } from "./add-ordering.ts";
 import { findPair } from "./interleave.ts";
@@ -55,7 +56,9 @@ function nextActions({
 /** Orders probes before the actions that could change the state being probed. */
 export function orderProbes(cluster: Cluster): void {
   for (const probe of cluster.actions.all) {
-    if (isProbe(probe)) orderBeforeRestarts(cluster, probe);
+    if (!isProbe(probe)) continue;
+    if (!probe.runnable) blockNewInstances(probe);
+    orderBeforeRestarts(cluster, probe);
   }
   for (const ordering of cluster.stored) orderBeforeFollowers(ordering);
 }
@@ -64,6 +67,24 @@ function isProbe(action: PlannedAction): boolean {
   return (
     action.task === "monitor" && action.intervalMs === 0 && action.resource?.kind === "primitive"
   );
+}
+
+/**
+ * While a clone cannot be probed on a node, an instance may be active there. Further instances then
+ * must not start, but the active ones keep running.
+ */
+function blockNewInstances(probe: PlannedAction): void {
+  const clone = probe.resource === null ? null : topOf(probe.resource);
+  if (clone?.kind !== "clone") return;
+  for (const { next: start, made } of probe.outputs.slice()) {
+    if (start.resource !== clone || start.task !== "start" || (made & ORDER.runnableLeft) !== 0)
+      continue;
+    for (const { next } of start.outputs.toReversed()) {
+      const instance = next.resource;
+      if (next.task === "start" && instance?.runningOn.length === 0 && topOf(instance) === clone)
+        attach(probe, next, ORDER.optional | ORDER.runnableLeft);
+    }
+  }
 }
 
 /**

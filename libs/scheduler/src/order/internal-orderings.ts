@@ -132,9 +132,10 @@ function orderNeighbours(
 ): void {
   storeOrdering(cluster, [previous, "start"], [member, "start"], impliesThen | runnableLeft);
   storeOrdering(cluster, [member, "stop"], [previous, "stop"], optional | restart);
-  if (member.runningOn.length > 0 && previous.runningOn.length === 0 && lastActive !== null) {
-    storeOrdering(cluster, [member, "stop"], [lastActive, "stop"], optional);
-  }
+  if (member.runningOn.length === 0 || previous.runningOn.length > 0) return;
+  // The member runs without its predecessor, so it must stop before the predecessor starts.
+  storeOrdering(cluster, [member, "stop"], [previous, "start"], impliesFirst | runnableLeft);
+  if (lastActive !== null) storeOrdering(cluster, [member, "stop"], [lastActive, "stop"], optional);
 }
 
 function orderClone(cluster: Cluster, clone: Resource): void {
@@ -147,18 +148,18 @@ function orderClone(cluster: Cluster, clone: Resource): void {
   }
   const ordered = clone.clone?.ordered === true;
   if (ordered) clone.children.sort((a, b) => (a.instance ?? 0) - (b.instance ?? 0));
-  let previous: Resource | null = null;
-  for (const instance of clone.children) {
+  clone.children.forEach((instance, position) => {
     addInternalOrderings(cluster, instance);
     storeOrdering(cluster, [clone, "start"], [instance, "start"], runnableLeft | printFirst);
     storeOrdering(cluster, [instance, "start"], [clone, "running"], printThen);
-    if (ordered && previous !== null)
-      storeOrdering(cluster, [previous, "start"], [instance, "start"], optional);
     storeOrdering(cluster, [clone, "stop"], [instance, "stop"], printFirst);
     storeOrdering(cluster, [instance, "stop"], [clone, "stopped"], printThen);
-    if (ordered && previous !== null)
-      storeOrdering(cluster, [instance, "stop"], [previous, "stop"], optional);
-    previous = instance;
-  }
+    if (!ordered) return;
+    // Order every pair, because the instances in between may have nothing to do.
+    for (const later of clone.children.slice(position + 1)) {
+      storeOrdering(cluster, [instance, "start"], [later, "start"], optional);
+      storeOrdering(cluster, [later, "stop"], [instance, "stop"], optional);
+    }
+  });
   if (clone.clone?.promotable === true) orderCloneRoles(cluster, clone, ordered);
 }

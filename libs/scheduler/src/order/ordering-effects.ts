@@ -6,7 +6,7 @@
 import { findAction } from "../actions/find-or-create-action.ts";
 import { loseNode } from "../assign/finalize-assignment.ts";
 import { ORDER } from "../model/action.ts";
-import { actorOf, hasParts, partsOf } from "../model/bundle.ts";
+import { hasParts, insideOrSelf, partsOf } from "../model/bundle.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Ordering, PlannedAction, Resource } from "../model/working-types.ts";
 import { highestRole } from "../model/resource.ts";
@@ -268,7 +268,8 @@ function applyInterleaved(
     nextClone = next.resource;
   if (firstClone === null || nextClone === null) return;
   const firstTask = memberTask(effect.first);
-  const leaving = firstTask === "stop" || firstTask === "demote";
+  const ended = effect.first.notification?.operation ?? effect.first.task;
+  const leaving = ended === "stopped" || ended === "demoted";
   for (const instance of partsOf(nextClone)) {
     const pair = findPair(change.cluster, firstClone, instance, leaving);
     if (pair === null) {
@@ -280,10 +281,13 @@ function applyInterleaved(
         change.next = true;
       continue;
     }
-    const firstActor = actorOf(firstClone, pair, ["stop"], firstTask),
-      nextActor = actorOf(nextClone, instance, ["promote", "demote"], next.task);
+    // In a bundle, others wait for the resource inside, unless the container stops. The container
+    // does the waiting, unless the role changes.
+    const firstActor = firstTask === "stop" ? pair : insideOrSelf(pair),
+      nextActor =
+        next.task === "promote" || next.task === "demote" ? insideOrSelf(instance) : instance;
     const firstAction = findAction(firstActor, firstTask, null),
-      nextAction = findAction(nextActor, next.task, node);
+      nextAction = findAction(nextActor, next.task, nextActor === instance ? node : null);
     if (firstAction === null || nextAction === null) continue;
     if (attach(firstAction, nextAction, effect.flag)) change.first = change.next = true;
     const inner: Change = { ...change, first: false, next: false };

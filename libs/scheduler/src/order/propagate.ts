@@ -6,6 +6,7 @@
 import { readMeta } from "@quorate/cib";
 import { findAction } from "../actions/find-or-create-action.ts";
 import { singleAssignedNode } from "../assign/colocation-scores.ts";
+import { asPrimary } from "../constraints/effective-colocations.ts";
 import { ORDER } from "../model/action.ts";
 import type { Cluster } from "../model/cluster.ts";
 import type { Node, Ordering, PlannedAction, Resource } from "../model/working-types.ts";
@@ -137,8 +138,8 @@ function blockColocated(cluster: Cluster, action: PlannedAction): void {
     const own = findAction(child, action.task, null);
     if (own === null || own.runnable) return;
   }
-  for (const colocation of top.withThis) {
-    if (colocation.score < INFINITY || colocation.primary !== top) continue;
+  for (const colocation of asPrimary(top)) {
+    if (colocation.score < INFINITY) continue;
     if (action.task === "promote" && colocation.primaryRole !== "Promoted") continue;
     blockDependent(cluster, colocation.dependent, {
       task: colocation.dependentRole === "Promoted" ? "promote" : "start",

@@ -157,7 +157,7 @@ function isSetTime(value: string | undefined): boolean {
   return isTrue(value) || (Number.parseInt(value ?? "", 10) || 0) !== 0;
 }
 
-/** Reads a node's transient attributes, which override its permanent ones. */
+/** Reads a node's transient attributes and capacity, which override its permanent ones. */
 export function readTransientAttributes(cluster: Cluster, node: Node, entry: XmlElement): void {
   const context = plainContext(cluster, (atMs) => noteRecheck(cluster, atMs));
   for (const transient of entry.children) {
@@ -167,6 +167,8 @@ export function readTransientAttributes(cluster: Cluster, node: Node, entry: Xml
       context,
       options: { overwrite: true },
     });
+    for (const [name, amount] of readUtilization(transient, { ids: cluster.ids, context }))
+      node.free.set(name, amount);
   }
   addSiteName(node, cluster.options);
 }

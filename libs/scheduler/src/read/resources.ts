@@ -177,6 +177,7 @@ export function createResource(
     provisional: true,
     assigning: false,
     merging: false,
+    choosesRoles: false,
     ranking: null,
     choice: null,
     promotion: null,

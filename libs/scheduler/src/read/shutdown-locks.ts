@@ -84,12 +84,9 @@ function applyLock(cluster: Cluster, leaf: Resource): void {
   if (limitMs > 0) noteRecheck(cluster, lock.since * 1000 + limitMs + 1000);
 }
 
-/**
- * True if shutdown-lock applies to the resource. Fence devices and the connections of remote nodes
- * are exempt, but the connections of guest nodes are not.
- */
+/** True if shutdown-lock applies to the resource. Fence devices and connections are exempt. */
 function canBeLocked(leaf: Resource): boolean {
-  return !isFenceDevice(leaf) && !(isConnectionAgent(leaf.agent) && leaf.container === null);
+  return !isFenceDevice(leaf) && !isConnectionAgent(leaf.agent);
 }
 
 /**

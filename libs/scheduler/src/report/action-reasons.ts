@@ -2,6 +2,7 @@
 import { UNKNOWN_PARAMETERS } from "../actions/definition-changes.ts";
 import { findFence } from "../actions/fence-action.ts";
 import { willExecute } from "../actions/notifications.ts";
+import { asDependent, asPrimary } from "../constraints/effective-colocations.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Node, PlannedAction, Resource } from "../model/working-types.ts";
@@ -155,8 +156,12 @@ function banFacts(resource: Resource, node: Node): string[] {
     )?.term;
     if (term !== undefined) return [`${displayId(at)} must not run on ${node.name}: ${term.text}`];
     open.push(
-      ...at.withThis.filter((one) => one.score >= INFINITY).map((one) => one.dependent),
-      ...at.thisWith.filter((one) => one.score >= INFINITY).map((one) => one.primary),
+      ...asPrimary(at)
+        .filter((one) => one.score >= INFINITY)
+        .map((one) => one.dependent),
+      ...asDependent(at)
+        .filter((one) => one.score >= INFINITY)
+        .map((one) => one.primary),
     );
   }
   return [];
@@ -218,7 +223,7 @@ function placeFacts(resource: Resource): string[] {
 /** Returns the resource's mandatory colocation primary, if both are assigned to the same node. */
 function primaryOf(resource: Resource): Resource | null {
   if (resource.assigned === null) return null;
-  const colocation = resource.thisWith.find(
+  const colocation = asDependent(resource).find(
     (one) =>
       one.score >= INFINITY &&
       one.primary.kind === "primitive" &&

@@ -6,6 +6,7 @@
 import { readMeta } from "@quorate/cib";
 import type { Finding } from "@quorate/core";
 import { thresholdReached } from "../assign/initial-scores.ts";
+import { asDependent } from "../constraints/effective-colocations.ts";
 import type { Cluster } from "../model/cluster.ts";
 import { isAvailable } from "../model/node.ts";
 import type { Node, Resource } from "../model/working-types.ts";
@@ -108,7 +109,7 @@ function isStranded(cluster: Cluster, leaf: Resource): boolean {
   if (leaf.assigned !== null || !leaf.managed || isToBeStopped(leaf)) return false;
   // Do not report a resource whose colocation primary is stopped too. The primary is either
   // reported itself or stopped on purpose.
-  const isFollower = leaf.thisWith.some(
+  const isFollower = asDependent(leaf).some(
     ({ score, primary }) => score >= INFINITY && leavesOf(primary).every(isNowhere),
   );
   // A joining node may be able to run the resource shortly.

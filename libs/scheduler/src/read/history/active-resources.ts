@@ -8,7 +8,10 @@ import { addNodeScore, ban, banEverywhere } from "../resources.ts";
 export function addActive(cluster: Cluster, resource: Resource, node: Node): void {
   if (resource.runningOn.includes(node)) return;
   resource.runningOn.push(node);
-  if (resource.kind === "primitive" && node.maintenance) resource.managed = false;
+  if (resource.kind === "primitive" && node.maintenance) {
+    resource.managed = false;
+    resource.maintenance = true;
+  }
   if (!resource.managed) {
     addNodeScore(cluster, resource, node.index, {
       source: "unmanaged",

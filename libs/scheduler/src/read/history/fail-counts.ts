@@ -16,7 +16,7 @@ export interface Failures {
 }
 
 /**
- * True if fail count attribute names omit the operation, because the CIB's `crm_feature_set` is
+ * True if fail count attribute names may omit the operation, because the CIB's `crm_feature_set` is
  * absent or older than 3.0.13.
  */
 export function hasPlainFailCounts(root: XmlElement): boolean {
@@ -61,6 +61,6 @@ function attributePattern(cluster: Cluster, resource: Resource): RegExp {
   const name = anonymous ? resource.configId : (resource.historyName ?? resource.id);
   const escaped = name.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   return new RegExp(
-    `^${escaped}${anonymous ? "(:\\d+)?" : ""}${cluster.plainFailCounts ? "" : "#.+_\\d+"}$`,
+    `^${escaped}${anonymous ? "(:\\d+)?" : ""}${cluster.plainFailCounts ? "(#.+_\\d+)?" : "#.+_\\d+"}$`,
   );
 }

@@ -47,8 +47,11 @@ interface Outcome {
   readonly targetRc: number;
 }
 
+/** Operations whose result says nothing about the resource's state. */
+const WITHOUT_STATE: ReadonlySet<string> = new Set(["notify", "meta-data", "cancel"]);
+
 export function applyOperation(replay: Replay, entry: HistoryEntry): void {
-  if (entry.task === "notify" || entry.task === "meta-data") return;
+  if (WITHOUT_STATE.has(entry.task)) return;
   const { cluster, resource, node } = replay;
   const maskable =
     bundleOf(resource) === null &&
@@ -58,6 +61,8 @@ export function applyOperation(replay: Replay, entry: HistoryEntry): void {
       entry.status === STATUS.notInstalled);
   const expired = entry.status !== STATUS.notInstalled && checkExpiry(replay, entry);
   const outcome = remap(replay, entry, maskable);
+  if (outcome.status === STATUS.errorHard && outcome.status !== entry.status && !expired)
+    blockIfUnrecoverable(replay, entry);
   if (expired && maskable && entry.rc !== entry.targetRc) {
     if (rank(replay.role) <= rank("Stopped")) replay.role = "Unknown";
     return;
@@ -122,25 +127,20 @@ function byExitCode(replay: Replay, entry: HistoryEntry, outcome: Outcome): void
       outcome.status = STATUS.errorFatal;
       return;
     case RC.unimplemented:
-      if (entry.intervalMs > 0) outcome.status = STATUS.notSupported;
-      else hardError(replay, entry, outcome);
+      outcome.status = entry.intervalMs > 0 ? STATUS.notSupported : STATUS.errorHard;
       return;
     case RC.notInstalled:
     case RC.invalidParameter:
     case RC.permission:
-      hardError(replay, entry, outcome);
+      outcome.status = STATUS.errorHard;
       return;
     default:
       if (outcome.status === STATUS.done) outcome.status = STATUS.error;
   }
 }
 
-/**
- * Marks the result as a hard error. If the failed operation is a stop and the node cannot be
- * fenced, also blocks the resource.
- */
-function hardError(replay: Replay, entry: HistoryEntry, outcome: Outcome): void {
-  outcome.status = STATUS.errorHard;
+/** After a hard error, blocks the resource if it failed to stop and the node cannot be fenced. */
+function blockIfUnrecoverable(replay: Replay, entry: HistoryEntry): void {
   if (entry.task === "stop" && !canFence(replay.cluster, replay.node)) {
     replay.resource.managed = false;
     replay.resource.blocked = true;
@@ -186,6 +186,7 @@ function failConnection({ connection }: Node): void {
 
 function applyPending(replay: Replay, entry: HistoryEntry): void {
   const { resource, node } = replay;
+  if (hasFailedSince(replay, entry)) return;
   if (entry.task === "start") {
     resource.startPending = true;
     if (rank(replay.role) < rank("Started")) replay.role = roleWhenActive(resource);
@@ -199,6 +200,17 @@ function applyPending(replay: Replay, entry: HistoryEntry): void {
       requestAction(replay.cluster, { resource, task: "stop", node: target, optional: false });
   }
   if (resource.pending === null && !isProbe(entry)) resource.pending = { task: entry.task, node };
+}
+
+/** A monitor whose first run fails leaves its pending entry behind, beside that of the failure. */
+function hasFailedSince({ lastFailure }: Replay, pending: HistoryEntry): boolean {
+  return (
+    pending.intervalMs > 0 &&
+    lastFailure?.task === pending.task &&
+    lastFailure.intervalMs === pending.intervalMs &&
+    pending.changedAt !== null &&
+    (lastFailure.changedAt ?? -1) >= pending.changedAt
+  );
 }
 
 /**
