@@ -40,9 +40,7 @@ export class Isolation {
     if (nowMs - sinceMs < this.#gapMsMin) return;
     const beforeGapMs = sinceMs - this.#missingMs;
     for (const peer of peers) {
-      const isExcused =
-        peer.isReceivedOutside([], beforeGapMs) || peer.isExpectedSince(beforeGapMs);
-      if (isExcused) this.#excused.set(peer.node, nowMs + this.#deadTimeMs);
+      if (peer.fellSilentSince(beforeGapMs)) this.#excused.set(peer.node, nowMs + this.#deadTimeMs);
     }
   }
 

@@ -778,6 +778,23 @@ test("a process that started during an outage gives the other members another de
   expect(bench.sent().at(-1)!.suspects).toEqual(["c", "d"]);
 });
 
+test("a peer that sent proxy heartbeats until an outage gets another dead time too", () => {
+  const bench = new Bench();
+  const hear = (untilMs: number, fromC: Partial<Beat> | null): void => {
+    for (; bench.nowMs < untilMs; bench.until(bench.nowMs + 100)) {
+      bench.receive(bench.beat("b"));
+      if (fromC !== null) bench.receive(bench.beat("c", fromC));
+    }
+  };
+  hear(500, {});
+  hear(2_000, { state: "daemon-down", link: LINKS.n });
+  bench.until(4_000);
+  hear(4_500, null);
+  expect(bench.sent().at(-1)!.suspects).toEqual([]);
+  hear(4_800, null);
+  expect(bench.sent().at(-1)!.suspects).toEqual(["c"]);
+});
+
 test("a member that was first expected just before an outage gets another dead time too", () => {
   const bench = new Bench();
   const hear = (senders: string, untilMs: number): void => {

@@ -177,12 +177,11 @@ export class Peer {
   }
 
   /**
-   * True if no heartbeat was ever accepted from the peer, and we began to expect one at or after
-   * `sinceMs`.
+   * True if the peer's silence counts from `sinceMs` or later: from its last heartbeat or proxy
+   * heartbeat, from the end of its announced restart, or from when it was first expected.
    */
-  isExpectedSince(sinceMs: MonotonicMs): boolean {
-    const startMs = this.#silentSinceMs;
-    return this.#heardAtMs === null && startMs !== null && startMs >= sinceMs;
+  fellSilentSince(sinceMs: MonotonicMs): boolean {
+    return this.#silentSinceMs !== null && this.#silentSinceMs >= sinceMs;
   }
 
   /**
