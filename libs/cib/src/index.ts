@@ -97,6 +97,7 @@ export { compilePattern } from "./posix-regex.ts";
 export type { Pattern } from "./posix-regex.ts";
 export {
   clusterValue,
+  expectedOption,
   readClusterOption,
   readMeta,
   readOperationOption,

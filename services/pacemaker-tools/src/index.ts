@@ -4,6 +4,8 @@ export { schedulerWarnings } from "./check/scheduler-warnings.ts";
 export { sendChange } from "./check/send-change.ts";
 export { cibFileClient } from "./cib-file/cib-file-client.ts";
 export { cibFileOf } from "./cib-file/shadow-file.ts";
+export { applyPatch } from "./diff/apply-patch.ts";
+export { makePatch } from "./diff/make-patch.ts";
 export { NAGIOS, nagiosText, simpleStatus, type SimpleStatus } from "./mon/simple-status.ts";
 export { crmToolOf, refuseSources, runCrm } from "./run-crm.ts";
 export { addSimulateCommand } from "./simulate/simulate-command.ts";

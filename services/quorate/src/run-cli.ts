@@ -23,8 +23,7 @@ export async function runCli(
   const pcs = toolCallOf("pcs", args);
   if (pcs !== null) {
     const { runPcs } = await import("@quorate/service-crmsh");
-    const place = pcs.connect === undefined ? [] : ["--connect", pcs.connect];
-    return runPcs(pcs, given, (words, own) => runCli([...place, ...words], own, version));
+    return runPcs(pcs, given, (words, own) => runCli(words, own, version));
   }
   const crm = toolCallOf("crm", args);
   if (crm !== null) {

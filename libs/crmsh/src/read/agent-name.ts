@@ -56,6 +56,6 @@ export function readAgent(words: WordReader): Readonly<Record<string, string>> {
   return { class: "ocf", provider: second, type: third };
 }
 
-function providerOf(type: string): string {
+export function providerOf(type: string): string {
   return PACEMAKER_AGENTS.has(type) ? "pacemaker" : "heartbeat";
 }

@@ -15,10 +15,10 @@ import {
 } from "@quorate/cli";
 import { type ReadStatements, type Statement, readWords } from "@quorate/crmsh";
 import type { Command } from "commander";
-import { pairOf } from "../pcs/subcommand.ts";
-import { translatePcs } from "../pcs/translate.ts";
 import { changeCib } from "./change-cib.ts";
 import { targetOf } from "./cib-target.ts";
+import { pairOf } from "./typed-words/subcommand.ts";
+import { translateWords } from "./typed-words/translate.ts";
 
 interface TypedOptions {
   readonly force?: boolean;
@@ -102,7 +102,7 @@ function refuseRepeated(words: readonly string[]): void {
 
 /** @throws CommandFailure if the arguments are invalid. */
 function statementsOf({ words, usage }: TypedWords, root: XmlElement): ReadStatements {
-  const meaning = translatePcs(words, root);
+  const meaning = translateWords(words, root);
   switch (meaning.kind) {
     case "statements":
       return readWords(meaning.lines);
@@ -113,7 +113,5 @@ function statementsOf({ words, usage }: TypedWords, root: XmlElement): ReadState
     }
     case "refused":
       throw new CommandFailure(EXIT.usage, meaning.instead);
-    case "calls":
-      throw new CommandFailure(EXIT.usage, `usage: quorate ${usage}`);
   }
 }

@@ -1,83 +1,97 @@
-/**
- * Runs `quorate pcs ...`, so that users can follow how-tos that were written for pcs on Red Hat
- * systems.
- */
+/** Runs `quorate pcs ...`. `@quorate/crmsh` decides what a line means; this file performs it. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { emptyCib, serializeCib } from "@quorate/cib";
 import {
+  type Cli,
   type CliEnvironment,
-  CommandFailure,
   EXIT,
   createCli,
   explainError,
-  fetchCib,
   writeOutputFile,
 } from "@quorate/cli";
+import { type PcsLine, type PcsStep, readPcsLine, waitArguments } from "@quorate/crmsh";
 import { visibleText } from "@quorate/terminal";
-import { readWords } from "@quorate/crmsh";
-import { changeCib } from "../configure/change-cib.ts";
 import { targetOf } from "../configure/cib-target.ts";
-import { runCrmsh } from "../run-crmsh.ts";
 import type { ToolCall } from "../detect-crm-or-pcs-call.ts";
-import { translatePcs } from "./translate.ts";
+import { machineFacts } from "./machine-facts.ts";
+import { failureOf, runStep } from "./run-step.ts";
 
-/**
- * Matches the pcs flags that Quorate ignores, because they only control how pcs prompts, logs and
- * waits.
- */
-const IGNORED = /^--(?:force|debug|yes|request-timeout(?:=.*)?)$/;
+/** Executes one `quorate` command line. */
+type Run = (args: readonly string[], environment: CliEnvironment) => Promise<number>;
 
-/**
- * Translates a pcs command line and runs the result. The callback `run` executes one `quorate`
- * command line.
- */
+/** pcs exits with 1 for a mistake in the input. Failures of the cluster keep their own codes. */
+const INPUT_ERRORS: ReadonlySet<number> = new Set([
+  EXIT.usage,
+  EXIT.badData,
+  EXIT.noInput,
+  EXIT.cannotCreate,
+  EXIT.old,
+  EXIT.notFound,
+  EXIT.exists,
+]);
+
 export async function runPcs(
   { args, connect }: ToolCall,
   outside: CliEnvironment,
-  run: (args: readonly string[], environment: CliEnvironment) => Promise<number>,
+  run: Run,
 ): Promise<number> {
+  const read = readPcsLine(args);
+  const isCommand = read.ok && read.value.kind === "command";
+  const file = isCommand ? read.value.line.options.get("-f") : undefined;
+  const env = file === undefined ? outside.env : { ...outside.env, CIB_file: file, CIB_shadow: "" };
   const writeError = (text: string): void => outside.writeError(visibleText(text));
-  const { file, words } = fileOf(args);
-  const env = file === null ? outside.env : { ...outside.env, CIB_file: file };
-  const environment = { ...outside, env, writeError };
-  const cli = createCli(environment, () => connect);
+  const cli = createCli({ ...outside, env, writeError }, () => connect);
+  let exit: number = EXIT.ok;
   try {
-    if (words === null) throw new CommandFailure(EXIT.usage, "-f needs a file");
-    const target = await targetOf(cli, undefined);
-    const [level, verb, path] = words;
-    if (level === "cluster" && (verb === "cib" || verb === "cib-push")) {
-      const name = path ?? "-";
-      if (verb === "cib-push") return await run(["cib", "replace", name], outside);
-      await writeOutputFile(name, (await target.client.cibQuery("all")).xml, environment);
-      return EXIT.ok;
+    if (!read.ok) throw failureOf(read.error);
+    if (read.value.kind === "text") outside.write(read.value.text);
+    else {
+      if (file !== undefined) await createIfMissing(file, cli.environment);
+      exit = await perform(cli, read.value, (words, isLive) => {
+        // `--connect` would make the other command ignore the file
+        const place = connect === undefined || !isLive ? [] : ["--connect", connect];
+        return run([...place, ...words], { ...outside, env });
+      });
     }
-    const { root } = await fetchCib(target.client);
-    const meaning = translatePcs(words, root);
-    if (meaning.kind === "usage" || meaning.kind === "refused") {
-      const text = meaning.kind === "usage" ? meaning.problem : meaning.instead;
-      throw new CommandFailure(EXIT.usage, text);
-    }
-    if (meaning.kind === "calls") {
-      return await runCrmsh(meaning, environment, (call) => run(call, environment));
-    }
-    const read = readWords(meaning.lines);
-    return await changeCib(cli, target, { read, mode: "create", name: "pcs", dryRun: false });
   } catch (error) {
-    return await explainError(error, { program: "quorate pcs", command: "configure", cli });
+    exit = await explainError(error, { program: "quorate pcs", command: "configure", cli });
   } finally {
     await cli.close();
   }
+  return INPUT_ERRORS.has(exit) ? EXIT.error : exit;
 }
 
-/**
- * Extracts a leading `-f FILE` from the arguments. `words` holds the remaining arguments, or is
- * null if `-f` has no FILE after it.
- */
-function fileOf(args: readonly string[]): {
-  readonly file: string | null;
-  readonly words: readonly string[] | null;
-} {
-  const from = args.findIndex((word) => !IGNORED.test(word));
-  const [first = "", ...rest] = from < 0 ? [] : args.slice(from);
-  if (first !== "-f") return { file: null, words: first === "" ? [] : [first, ...rest] };
-  const [file, ...words] = rest;
-  return file === undefined ? { file: null, words: null } : { file, words };
+async function perform(
+  cli: Cli,
+  { line, waitSeconds }: { readonly line: PcsLine; readonly waitSeconds: number },
+  run: (args: readonly string[], isLive: boolean) => Promise<number>,
+): Promise<number> {
+  const target = await targetOf(cli, undefined);
+  const isLive = target.file === null;
+  const facts = machineFacts(cli.environment);
+  let step: PcsStep | undefined;
+  let isSettled = true;
+  for (;;) {
+    const plan = await runStep(cli, { target, line, facts, step, isSettled });
+    if (plan.kind === "print") {
+      for (const text of plan.lines) cli.printLine(text);
+      return plan.exit ?? EXIT.ok;
+    }
+    if (plan.kind === "save") {
+      const { xml } = await target.client.cibQuery(plan.section);
+      await writeOutputFile(plan.file, xml, cli.environment);
+      return EXIT.ok;
+    }
+    const exit = plan.kind === "run" ? await run(plan.args, isLive) : EXIT.ok;
+    if (exit !== EXIT.ok || plan.next === undefined) return exit;
+    step = plan.next;
+    isSettled = (await run(waitArguments(waitSeconds), isLive)) === EXIT.ok;
+  }
+}
+
+/** As in pcs, `-f` may name a new file, which starts as an empty CIB. */
+async function createIfMissing(file: string, environment: CliEnvironment): Promise<void> {
+  if (existsSync(resolve(environment.env["INIT_CWD"] ?? environment.cwd, file))) return;
+  await writeOutputFile(file, serializeCib(emptyCib()), environment);
 }

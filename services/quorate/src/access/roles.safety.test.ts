@@ -102,6 +102,8 @@ describe("an operator", () => {
     ["crm_resource", "--ban", "-r", "web", "-N", "n1", "--lifetime", "PT5M"],
     ["crm", "resource", "stop", "web"],
     ["pcs", "resource", "disable", "web"],
+    ["pcs", "resource", "ban", "web", "n1"],
+    ["pcs", "node", "standby", "n1"],
     ["node", "standby", "n1"],
     ["property", "set", "maintenance-mode=true"],
   ])("can run %s %s %s", async (...args) => {
@@ -110,6 +112,13 @@ describe("an operator", () => {
     expect(code, text).toBe(0);
     expect(attribute(await cluster.cib(), "epoch")).not.toBe(before);
     expect(await valueOf("db-dsn")).toContain(PLANTED);
+  });
+
+  test("can run pcs resource enable, which removes the target role", async () => {
+    await cluster.run("operator", "pcs", "resource", "disable", "web");
+    const { code, text } = await cluster.run("operator", "pcs", "resource", "enable", "web");
+    expect(code, text).toBe(0);
+    expect(text).toContain("CIB version is now");
   });
 
   const location = (more, inner = "") =>

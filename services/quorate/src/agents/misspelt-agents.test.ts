@@ -98,12 +98,13 @@ test("cib replace does not repeat warnings about existing problems", async () =>
   expect(errors).toBe(`new.xml:5:16: warning: ${AGENT}\n`);
 });
 
-test("crm_resource and pcs warn when they set an unknown parameter", async () => {
+test("crm_resource warns and pcs refuses when they set an unknown parameter", async () => {
   expect(await quorate([...CREATE, primitive("Shelf", "board")])).toBe(0);
   expect(await quorate("crm crm_resource -r rack -p hieght -v 2".split(" "))).toBe(0);
   const said = "rack: ocf:shop:Shelf has no parameter hieght; did you mean height?";
   expect(errors).toBe(`crm_resource: warning: ${said}\n`);
-  expect(await quorate("pcs resource update rack heigt=2".split(" "))).toBe(0);
+  expect(await quorate("pcs resource update rack heigt=2".split(" "))).toBe(1);
+  expect(await quorate("pcs resource update rack heigt=2 --force".split(" "))).toBe(0);
   expect(errors).toContain("has no parameter heigt; did you mean height?");
   expect(errors, "existing problems are not repeated").not.toContain("hieght");
 });

@@ -54,17 +54,17 @@ test("configures the classic web server with a virtual IP address", async () => 
         op monitor interval=30s
     primitive Web ocf:heartbeat:apache \\
         params configfile=/etc/httpd/conf/httpd.conf \\
-        op start timeout=40s \\
-        op monitor interval=20s timeout=20s
+        op monitor interval=20s timeout=20s \\
+        op start interval=0s timeout=40s
     colocation colocation-Web-ClusterIP-INFINITY inf: Web ClusterIP
-    order order-ClusterIP-Web-mandatory Mandatory: ClusterIP Web
+    order order-ClusterIP-Web-mandatory ClusterIP:start Web:start
     location location-Web-node1-50 Web 50: node1
     location location-Web-node2-INFINITY Web inf: node2
     property cib-bootstrap-options: \\
         stonith-enabled=false
-    rsc_defaults rsc-options: \\
+    rsc_defaults rsc_defaults-meta_attributes: \\
         resource-stickiness=100
-    op_defaults op-options: \\
+    op_defaults op_defaults-meta_attributes: \\
         timeout=60s
     "
   `);
@@ -80,12 +80,15 @@ test("creates resources directly in a group", async () => {
   );
   expect(configured).toMatchInlineSnapshot(`
     "primitive lvm ocf:heartbeat:LVM-activate \\
-        params vgname=vg vg_access_mode=system_id
+        params vgname=vg vg_access_mode=system_id \\
+        op monitor interval=60s
     primitive ip ocf:heartbeat:IPaddr2 \\
         params ip=192.0.2.11 \\
-        meta target-role=Stopped
+        meta target-role=Stopped \\
+        op monitor interval=60s
     primitive share ocf:heartbeat:Filesystem \\
-        params device=/dev/vg/lv directory=/share fstype=xfs
+        params device=/dev/vg/lv directory=/share fstype=xfs \\
+        op monitor interval=60s
     group nfs lvm ip share
     "
   `);
@@ -110,20 +113,23 @@ test("creates clones and promotable clones", async () => {
         meta interleave=true ordered=true
     primitive drbd ocf:linbit:drbd \\
         params drbd_resource=r0 \\
-        op monitor interval=29s role=Master \\
-        op monitor interval=31s role=Slave
+        op monitor interval=29s role=Promoted \\
+        op monitor interval=31s role=Unpromoted
     clone drbd-clone drbd \\
         meta promoted-max=1 notify=true promotable=true
-    primitive db ocf:heartbeat:pgsql
+    primitive db ocf:heartbeat:pgsql \\
+        op monitor interval=60s
     clone db-ms db \\
         meta master-max=1 promotable=true
     primitive fs ocf:heartbeat:Filesystem \\
-        params device=/dev/drbd0 directory=/srv fstype=ext4
-    order order-drbd-clone-fs-mandatory Mandatory: drbd-clone:promote fs:start
-    colocation colocation-fs-drbd-clone-INFINITY inf: fs drbd-clone:Promoted
-    colocation colocation-fs-db-ms-INFINITY inf: fs db-ms:Master
+        params device=/dev/drbd0 directory=/srv fstype=ext4 \\
+        op monitor interval=60s
+    order order-drbd-clone-fs-mandatory drbd-clone:promote fs:start
+    colocation colocation-fs-drbd-clone-INFINITY inf: fs:Started \\
+        drbd-clone:Promoted
+    colocation colocation-fs-db-ms-INFINITY inf: fs db-ms:Promoted
     location location-db-ms db-ms \\
-        rule $role=master -inf: not_defined pingd or pingd lt 1
+        rule $role=Promoted -inf: not_defined pingd or pingd lt 1
     "
   `);
 });
@@ -147,12 +153,26 @@ test("creates fence devices and updates resources and properties", async () => {
         op monitor interval=60s
     primitive a ocf:heartbeat:Dummy \\
         params state=/run/a \\
-        meta migration-threshold=3 target-role=Stopped
+        meta migration-threshold=3 target-role=Stopped \\
+        op monitor interval=60s
     property cib-bootstrap-options: \\
         no-quorum-policy=freeze \\
         cluster-delay=50s
     "
   `);
+});
+
+test("accepts fence devices in a group, as pcs 0.11 did", async () => {
+  await all("stonith create a fence_sbd", "resource group add devices a");
+  expect(await all("stonith create b fence_sbd --group devices")).toContain("group devices a b");
+});
+
+test("prints help in 80 columns without a cluster", async () => {
+  for (const line of ["--help", "resource --help", "stonith -h", "constraint help"]) {
+    expect(await pcs(line, {})).toBe(0);
+    expect(out).toContain("pcs ");
+    expect(out.split("\n").filter((one) => one.length > 80)).toEqual([]);
+  }
 });
 
 test("edits a copy of the CIB and pushes it", async () => {
@@ -167,7 +187,7 @@ test("edits a copy of the CIB and pushes it", async () => {
 test("shows and deletes constraints and resources", async () => {
   await all("resource create a Dummy", "resource create b Dummy", "constraint order a then b");
   expect(await pcs("constraint")).toBe(0);
-  expect(out).toBe("order order-a-b-mandatory Mandatory: a b\n");
+  expect(out).toBe("order order-a-b-mandatory a:start b:start\n");
   expect(await pcs("constraint delete order-a-b-mandatory")).toBe(0);
   expect(await pcs("constraint config")).toBe(0);
   expect(out).toBe("");
@@ -182,10 +202,10 @@ test.each([
   ["cluster start --all", "use systemctl to start or stop quorate.target"],
   ["resource crate a Dummy", "did you mean create?"],
   ["resource create a", "pcs resource create ID AGENT"],
-  ["resource create a Dummy fake", 'expected PARAMETER=VALUE, found "fake"'],
+  ["resource create a Dummy fake", 'expected NAME=VALUE, found "fake"'],
   ["resource create a Dummy --goup g", "--goup is not supported"],
   ["constraint order a b", "pcs constraint order [ACTION] FIRST then"],
-  ["resource enable", "usage: pcs resource enable RESOURCE"],
+  ["resource enable", "usage: pcs resource enable ID"],
   ["-f", "-f needs a file"],
 ])("pcs %s: %s", async (line, message) => {
   expect(await pcs(line)).not.toBe(0);

@@ -156,8 +156,9 @@ describe("rejects mistakes unless --force is given", () => {
     await done(`${words} --force`);
     expect(errors).toContain(message);
     expect(readFileSync(file(), "utf8")).not.toBe(before);
-    // `quorate pcs` still accepts the same mistake without --force
-    if (words.startsWith("resource")) await done(`pcs ${words.replace(" a ", " b ")}`);
+    // Like pcs, `quorate pcs` checks neither the types of parameters nor meta attributes
+    const exit = /tall|priorty/.test(words) ? 0 : 1;
+    expect(await quorate(`pcs ${words.replace(" a ", " b ")}`)).toBe(exit);
   });
 
   test("an agent that is not installed", async () => {

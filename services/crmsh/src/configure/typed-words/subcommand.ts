@@ -1,35 +1,17 @@
-/** The result of translating one pcs command. Pure. */
-import type { XmlElement } from "@quorate/cib";
+/** The result of translating the pcs-style words of a `quorate` command. Pure. */
 
 export type PcsMeaning =
   /** crmsh statements, applied as one change. */
   | { readonly kind: "statements"; readonly lines: readonly (readonly string[])[] }
-  /** A list of `quorate` command lines to run in order, stopping at the first failure. */
-  | { readonly kind: "calls"; readonly calls: readonly (readonly string[])[] }
   | { readonly kind: "refused"; readonly instead: string }
   | { readonly kind: "usage"; readonly problem: string };
-
-/**
- * Translates one pcs subcommand. `args` are the arguments after the subcommand's name, and `root`
- * is the current CIB.
- */
-export type PcsSubcommand = (args: readonly string[], root: XmlElement) => PcsMeaning;
-export type PcsSubcommands = Readonly<Record<string, PcsSubcommand>>;
 
 export function statements(...lines: readonly (readonly string[])[]): PcsMeaning {
   return { kind: "statements", lines };
 }
 
-export function calls(...all: readonly (readonly string[])[]): PcsMeaning {
-  return { kind: "calls", calls: all };
-}
-
 export function usage(problem: string): PcsMeaning {
   return { kind: "usage", problem };
-}
-
-export function refused(instead: string): PcsSubcommand {
-  return () => ({ kind: "refused", instead });
 }
 
 /** Splits `NAME=VALUE`. Returns null if the argument is not a pair. */

@@ -1,15 +1,5 @@
-/** Translates `pcs constraint ...` to crmsh statements. Pure. */
-import {
-  type PcsMeaning,
-  type PcsSubcommand,
-  type PcsSubcommands,
-  calls,
-  pairOf,
-  pairsOf,
-  statements,
-  usage,
-} from "./subcommand.ts";
-import { showSection } from "./show-section.ts";
+/** Translates the words of `quorate constraint ...` to crmsh statements. Pure. */
+import { type PcsMeaning, pairOf, pairsOf, statements, usage } from "./subcommand.ts";
 
 const INFINITY = "INFINITY";
 const SCORE = /^[+-]?(?:\d+|INFINITY)$/i;
@@ -17,31 +7,11 @@ const ROLE = /^(?:master|slave|promoted|unpromoted|started|stopped)$/i;
 const ACTION = /^(?:start|stop|promote|demote)$/i;
 const IN_CRMSH = "resource sets need crmsh syntax: quorate configure";
 
-const SHOW: PcsSubcommand = (_, root) => showSection(root, "constraints");
-
-export const CONSTRAINT_COMMANDS: PcsSubcommands = {
-  location,
-  order,
-  colocation,
-  remove: (ids) => removal(ids),
-  delete: (ids) => removal(ids),
-  "": SHOW,
-  show: SHOW,
-  config: SHOW,
-  list: SHOW,
-};
-
-function removal(ids: readonly string[]): PcsMeaning {
-  return ids.length === 0
-    ? usage("pcs constraint remove ID ...")
-    : calls(["configure", "delete", ...ids]);
-}
-
 /**
  * Translates `RESOURCE prefers|avoids NODE[=SCORE] ...` or `RESOURCE rule [NAME=VALUE ...]
  * EXPRESSION`.
  */
-function location([resource, verb, ...rest]: readonly string[]): PcsMeaning {
+export function location([resource, verb, ...rest]: readonly string[]): PcsMeaning {
   const known = ["prefers", "avoids", "rule"].includes(verb ?? "");
   if (resource === undefined || !known || rest.length === 0) {
     return usage("pcs constraint location RESOURCE prefers|avoids NODE[=SCORE] ..., or rule ...");
@@ -69,7 +39,7 @@ function rule(resource: string, words: readonly string[]): PcsMeaning {
 }
 
 /** Translates `[ACTION] FIRST then [ACTION] SECOND [NAME=VALUE ...]`. */
-function order(words: readonly string[]): PcsMeaning {
+export function order(words: readonly string[]): PcsMeaning {
   if (words[0] === "set")
     return { kind: "refused", instead: `${IN_CRMSH} order ID Mandatory: A B C` };
   const then = words.indexOf("then");
@@ -96,7 +66,7 @@ function order(words: readonly string[]): PcsMeaning {
  * Translates `add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE ...]`. Older pcs
  * versions had no `with`.
  */
-function colocation(words: readonly string[]): PcsMeaning {
+export function colocation(words: readonly string[]): PcsMeaning {
   const [verb = "", ...behind] = words;
   if (verb === "set") return { kind: "refused", instead: `${IN_CRMSH} colocation ID inf: A B C` };
   const options = behind.filter((word) => pairOf(word) !== null);

@@ -1,4 +1,4 @@
-/** Translates `pcs resource create` and `pcs stonith create` to crmsh statements. Pure. */
+/** Translates the words of `quorate resource create` and `fence create` to statements. Pure. */
 import { type XmlElement, attribute, descendants } from "@quorate/cib";
 import { type PcsMeaning, pairOf, statements, usage } from "./subcommand.ts";
 

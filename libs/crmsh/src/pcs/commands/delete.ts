@@ -1,0 +1,43 @@
+/** `pcs resource delete` and `pcs stonith delete`. */
+import { agentNameOf } from "../agents.ts";
+import type { Call, Commands, Plan } from "../call.ts";
+import { pairsIn } from "../draft.ts";
+import { removeWithReferences } from "../references.ts";
+import { refuse } from "../refusal.ts";
+import { expectStopped, runningOn, subjectOf } from "../resources.ts";
+import { refuseRepeated } from "../words.ts";
+import { setTargetRole } from "./enable.ts";
+
+export const DELETE_COMMANDS: Commands = {
+  "resource|stonith delete|remove": { usage: "ID ... [--force]", count: [1], run: stopAndDelete },
+};
+
+/**
+ * Running resources are stopped first, while their constraints still order the stops. Deleted
+ * resources would be stopped as orphans, in any order.
+ */
+function stopAndDelete(call: Call): Plan {
+  refuseRepeated(call.words);
+  const resources = call.words.map((id) => subjectOf(call, id));
+  for (const primitive of resources.flatMap((one) => one.all("primitive"))) {
+    const isGuest = pairsIn(primitive.named("meta_attributes")).has("remote-node");
+    if (isGuest || agentNameOf(call, primitive) === "ocf:pacemaker:remote")
+      refuse("unsafe", `${primitive.id} is a remote node; use \`quorate configure delete\``);
+  }
+  const mustStop = call.world.isLive && !call.has("--force");
+  if (!mustStop || call.words.every((id) => runningOn(call, id).length === 0)) return remove(call);
+  for (const resource of resources) setTargetRole(call, resource, "Stopped");
+  return {
+    kind: "edit",
+    next(later) {
+      expectStopped(later, later.words);
+      return remove(later);
+    },
+  };
+}
+
+function remove(call: Call): Plan {
+  const resources = call.words.map((id) => subjectOf(call, id));
+  for (const resource of resources) removeWithReferences(call.draft, resource);
+  return { kind: "edit" };
+}

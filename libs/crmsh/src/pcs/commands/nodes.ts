@@ -1,0 +1,102 @@
+/** `pcs node ...`. */
+import { type Call, type Command, type Commands, type Plan, finalCheck, print } from "../call.ts";
+import { type DraftElement, pairsIn } from "../draft.ts";
+import { Refusal, refuse } from "../refusal.ts";
+import { type Pairs, readPairs, suggestion } from "../words.ts";
+
+const ATTRIBUTES = "instance_attributes";
+
+export const NODE_COMMANDS: Commands = {
+  "node standby": mode("standby", "on"),
+  "node unstandby": mode("standby", ""),
+  "node maintenance": mode("maintenance", "on"),
+  "node unmaintenance": mode("maintenance", ""),
+  "cluster standby": { ...mode("standby", "on"), replacedBy: "node standby" },
+  "cluster unstandby": { ...mode("standby", ""), replacedBy: "node unstandby" },
+  "node attribute": {
+    usage: "[NODE [NAME=[VALUE] ...]] [--name NAME] [--force]",
+    run: (call) => showOrSet(call, ATTRIBUTES),
+  },
+  "node utilization": {
+    usage: "[NODE [NAME=[VALUE] ...]] [--name NAME]",
+    run: (call) => showOrSet(call, "utilization"),
+  },
+};
+
+function mode(name: string, value: string): Command {
+  return {
+    usage: "[NODE ... | --all] [--wait[=N]]",
+    run(call) {
+      const { words } = call;
+      if (words.length > 0 && call.has("--all")) call.usage();
+      if (words.length === 0 && !call.has("--all")) return onLocalNode(call, name, value);
+      const named = words.map((word) => nodeOf(call, word));
+      for (const node of call.has("--all") ? call.draft.items("nodes") : named)
+        setAttributes(call, node, new Map([[name, value]]));
+      return call.edit();
+    },
+  };
+}
+
+/** `crm_attribute` finds out the name of the local node. */
+function onLocalNode(call: Call, name: string, value: string): Plan {
+  if (call.has("-f")) refuse("usage", "with -f, name the nodes or give --all");
+  const change = value === "" ? ["-D"] : ["-v", value];
+  const args = ["crm", "crm_attribute", "-t", "nodes", "-n", name, ...change];
+  if (!call.has("--wait") || !call.world.isLive) return { kind: "run", args };
+  return { kind: "run", args, next: finalCheck(() => {}) };
+}
+
+function nodeOf({ draft }: Call, name: string): DraftElement {
+  const nodes = draft.items("nodes");
+  const names = nodes.map((node) => node.get("uname") ?? "");
+  const found = nodes[names.indexOf(name)];
+  return found ?? refuse("notFound", `there is no node ${name}${suggestion(name, names)}`);
+}
+
+/** An attribute that the node has is changed in the set that holds it. */
+function setAttributes({ draft }: Call, node: DraftElement, pairs: Pairs): void {
+  for (const [name, value] of pairs) {
+    const pair = new Map([[name, value]]);
+    const holders = node.named(ATTRIBUTES).filter((set) => pairsIn([set]).has(name));
+    for (const set of holders) draft.updateSet(set, pair);
+    if (holders.length === 0) draft.setPairs(node, ATTRIBUTES, pair, `nodes-${node.id}`);
+  }
+}
+
+function showOrSet(call: Call, kind: string): Plan {
+  const [name, ...words] = call.words;
+  const node = name === undefined ? null : nodeOf(call, name);
+  const only = call.option("--name");
+  if (node === null || words.length === 0) {
+    const lines = (node === null ? call.draft.items("nodes") : [node]).flatMap((one) => {
+      const pairs = [...pairsIn(one.named(kind))].filter(([key]) => (only ?? key) === key);
+      return pairLines(one.get("uname") ?? "", new Map(pairs));
+    });
+    return print(...lines);
+  }
+  if (only !== undefined) call.usage();
+  if (kind !== ATTRIBUTES) {
+    call.draft.setPairs(node, kind, readUtilization(words), `nodes-${node.id}-utilization`);
+    return call.edit();
+  }
+  const [pairs, old] = [readPairs(words), pairsIn(node.named(kind))];
+  const missing = [...pairs].find(([key, value]) => value === "" && !old.has(key));
+  if (missing !== undefined && !call.has("--force"))
+    throw new Refusal("notFound", `${name} has no attribute ${missing[0]}`, 2);
+  setAttributes(call, node, pairs);
+  return call.edit();
+}
+
+export function readUtilization(words: readonly string[]): Pairs {
+  const pairs = readPairs(words);
+  for (const [name, value] of pairs)
+    if (!/^(?:[+-]?\d+)?$/.test(value)) refuse("usage", `${name}=${value}: expected an integer`);
+  return pairs;
+}
+
+/** Returns the line `OWNER: NAME=VALUE ...`, or none if there are no pairs. */
+export function pairLines(owner: string, pairs: Pairs): readonly string[] {
+  const texts = [...pairs].map((pair) => pair.join("="));
+  return texts.length === 0 ? [] : [`${owner}: ${texts.join(" ")}`];
+}

@@ -1,0 +1,141 @@
+/** The pcs commands that change a resource's parameters, operations and other attributes. */
+import {
+  agentNameOf,
+  checkCloneOptions,
+  checkGuestOptions,
+  checkParameters,
+  metadataOf,
+} from "../agents.ts";
+import { type Call, type Commands, type Plan, print } from "../call.ts";
+import { type DraftElement, pairsIn } from "../draft.ts";
+import {
+  type Operation,
+  addOperation,
+  checkLevelOf,
+  operationsOf,
+  readOperation,
+  readOperations,
+} from "../operations.ts";
+import { refuse } from "../refusal.ts";
+import { CLONES, allResources, subjectOf } from "../resources.ts";
+import { type Pairs, ROLES, oneOf, readPairs, splitClauses } from "../words.ts";
+import { pairLines, readUtilization } from "./nodes.ts";
+
+export const UPDATE_COMMANDS: Commands = {
+  "resource|stonith update": {
+    usage:
+      "ID [NAME=VALUE ...] [op ACTION NAME=VALUE ...] [meta NAME=VALUE ...] " +
+      "[--agent-validation] [--wait[=N]] [--force]",
+    count: [2],
+    run: update,
+  },
+  "resource|stonith meta": {
+    usage: "ID NAME=VALUE ... [--wait[=N]] [--force]",
+    count: [2],
+    run(call) {
+      const [id = "", ...words] = call.words;
+      setMeta(call, subjectOf(call, id), readPairs(words));
+      return call.edit();
+    },
+  },
+  "resource|stonith op add": {
+    usage: "ID ACTION [NAME=VALUE ...] [--force]",
+    count: [2],
+    run: addOp,
+  },
+  "resource|stonith op delete|remove": {
+    usage: "(OPERATION-ID | ID ACTION [NAME=VALUE ...])",
+    count: [1],
+    run: removeOp,
+  },
+  "resource utilization": { usage: "[ID [NAME=VALUE ...]]", run: utilization },
+};
+
+function update(call: Call): Plan {
+  const [id = "", ...words] = call.words;
+  const resource = subjectOf(call, id, ["primitive", ...CLONES]);
+  const clauses = splitClauses(words, ["op", "meta"]);
+  const operations = readOperations(clauses.each("op"));
+  const meta = clauses.each("meta").flat();
+  if (resource.name !== "primitive") {
+    if (operations.length > 0) refuse("usage", "operations belong to the primitive, not the clone");
+    setMeta(call, resource, readPairs([...clauses.head, ...meta]));
+    return call.edit();
+  }
+  const given = readPairs(clauses.head);
+  const agent = metadataOf(call, agentNameOf(call, resource));
+  if (agent !== null) checkParameters(call, resource, { agent, given, isNew: false });
+  call.draft.setPairs(resource, "instance_attributes", given);
+  setMeta(call, resource, readPairs(meta));
+  for (const operation of operations.map((one) => withRole(call, one))) {
+    const replaced = operationsOf(resource).find((op) =>
+      ["name", "role"].every((name) => op.get(name) === operation.get(name)),
+    );
+    addOperation(call, resource, replaced === undefined ? { operation } : { operation, replaced });
+  }
+  return { ...call.edit(), validatesAgents: call.has("--agent-validation") };
+}
+
+function setMeta(call: Call, resource: DraftElement, meta: Pairs): void {
+  checkGuestOptions(call, meta);
+  if (CLONES.includes(resource.name)) checkCloneOptions(call, resource, meta);
+  call.draft.setPairs(resource, "meta_attributes", meta);
+}
+
+/** Checks the operation's role, and replaces an older name. */
+function withRole(call: Call, operation: Operation): Operation {
+  const role = operation.get("role");
+  if (role === undefined) return operation;
+  const isOlder = role === "Master" || role === "Slave";
+  return new Map([
+    ...operation,
+    ["role", isOlder ? call.role(role) : oneOf("a role", role, ROLES)],
+  ]);
+}
+
+function addOp(call: Call): Plan {
+  const [id = "", action = "", ...words] = call.words;
+  const resource = subjectOf(call, id, ["primitive"]);
+  const others = operationsOf(resource);
+  const operation = withRole(call, readOperation(action, words));
+  const added = addOperation(call, resource, { operation });
+  const keyOf = (op: DraftElement): string =>
+    op.get("name") === "monitor"
+      ? `monitor ${op.get("role") ?? "Started"} ${checkLevelOf(op)}`
+      : `${op.get("name")}`;
+  const twin = others.find((op) => keyOf(op) === keyOf(added));
+  if (twin !== undefined) call.unlessForced(`${id} already has the operation ${twin.id}`);
+  return call.edit();
+}
+
+function removeOp(call: Call): Plan {
+  const [id = "", action, ...words] = call.words;
+  if (action === undefined) {
+    const op = call.draft.find(id);
+    if (op?.name !== "op") refuse("notFound", `there is no operation ${id}`);
+    op.remove();
+    return call.edit();
+  }
+  const given = readOperation(action, words);
+  const matches = (op: DraftElement): boolean => {
+    if (words.length === 0) return op.get("name") === action;
+    const own = [...op.attributes].filter(([name]) => name !== "id");
+    return own.length === given.size && own.every(([name, value]) => given.get(name) === value);
+  };
+  const found = operationsOf(subjectOf(call, id, ["primitive"])).filter(matches);
+  if (found.length === 0)
+    refuse("notFound", `${id} has no such ${action} operation; give all of its options, or none`);
+  for (const op of found) op.remove();
+  return call.edit();
+}
+
+function utilization(call: Call): Plan {
+  const [id, ...words] = call.words;
+  const resource = id === undefined ? null : subjectOf(call, id, ["primitive"]);
+  if (resource !== null && words.length > 0) {
+    call.draft.setPairs(resource, "utilization", readUtilization(words));
+    return call.edit();
+  }
+  const shown = resource === null ? allResources(call.draft) : [resource];
+  return print(...shown.flatMap((one) => pairLines(one.id, pairsIn(one.named("utilization")))));
+}

@@ -1,0 +1,180 @@
+/** A mutable copy of a CIB's configuration, which one step of a pcs command edits. */
+import { type XmlElement, child, makeElement, withSection } from "@quorate/cib";
+import { refuse } from "./refusal.ts";
+import type { Pairs } from "./words.ts";
+
+export class DraftElement {
+  readonly name: string;
+  readonly attributes: Map<string, string>;
+  readonly children: DraftElement[] = [];
+  parent: DraftElement | null = null;
+
+  constructor(name: string, attributes: Iterable<readonly [string, string]> = []) {
+    this.name = name;
+    this.attributes = new Map(attributes);
+  }
+
+  get id(): string {
+    return this.get("id") ?? "";
+  }
+
+  get(name: string): string | undefined {
+    return this.attributes.get(name);
+  }
+
+  /** Returns the children that have one of the names. */
+  named(...names: readonly string[]): DraftElement[] {
+    return this.children.filter(({ name }) => names.includes(name));
+  }
+
+  /** Returns this element and its descendants in document order, if they have one of the names. */
+  all(...names: readonly string[]): DraftElement[] {
+    const found: DraftElement[] = [];
+    const visit = (element: DraftElement): void => {
+      if (names.length === 0 || names.includes(element.name)) found.push(element);
+      element.children.forEach(visit);
+    };
+    visit(this);
+    return found;
+  }
+
+  /** Appends a new child. */
+  add(name: string, attributes: Readonly<Record<string, string | undefined>>): DraftElement {
+    const given = Object.entries(attributes).filter(
+      (entry): entry is [string, string] => entry[1] !== undefined,
+    );
+    return this.adopt(new DraftElement(name, given));
+  }
+
+  /** Moves an element here, before the child `next` or else to the end. */
+  adopt(element: DraftElement, next?: DraftElement): DraftElement {
+    if (element === next) return element;
+    element.remove();
+    const at = next === undefined ? this.children.length : this.children.indexOf(next);
+    this.children.splice(at, 0, element);
+    element.parent = this;
+    return element;
+  }
+
+  remove(): void {
+    this.parent?.children.splice(this.parent.children.indexOf(this), 1);
+    this.parent = null;
+  }
+}
+
+const ID = /^[A-Za-z_][\w.-]*$/;
+/** The `id` of these elements refers to something else, or is no XML id. */
+const NOT_DEFINING = new Set(["node", "obj_ref", "resource_ref", "role", "acl_target"]);
+
+export class Draft {
+  readonly configuration: DraftElement;
+  readonly #root: XmlElement;
+
+  constructor(root: XmlElement) {
+    this.#root = root;
+    this.configuration = draftOf(child(root, "configuration") ?? makeElement("configuration"));
+  }
+
+  /** Returns the CIB with the edits made so far. */
+  toRoot(): XmlElement {
+    return withSection(this.#root, elementOf(this.configuration));
+  }
+
+  /** Returns a section, and creates it if it is missing. */
+  section(name: string): DraftElement {
+    return this.configuration.named(name)[0] ?? this.configuration.add(name, {});
+  }
+
+  /** Returns the children of a section. */
+  items(section: string): DraftElement[] {
+    return this.configuration.named(section).flatMap(({ children }) => children);
+  }
+
+  find(id: string): DraftElement | undefined {
+    return findIn(this.configuration, id);
+  }
+
+  /** Checks an id that the user chose for a new element. */
+  newId(id: string): string {
+    if (!ID.test(id))
+      refuse(
+        "usage",
+        `"${id}" is no valid id: expected a letter or _, then letters, digits, . - _`,
+      );
+    if (this.find(id) !== undefined) refuse("exists", `${id} already exists; choose another id`);
+    return id;
+  }
+
+  /** Returns the user's id if there is one, and otherwise an unused id derived from `wanted`. */
+  idFor(wanted: string, given?: string): string {
+    if (given !== undefined) return this.newId(given);
+    const base = wanted.replaceAll(/^[^A-Za-z_]+|[^\w.-]/g, "");
+    let id = base;
+    for (let number = 1; this.find(id) !== undefined; number += 1) id = `${base}-${number}`;
+    return id;
+  }
+
+  /**
+   * Sets pairs in the owner's first set of this kind. An empty value removes the pair. The set is
+   * created only if a pair needs it.
+   */
+  setPairs(
+    owner: DraftElement,
+    kind: string,
+    pairs: Pairs,
+    setId: string = `${owner.id}-${kind}`,
+  ): void {
+    const present = owner.named(kind).find((set) => set.get("id-ref") === undefined);
+    if (present === undefined && [...pairs.values()].every((value) => value === "")) return;
+    this.updateSet(present ?? owner.add(kind, { id: this.idFor(setId) }), pairs);
+  }
+
+  updateSet(set: DraftElement, pairs: Pairs): void {
+    for (const [name, value] of pairs) {
+      const old = set.named("nvpair").filter((pair) => pair.get("name") === name);
+      if (value === "") for (const pair of old) pair.remove();
+      else if (old.length === 0) this.addPair(set, name, value);
+      else for (const pair of old) pair.attributes.set("value", value);
+    }
+  }
+
+  /** Adds a set to a new element. Empty values are stored. */
+  addSet(owner: DraftElement, kind: string, pairs: Pairs): void {
+    if (pairs.size === 0) return;
+    const set = owner.add(kind, { id: this.idFor(`${owner.id}-${kind}`) });
+    for (const [name, value] of pairs) this.addPair(set, name, value);
+  }
+
+  addPair(set: DraftElement, name: string, value: string): void {
+    set.add("nvpair", { id: this.idFor(`${set.id}-${name}`), name, value });
+  }
+}
+
+function findIn(element: DraftElement, id: string): DraftElement | undefined {
+  if (element.get("id") === id && !NOT_DEFINING.has(element.name)) return element;
+  for (const one of element.children) {
+    const found = findIn(one, id);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** Returns the pairs of the sets. If a name occurs twice, the first value counts. */
+export function pairsIn(sets: readonly DraftElement[]): Map<string, string> {
+  const pairs = new Map<string, string>();
+  for (const pair of sets.flatMap((set) => set.named("nvpair"))) {
+    const name = pair.get("name");
+    if (name !== undefined && !pairs.has(name)) pairs.set(name, pair.get("value") ?? "");
+  }
+  return pairs;
+}
+
+export function draftOf({ name, attributes, children }: XmlElement): DraftElement {
+  const element = new DraftElement(name, Object.entries(attributes));
+  for (const one of children) element.adopt(draftOf(one));
+  return element;
+}
+
+function elementOf({ name, attributes, children }: DraftElement): XmlElement {
+  return makeElement(name, Object.fromEntries(attributes), children.map(elementOf));
+}

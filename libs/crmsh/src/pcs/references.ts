@@ -1,0 +1,53 @@
+/** Removes elements from a draft together with everything that refers to them. */
+import type { Draft, DraftElement } from "./draft.ts";
+import { CLONES, RESOURCES } from "./resources.ts";
+
+/** The attributes by which a constraint names a resource. */
+export const RESOURCE_ATTRIBUTES: readonly string[] = ["rsc", "with-rsc", "first", "then"];
+
+/** Returns the constraints, members of resource sets and members of tags that name the id. */
+export function referencesTo(draft: Draft, id: string): DraftElement[] {
+  const constraints = draft.items("constraints");
+  const members = [...constraints, ...draft.items("tags")].flatMap((one) =>
+    one.all("resource_ref", "obj_ref"),
+  );
+  return [
+    ...constraints.filter((one) => RESOURCE_ATTRIBUTES.some((name) => one.get(name) === id)),
+    ...members.filter((one) => one.id === id),
+  ];
+}
+
+export function constraintsOn(draft: Draft, id: string): readonly string[] {
+  const references = referencesTo(draft, id);
+  const constraints = draft.items("constraints");
+  const found = constraints.filter((one) => one.all().some((part) => references.includes(part)));
+  return found.map((one) => one.id);
+}
+
+/** Removes an element, the references to it, and the containers that cannot stay empty. */
+export function removeWithReferences(draft: Draft, element: DraftElement): void {
+  const { parent } = element;
+  if (parent === null) return;
+  element.remove();
+  for (const { id } of element.all(...RESOURCES, "tag")) {
+    for (const reference of referencesTo(draft, id)) removeWithReferences(draft, reference);
+    removeFromLevels(draft, id);
+    for (const permission of draft.items("acls").flatMap((one) => one.named("acl_permission")))
+      if (permission.get("reference") === id) permission.remove();
+  }
+  if (isLeftEmpty(parent, element)) removeWithReferences(draft, parent);
+}
+
+export function isLeftEmpty(parent: DraftElement, removed: DraftElement): boolean {
+  if (CLONES.includes(parent.name)) return parent.named(...RESOURCES).length === 0;
+  const needsMember = ["group", "tag", "resource_set"].includes(parent.name);
+  return (needsMember || parent.name.startsWith("rsc_")) && parent.named(removed.name).length === 0;
+}
+
+function removeFromLevels(draft: Draft, device: string): void {
+  for (const level of draft.items("fencing-topology")) {
+    const left = (level.get("devices") ?? "").split(",").filter((one) => one !== device);
+    if (left.length === 0) level.remove();
+    else level.attributes.set("devices", left.join(","));
+  }
+}

@@ -1,0 +1,102 @@
+/** Plans one step of a pcs command against the current CIB, and stores its edit. */
+import { type XmlElement, equalElements, formatVersion, withSection } from "@quorate/cib";
+import { type Cli, CommandFailure, EXIT, changesBetween, fetchCib } from "@quorate/cli";
+import {
+  type PcsLine,
+  type PcsRefusal,
+  type PcsStep,
+  type PcsStepResult,
+  planPcsStep,
+} from "@quorate/crmsh";
+import { visibleLine } from "@quorate/terminal";
+import { ATTEMPTS_MAX, configurationOf, replaceCib } from "../configure/change-cib.ts";
+import type { Target } from "../configure/cib-target.ts";
+import { twoNodeWarnings } from "../configure/two-node-warnings.ts";
+import { checkEdit } from "./check-edit.ts";
+import { type MachineFacts, MissingFact } from "./machine-facts.ts";
+import { pcsWorld } from "./world.ts";
+
+/** The most agents and files that one step may ask for. */
+const FACTS_MAX = 100;
+
+const CODES = {
+  usage: "QUORATE_USAGE",
+  invalid: "QUORATE_CIB_INVALID",
+  notFound: "QUORATE_NOT_FOUND",
+  exists: "QUORATE_EXISTS",
+  unsafe: "QUORATE_UNSAFE",
+} as const;
+
+export function failureOf({ exit, message, kind }: PcsRefusal): CommandFailure {
+  return new CommandFailure(exit, message, CODES[kind]);
+}
+
+export interface StepInput {
+  readonly target: Target;
+  readonly line: PcsLine;
+  readonly facts: MachineFacts;
+  /** Undefined for the first step. */
+  readonly step: PcsStep | undefined;
+  readonly isSettled: boolean;
+}
+
+/**
+ * Returns the step's plan, after storing its edit if it has one. The step is planned again if
+ * another client changes the CIB meanwhile.
+ */
+export async function runStep(cli: Cli, input: StepInput): Promise<PcsStepResult["plan"]> {
+  const { target, step } = input;
+  const isLive = target.file === null;
+  const said = new Set<string>();
+  const say = (line: string): void => {
+    if (!said.has(line)) cli.environment.writeError(`${visibleLine(line)}\n`);
+    said.add(line);
+  };
+  let checked: XmlElement | null = null;
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    const latest = isLive && (attempt > 1 || step !== undefined);
+    const before = (await fetchCib(target.client, { latest })).root;
+    const { plan, root, warnings } = await planned(cli, before, input);
+    for (const text of warnings) say(`warning: ${text}`);
+    if (plan.kind !== "edit") return plan;
+    if (root === before) {
+      cli.print("No changes needed");
+      return plan;
+    }
+    // The checks are slow. Repeating them would lose the race against a busy cluster every time
+    if (checked === null || !equalElements(checked, configurationOf(root))) {
+      const severity = input.line.options.has("--force") ? "warning" : "error";
+      const validation = plan.validatesAgents === true ? severity : null;
+      const issues = await checkEdit(cli, { before, after: root, isLive, validation });
+      for (const issue of issues) say(`${issue.severity}: ${issue.message}`);
+      if (issues.some((issue) => issue.severity === "error"))
+        throw new CommandFailure(EXIT.error, "the change was not made", CODES.invalid);
+      checked = configurationOf(root);
+    }
+    const version = await replaceCib(cli, target, withSection(before, checked));
+    if (version === null) continue;
+    for (const text of changesBetween(before, root)) cli.printLine(`  * ${text}`);
+    cli.print(`CIB version is now ${formatVersion(version)}`);
+    const more = isLive ? await twoNodeWarnings(target.client, { before, after: root }) : [];
+    for (const text of more) say(`warning: ${text}`);
+    return plan;
+  }
+  throw new CommandFailure(EXIT.error, "other clients keep modifying the CIB. Try again");
+}
+
+async function planned(cli: Cli, root: XmlElement, input: StepInput): Promise<PcsStepResult> {
+  const { target, line, facts, step, isSettled } = input;
+  const nowMs = cli.environment.wallMs();
+  const world = pcsWorld(facts, { isLive: target.file === null, isSettled, nowMs });
+  for (let count = 0; count <= FACTS_MAX; count += 1) {
+    try {
+      const result = planPcsStep(line, { root, world, step });
+      if (result.ok) return result.value;
+      throw failureOf(result.error);
+    } catch (error) {
+      if (!(error instanceof MissingFact)) throw error;
+      await error.load();
+    }
+  }
+  throw new CommandFailure(EXIT.error, `the command involves more than ${FACTS_MAX} agents`);
+}

@@ -1,0 +1,36 @@
+/** Supplies a pcs command with the clock, the scheduler and the patch algorithm. Pure. */
+import { type XmlElement, makeCib } from "@quorate/cib";
+import { endOfLifetime } from "@quorate/cli";
+import { ok } from "@quorate/core";
+import type { PcsWorld } from "@quorate/crmsh";
+import { type ClusterState, readState, schedule, simulateGraph } from "@quorate/scheduler";
+import { applyPatch, makePatch } from "@quorate/service-pacemaker-tools";
+import type { MachineFacts } from "./machine-facts.ts";
+
+export function pcsWorld(
+  facts: MachineFacts,
+  moment: Pick<PcsWorld, "isLive" | "isSettled" | "nowMs">,
+): PcsWorld {
+  const { nowMs } = moment;
+  const states = new WeakMap<XmlElement, ClusterState>();
+  return {
+    ...facts,
+    ...moment,
+    endOf: (duration) => endOfLifetime(duration, nowMs),
+    state(root) {
+      const state = states.get(root) ?? readState(makeCib(root), nowMs);
+      states.set(root, state);
+      return state;
+    },
+    simulate(root) {
+      const cib = makeCib(root);
+      const decision = schedule(cib, nowMs, "acted");
+      const actions = decision.actions.filter(({ blocked }) => !blocked);
+      return { actions, after: simulateGraph(cib, decision, nowMs).after.root };
+    },
+    patch(target, { from, to }) {
+      const patch = makePatch(from, to, { versions: false });
+      return patch === null ? ok(target) : applyPatch(target, patch);
+    },
+  };
+}
