@@ -1,5 +1,12 @@
+import { deferred } from "@quorate/runtime";
 import { expect, test } from "vitest";
-import { type AgentRunner, type SpawnRequest, settled } from "./agent-run.ts";
+import {
+  type AgentRun,
+  type AgentRunner,
+  type Ended,
+  type SpawnRequest,
+  settled,
+} from "./agent-run.ts";
 import { type YieldOptions, yieldToPacemaker } from "./yield-to-pacemaker.ts";
 
 interface Case {
@@ -28,16 +35,29 @@ function executor(options: Partial<YieldOptions>): (given: Case) => Promise<stri
 }
 
 test.each<Case & { name: string; want: string }>([
-  ...["start", "promote", "migrate_to", "migrate_from", "reload-agent", "notify"].map((task) => ({
+  ...["start", "promote", "migrate_to", "migrate_from", "reload-agent"].map((task) => ({
     name: `${task} does not run`,
     task,
     want: "[] 192",
   })),
   { name: "a monitor runs", task: "monitor", state: 7, want: "[monitor] 7" },
+  { name: "a notification runs", task: "notify", want: "[notify] 0" },
   { name: "a running resource is not reported stopped", task: "stop", want: "[monitor] 192" },
   { name: "nor is a failed one", task: "stop", state: 1, want: "[monitor] 192" },
   { name: "nor is an active one without an agent", task: "stop", state: 5, want: "[monitor] 192" },
-  { name: "a stopped resource may move away", task: "stop", state: 7, want: "[monitor] 0" },
+  {
+    name: "a crashed resource is really stopped",
+    task: "stop",
+    state: 7,
+    want: "[monitor,stop] 0",
+  },
+  {
+    name: "a stopped resource may move away",
+    task: "stop",
+    state: 7,
+    active: false,
+    want: "[monitor] 0",
+  },
   {
     name: "so may one that cannot run",
     task: "stop",
@@ -50,6 +70,53 @@ test.each<Case & { name: string; want: string }>([
   { name: "a fence device starts", task: "start", standard: "stonith", want: "[start] 0" },
 ])("beside Pacemaker: $name", async ({ want, ...given }) => {
   expect(await executor({})(given)).toBe(want);
+});
+
+interface SlowStop {
+  readonly run: AgentRun;
+  /** The agent's actions that were killed. */
+  readonly killed: readonly string[];
+  /** Ends the agent's action. Throws if that action was never started. */
+  readonly exit: (task: string, rc: number) => void;
+}
+
+/** Begins the stop of an active resource. Its probe has the pid 100, and its real stop 200. */
+function slowStop(): SlowStop {
+  const killed: string[] = [];
+  const exits = new Map<string, (ended: Ended) => void>();
+  const agent: AgentRunner = ({ operation: { task } }) => {
+    const { promise: ended, resolve } = deferred<Ended>();
+    exits.set(task, resolve);
+    const pid = Promise.resolve(task === "stop" ? 200 : 100);
+    return { pid, ended, kill: () => void killed.push(task) };
+  };
+  const options = { isPacemakerRunning: () => true, hasQuorum: () => true, nowMs: () => 0 };
+  const request = { operation: { task: "stop", agent: { class: "ocf" } }, active: true };
+  const exit = (task: string, rc: number): void => {
+    const resolve = exits.get(task);
+    if (resolve === undefined) throw new Error(`${task} was not started`);
+    resolve({ outcome: { status: "done", rc, exitReason: "" }, lingeringGroup: null });
+  };
+  return { run: yieldToPacemaker(agent, options)(request as SpawnRequest), killed, exit };
+}
+
+test("the real stop of a crashed resource gives the pid and the result, and is killed", async () => {
+  const { run, killed, exit } = slowStop();
+  exit("monitor", 7);
+  expect(await run.pid).toBe(200);
+  run.kill();
+  expect(killed).toEqual(["stop"]);
+  exit("stop", 1);
+  expect((await run.ended).outcome).toMatchObject({ status: "done", rc: 1 });
+});
+
+test("a stop that is killed during its probe neither runs nor succeeds", async () => {
+  const { run, killed, exit } = slowStop();
+  run.kill();
+  exit("monitor", 7);
+  expect((await run.ended).outcome.rc).toBe(192);
+  expect([killed, await run.pid]).toEqual([["monitor"], null]);
+  expect(() => exit("stop", 0)).toThrow("stop was not started");
 });
 
 test("without quorum a resource is stopped even beside Pacemaker", async () => {

@@ -4,14 +4,24 @@
  * restarted by Pacemaker a moment later.
  *
  * - Monitors run, so the status stays true.
- * - A stop or demote succeeds only if a probe finds that there is nothing to do.
+ * - Notifications run. The scheduler ignores their failure and does not repeat them, so a replica
+ *   would miss a change of its primary.
+ * - A stop or demote succeeds only if a probe finds that there is nothing to do. If the resource
+ *   was active and the probe says "not running", the real stop runs: a daemon that has crashed may
+ *   have left children behind.
  * - Every other operation fails as "agent not run". The scheduler then starts the resource on
  *   another node, or blocks it if it may be active here. It does not fence the node.
  * - Without quorum, stops and demotes do run, because other nodes may be taking over.
  */
 import type { Operation, RunOutcome } from "@quorate/executor";
 import { OCF_EXIT } from "@quorate/ocf";
-import { type AgentRunner, type SpawnRequest, neverRun, settled } from "./agent-run.ts";
+import {
+  type AgentRun,
+  type AgentRunner,
+  type SpawnRequest,
+  neverRun,
+  settled,
+} from "./agent-run.ts";
 
 export interface YieldOptions {
   readonly isPacemakerRunning: () => boolean;
@@ -37,26 +47,56 @@ export function yieldToPacemaker(run: AgentRunner, options: YieldOptions): Agent
   return (request) => {
     const { operation } = request;
     const { task, agent } = operation;
+    if (task === "monitor" || task === "notify") return run(request);
     // Starting or stopping a fence device changes nothing on this machine.
-    if (task === "monitor" || agent.class === "stonith" || !isThere()) return run(request);
+    if (agent.class === "stonith" || !isThere()) return run(request);
     if (task !== "stop" && task !== "demote") return settled(neverRun(operation, WHY));
     if (!options.hasQuorum(operation)) return run(request);
     const probe = run({
       ...request,
       operation: { ...operation, task: "monitor", targetRc: OCF_EXIT.notRunning },
     });
+    if (task === "stop" && request.active) return stopAfterProbe(probe, run, request);
     const ended = probe.ended.then((end) => ({ ...end, outcome: judge(request, end.outcome) }));
     return { ...probe, ended };
   };
 }
 
-/** Returns the outcome of a stop or demote that was replaced by a probe. */
-function judge({ operation, active }: SpawnRequest, { status, rc }: RunOutcome): RunOutcome {
+/**
+ * Runs the real stop if the probe says "not running", and refuses it otherwise. A run reports only
+ * one pid. It is that of the stop, which must not outlive a crashed executor.
+ */
+function stopAfterProbe(probe: AgentRun, run: AgentRunner, request: SpawnRequest): AgentRun {
+  let current = probe;
+  let isKilled = false;
+  const stop = probe.ended.then(({ outcome: { status, rc } }): AgentRun | null => {
+    if (isKilled || status !== "done" || rc !== OCF_EXIT.notRunning) return null;
+    current = run(request);
+    return current;
+  });
+  const refused = probe.ended.then((end) => ({
+    ...end,
+    outcome: neverRun(request.operation, WHY),
+  }));
+  return {
+    pid: stop.then((started) => started?.pid ?? null),
+    ended: stop.then((started) => started?.ended ?? refused),
+    lateStderr: stop.then(() => current.lateStderr ?? ""),
+    mayBeLeft: () => current.mayBeLeft?.() === true,
+    kill: () => {
+      isKilled = true;
+      current.kill();
+    },
+  };
+}
+
+/** Returns the outcome of a demote, or of an inactive resource's stop, that a probe replaced. */
+function judge({ operation }: SpawnRequest, { status, rc }: RunOutcome): RunOutcome {
   const done = (code: number): RunOutcome => ({ status: "done", rc: code, exitReason: "" });
   if (status !== "done") return neverRun(operation, WHY);
   if (operation.task === "demote") {
     return rc === OCF_EXIT.ok || rc === OCF_EXIT.notRunning ? done(rc) : neverRun(operation, WHY);
   }
-  const isStopped = rc === OCF_EXIT.notRunning || (rc === OCF_EXIT.notInstalled && !active);
+  const isStopped = rc === OCF_EXIT.notRunning || rc === OCF_EXIT.notInstalled;
   return isStopped ? done(OCF_EXIT.ok) : neverRun(operation, WHY);
 }
