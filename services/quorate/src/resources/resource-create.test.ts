@@ -111,6 +111,23 @@ property cib-bootstrap-options: \\
 `);
 });
 
+test.each([
+  { words: "promote a-clone then b", want: ["promote", "start"] },
+  { words: "stop a-clone then b", want: ["stop", "start"] },
+  { words: "demote a-clone then stop b", want: ["demote", "stop"] },
+  { words: "b then promote a-clone", want: [undefined, "promote"] },
+])("an action that is left out means start: constraint order $words", async ({ words, want }) => {
+  await done(
+    "resource create a Shelf board=oak promotable --force",
+    "resource create b Shelf board=oak",
+    `constraint order ${words}`,
+  );
+  const text = readFileSync(file(), "utf8");
+  const actionOf = (side: string): string | undefined =>
+    new RegExp(` ${side}-action="(\\w+)"`).exec(text)?.[1];
+  expect([actionOf("first"), actionOf("then")]).toEqual(want);
+});
+
 test("updates, regroups and deletes resources", async () => {
   await done(
     "resource create a Shelf board=oak height=3 meta priority=2",

@@ -38,7 +38,10 @@ function rule(resource: string, words: readonly string[]): PcsMeaning {
   return statements(["location", id, resource, "rule", ...ofRole, score, ...expression]);
 }
 
-/** Translates `[ACTION] FIRST then [ACTION] SECOND [NAME=VALUE ...]`. */
+/**
+ * Translates `[ACTION] FIRST then [ACTION] SECOND [NAME=VALUE ...]`. Both actions default to
+ * `start`, as in pcs.
+ */
 export function order(words: readonly string[]): PcsMeaning {
   if (words[0] === "set")
     return { kind: "refused", instead: `${IN_CRMSH} order ID Mandatory: A B C` };
@@ -59,7 +62,11 @@ export function order(words: readonly string[]): PcsMeaning {
   const kind = given.get("kind") ?? "Mandatory";
   const id = given.get("id") ?? `order-${first.id}-${second.id}-${kind.toLowerCase()}`;
   const others = options.filter((word) => !/^(?:kind|id)=/.test(word));
-  return statements(["order", id, `${kind}:`, first.text, second.text, ...others]);
+  // In the CIB, a missing `then-action` would repeat the first action.
+  const hasFirstAction = first.text !== first.id;
+  const hasThenAction = second.text !== second.id;
+  const secondText = hasFirstAction && !hasThenAction ? `${second.id}:start` : second.text;
+  return statements(["order", id, `${kind}:`, first.text, secondText, ...others]);
 }
 
 /**
