@@ -184,6 +184,7 @@ export class Engine {
       replica,
       stores: this.#stores,
       allowances,
+      distrusted: (target) => twoNode.distrusted(target),
       startedAtMs: time.nowMs,
     });
     const { node, session, noQuorumGraceMs: graceMs, commandDeadTimeMs: retryMs } = config;

@@ -167,6 +167,27 @@ test("a device that reported the running peer as off is announced, and no DC use
   expect([n2.powered, world.power.commands.length]).toEqual([true, commands]);
 });
 
+test("a DC that resumes a fencing avoids the device that a takeover has disproved", () => {
+  const { world, n1, n2, run, split, ask, groupsOn } = cluster();
+  world.power.miswired.add("n2");
+  world.power.fail("pdu", "login");
+  world.expectFencing("n2");
+  // Cut the link after the fence intent is committed, but before n2 has lost its vote
+  world.power.onCommand = split;
+  ask(n1, { kind: "attribute", node: "n2", name: "terminate", value: "true" });
+  run(4_000);
+  const { replica, twoNodes } = n1.engine!;
+  expect([replica.nodes.get("n2")!.condition, twoNodes!.phase]).toEqual([
+    "fencing",
+    "fence-failed",
+  ]);
+  world.power.fail("pdu", "slow");
+  world.power.onCommand = () => world.network.heal();
+  run(30_000);
+  expect(world.notes.join("\n")).toMatch(/No longer trusted to fence it: pdu/);
+  expect([n2.powered, groupsOn(n1)]).toEqual([true, ["g0-fs", "g2-fs"]]);
+});
+
 test("nothing is fenced or stopped in maintenance mode", () => {
   const { n1, n2, run, split, ask, groupsOn } = cluster();
   const xml = '<nvpair id="mm" name="maintenance-mode" value="true"/>';

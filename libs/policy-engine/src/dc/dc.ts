@@ -25,6 +25,7 @@ import {
 import type { DcEffect, DecisionInBrief } from "../io/effects.ts";
 import type { PauseAllowances } from "../liveness/pause-allowances.ts";
 import { DeviceRetries } from "./fencing/device-retries.ts";
+import type { LocalDistrust } from "./fencing/fence-operation.ts";
 import { GatewayProbes } from "./fencing/gateway-probes.ts";
 import type { RecentChecks } from "./fencing/query-suspect-power-state.ts";
 import { SuspectMembers } from "./view/suspect-members.ts";
@@ -104,6 +105,7 @@ export class Dc {
     replica: Replica;
     stores: PeerStores;
     allowances: PauseAllowances;
+    distrusted: LocalDistrust;
     startedAtMs: number;
   }) {
     this.#config = options.config;
@@ -118,6 +120,7 @@ export class Dc {
       session,
       nodeActionLimit,
       replica: options.replica,
+      distrusted: options.distrusted,
       ports: {
         emit: (effect) => this.#emit(this.#probedFirst(effect)),
         want: this.#want,

@@ -1,7 +1,8 @@
 /**
  * Remembers the fence devices that reported the peer as off while it kept sending heartbeats. The
  * node may have no leader at that time, so it first stores the devices locally, and commits them
- * once it can. A DC then avoids them too. Source: docs/adr/0029-two-nodes.md, rule 4.
+ * once it can. A DC on this node avoids them at once, and any other DC after the commit. Source:
+ * docs/adr/0029-two-nodes.md, rule 4.
  */
 import type { BootId, MonotonicMs, NodeName, Time } from "@quorate/core";
 import { type Command, ownAlarm } from "@quorate/replica";
@@ -31,6 +32,13 @@ export class DistrustedDevices {
     return distrusted?.bootId === bootId ? distrusted.devices : [];
   }
 
+  /** Returns the ids of the devices that must not fence the current boot of `target`. */
+  ofNode(target: NodeName): readonly string[] {
+    const { config, replica } = this.#context;
+    const bootId = replica.nodes.get(target)?.bootId ?? null;
+    return bootId === null || target === config.node ? [] : this.of(bootId);
+  }
+
   add(bootId: BootId | null, devices: readonly string[]): void {
     this.#context.store.distrust({ bootId, devices: [...this.of(bootId), ...devices] });
   }
@@ -40,7 +48,8 @@ export class DistrustedDevices {
     const { config, replica } = this.#context;
     const { condition, bootId = null } = replica.nodes.get(peer) ?? {};
     const ids = this.of(bootId);
-    if (ids.length === 0 || bootId === null || condition !== "member") return [];
+    const mayBeFenced = condition === "member" || condition === "lost" || condition === "fencing";
+    if (ids.length === 0 || bootId === null || !mayBeFenced) return [];
     const known = disprovedDevices(replica, peer);
     if (ids.every((id) => known.has(id)) || nowMs - this.#reportedAtMs < RETRY_MS) return [];
     this.#reportedAtMs = nowMs;

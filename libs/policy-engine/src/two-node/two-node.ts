@@ -168,6 +168,11 @@ export class TwoNodeMode {
     return this.#peer === null ? [] : this.#vote.due(this.#peer, time);
   }
 
+  /** Returns the devices that this node distrusts for `target`, even if the mode has ended. */
+  distrusted(target: NodeName): readonly string[] {
+    return this.#distrusted.ofNode(target);
+  }
+
   /** Returns the commands that report distrusted devices. Call only while a leader is known. */
   unreported(time: Time): ReturnType<DistrustedDevices["unreported"]> {
     return this.#peer === null ? [] : this.#distrusted.unreported(this.#peer, time);

@@ -210,7 +210,10 @@ export class DcFencing {
     transition: number,
   ): Command | string {
     const { replica } = context;
-    const disproved = disprovedDevices(replica, waiting.target);
+    const disproved = new Set([
+      ...disprovedDevices(replica, waiting.target),
+      ...(context.distrusted?.(waiting.target) ?? []),
+    ]);
     const devices = fenceDevices(replica.cib.root).filter(({ id }) => !disproved.has(id));
     const known = fencePlan({ cib: replica.cib, target: waiting.target, devices });
     const usable = withoutUnwatchedSbd(known, replica, waiting);

@@ -38,6 +38,12 @@ import { LastHeartbeats, WatchdogCountdown, isWatchdog } from "./watchdog-countd
  */
 const REPLY_SLACK_MS = 2_000;
 
+/**
+ * Returns the ids of the devices that this node has seen report the running target as off. The log
+ * may not have them yet, or no longer.
+ */
+export type LocalDistrust = (target: NodeName) => readonly string[];
+
 export interface DcFencingContext {
   readonly replica: Replica;
   readonly authority: Authority;
@@ -46,6 +52,8 @@ export interface DcFencingContext {
   readonly members: readonly NodeName[];
   /** When each node's last heartbeat arrived. By default, no heartbeats are known. */
   readonly heartbeats?: LastHeartbeats;
+  /** By default, only the log disproves devices. */
+  readonly distrusted?: LocalDistrust | undefined;
 }
 
 /** The parameters of a fencing. They are fixed when the fence intent is proposed. */

@@ -17,7 +17,7 @@ import { type Command, type Replica, isUnexpectedProbeResult } from "@quorate/re
 import type { DcEffect, DecisionInBrief } from "../../io/effects.ts";
 import type { CommandBody } from "./executor-link.ts";
 import { DcFencing, type FenceCompletion } from "../fencing/dc-fencing.ts";
-import type { DcFencingContext } from "../fencing/fence-operation.ts";
+import type { DcFencingContext, LocalDistrust } from "../fencing/fence-operation.ts";
 import { FenceDelays } from "../fencing/fence-delays.ts";
 import { withoutFailedLeaving } from "../../state-queries/leave-request.ts";
 import { withoutNeedlessFencing } from "../fencing/fencing-dependencies.ts";
@@ -49,6 +49,7 @@ export interface TransitionControllerOptions {
   /** The limit of concurrent operations per node, unless the CIB sets one. */
   readonly nodeActionLimit: number;
   readonly replica: Replica;
+  readonly distrusted?: LocalDistrust;
   readonly ports: TransitionControllerPorts;
 }
 
@@ -390,9 +391,16 @@ export class TransitionController {
   }
 
   #context({ term, authority, heartbeats, gateways }: RunContext): DcFencingContext {
-    const { replica, node } = this.#options;
+    const { replica, node, distrusted } = this.#options;
     const members = gateways ?? replica.view.members.map((member) => member.node);
-    return { replica, authority: authority ?? { term, view: 0 }, node, members, heartbeats };
+    return {
+      replica,
+      authority: authority ?? { term, view: 0 },
+      node,
+      members,
+      heartbeats,
+      distrusted,
+    };
   }
 
   #unfencingContext(context: RunContext): UnfencingContext {
