@@ -83,6 +83,7 @@ interface Watcher {
 /** Starts the watchdog loop of n2, and waits until n1 can fence it. */
 async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watcher> {
   const disks = openDirectDisks();
+  const bootListDisks = openDirectDisks();
   const bootIdFile = join(makeDirectory(), "boot_id");
   writeFileSync(bootIdFile, `${GATEWAY_BOOT}\n`);
   const gateway = createAdapters({ agentDirectories: [], sbd: { node: "n1", paths, bootIdFile } });
@@ -100,7 +101,13 @@ async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watch
         pet: () => void (state.pets += 1),
         disarm: () => void errors.push("disarmed"),
       },
-      sbd: { node: "n2", bootId, paths, access: disks.access },
+      sbd: {
+        node: "n2",
+        bootId,
+        paths,
+        access: disks.access,
+        bootListAccess: bootListDisks.access,
+      },
       ask(request, onVerdict) {
         if (!state.hasQuorum) return;
         state.notice = request;
@@ -119,6 +126,7 @@ async function watch(paths: readonly string[], bootId = "boot-1"): Promise<Watch
   const stop = (): void => {
     loop.stop();
     disks.close();
+    bootListDisks.close();
     gateway.close();
   };
   onTestFinished(stop);

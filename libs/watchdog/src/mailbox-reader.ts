@@ -26,6 +26,11 @@ export interface SbdConfig extends MailboxOwner {
 }
 
 export interface MailboxReaderPorts extends DiskPorts {
+  /**
+   * Writes the boot lists. Must share no queue with `access`, or a disk that stalls only writes
+   * would stop the polls.
+   */
+  readonly bootListAccess: DiskPorts["access"];
   readonly log: Log;
   readonly onEvent: (event: MailboxEvent) => void;
 }
@@ -53,7 +58,8 @@ export class MailboxReader {
     this.#owner = owner;
     this.#ports = ports;
     const idle = { mailbox: null, abandon: null, claimAtMs: -Infinity, problem: null };
-    this.#devices = paths.map((path) => ({ path, bootList: new BootList(ports), ...idle }));
+    const listPorts = { timers: ports.timers, access: ports.bootListAccess };
+    this.#devices = paths.map((path) => ({ path, bootList: new BootList(listPorts), ...idle }));
   }
 
   /** Describes the devices that cannot be used now, or returns null. */

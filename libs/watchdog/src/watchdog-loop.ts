@@ -4,9 +4,8 @@
  * watchdog-core.ts.
  */
 import { type Log, type MonotonicMs, type Timers, reasonOf } from "@quorate/core";
-import type { DiskPorts } from "@quorate/fencing-gateway";
 import type { LeaseBounds } from "./lease-times.ts";
-import { MailboxReader, type SbdConfig } from "./mailbox-reader.ts";
+import { MailboxReader, type MailboxReaderPorts, type SbdConfig } from "./mailbox-reader.ts";
 import {
   type WatchdogCoreConfig,
   type WatchdogEffect,
@@ -41,7 +40,7 @@ export interface WatchdogPorts {
     onVerdict: (verdict: WatchdogVerdict) => void,
   ) => void;
   /** Absent if the node has no SBD devices. */
-  readonly sbd?: SbdConfig & Pick<DiskPorts, "access">;
+  readonly sbd?: SbdConfig & Pick<MailboxReaderPorts, "access" | "bootListAccess">;
 }
 
 /** The device is fed this many times per timeout, because writes may be late on a busy machine. */
@@ -64,9 +63,10 @@ export class WatchdogLoop {
     this.#core = new WatchdogCore({ ...config, sbdDeviceCount: sbd?.paths.length ?? 0 });
     this.#everyMs = Math.min(PET_MS_MAX, config.timeoutMs / PETS_PER_TIMEOUT);
     if (sbd === undefined) return;
-    const { access, ...own } = sbd;
+    const { access, bootListAccess, ...own } = sbd;
     this.#reader = new MailboxReader(own, {
       access,
+      bootListAccess,
       timers,
       log,
       onEvent: (event) => this.#feed(event),

@@ -24,6 +24,9 @@ const ANSWER_MS = 2_000;
 const { config, log, settings } = startService("watchdog");
 const { device, leaseMs, timeoutMs, sbdDevices: paths } = config.watchdog;
 const disks = openDirectDisks();
+/** Has its own queues, so that a stalled write of a boot list delays no poll. */
+const bootListDisks = openDirectDisks();
+const diskPorts = { access: disks.access, bootListAccess: bootListDisks.access };
 let service: WatchdogService | null = null;
 
 await runUntilSignal({
@@ -43,9 +46,7 @@ await runUntilSignal({
       timeoutMs,
       device: openWatchdog({ device }),
       log,
-      ...(paths.length === 0
-        ? {}
-        : { sbd: { node: config.node, bootId, paths, access: disks.access } }),
+      ...(paths.length === 0 ? {} : { sbd: { node: config.node, bootId, paths, ...diskPorts } }),
       ask: async (session, { number, resetsWithinMs, isDisarming = false, sbd }, sbdProblem) => {
         const request = {
           bootId,
@@ -75,5 +76,6 @@ await runUntilSignal({
   stop: [
     ["close the watchdog", async () => service?.close()],
     ["close the SBD devices", async () => disks.close()],
+    ["stop writing boot lists", async () => bootListDisks.close()],
   ],
 });

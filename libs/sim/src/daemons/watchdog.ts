@@ -51,7 +51,9 @@ export class Watchdog {
     const { name: node, bootId } = this.#node;
     disks?.survival.started(node);
     const access = disks?.watcherAccess(this.#node, process);
-    const sbd = disks && access && { sbd: { node, bootId, paths: disks.pathsOf(node), access } };
+    // Simulated requests never wait for each other, so one port serves both purposes
+    const ports = access && { access, bootListAccess: access };
+    const sbd = disks && ports && { sbd: { node, bootId, paths: disks.pathsOf(node), ...ports } };
     const session = `watchdog-${this.#world.nextNumber()}`;
     const loop = new WatchdogLoop(
       { leaseMs: LEASE_MS, timeoutMs: TIMEOUT_MS },
