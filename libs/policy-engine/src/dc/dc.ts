@@ -394,6 +394,7 @@ export class Dc {
       reachableSinceMs: (node) => this.#contactTimes.of(node),
       addedAtMs: (node) => this.#contactTimes.addedAt(node),
       storeOf: (node) => this.#stores.of(node, time.nowMs),
+      reportedAtMs: this.#staleReports.reportedAtMs,
       hasSentSinceReport: (node) =>
         this.#stores.hasSentSince(node, this.#staleReports.reportedAtMs),
       ownView: leading.executors.authority !== null,

@@ -59,6 +59,7 @@ interface Given {
   readonly reachableSinceMs?: (node: string) => number;
   readonly addedAtMs?: (node: string) => number;
   readonly storeOf?: () => "known" | "other" | null;
+  readonly reportedAtMs?: number;
   readonly hasSentSinceReport?: () => boolean;
 }
 
@@ -472,4 +473,10 @@ test("a suspected member that has sent a packet since the report stays until the
   const peers = [peer({ state: "suspected", majoritySuspects: true, suspectedBy: ["a"] })];
   expect(verdict({ peers, hasSentSinceReport: () => true })).toBe("member b1");
   expect(verdict({ peers, hasSentSinceReport: () => false })).toMatch(/^lost: silent on nats/);
+});
+
+test("a member is not declared lost on a report that is more than three seconds old", () => {
+  const peers = [peer({ state: "suspected", majoritySuspects: true, suspectedBy: ["a"] })];
+  expect(verdict({ peers, nowMs: 5_000, reportedAtMs: 1_999 })).toBe("member b1");
+  expect(verdict({ peers, nowMs: 5_000, reportedAtMs: 2_000 })).toMatch(/^lost: silent on nats/);
 });

@@ -20,6 +20,9 @@ import { mayStillRun } from "../../consensus/peer-store-id-tracker.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import { type NodeFacts, ruleFor } from "./view-table.ts";
 
+/** Membership reports every 900 ms, so an older report means that the service is down or hangs. */
+const REPORT_AGE_MS_MAX = 3_000;
+
 export interface ViewInput {
   readonly replica: Replica;
   readonly report: MembershipReport;
@@ -45,6 +48,8 @@ export interface ViewInput {
    * has sent no packet yet. Default: `known`.
    */
   readonly storeOf?: (node: NodeName) => "known" | "other" | null;
+  /** When `report` arrived. Default: now. */
+  readonly reportedAtMs?: MonotonicMs;
   /** Returns true if the peer's policy-engine has sent a packet since `report` arrived. */
   readonly hasSentSinceReport?: (node: NodeName) => boolean;
   /**
@@ -306,11 +311,12 @@ function lost(node: NodeName, reason: string): Verdict {
  * `meanwhile`.
  */
 function judgeSilent(input: ViewInput, peer: PeerReport, meanwhile: Verdict): Verdict {
-  const { allowances, replica } = input;
+  const { allowances, replica, nowMs, reportedAtMs = nowMs } = input;
   const isMember = replica.nodes.get(peer.node)?.condition === "member";
   if (isMember && (allowances?.suspect(peer.node) ?? null) !== null) return meanwhile;
   // The node may have resumed while this node's membership service was down. Await the next report
-  if (isMember && input.hasSentSinceReport?.(peer.node) === true) return meanwhile;
+  const isReportOld = nowMs - reportedAtMs > REPORT_AGE_MS_MAX;
+  if (isMember && (isReportOld || input.hasSentSinceReport?.(peer.node) === true)) return meanwhile;
   const endedBy = allowances?.endedBy(peer.node) ?? null;
   const reason = `${silence(input, peer)}${endedBy === null ? "" : `; ${endedBy}`}`;
   const times = peer.links.flatMap(({ silentMs }) => silentMs ?? []);
