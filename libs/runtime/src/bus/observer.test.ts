@@ -1,6 +1,6 @@
 /** Tests that the example observer in deploy/notify can read events with `secure: true`. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterNetwork, DEFAULT_PORTS } from "@quorate/core";
@@ -85,6 +85,8 @@ test("the observer reads past and new events, resumes after a restart, and detec
   await expect.poll(() => first).toEqual(["one", "two"]);
   await publish("three");
   await expect.poll(() => first).toEqual(["one", "two", "three"]);
+  // The example stores its position after it has printed an event
+  await expect.poll(() => readFileSync(join(dir, "program", "place"), "utf8")).toBe("4");
   readers[0]?.kill("SIGKILL");
   await publish("four");
   const second = follow(url);

@@ -44,7 +44,8 @@ esac`;
   chmodSync(join(dir, "systemctl"), 0o755);
   overrides = another();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
+// A reload may still be writing to the directory
+afterEach(() => rmSync(dir, { recursive: true, force: true, maxRetries: 10 }));
 
 /** Creates a new `UnitOverrides` object, as after an executor restart. */
 function another(): UnitOverrides {
