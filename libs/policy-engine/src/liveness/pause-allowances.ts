@@ -183,6 +183,11 @@ export class PauseAllowances {
     // After a network outage, the message bus may take longer to recover than the heartbeat links
     const backForMs = this.#clock.runningMs - this.#quorumBackAtMs;
     if (this.#notAnswering.has(node) && backForMs < this.#rules.initialDeadTimeMs) return true;
+    return this.toleratesSilence(node, silentMs);
+  }
+
+  /** True if `pause-tolerance` or an announced pause covers a silence of this length. */
+  toleratesSilence(node: NodeName, silentMs: number): boolean {
     return this.#toleranceLeftMs(silentMs) > 0 || this.expectedPauses.leftMs(node, this.#nowMs) > 0;
   }
 

@@ -59,6 +59,7 @@ interface Given {
   readonly reachableSinceMs?: (node: string) => number;
   readonly addedAtMs?: (node: string) => number;
   readonly storeOf?: () => "known" | "other" | null;
+  readonly allowances?: NonNullable<Parameters<typeof proposeView>[0]["allowances"]>;
   readonly reportedAtMs?: number;
   readonly hasSentSinceReport?: () => boolean;
 }
@@ -480,3 +481,21 @@ test("a member is not declared lost on a report that is more than three seconds 
   expect(verdict({ peers, nowMs: 5_000, reportedAtMs: 1_999 })).toBe("member b1");
   expect(verdict({ peers, nowMs: 5_000, reportedAtMs: 2_000 })).toMatch(/^lost: silent on nats/);
 });
+
+test.each([
+  { nowMs: 89_000, endedBy: null, want: "awaited" },
+  { nowMs: 90_000, endedBy: null, want: UNSEEN },
+  { nowMs: 89_000, endedBy: "powered off", want: UNSEEN },
+])(
+  "with a tolerance of 90 s, a member unseen for $nowMs ms ($endedBy) is $want",
+  ({ nowMs, endedBy, want }) => {
+    const allowances = {
+      suspect: () => null,
+      endedBy: () => endedBy,
+      toleratesExecutor: () => false,
+      toleratesSilence: (_: string, silentMs: number) => silentMs < 90_000,
+    };
+    const peers = [peer({ state: "pending", bootId: null })];
+    expect(verdict({ peers, nowMs, allowances })).toBe(want);
+  },
+);

@@ -67,7 +67,10 @@ export interface ViewInput {
    * Reports which unresponsive nodes the DC is still waiting for. By default, the DC waits for no
    * node.
    */
-  readonly allowances?: Pick<PauseAllowances, "suspect" | "endedBy" | "toleratesExecutor">;
+  readonly allowances?: Pick<
+    PauseAllowances,
+    "suspect" | "endedBy" | "toleratesExecutor" | "toleratesSilence"
+  >;
   readonly rules: ViewRules;
 }
 
@@ -285,13 +288,16 @@ function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeNa
  * before the first heartbeat arrives.
  */
 function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
-  const { replica, nowMs, startedAtMs, leadingSinceMs = startedAtMs, rules } = input;
+  const { replica, nowMs, startedAtMs, leadingSinceMs = startedAtMs, rules, allowances } = input;
   const condition = replica.nodes.get(node)!.condition;
   const isInView = replica.view.members.some((member) => member.node === node);
   if (condition !== "pending" && condition !== "member" && !isInView) return { kind: "out" };
   const isAlive = peer?.majoritySuspects === false && (peer.heardBy ?? []).length > 0;
   const sinceMs = isAlive ? Math.max(startedAtMs, leadingSinceMs) : startedAtMs;
   if (nowMs - sinceMs < rules.initialDeadTimeMs) return { kind: "awaited" };
+  // A member may have been paused since before this process started
+  const mayBePaused = condition === "member" && allowances?.endedBy(node) === null;
+  if (mayBePaused && allowances.toleratesSilence(node, nowMs - sinceMs)) return { kind: "awaited" };
   return lost(
     node,
     `not seen within ${rules.initialDeadTimeMs} ms of the start (initial-dead-time)`,
