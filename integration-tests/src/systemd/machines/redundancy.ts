@@ -30,6 +30,8 @@ function deficiencyOf(status: ClusterStatus, count: number): string | null {
   if (votes.present !== count || votes.expected !== count) {
     return `${votes.present} of ${votes.expected} votes`;
   }
+  // Just after the first election there is quorum, but no node or resource to check yet
+  if (nodes.length === 0) return "no node is configured yet";
   if (twoNodes !== undefined && twoNodes.phase !== "off" && twoNodes.phase !== "ready")
     return twoNodes.message;
   const away = nodes.find((one) => !one.online || one.pending || one.unclean || one.standby);
