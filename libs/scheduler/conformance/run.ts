@@ -4,7 +4,7 @@
  * npm run --silent conformance -- [--kit DIR] [--set 3.0.0|2.1.5] [--out DIR] [--tier N]
  * [--case ID] [--verbose]
  *
- * `--out` receives a folder for each set, with one JSON file per case, for the kit's own compare.py.
+ * `--out` receives a folder for each set, with one JSON file per case, for the kit's compare.py.
  * Exits with 0 if exactly the cases in contradicted-cases.ts differ.
  */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

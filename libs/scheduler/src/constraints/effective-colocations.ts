@@ -59,7 +59,7 @@ function takesFromBundle(resource: Resource, bundle: Resource): boolean {
   return resource === inner ? inner.choosesRoles : !resource.provisional;
 }
 
-/** An unmanaged member breaks the chain, so later members need the group's mandatory colocations. */
+/** Members after an unmanaged one need the group's mandatory colocations themselves. */
 function behindUnmanaged(group: Resource, member: Resource): List {
   if (group.thisWith.length === 0) return group.thisWith;
   const first = group.children.find((one) => one === member || !one.managed);

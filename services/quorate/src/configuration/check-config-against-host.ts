@@ -74,8 +74,8 @@ async function missingDirectories({ paths }: QuorateConfig): Promise<Found[]> {
 }
 
 /**
- * Finds the agents and programs that the resources need and this machine lacks. Uses the running cluster's CIB
- * if it is available, and otherwise the initial CIB.
+ * Finds the agents and programs that the resources need and this machine lacks. Uses the running
+ * cluster's CIB if it is available, and otherwise the initial CIB.
  */
 async function missingPrograms(
   { node, nodes, paths, policyEngine }: QuorateConfig,

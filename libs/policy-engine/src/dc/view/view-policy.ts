@@ -20,7 +20,7 @@ import { mayStillRun } from "../../consensus/peer-store-id-tracker.ts";
 import type { ViewRules } from "../../io/engine-config.ts";
 import { type NodeFacts, ruleFor } from "./view-table.ts";
 
-/** Membership reports every 900 ms, so an older report means that the service is down or hangs. */
+/** Membership reports every 900 ms. After this long without a report, it is down or hangs. */
 const REPORT_AGE_MS_MAX = 3_000;
 
 export interface ViewInput {
@@ -283,9 +283,9 @@ function isNew({ addedAtMs, nowMs, startedAtMs, rules }: ViewInput, node: NodeNa
 
 /**
  * Judges a node that has sent no heartbeat since this process started. The DC waits for the initial
- * dead time, then declares the node lost. If another node can reach the silent node, the wait
- * counts from when this node became leader, because on a restored link the election may finish
- * before the first heartbeat arrives.
+ * dead time, or a member's longer pause allowance, then declares the node lost. If another node can
+ * reach the silent node, the wait counts from when this node became leader, because on a restored
+ * link the election may finish before the first heartbeat arrives.
  */
 function judgeUnseen(input: ViewInput, node: NodeName, peer: PeerReport | undefined): Verdict {
   const { replica, nowMs, startedAtMs, leadingSinceMs = startedAtMs, rules, allowances } = input;
