@@ -300,7 +300,12 @@ test("changing the server list moves requester and responder without losing or r
   answering.useServers([third, first]);
   asking.useServers([second]);
   await Promise.all(moved);
+  // A slow new server delivers its copies of the requests after the old connection has closed
+  const { pid } = servers.get("s2");
+  process.kill(pid, "SIGSTOP");
   await sleep(600);
+  process.kill(pid, "SIGCONT");
+  await sleep(200);
   clearInterval(ticker);
   expect(await Promise.all(answers)).toEqual(answers.map((_, index) => String(index)));
   expect([answers.length > 20, received.size, Math.max(...received.values())]).toEqual([

@@ -153,6 +153,8 @@ class NatsBus implements Bus {
   #connecting = false;
   #hasBegun = false;
   #moving = false;
+  /** The new server may deliver its copy of a request long after the old connection is closed. */
+  #keepSeenUntil = 0;
   #dropped = 0;
   #warnedAt = -REPEATED_WARNING_MS;
   #homeTimer: NodeJS.Timeout | null = null;
@@ -166,7 +168,10 @@ class NatsBus implements Bus {
 
   start(): void {
     void this.#connect();
-    this.#homeTimer = setInterval(() => void this.#move(), HOME_CHECK_MS).unref();
+    this.#homeTimer = setInterval(() => {
+      this.#forgetSeen();
+      void this.#move();
+    }, HOME_CHECK_MS).unref();
   }
 
   useServers(servers: readonly string[]): void {
@@ -388,7 +393,6 @@ class NatsBus implements Bus {
     } finally {
       if (link !== null) this.#discard(link);
       this.#moving = false;
-      this.#forgetSeen();
     }
   }
 
@@ -427,11 +431,11 @@ class NatsBus implements Bus {
     while (isNeeded() && !this.#stop.signal.aborted) await sleep(50, undefined, { ref: false });
     this.#retiring.delete(link);
     this.#discard(link);
-    this.#forgetSeen();
+    this.#keepSeenUntil = performance.now() + RETIRE_MS;
   }
 
   #forgetSeen(): void {
-    if (this.#moving || this.#retiring.size > 0) return;
+    if (this.#moving || this.#retiring.size > 0 || performance.now() < this.#keepSeenUntil) return;
     for (const { seen } of this.#subscriptions) seen.clear();
   }
 
@@ -457,8 +461,9 @@ class NatsBus implements Bus {
    */
   #shouldDeliver({ seen }: BusSubscription, link: Link, { reply = "" }: Msg): boolean {
     const isActive = link === this.#active;
+    if (seen.has(reply)) return false;
     if (reply === "" || (!this.#moving && this.#retiring.size === 0)) return isActive;
-    if ((!isActive && !this.#retiring.has(link)) || seen.has(reply)) return false;
+    if (!isActive && !this.#retiring.has(link)) return false;
     seen.add(reply);
     return true;
   }
