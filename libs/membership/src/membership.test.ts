@@ -731,6 +731,30 @@ test("suspicions in a heartbeat that also suspects this node do not count: it ma
   expect(summary(bench.report())).toBe("b+ c+ d+ e+!!bcd Q");
 });
 
+test("suspicions do not count if their sender excuses this node after an outage", () => {
+  const bench = new Bench();
+  for (const from of "bcde") bench.receive(bench.beat(from));
+  bench.until(100);
+  const stale = { hears: [], suspects: ["e"], suspectedLives: { e: "boot-e" } };
+  for (const from of "bcd") bench.receive(bench.beat(from, stale));
+  expect(summary(bench.report())).toBe("b~ c~ d~ e+");
+});
+
+test("suspicions do not count while their sender may have restarted", () => {
+  const bench = new Bench();
+  for (const from of "bcde") bench.receive(bench.beat(from));
+  bench.until(100);
+  const accusing = { suspects: ["e"], suspectedLives: { e: "boot-e" } };
+  const accusers = () => bench.reports().at(-1).peers.at(-1).suspectedBy;
+  for (const from of "bcd") bench.receive(bench.beat(from, accusing));
+  expect(accusers()).toEqual(["b", "c", "d"]);
+  bench.receive(bench.beat("b", { session: "B2", echoes: {} }));
+  expect(accusers()).toEqual(["c", "d"]);
+  // That was a replay: the known session continues
+  bench.receive(bench.beat("b", accusing));
+  expect(accusers()).toEqual(["b", "c", "d"]);
+});
+
 test("a pause of the whole machine does not make its executor look hung", () => {
   const bench = new Bench();
   bench.until(100);

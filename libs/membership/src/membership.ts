@@ -297,12 +297,14 @@ class FailureDetector implements Membership {
       this.#reportDue ||= this.#unknownPeers.noteSender(beat.from, nowMs);
       return;
     }
-    const { heard, echo, latest, latestAtMs, upLinks } = peer;
+    const { heard, echo, latest, latestAtMs, upLinks, mayHaveRestarted } = peer;
     const reception = peer.receive(beat, link, nowMs);
     if (reception === "counted") this.#isolation.onHeard(this.#peers.values(), nowMs);
     if (reception === "learned" || peer.heard !== heard || peer.echo !== echo)
       this.#sendAtOnce(nowMs);
     if (peer.heard !== heard || peer.upLinks !== upLinks) this.#reportDue = true;
+    const hasSuspects = (latest?.suspects.length ?? 0) > 0;
+    if (hasSuspects && peer.mayHaveRestarted !== mayHaveRestarted) this.#reportDue = true;
     if (peer.latest !== null && peer.latest !== latest && warrantsReport(latest, peer.latest))
       this.#reportDue = true;
     const { suspicionsValidFromMs } = this.#health;

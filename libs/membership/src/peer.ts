@@ -78,6 +78,7 @@ export class Peer {
   #newBootSinceMs: MonotonicMs | null = null;
   #echo: SessionId | null = null;
   #unknown: SessionId | null = null;
+  #mayHaveRestarted = false;
   #proxy: { session: SessionId; sequence: number } | null = null;
   #heardAtMs: MonotonicMs | null = null;
   #silentSinceMs: MonotonicMs | null = null;
@@ -145,6 +146,11 @@ export class Peer {
     return this.#latestAtMs;
   }
 
+  /** True if a heartbeat of an unknown session has arrived since the last accepted heartbeat. */
+  get mayHaveRestarted(): boolean {
+    return this.#mayHaveRestarted;
+  }
+
   get suspected(): boolean {
     return this.#suspected;
   }
@@ -209,6 +215,7 @@ export class Peer {
     linkState.up = true;
     this.#heardAtMs = nowMs;
     this.#suspected = false;
+    this.#mayHaveRestarted = false;
     if (this.#latest === null || beat.sequence > this.#latest.sequence) {
       this.#latest = beat;
       this.#latestAtMs = nowMs;
@@ -289,6 +296,7 @@ export class Peer {
    */
   #learn(session: SessionId, nowMs: MonotonicMs): Reception {
     if (session === this.#session) return "ignored"; // the peer has not received our heartbeats yet
+    this.#mayHaveRestarted = true;
     const trustedMs = TRUSTED_INTERVALS * this.#config.beatIntervalMs;
     const trusted =
       this.#session !== null && this.#heardAtMs !== null && nowMs - this.#heardAtMs < trustedMs;

@@ -69,10 +69,10 @@ function accusersOf(input: ReportInput): ObserversByPeer {
     const counts =
       voting.has(peer.node) && peer.latestAtMs >= suspicionsValidFromMs && peer.hasCurrentView;
     if (!counts || peer.latest === null) return [];
-    // Ignore all suspicions in a heartbeat that suspects this node. Such a heartbeat may be
-    // outdated, because it may have waited in a buffer while this machine was paused. If the
-    // machine's clock stopped too, being suspected is the only sign of the pause.
-    if (peer.latest.suspects.includes(node)) return [];
+    // The heartbeat may have waited in a buffer while this machine was paused. If the machine's
+    // clock stopped too, there are only two signs of that: the sender had stopped receiving our
+    // heartbeats, or it has restarted since.
+    if (!isMutual(peer, node) || peer.mayHaveRestarted) return [];
     return peer.latest.suspects.filter((name) => {
       const suspect = byName.get(name);
       return suspect !== undefined && suspect !== peer && isAboutCurrentBoot(peer, suspect);

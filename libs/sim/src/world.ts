@@ -342,12 +342,15 @@ export class World implements Environment {
   ): void {
     this.tolerance.silences.onHeartbeatSent(beat);
     let sent = this.mutated("suspicion-outlives-life") ? this.#accusePresent(beat) : beat;
-    if (this.mutated("stale-suspicion-counts"))
-      sent = { ...beat, suspects: beat.suspects.filter((name) => name !== to) };
+    if (this.mutated("stale-suspicion-counts") && beat.suspects.includes(to))
+      sent = { ...beat, hears: [...beat.hears, to] };
     this.network.send(from, to, () => {
       const node = this.nodes.get(to);
       if (node === undefined) return;
-      this.tolerance.suspicions.arrived(to, beat, node.bufferedSinceMs !== null);
+      const wasBuffered = node.bufferedSinceMs !== null;
+      const isOfNewSession = beat.echoes[to] === undefined;
+      if (wasBuffered && isOfNewSession && this.mutated("suspicion-outlives-restart")) return;
+      this.tolerance.suspicions.arrived(to, beat, wasBuffered);
       node.onBeat(link, sent);
     });
   }

@@ -71,6 +71,7 @@ export type Mutation =
   | "command-waits-in-pause"
   | "order-waits-in-pause"
   | "stale-suspicion-counts"
+  | "suspicion-outlives-restart"
   | "unclaimed-node-ignored"
   | "device-not-retried"
   | "lease-ignores-tolerance"
@@ -290,6 +291,10 @@ const FAULTS: Readonly<Record<Mutation, Fault>> = {
   "stale-suspicion-counts": {
     fault: "suspicions that were buffered during a pause still count",
     profile: "pauses",
+  },
+  "suspicion-outlives-restart": {
+    fault: "a resumed node counts the suspicions of a peer that has restarted since",
+    profile: "mixed",
   },
   "unclaimed-node-ignored": {
     fault: "a new DC starts what the previous one may have sent to a paused node",

@@ -139,6 +139,7 @@ const FOUND = [
     seed: 6,
     want: /^invariant 10: .* counts a stale suspicion/,
   },
+  { mutation: "suspicion-outlives-restart", seed: 398006628, want: /^view by minority: / },
   {
     mutation: "unclaimed-node-ignored",
     seed: 9,
