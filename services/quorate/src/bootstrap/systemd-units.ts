@@ -15,7 +15,7 @@ const WORKERS = [
   "quorate-leave",
 ];
 /** The services in the order in which they are restarted, as documented in deploy/README.md. */
-const SERVICES = [
+export const SERVICES: readonly string[] = [
   "policy-engine",
   "membership",
   "executor",
@@ -64,14 +64,17 @@ export async function restartServices(printProgress: (text: string) => void): Pr
     const unit = `quorate-${name}.service`;
     if (!(await isActive(unit))) continue;
     printProgress(`Restarting quorate-${name}`);
-    const ended = await systemctl("restart", unit);
-    if (ended.code === 0) continue;
-    const advice = `Check \`journalctl -u ${unit} -n 50\`, then run this command again`;
-    throw new CommandFailure(
-      EXIT.error,
-      `${unit} did not start: ${startFailure(ended)}\n${advice}`,
-    );
+    await controlUnit("restart", unit);
   }
+}
+
+/** @throws CommandFailure if the unit does not stop, or does not start again. */
+export async function controlUnit(verb: "stop" | "restart", unit: string): Promise<void> {
+  const ended = await systemctl(verb, unit);
+  if (ended.code === 0) return;
+  const failure = `${unit} did not ${verb === "stop" ? "stop" : "start"}: ${startFailure(ended)}`;
+  const advice = `Check \`journalctl -u ${unit} -n 50\`, then run this command again`;
+  throw new CommandFailure(EXIT.error, `${failure}\n${advice}`);
 }
 
 /**

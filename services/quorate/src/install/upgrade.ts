@@ -1,13 +1,28 @@
-/** `quorate upgrade`: shows and raises the cluster's feature level after a rolling upgrade. */
+/** `quorate upgrade`: restarts a node's services, and shows and raises the feature level. */
 import { type Cli, EXIT, addChangeAction } from "@quorate/cli";
 import { FEATURE_LEVEL } from "@quorate/core";
 import type { Command } from "commander";
+import { localServices } from "./local-services.ts";
+import { type RestartOptions, restartOutdated } from "./restart-outdated.ts";
+
+const RESTART_HELP = `
+Run it on one node at a time, after installing another version there. Resources
+keep running. Each restart waits up to 60 s until all nodes are online. Safe to
+repeat after an interruption.`;
 
 export function addUpgradeCommands(program: Command, cli: Cli): void {
   const upgrade = program
     .command("upgrade")
-    .description("show or finish a rolling upgrade")
+    .description("show, perform or finish a rolling upgrade")
     .action(cli.action(() => showLevel(cli)));
+  const restart = upgrade
+    .command("restart")
+    .description("restart this node's services that do not run the installed version")
+    .option("--dry-run", "list those services, but restart nothing")
+    .addHelpText("after", RESTART_HELP);
+  addChangeAction(cli, restart, (on, options: RestartOptions) =>
+    restartOutdated(on, localServices(on), options),
+  );
   const end = upgrade
     .command("finish")
     .description("enable the new version's features; nodes can no longer be downgraded");

@@ -1,0 +1,85 @@
+/** `quorate upgrade restart`: restarts this node's services that run an outdated version. */
+import { type Cli, CommandFailure, EXIT, pollUntil } from "@quorate/cli";
+import { reasonOf } from "@quorate/core";
+import { unmetCondition } from "../status/wait-goal.ts";
+import type { LocalServices, ServiceState } from "./local-services.ts";
+
+const NOTIFIER = "quorate-notifier.service";
+const ONLINE_SECONDS = 60;
+
+export interface RestartOptions {
+  readonly dryRun?: boolean;
+  /** How long to wait for all nodes before each restart. */
+  readonly seconds?: number;
+}
+
+/** Restarts the outdated services. After an interruption, running it again resumes the work. */
+export async function restartOutdated(
+  cli: Cli,
+  services: LocalServices,
+  { dryRun = false, seconds = ONLINE_SECONDS }: RestartOptions,
+): Promise<number> {
+  const units = unitsToRestart(await services.list());
+  cli.note({ services: units });
+  if (units.length === 0) {
+    cli.printText("No service of this node runs another version than the installed one");
+  } else if (dryRun) {
+    for (const unit of units) cli.print(`Would restart ${unit}`);
+  } else {
+    await restartInOrder(cli, services, { units, seconds });
+  }
+  return EXIT.ok;
+}
+
+function unitsToRestart(states: readonly ServiceState[]): readonly string[] {
+  const isRunning = states.some(({ state }) => state !== "stopped");
+  // An interrupted run may have left the notifier stopped
+  const isLeftStopped = ({ unit, state, isEnabled }: ServiceState): boolean =>
+    unit === NOTIFIER && state === "stopped" && isEnabled && isRunning;
+  return states
+    .filter((one) => one.state === "outdated" || isLeftStopped(one))
+    .map(({ unit }) => unit);
+}
+
+async function restartInOrder(
+  cli: Cli,
+  services: LocalServices,
+  { units, seconds }: { readonly units: readonly string[]; readonly seconds: number },
+): Promise<void> {
+  const restart = async (unit: string): Promise<void> => {
+    await services.control("restart", unit);
+    cli.print(`Restarted ${unit}`);
+  };
+  const hasNotifier = units.includes(NOTIFIER);
+  await awaitAllNodes(services, seconds);
+  // The notifier stops first, so that no event reaches its recipients twice
+  if (hasNotifier) await services.control("stop", NOTIFIER);
+  try {
+    for (const unit of units.filter((one) => one !== NOTIFIER)) {
+      await restart(unit);
+      await awaitAllNodes(services, seconds);
+    }
+  } finally {
+    if (hasNotifier) await restart(NOTIFIER);
+  }
+}
+
+/** Waits until all nodes are online and vote, so that a restart cannot cost the quorum for long. */
+async function awaitAllNodes(services: LocalServices, seconds: number): Promise<void> {
+  let lack = "";
+  const poll = async (): Promise<true | null> => {
+    const status = await services.status().catch((error: unknown) => {
+      lack = reasonOf(error);
+      throw error;
+    });
+    const { present, expected } = status.votes;
+    const votes = present < expected ? `only ${present} of ${expected} votes are present` : "";
+    lack = unmetCondition({ kind: "healthy" }, { ...status, resources: [] })?.text ?? votes;
+    return lack === "" || null;
+  };
+  if ((await pollUntil(poll, { seconds })) !== null) return;
+  const message =
+    `services are restarted only while all nodes are online, but after ${seconds} s ${lack}. ` +
+    "See `quorate status`, then run this command again";
+  throw new CommandFailure(EXIT.timeout, message);
+}
