@@ -41,7 +41,7 @@ const MACHINES = /^src\/(systemd|databases)\/.*(?<!plan)\.test\.ts$/;
 const SERVERS = /^src\/databases\//;
 /** Tests whose machines get the Debian package instead of the npm package. */
 const DEBIAN_PACKAGE =
-  /^src\/systemd\/(debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
+  /^src\/systemd\/(ansible|debian-package|getting-started|two-nodes\/how-to)\.test\.ts$/;
 /** Tests that make a machine's wall clock jump. */
 const CLOCK_JUMPS = /^src\/systemd\/(year\/year|disturbances\/load-and-clock)\.test\.ts$/;
 
@@ -53,6 +53,11 @@ export function needsSystemdMachines(file: string): boolean {
 /** True if the file tests databases or file servers. */
 export function needsServers(file: string): boolean {
   return SERVERS.test(file);
+}
+
+/** True if the file tests the Ansible role. */
+export function needsAnsible(file: string): boolean {
+  return file === "src/systemd/ansible.test.ts";
 }
 
 /** True if the file needs libfaketime. */

@@ -18,6 +18,7 @@ import { makeContainerImages } from "./containers/make-images.ts";
 import { fetchDebianServers } from "./debian-servers/packages.ts";
 import {
   hasClockJumps,
+  needsAnsible,
   needsDebianPackage,
   needsSystemdMachines,
   needsServers,
@@ -124,6 +125,7 @@ function makeMachineImages(files: readonly string[]): void {
   }
   makeImages({
     dir: join(dir, "images"),
+    withAnsible: files.some(needsAnsible),
     withNpmPackage: !files.every(needsDebianPackage),
     withServers: files.some(needsServers),
     withDebianPackage: files.some(needsDebianPackage),

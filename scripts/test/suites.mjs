@@ -82,6 +82,8 @@ const CI = [
   },
 ].map((suite) => ({ ...suite, tier: "ci" }));
 
+const ANSIBLE = machines("ansible", "the Ansible role", 280, ["systemd/ansible"]);
+
 /** @type {Suite[]} */
 const SYSTEM = [
   clusters("failures", "lost nodes, lost quorum, hung disks", 290, [
@@ -132,6 +134,9 @@ const SYSTEM = [
     ]),
     env: { QUORATE_TEST_DEBIAN: "13" },
   },
+  ANSIBLE,
+  onDebian13(ANSIBLE),
+  onDebian13(machines("debian-package", "the Debian package", 190, ["systemd/debian-package"])),
   machines("two-nodes", "two nodes: failures, growth and the how-to", 1200, [
     "systemd/two-nodes/*",
   ]),
@@ -254,6 +259,12 @@ function clusters(name, summary, seconds, stems) {
 /** Like `clusters`, for tests that need root. @returns {Omit<Suite, "tier">} */
 function machines(name, summary, seconds, stems) {
   return { ...clusters(name, summary, seconds, stems), needsRoot: true };
+}
+
+/** @param {Omit<Suite, "tier">} suite @returns {Omit<Suite, "tier">} the same on Debian 13 */
+function onDebian13({ name, summary, ...rest }) {
+  const env = { QUORATE_TEST_DEBIAN: "13" };
+  return { ...rest, name: `${name}-13`, summary: `${summary} on Debian 13`, env };
 }
 
 /** @param {string[]} files @returns {string[]} */

@@ -2,8 +2,7 @@
  * Tests the Debian package on fresh machines: a cluster is created, loses a node, and is upgraded
  * and removed. The commands of docs/install-debian.md run exactly as written.
  */
-import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { guideSections } from "../testbed/guide-steps.ts";
@@ -14,6 +13,7 @@ import { images } from "./machines/images.ts";
 import { lintian } from "./machines/lintian.ts";
 import { TEST_ADDRESS } from "./machines/network.ts";
 import { type ObservedCluster, observe } from "./machines/observed-cluster.ts";
+import { repackAs, versionOf } from "./repack-package.ts";
 
 const MINUTES = 60_000;
 const NODES = ["node1", "node2", "node3"];
@@ -74,6 +74,14 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
     expect(await must("node1", "ls /usr/share/man/man1/quorate.1.gz")).not.toBe("");
   });
 
+  test("depends on the newest version of the C library that its binaries need", async () => {
+    const binaries = "find /usr/lib/quorate-package -type f -name '*.node' -o -path '*/bin/node'";
+    const versions = `grep -aoh 'GLIBC_2\\.[0-9]*' $(${binaries}) | cut -d _ -f 2`;
+    const needed = (await must("node1", `${versions} | sort -V | tail -n 1`)).trim();
+    const depends = await must("node1", "dpkg-query --show --showformat='${Depends}' quorate");
+    expect(depends).toContain(`libc6 (>= ${needed})`);
+  });
+
   test("is enough for a cluster that survives the loss of a node", async () => {
     const output = await must("node1", "quorate init --cluster web");
     const [join = ""] = /quorate join \S+ --token \S+/.exec(output) ?? [];
@@ -92,7 +100,7 @@ describe.runIf(HAS_MACHINES)("the Debian package", { timeout: 20 * MINUTES }, ()
 
   test("is upgraded one node at a time, and nothing stops", async () => {
     const start = cluster.events.mark();
-    const newer = release(file, NEWER, cluster.dir);
+    const newer = repackAs(file, NEWER, cluster.dir);
     for (const name of NODES) {
       await replacePackageFile(name, newer);
       const main = "systemctl show --property=MainPID quorate-executor";
@@ -146,40 +154,12 @@ function commandsOf(page: string, title: string): readonly string[] {
   return steps.flatMap((step) => (step.kind === "command" ? [step.command] : []));
 }
 
-/** Repacks the package with another version, to simulate a later release. Returns its path. */
-function release(file: string, version: string, dir: string): string {
-  const root = join(dir, "release");
-  const folder = join(dir, "newer");
-  const old = versionOf(file);
-  mkdirSync(folder);
-  execFileSync("dpkg-deb", ["--raw-extract", file, root]);
-  for (const [path, from, to] of [
-    ["DEBIAN/control", `Version: ${old}`, `Version: ${version}`],
-    ["DEBIAN/postinst", `$versions/${old}-`, `$versions/${version}-`],
-    ["usr/lib/quorate-package/package.json", `"version": "${old}"`, `"version": "${version}"`],
-  ] as const) {
-    const text = readFileSync(join(root, path), "utf8");
-    expect(text).toContain(from);
-    writeFileSync(
-      join(root, path),
-      text.replace(from, () => to),
-    );
-  }
-  const made = join(folder, basename(file).replace(old, version));
-  execFileSync("dpkg-deb", ["--root-owner-group", "-Zgzip", "-z1", "--build", root, made]);
-  return made;
-}
-
 /**
  * Makes `file` the only package file in root's home directory, as the documented commands require.
  */
 async function replacePackageFile(node: string, file: string): Promise<void> {
   await must(node, "rm quorate_*.deb");
   copyFileSync(file, join(cluster.machine(node).root, "root", basename(file)));
-}
-
-function versionOf(file: string): string {
-  return basename(file).split("_")[1] ?? "";
 }
 
 /** Returns the node that runs the virtual IP address. */

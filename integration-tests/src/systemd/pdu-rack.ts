@@ -19,9 +19,21 @@ export interface PduRack {
   close(): Promise<void>;
 }
 
+export interface PduRackOptions {
+  /** The PDU's SNMP write community. Default: `private`. */
+  readonly community?: string;
+  /** A further layer for the machines' disks. */
+  readonly extraLayer?: string;
+}
+
 /** Resolves when all machines have booted. Each has Quorate's Debian package in /root. */
-export async function startPduRack(machines: number): Promise<PduRack> {
-  const cluster = observe(await makeSystemdMachines({ machines, quorate: "Debian package" }));
+export async function startPduRack(
+  machines: number,
+  { community = "private", ...disks }: PduRackOptions = {},
+): Promise<PduRack> {
+  const cluster = observe(
+    await makeSystemdMachines({ machines, quorate: "Debian package", ...disks }),
+  );
   const switched: string[] = [];
   const unplugged = new Set<string>();
   let pdu: PduEmulator | null = null;
@@ -44,6 +56,7 @@ export async function startPduRack(machines: number): Promise<PduRack> {
     pdu = await startPduEmulator({
       address: TEST_ADDRESS,
       port: SNMP_PORT,
+      communities: { read: "public", write: community },
       outlets: [...cluster.machines.keys()].map((name, index) => ({ number: index + 1, name })),
       onSwitch: ({ outlet, powered }) => switchOutlet(outlet.name, powered),
     });

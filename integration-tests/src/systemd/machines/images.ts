@@ -16,6 +16,7 @@ import { LAYER } from "./overlay.ts";
 /** The environment variable that passes the image paths to the tests. */
 const IMAGES = "QUORATE_MACHINE_IMAGES";
 const PROGRAM = join(import.meta.dirname, "make-images.ts");
+const ANSIBLE = join(import.meta.dirname, "ansible-images.ts");
 const DEBIAN = join(import.meta.dirname, "debian-images.ts");
 const SERVERS = join(import.meta.dirname, "server-packages.ts");
 const FAKETIME = join(import.meta.dirname, "faketime.ts");
@@ -25,6 +26,8 @@ const LINTIAN = join(import.meta.dirname, "lintian.ts");
 export interface Images {
   /** The root directory of a fresh Debian with systemd. */
   readonly bare: string;
+  /** Two layers on top of the image `bare`: Ansible, and an SSH server. */
+  readonly ansible: string;
   /** Like the image `bare`, plus the Debian packages that a cluster needs. */
   readonly debian: string;
   /** A layer on top of the image `debian`, with databases and file servers. */
@@ -54,6 +57,7 @@ function imagesFor(tarball: string, debianPackage: string): Images {
   const version = tarball === "" ? "" : hashOf(PROGRAM, DEBIAN, tarball);
   return {
     bare: join(cacheDir, `${prefix}-systemd-${recipe}`),
+    ansible: join(cacheDir, `${prefix}-ansible-${hashOf(DEBIAN, ANSIBLE)}`),
     debian: join(cacheDir, `${prefix}-cluster-${recipe}`),
     servers: join(cacheDir, `${prefix}-servers-${hashOf(DEBIAN, SERVERS)}`),
     lintian: join(cacheDir, `${prefix}-lintian-${hashOf(DEBIAN, LINTIAN)}`),
@@ -83,6 +87,8 @@ export function serverLayers({ servers, debian }: Images): readonly string[] {
 export interface ImageOptions {
   /** A working directory, which must not exist yet. */
   readonly dir: string;
+  /** Whether the Ansible role is tested. */
+  readonly withAnsible: boolean;
   /** True if some test needs machines with the npm package installed. */
   readonly withNpmPackage: boolean;
   /** Whether tests need databases and file servers. */
@@ -101,6 +107,7 @@ export function makeImages(options: ImageOptions): void {
   const made = imagesFor(tarball, withDebianPackage ? makeDebianPackage(dir) : "");
   const recipe = {
     tarball,
+    withAnsible: options.withAnsible,
     images: made,
     withServers,
     withLintian: withDebianPackage,

@@ -2,6 +2,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { selectedDebian } from "../../../peers/debian-release.ts";
+import { installAnsible } from "./ansible-images.ts";
 import { installPackages, makeBare } from "./debian-images.ts";
 import { installFaketime } from "./faketime.ts";
 import { run, typeInto } from "./image-shell.ts";
@@ -13,6 +14,7 @@ import { installServers } from "./server-packages.ts";
 interface Options {
   /** The path of the npm package, or "" if no machine needs it. */
   readonly tarball: string;
+  readonly withAnsible: boolean;
   readonly images: Images;
   readonly withServers: boolean;
   readonly withLintian: boolean;
@@ -23,6 +25,9 @@ const options = JSON.parse(process.argv[2] ?? "") as Options;
 const { tarball, images, withServers, withLintian, withFaketime } = options;
 const debian = `Debian ${selectedDebian().version}`;
 await once(images.bare, `a ${debian} with systemd`, makeBare);
+if (options.withAnsible) {
+  await once(images.ansible, "layers for Ansible", (place) => installAnsible(images.bare, place));
+}
 if (withLintian) {
   await once(images.lintian, "a layer with lintian", (place) => installLintian(images.bare, place));
 }

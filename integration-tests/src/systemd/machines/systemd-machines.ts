@@ -33,6 +33,8 @@ export interface SystemdMachinesOptions {
   readonly quorate?: "installed" | "npm package" | "Debian package";
   /** If true, databases and file servers are installed. Default: false. */
   readonly servers?: boolean;
+  /** The path of a further layer, which lies directly below Quorate's. */
+  readonly extraLayer?: string;
   /** Default: 1500. */
   readonly diskMb?: number;
   /** Gives each machine a separate disk for /var/lib/quorate. Default: false. */
@@ -65,6 +67,7 @@ export async function makeSystemdMachines(
     const { quorate = "installed" } = options;
     const layer = mountLayer(dir, made, quorate);
     const base = quorate === "installed" ? made.debian : made.bare;
+    const extra = options.extraLayer === undefined ? [] : [options.extraLayer];
     cleanups.push(() => void execFileSync("umount", ["--lazy", layer]));
     const sharedDisk = makeSharedDisk(dir);
     cleanups.push(() => sharedDisk.remove());
@@ -75,7 +78,7 @@ export async function makeSystemdMachines(
         host,
         dir,
         hosts,
-        layers: [layer, ...(options.servers === true ? serverLayers(made) : [base])],
+        layers: [layer, ...extra, ...(options.servers === true ? serverLayers(made) : [base])],
         sharedDisk: sharedDisk.device,
         diskMb: options.diskMb ?? DISK_MB,
         hasDataDisk: options.dataDisks ?? false,

@@ -1,0 +1,14 @@
+# docs/ansible.md explains these variables.
+
+# For the cluster
+quorate_group: quorate
+quorate_cluster: quorate
+quorate_package: ""
+quorate_configuration: ""
+quorate_secrets: {}
+quorate_allow_downgrade: false
+quorate_health_timeout: 5min
+
+# For one node. They apply only when it creates or joins the cluster.
+quorate_witness: false
+quorate_node_options: []

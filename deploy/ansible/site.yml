@@ -1,0 +1,15 @@
+# An example: docs/ansible.md explains it.
+- name: Run a Quorate cluster
+  hosts: quorate
+  become: true
+  gather_facts: false
+  vars_files:
+    - secrets.yml # sets pdu_community; create it with `ansible-vault create secrets.yml`
+  roles:
+    - role: quorate
+      vars:
+        quorate_cluster: web
+        quorate_package: quorate_*.deb
+        quorate_configuration: "{{ lookup('ansible.builtin.file', 'web.crm') }}"
+        quorate_secrets:
+          pdu: "{{ pdu_community }}"

@@ -1,0 +1,216 @@
+/**
+ * Runs the example playbook of deploy/ansible with Debian's ansible-core, over SSH and sudo, on
+ * fresh machines. node3 is a witness, and node4 is added later. The tests build on each other.
+ */
+import { randomBytes } from "node:crypto";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFile, readdir } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type AnsibleControl, type PlaybookRun, makeAnsibleControl } from "./ansible-control.ts";
+import { MANAGED } from "./machines/ansible-images.ts";
+import { images } from "./machines/images.ts";
+import { LAYER } from "./machines/overlay.ts";
+import { HAS_MACHINES } from "./machines/systemd-machines.ts";
+import { type PduRack, startPduRack } from "./pdu-rack.ts";
+import { repackAs, versionOf } from "./repack-package.ts";
+
+const MINUTES = 60_000;
+const NODES = ["node1", "node2", "node3"];
+const NEWER = "99.0.0";
+const COMMUNITY = randomBytes(12).toString("hex");
+/** A join token is a long word in base58. */
+const TOKEN = /\b[1-9A-HJ-NP-Za-km-z]{70,}\b/;
+/** Prints everything on a machine that the role can change, except the CIB. */
+const STATE = `dpkg-query --show | md5sum
+find /etc/quorate /var/cache/apt /var/lib/apt/lists -type f -printf '%p %C@\\n' 2>/dev/null
+systemctl show --property=Id,MainPID 'quorate-*.service' | sort`;
+
+let rack: PduRack;
+let control: AnsibleControl;
+
+describe.runIf(HAS_MACHINES)("the Ansible role", { timeout: 20 * MINUTES }, () => {
+  const { debianPackage: file = "", ansible = "" } = images() ?? {};
+
+  beforeAll(async () => {
+    const extraLayer = join(ansible, MANAGED, LAYER);
+    rack = await startPduRack(4, { community: COMMUNITY, extraLayer });
+    control = makeAnsibleControl(images()!, rack.cluster.dir);
+    for (const machine of rack.cluster.machines.values()) await control.authorize(machine);
+    copyFileSync(file, join(control.dir, "files", basename(file)));
+    writeFileSync(join(control.dir, "secrets.yml"), `pdu_community: "${COMMUNITY}"\n`);
+    mkdirSync(join(control.dir, "host_vars"));
+    writeFileSync(join(control.dir, "host_vars", "node3.yml"), "quorate_witness: true\n");
+  }, 20 * MINUTES);
+  afterAll(async () => {
+    control?.remove();
+    await rack?.close();
+  });
+
+  test("check mode on empty machines reports the steps, and changes nothing", async () => {
+    const { output } = await changingNothing(() => succeed("--check", "--diff"));
+    expect(output).toContain(`Would install ${basename(file)}`);
+    expect(output).toContain("Would create the cluster web on node1");
+    expect(output).toContain("Would add node3 to the cluster of node1");
+    expect(output).not.toContain(COMMUNITY);
+  });
+
+  test("creates no cluster while a node is unreachable or outside the play", async () => {
+    edit("inventory.yml", "10.77.0.3 }", "10.77.0.3, ansible_port: 23 }");
+    await changingNothing(() => fail("the state of node3 is unknown"));
+    edit("inventory.yml", ", ansible_port: 23", "");
+    await changingNothing(() => fail("the state of node2, node3 is unknown", "--limit", "node1"));
+  });
+
+  test("creates no cluster while a node has the data of one", async () => {
+    await must("node2", "mkdir -p /var/lib/quorate/policy-engine");
+    await changingNothing(() => fail("node2 has the files of a cluster node"));
+    await must("node2", "rm -r /var/lib/quorate");
+  });
+
+  test("builds the cluster, and no secret reaches a log or a command line", async () => {
+    const run = succeed("-vvv", "--diff");
+    const commandLines = await commandLinesDuring(run);
+    expect(await nodeStates()).toEqual({ node1: "online", node2: "online", node3: "witness" });
+    expect(await must("node2", "quorate fence rehearse")).toMatch(/^node1 +proven/m);
+    expect(await must("node2", "quorate status -1")).toMatch(/address .*Started/);
+    expect(await must("node1", "quorate token list")).toContain("There are no join tokens");
+    expect(await must("node2", "stat -c %a /etc/quorate/secrets/pdu")).toBe("600\n");
+    const journals = await Promise.all(NODES.map((name) => must(name, "journalctl --all -o cat")));
+    expect(journals[1]).toContain("ansible-ansible.legacy.command");
+    expect(commandLines).toContain("join 10.77.0.1:7421 --token -");
+    const key = (await must("node1", "cat /etc/quorate/keys/cluster.key")).trim();
+    const seen = [(await run).output, commandLines, ...journals].join("\n").split("\n");
+    const isSecret = (line: string): boolean =>
+      TOKEN.test(line) || line.includes(COMMUNITY) || line.includes(key);
+    expect(seen.filter(isSecret)).toEqual([]);
+    expect(await must("node1", "quorate token --once")).toMatch(TOKEN);
+  });
+
+  test("the second run changes nothing", async () => {
+    expect((await changingNothing(() => succeed())).changed).toBe(0);
+  });
+
+  test("a changed configuration is reported in check mode, and applied once", async () => {
+    edit("files/web.crm", "stickiness=100", "stickiness=200");
+    const checked = await changingNothing(() => succeed("--check"));
+    expect(checked.changed).toBe(1);
+    expect(checked.output).toMatch(/resource-stickiness: \W+100\W+ becomes \W+200/);
+    expect((await succeed()).changed).toBe(1);
+    expect(await must("node2", "quorate configure show")).toContain("resource-stickiness=200");
+    expect((await changingNothing(() => succeed())).changed).toBe(0);
+  });
+
+  test("an invalid configuration fails with the command's error", async () => {
+    edit("files/web.crm", "primitive address", "primtive address");
+    await changingNothing(() => fail("standard input is not valid"));
+    edit("files/web.crm", "primtive address", "primitive address");
+  });
+
+  test("a newer package is not installed in check mode, or in an unhealthy cluster", async () => {
+    const newer = repackAs(file, NEWER, rack.cluster.dir);
+    rmSync(join(control.dir, "files", basename(file)));
+    copyFileSync(newer, join(control.dir, "files", basename(newer)));
+    const { output } = await changingNothing(() => succeed("--check"));
+    expect(output).toContain("Would restart the services of node3");
+    await must("node1", "quorate node stop node2");
+    await changingNothing(() => fail("node2 is OFFLINE", "-e", "quorate_health_timeout=2s"));
+    await must("node1", "quorate node start node2 && quorate wait healthy --timeout 5min");
+    expect(await must("node1", "quorate --version")).toBe(`${versionOf(file)}\n`);
+  });
+
+  test("upgrades node by node, also a half-upgraded one, and nothing stops", async () => {
+    const newer = basename(file).replace(versionOf(file), NEWER);
+    const home = join(rack.cluster.machine("node2").root, "root");
+    copyFileSync(join(control.dir, "files", newer), join(home, newer));
+    await must("node2", `apt-get install -y ./${newer}`);
+    const start = rack.cluster.events.mark();
+    await succeed();
+    const versions = async (): Promise<unknown> =>
+      (await rack.cluster.status("node1")).nodes.map(({ version }) => version);
+    await expect.poll(versions, { timeout: MINUTES }).toEqual([NEWER, NEWER, NEWER]);
+    const starts = await Promise.all(NODES.map(serviceStarts));
+    expect(starts.map(({ length }) => length)).toEqual([5, 5, 2]);
+    expect(starts.flat()).toEqual(starts.flat().toSorted((a, b) => a - b));
+    for (const type of ["resource.failed", "resource.stopped", "node.lost"] as const) {
+      expect(rack.cluster.events.find({ type, after: start })).toEqual([]);
+    }
+  });
+
+  test("a new node joins the cluster, even as the first host of the inventory", async () => {
+    edit("inventory.yml", "  hosts:\n", "  hosts:\n    node4: { ansible_host: 10.77.0.4 }\n");
+    edit("files/web.crm", "node3:3", "node3:3;node4:4");
+    await succeed();
+    const states = { node1: "online", node2: "online", node3: "witness", node4: "online" };
+    expect(await nodeStates()).toEqual(states);
+    expect((await changingNothing(() => succeed())).changed).toBe(0);
+    expect(rack.switched).toEqual([]);
+  });
+});
+
+async function succeed(...options: readonly string[]): Promise<PlaybookRun> {
+  const run = await control.play(...options);
+  expect(run.isOk, run.output.slice(-6_000)).toBe(true);
+  expect(run.output).toContain("PLAY RECAP");
+  expect(run.output.match(/^\[(DEPRECATION )?WARNING\].*/gm)).toBeNull();
+  return run;
+}
+
+async function fail(message: string, ...options: readonly string[]): Promise<PlaybookRun> {
+  const run = await control.play(...options);
+  expect(run.output).toContain(message);
+  expect(run.isOk).toBe(false);
+  return run;
+}
+
+/** Fails if `play` changes a package, a file, a service or the configuration. */
+async function changingNothing(play: () => Promise<PlaybookRun>): Promise<PlaybookRun> {
+  const state = async (): Promise<unknown> => {
+    const status = await rack.cluster.status("node1").catch(() => null);
+    const machines = await Promise.all(NODES.map((name) => must(name, STATE)));
+    return { epoch: status?.cibVersion.epoch, machines };
+  };
+  const before = await state();
+  const run = await play();
+  expect(await state()).toEqual(before);
+  return run;
+}
+
+/** Samples the command lines on the control machine and on all nodes until `work` ends. */
+async function commandLinesDuring(work: Promise<unknown>): Promise<string> {
+  const lines = new Set<string>();
+  const ended = work.then(() => true);
+  while (!(await Promise.race([ended, sleep(250, false)]))) {
+    const pids = (await readdir("/proc")).filter((name) => /^\d+$/.test(name));
+    const read = pids.map((pid) => readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => ""));
+    for (const line of await Promise.all(read)) lines.add(line.replaceAll("\0", " "));
+  }
+  return [...lines].join("\n");
+}
+
+/** Returns when a node's running services started, in order. All machines share the clock. */
+async function serviceStarts(node: string): Promise<readonly number[]> {
+  const units = "quorate-{policy-engine,membership,executor,fencing-gateway,notifier}";
+  const show = `systemctl show --value --property=ExecMainStartTimestampMonotonic ${units}`;
+  return (await must(node, show))
+    .split("\n")
+    .map(Number)
+    .filter((time) => time > 0);
+}
+
+async function nodeStates(): Promise<Readonly<Record<string, string>>> {
+  const { nodes } = await rack.cluster.status("node1");
+  return Object.fromEntries(nodes.map(({ name, state }) => [name, state]));
+}
+
+/** Replaces text in a file of the control machine's copy of deploy/ansible. */
+function edit(path: string, from: string, to: string): void {
+  const text = readFileSync(join(control.dir, path), "utf8");
+  expect(text).toContain(from);
+  writeFileSync(join(control.dir, path), text.replace(from, to));
+}
+
+function must(node: string, command: string): Promise<string> {
+  return rack.cluster.machine(node).must(command, 10 * MINUTES);
+}
