@@ -2,7 +2,12 @@
  * Formats the output of `npm run sim -- --mutations`: one row per mutation (deliberate bug), in 80
  * columns.
  */
-import { type FoundMutation, faultOf } from "@quorate/sim";
+import {
+  type DirectedMutation,
+  type DirectedResult,
+  type FoundMutation,
+  faultOf,
+} from "@quorate/sim";
 
 const WIDTHS = [24, 23, 4, 23] as const;
 const GAP = "  ";
@@ -15,9 +20,16 @@ export const HEADING: string = [
 
 export function mutationRow({ mutation, seed, violation }: FoundMutation): string {
   const { fault } = faultOf(mutation);
+  return rowOf([mutation, fault, seed === null ? "-" : String(seed), brief(violation)]).join("\n");
+}
+
+export function directedRow({ name, fault }: DirectedMutation, result: DirectedResult): string {
+  return rowOf([name, fault, "-", brief(result.violation)]).join("\n");
+}
+
+function brief(violation: string): string {
   const [first = ""] = violation.split("\n");
-  const how = first.length > HOW_MAX ? `${first.slice(0, HOW_MAX)}…` : first;
-  return rowOf([mutation, fault, seed === null ? "-" : String(seed), how]).join("\n");
+  return first.length > HOW_MAX ? `${first.slice(0, HOW_MAX)}…` : first;
 }
 
 function rowOf(cells: readonly string[]): string[] {

@@ -7,9 +7,11 @@
  * a deliberate bug that a seed is expected to detect, so the exit codes are reversed.
  *
  * `npm run sim -- --mutations` tries every mutation, and exits with 0 if all are detected.
+ * `--directed` does the same for the mutations that have a scenario instead of a seed.
  */
 import {
   DEVICE_FAULTS,
+  DIRECTED_MUTATIONS,
   type DeviceFault,
   type FoundMutation,
   MUTATIONS,
@@ -23,9 +25,10 @@ import {
   faultOf,
   findMutation,
   runScenario,
+  tryDirectedMutation,
 } from "@quorate/sim";
 import { oneOf, readToolOptions, whole } from "../../scripts/parse-dev-script-options.ts";
-import { HEADING, mutationRow } from "./format-mutation-test-results.ts";
+import { HEADING, directedRow, mutationRow } from "./format-mutation-test-results.ts";
 import { share } from "./worker-pool.ts";
 
 /** The minimum number of seeds per worker thread. */
@@ -42,6 +45,7 @@ const values = readToolOptions({
   "pause-tolerance": { type: "string" },
   mutation: { type: "string" },
   mutations: { type: "boolean", default: false },
+  directed: { type: "boolean", default: false },
   "two-nodes": { type: "boolean", default: false },
   sbd: { type: "boolean", default: false },
   verbose: { type: "boolean", default: false },
@@ -61,6 +65,7 @@ const pauseToleranceMs = tolerance === undefined ? null : whole("--pause-toleran
 const isPair = values["two-nodes"] || (mutation !== null && faultOf(mutation).twoNodes === true);
 const hasSbd = values.sbd || (mutation !== null && faultOf(mutation).sbd === true);
 const startedMs = performance.now();
+if (values.directed) process.exit(tryAllDirected());
 process.exit(values.mutations ? await findAll() : await replay());
 
 async function replay(): Promise<number> {
@@ -143,9 +148,22 @@ async function findAll(): Promise<number> {
       jobs,
       take: (report) => take(report as FoundMutation),
     });
-  process.stdout.write(
-    `${MUTATIONS.length - missed} of ${MUTATIONS.length} faults found, ${seconds()} s\n`,
-  );
+  return closeSearch({ total: MUTATIONS.length, missed });
+}
+
+function tryAllDirected(): number {
+  let missed = 0;
+  process.stdout.write(`${HEADING}\n`);
+  for (const directed of DIRECTED_MUTATIONS) {
+    const result = tryDirectedMutation(directed);
+    if (!result.isFound) missed += 1;
+    process.stdout.write(`${directedRow(directed, result)}\n`);
+  }
+  return closeSearch({ total: DIRECTED_MUTATIONS.length, missed });
+}
+
+function closeSearch({ total, missed }: { total: number; missed: number }): number {
+  process.stdout.write(`${total - missed} of ${total} faults found, ${seconds()} s\n`);
   return missed === 0 ? 0 : 1;
 }
 

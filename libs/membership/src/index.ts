@@ -15,6 +15,7 @@ export type {
   Progress,
 } from "./types.ts";
 export { Isolation } from "./isolation-detector.ts";
+export { Peer } from "./peer.ts";
 export { LocalProgress } from "./local-service-liveness.ts";
 export { KeyRollout } from "./key-rollout.ts";
 export type { KeyRolloutReport } from "./key-rollout.ts";

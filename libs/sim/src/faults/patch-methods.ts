@@ -19,6 +19,10 @@ export function pin<T extends object, K extends keyof T>(
   return redefine(prototype, name, { get: () => value });
 }
 
+export function together(...undos: readonly Undo[]): Undo {
+  return () => undos.forEach((undo) => undo());
+}
+
 function redefine(prototype: object, name: PropertyKey, change: PropertyDescriptor): Undo {
   const original = Object.getOwnPropertyDescriptor(prototype, name)!;
   Object.defineProperty(prototype, name, change);

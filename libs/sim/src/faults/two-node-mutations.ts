@@ -14,7 +14,7 @@ import {
 import { GatewayLoop } from "@quorate/fencing-gateway";
 import { hasCaughtUpMark, hasFenceIntent } from "@quorate/replica";
 import type { FencingOptions } from "../world/fence-devices.ts";
-import { type Undo, pin, replace } from "./patch-methods.ts";
+import { type Undo, pin, replace, together } from "./patch-methods.ts";
 import type { Profile } from "./profile.ts";
 
 export type TwoNodeMutation =
@@ -224,10 +224,6 @@ export const TWO_NODE_FAULTS: Readonly<Record<TwoNodeMutation, TwoNodeFault>> = 
     patch: keepDistrustInMemory,
   },
 };
-
-function together(...undos: readonly Undo[]): Undo {
-  return () => undos.forEach((undo) => undo());
-}
 
 function dropRaftInputs(dropped: "doubt" | "stepDown"): Undo {
   return replace(

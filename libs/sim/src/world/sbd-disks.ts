@@ -27,9 +27,10 @@ import type { EventQueue } from "./event-queue.ts";
  * - `hangs`: requests time out. A write still reaches the disk when the fault ends.
  * - `slow`: requests take seconds, so a read may be outdated when it returns.
  * - `drops writes`: writes succeed, but change nothing.
+ * - `stalls writes`: writes time out, and reads work. Only directed scenarios use it.
  */
 export const PATH_FAULTS = ["errors", "hangs", "slow", "write errors", "drops writes"] as const;
-export type PathFault = (typeof PATH_FAULTS)[number];
+export type PathFault = (typeof PATH_FAULTS)[number] | "stalls writes";
 
 export const SBD_DEVICE_ID = "sbd";
 export const SBD_SECTOR_BYTES = 512;
@@ -57,6 +58,8 @@ export class SbdDisks {
   readonly survival: SbdSurvival;
   /** Called after a gateway's write has reached a disk. */
   onMessage: (path: string, sector: number) => void = () => {};
+  /** Called when a read has taken its bytes from a disk, before the reader gets them. */
+  onRead: (read: Extract<DiskAccess, { kind: "read" }>) => void = () => {};
   readonly #queue: EventQueue;
   readonly #prng: Prng;
   /** Times the updates of boot lists, so that they do not shift the times of other requests. */
@@ -130,6 +133,12 @@ export class SbdDisks {
     return () => {
       for (const mailbox of mailboxes) if (decodeMessage(mailbox).tag === null) mailbox.fill(0);
     };
+  }
+
+  /** Rewrites the headers of the shared disks, and keeps their slots. */
+  setMsgwait(seconds: number): void {
+    for (const [at, path] of this.paths.entries())
+      this.#shared.get(path)!.set(sectorOf(newDisk(path, at + 1, seconds), 0));
   }
 
   /** Zeroes a sector, as `sbd message NODE clear` does. */
@@ -225,13 +234,17 @@ export class SbdDisks {
     if (fault === "hangs") {
       process.after(timeoutMs, () => onResult({ kind: "timedOut", why: "no answer" }));
       if (isWrite) writeLate();
+    } else if (fault === "stalls writes" && isWrite) {
+      process.after(timeoutMs, () => onResult({ kind: "timedOut", why: "no answer" }));
     } else if (fault === "errors" || (fault === "write errors" && isWrite)) {
       answer({ kind: "failed", why: "EIO" });
     } else if (fault === "drops writes" && isWrite) {
       answer({ kind: "done", bytes: NOTHING });
     } else {
       this.#queue.after(latencyMs(), () => {
-        if (isRunning()) answer(apply(this.diskOf(name, access.path), access));
+        if (!isRunning()) return;
+        answer(apply(this.diskOf(name, access.path), access));
+        if (access.kind === "read") this.onRead(access);
       });
     }
   }
@@ -257,13 +270,13 @@ export function sectorOf(disk: Uint8Array, sector: number): Uint8Array {
 }
 
 /** The UUID consists of the one `digit`. */
-function newDisk(path: string, digit: number): Uint8Array {
+function newDisk(path: string, digit: number, msgwait = TIMEOUTS.msgwait): Uint8Array {
   const disk = new Uint8Array(DISK_BYTES);
   const ports: DiskPorts = {
     access: (access, _timeoutMs, onResult) => onResult(apply(disk, access)),
     timers: { nowMs: () => 0, after: () => () => {} },
   };
-  const header = { uuid: String(digit).repeat(32), timeouts: TIMEOUTS };
+  const header = { uuid: String(digit).repeat(32), timeouts: { ...TIMEOUTS, msgwait } };
   runProcedure(createDisk(path, header), ports, ({ ok }) => assert(ok, "the disk is created"));
   return disk;
 }

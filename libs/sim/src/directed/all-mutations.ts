@@ -1,0 +1,11 @@
+/** All directed mutations. `npm run sim -- --directed` tries them. */
+import type { DirectedMutation } from "./directed-mutation.ts";
+import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
+import { SBD_MUTATIONS } from "./sbd-mutations.ts";
+import { TWO_NODE_MUTATIONS } from "./two-node-mutations.ts";
+
+export const DIRECTED_MUTATIONS: readonly DirectedMutation[] = [
+  ...PAUSE_MUTATIONS,
+  ...SBD_MUTATIONS,
+  ...TWO_NODE_MUTATIONS,
+];

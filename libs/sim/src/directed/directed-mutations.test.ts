@@ -1,0 +1,20 @@
+/**
+ * Tries the directed mutations of pauses, and those that make a node with SBD count as off while it
+ * runs. `npm run sim -- --directed` tries the others too.
+ */
+import { expect, test } from "vitest";
+import { DIRECTED_MUTATIONS } from "./all-mutations.ts";
+import { STILL_RUNS, tryDirectedMutation } from "./directed-mutation.ts";
+import { PAUSE_MUTATIONS } from "./pause-mutations.ts";
+
+const UNSAFE_SBD = DIRECTED_MUTATIONS.filter(
+  ({ name, want }) => name.startsWith("sbd-") && want === STILL_RUNS,
+);
+
+test.each([...PAUSE_MUTATIONS, ...UNSAFE_SBD])(
+  "$name: its scenario fails as expected, and passes without the mutation",
+  (mutation) => {
+    const violation = expect.stringMatching(mutation.want);
+    expect(tryDirectedMutation(mutation)).toEqual({ isFound: true, violation });
+  },
+);
